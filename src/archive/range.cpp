@@ -64,21 +64,23 @@ Bytes read_backwards(const ledger::LedgerView& reader, Height upto, size_t bytes
     return bytes;
 }
 
-Cut cut_range(uint64_t number, Height from, Height upto, ByteView bytes, const Code& code) {
-    Cut result{.manifest = {.number = number,
-                            .from = from,
-                            .upto = upto,
-                            .bytes = bytes.size(),
-                            .needed = code.needed,
-                            .pieces = {}},
-               .pieces = cut(bytes, code)};
+EncodedRange cut_range(uint64_t number, Height from, Height upto, ByteView bytes,
+                       const Code& code) {
+    EncodedRange result{.manifest = {.number = number,
+                                     .from = from,
+                                     .upto = upto,
+                                     .bytes = bytes.size(),
+                                     .needed = code.needed,
+                                     .pieces = {}},
+                        .pieces = cut(bytes, code)};
     for (const Bytes& piece : result.pieces)
         result.manifest.pieces.push_back(crypto::sha256(piece));
     return result;
 }
 
-std::optional<Cut> cut_as_sealed(const ledger::LedgerView& reader, const chain::SealedRange& sealed,
-                                 Height seen_at, chain::EngineKind engine) {
+std::optional<EncodedRange> cut_as_sealed(const ledger::LedgerView& reader,
+                                          const chain::SealedRange& sealed, Height seen_at,
+                                          chain::EngineKind engine) {
     const auto whole = read_range(reader, sealed.from, sealed.upto);
     std::optional<Code> tried;
     for (Height height = sealed.upto; whole && height <= seen_at; ++height) {

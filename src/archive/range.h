@@ -41,16 +41,17 @@ std::optional<Bytes> read_range(const ledger::LedgerView& reader, Height from, H
 /// missing.
 Bytes read_backwards(const ledger::LedgerView& reader, Height upto, size_t bytes_max);
 
-struct Cut {
+struct EncodedRange {
     Manifest manifest;
     std::vector<Bytes> pieces;
 };
-Cut cut_range(uint64_t number, Height from, Height upto, ByteView bytes, const Code& code);
+EncodedRange cut_range(uint64_t number, Height from, Height upto, ByteView bytes, const Code& code);
 
 /// The same for a range in the ledger whose manifest is not known here: it was cut for the members
 /// of some block between its last one and `seen_at`. Null: a block is missing, or no set fits.
-std::optional<Cut> cut_as_sealed(const ledger::LedgerView& reader, const chain::SealedRange& sealed,
-                                 Height seen_at, chain::EngineKind engine);
+std::optional<EncodedRange> cut_as_sealed(const ledger::LedgerView& reader,
+                                          const chain::SealedRange& sealed, Height seen_at,
+                                          chain::EngineKind engine);
 
 /// By height, without gaps. Null: it is no range.
 std::optional<std::map<Height, ledger::BlockRecords>> decode_range(ByteView bytes);

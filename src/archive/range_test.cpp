@@ -53,7 +53,7 @@ TEST_F(ArchiveRange, HoldsWhatTheStoreHeld) {
 
 TEST_F(ArchiveRange, IsNamedByItsManifest) {
     const Bytes bytes = read_range(chain.reader(), Height(1), Height(9)).value();
-    const Cut one = cut_range(3, Height(1), Height(9), bytes, {.needed = 2, .pieces = 5});
+    const EncodedRange one = cut_range(3, Height(1), Height(9), bytes, {.needed = 2, .pieces = 5});
     EXPECT_EQ(decode_manifest(encode(one.manifest)), one.manifest);
     for (size_t i = 0; i < one.pieces.size(); ++i)
         EXPECT_EQ(one.manifest.pieces[i], crypto::sha256(one.pieces[i]));
@@ -71,7 +71,7 @@ TEST(ArchiveRangeOfMembers, IsCutAgainAsItWasSealed) {
         chain.execute({make_transaction({.nonce = nonce, .to = plain_address(nonce)})});
     const ledger::LedgerView reader = chain.reader();
     const auto code = code_for(*reader.members(Height(7)), chain::EngineKind::raft).value();
-    const Cut cut =
+    const EncodedRange cut =
         cut_range(2, Height(4), Height(7), *read_range(reader, Height(4), Height(7)), code);
     chain::SealedRange sealed{
         .number = 2, .from = Height(4), .upto = Height(7), .manifest = name_of(cut.manifest)};

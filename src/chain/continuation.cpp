@@ -80,7 +80,7 @@ Status check_recovery(const Recovery& recovery, const Hash32& instance, const Me
         return fail(errc::recovery_invalid, "its members are no newer than those before them");
     const auto operators =
         approving_operators(digest_of_text(recovery.text()), recovery.approvals, deciding);
-    if (are_enough(operators, deciding, rule)) return {};
+    if (is_operator_quorum(operators, deciding, rule)) return {};
     return fail(
         errc::recovery_invalid,
         fmt::format("{} of the operators approve, and {} are needed", operators.size(),

@@ -28,8 +28,8 @@ inline bool is_boundary(Height height, uint64_t epoch_blocks) {
 /// Views of an epoch count from 1.
 inline constexpr uint64_t first_view = 1;
 
-inline std::vector<Turn> turns_of(const MemberSet& set) {
-    std::vector<Turn> turns;
+inline std::vector<ProposerWeight> turns_of(const MemberSet& set) {
+    std::vector<ProposerWeight> turns;
     turns.reserve(set.members.size());
     for (const Member& member : set.members) turns.push_back({member.id, member.weight});
     return turns;

@@ -6,18 +6,18 @@
 
 namespace holdfast::chain {
 
-enum class Condition : uint8_t { silent = 1, back = 2 };
+enum class Reachability : uint8_t { silent = 1, back = 2 };
 
 struct FaultReport {
     NodeId about;
-    Condition condition = Condition::silent;
+    Reachability condition = Reachability::silent;
     uint64_t number = 0;  ///< the number of earlier reports about this member: none counts twice
     auto operator<=>(const FaultReport&) const = default;
 };
 
 void fields(auto& codec, Like<FaultReport> auto& it) {
     codec(it.about);
-    codec.one_of(it.condition, Condition::silent, Condition::back);
+    codec.one_of(it.condition, Reachability::silent, Reachability::back);
     codec(it.number);
 }
 

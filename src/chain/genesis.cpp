@@ -71,9 +71,9 @@ void check_effects(const Genesis& genesis, GenesisDiagnostics& diagnostics) {
         else
             diagnostics.warn(place, why);
     };
-    for (const Excess& one : excesses_of(terms_of(genesis), genesis.engine))
+    for (const LimitViolation& one : excesses_of(terms_of(genesis), genesis.engine))
         report(fmt::format("{}{}", one.object, one.name), one.why);
-    const U256 reserve = vote_reserve(lasting_fee(genesis.fees), genesis.members.members.size());
+    const U256 reserve = vote_reserve(idle_base_fee(genesis.fees), genesis.members.members.size());
     if (genesis.rules.changes_parameters() && !genesis.is_pow() && genesis.supply() < reserve)
         report("alloc", fmt::format("a vote needs {} wei for gas, and no account has as much: give "
                                     "the operators money, or make gas free",
@@ -178,7 +178,7 @@ QuorumRule quorum_rule_of(EngineKind engine) {
 }
 
 std::optional<U256> Genesis::supply() const {
-    if (let_go) return let_go->supply;
+    if (alloc_summary) return alloc_summary->supply;
     std::optional<U256> sum = imported ? imported->supply : U256{};
     for (const auto& [address, account] : alloc)
         if (sum) sum = checked_add(*sum, account.balance);
@@ -188,7 +188,7 @@ std::optional<U256> Genesis::supply() const {
 Genesis without_accounts(Genesis genesis) {
     const auto supply = genesis.supply();
     CHECK(supply.has_value(), "a valid genesis has no more money than fits");
-    genesis.let_go = {.genesis_hash = genesis_hash(genesis), .supply = *supply};
+    genesis.alloc_summary = {.genesis_hash = genesis_hash(genesis), .supply = *supply};
     genesis.alloc.clear();
     return genesis;
 }

@@ -50,13 +50,13 @@ struct ImportedAccounts {
 };
 
 /// What a node still needs of the accounts once they are in its store: there may be a million.
-struct AllocLetGo {
+struct AllocSummary {
     Hash32 genesis_hash;  ///< of the genesis with all of them
     U256 supply;          ///< the sum of their balances
-    bool operator==(const AllocLetGo&) const = default;
+    bool operator==(const AllocSummary&) const = default;
 };
 
-struct Terms;
+struct ChainParams;
 
 struct Genesis {
     uint64_t chain_id = 0;
@@ -66,10 +66,10 @@ struct Genesis {
     Hash32 mix_hash;
     Bytes extra_data;
     std::map<Address, GenesisAccount> alloc;
-    std::optional<AllocLetGo> let_go;  ///< then `alloc` is empty
+    std::optional<AllocSummary> alloc_summary;  ///< then `alloc` is empty
     std::optional<ImportedAccounts> imported;
     /// Null, unless the members have changed parameters since (chain/terms.h).
-    std::shared_ptr<const Terms> first_terms;
+    std::shared_ptr<const ChainParams> first_terms;
 
     RuleSet rules;  ///< that the ledger starts with
     EngineKind engine = EngineKind::raft;

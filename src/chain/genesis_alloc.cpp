@@ -60,9 +60,9 @@ void AllocBuilder::add(const JsonField& field) {
 }
 
 std::map<Address, GenesisAccount> AllocBuilder::finish(GenesisDiagnostics& diagnostics) {
-    std::ranges::sort(plain_, {}, &Plain::address);
+    std::ranges::sort(plain_, {}, &CompactAccount::address);
     auto at = alloc_.begin();
-    for (const Plain& one : plain_) {
+    for (const CompactAccount& one : plain_) {
         const size_t before = alloc_.size();
         at = alloc_.emplace_hint(at, one.address, GenesisAccount{one.balance, one.nonce});
         if (alloc_.size() == before) refuse_duplicate(one.address);

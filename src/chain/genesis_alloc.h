@@ -19,7 +19,7 @@ class AllocBuilder {
     [[nodiscard]] bool has_duplicate() const { return has_duplicate_; }
 
   private:
-    struct Plain {
+    struct CompactAccount {
         Address address;
         uint64_t nonce = 0;
         U256 balance;
@@ -27,7 +27,7 @@ class AllocBuilder {
     void refuse_duplicate(const Address& address);
 
     GenesisDiagnostics diagnostics_;
-    std::vector<Plain> plain_;
+    std::vector<CompactAccount> plain_;
     std::map<Address, GenesisAccount> alloc_;
     bool has_duplicate_ = false;
 };

@@ -122,12 +122,13 @@ Bytes encode_genesis(const Genesis& genesis) {
 }
 
 Hash32 genesis_hash(const Genesis& genesis) {
-    return genesis.let_go ? genesis.let_go->genesis_hash : crypto::sha256(encode_genesis(genesis));
+    return genesis.alloc_summary ? genesis.alloc_summary->genesis_hash
+                                 : crypto::sha256(encode_genesis(genesis));
 }
 
-Result<Founding> decode_founding(ByteView bytes) {
+Result<TrustAnchor> decode_founding(ByteView bytes) {
     ByteReader in(bytes);
-    Founding found;
+    TrustAnchor found;
     found.timestamp = decode_accounts(in, [](ByteView, ByteView) {});
     found.engine = static_cast<EngineKind>(in.u8());
     if (found.engine > EngineKind::pow) in.fail_with(codec_errc::bad_value);

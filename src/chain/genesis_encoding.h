@@ -17,7 +17,7 @@ std::vector<NamedNumber> changed_parameters(const Parameters& parameters);
 Bytes encode_genesis(const Genesis& genesis);
 
 /// The members whose signatures count at the start of a ledger, and what else is needed to check.
-struct Founding {
+struct TrustAnchor {
     EngineKind engine = EngineKind::raft;
     MemberSet members;
     uint64_t part = 0;  ///< see Parameters
@@ -26,7 +26,7 @@ struct Founding {
     PowParameters pow;  ///< with proof of work
 };
 /// Does not check that the bytes are those of a ledger: their hash shows it. Errors: codec_errc.
-Result<Founding> decode_founding(ByteView bytes);
+Result<TrustAnchor> decode_founding(ByteView bytes);
 /// Errors: codec_errc.
 Result<U256> decode_first_balance(ByteView bytes, const Address& account);
 

@@ -160,7 +160,7 @@ void write_holdfast(JsonText& out, const Genesis& genesis) {
 }  // namespace
 
 std::string genesis_to_json(const Genesis& genesis) {
-    CHECK(!genesis.let_go, "only a genesis with its accounts is written");
+    CHECK(!genesis.alloc_summary, "only a genesis with its accounts is written");
     JsonText out;
     out.begin("", '{');
     out.begin("config", '{');

@@ -55,7 +55,8 @@ std::vector<Address> approving_operators(const Hash32& digest,
     return {found.begin(), found.end()};
 }
 
-bool are_enough(const std::vector<Address>& operators, const MemberSet& members, QuorumRule rule) {
+bool is_operator_quorum(const std::vector<Address>& operators, const MemberSet& members,
+                        QuorumRule rule) {
     uint64_t weight = 0, total = 0;
     for (const Member& member : members.members) {
         total += member.weight;

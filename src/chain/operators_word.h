@@ -31,6 +31,7 @@ std::vector<Address> approving_operators(const Hash32& digest,
                                          const MemberSet& members);
 /// More than half of the operators. If members may be dishonest, the operators of more than two
 /// thirds of the weight.
-bool are_enough(const std::vector<Address>& operators, const MemberSet& members, QuorumRule rule);
+bool is_operator_quorum(const std::vector<Address>& operators, const MemberSet& members,
+                        QuorumRule rule);
 
 }  // namespace holdfast::chain

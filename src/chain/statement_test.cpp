@@ -93,7 +93,8 @@ TEST_F(EvidenceTest, MalformedBytesAreNamed) {
 }
 
 TEST(Schedule, LeadersComeAsOftenAsTheyWeigh) {
-    const std::vector<Turn> turns{{NodeId(1), 1}, {NodeId(2), 2}, {NodeId(5), 5}, {NodeId(9), 0}};
+    const std::vector<ProposerWeight> turns{
+        {NodeId(1), 1}, {NodeId(2), 2}, {NodeId(5), 5}, {NodeId(9), 0}};
     std::map<NodeId, size_t> count;
     for (uint64_t view = 1; view <= 8'000; ++view) ++count[leader_of(turns, 2, view)];
     EXPECT_NEAR(static_cast<double>(count[NodeId(1)]), 1'000, 3);
@@ -103,7 +104,7 @@ TEST(Schedule, LeadersComeAsOftenAsTheyWeigh) {
 }
 
 TEST(Schedule, EqualsFollowEachOther) {
-    std::vector<Turn> turns;
+    std::vector<ProposerWeight> turns;
     for (uint64_t id = 1; id <= 4; ++id) turns.push_back({NodeId(id), 1});
     for (uint64_t view = 1; view < 1'000; ++view)
         EXPECT_NE(leader_of(turns, 0, view), leader_of(turns, 0, view + 1)) << view;
@@ -111,7 +112,7 @@ TEST(Schedule, EqualsFollowEachOther) {
 
 TEST(Schedule, HugeWeightsDoNotOverflow) {
     const uint64_t huge = (uint64_t{1} << 62) - 1;
-    const std::vector<Turn> turns{{NodeId(1), huge}, {NodeId(2), huge}};
+    const std::vector<ProposerWeight> turns{{NodeId(1), huge}, {NodeId(2), huge}};
     std::map<NodeId, size_t> count;
     for (uint64_t view = 0; view < 1'000; ++view) ++count[leader_of(turns, 7, view)];
     EXPECT_NEAR(static_cast<double>(count[NodeId(1)]), 500, 3);

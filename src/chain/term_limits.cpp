@@ -18,7 +18,7 @@ struct EffectLimit {
 
 /// The same rows for all terms of an engine. Time-outs need no lower limit: they grow while nothing
 /// becomes final.
-std::vector<EffectLimit> effect_limits(const Terms& terms, EngineKind engine) {
+std::vector<EffectLimit> effect_limits(const ChainParams& terms, EngineKind engine) {
     constexpr std::string_view in_fees = "holdfast.fees.", in_parameters = "holdfast.parameters.";
     constexpr std::string_view vote_would_not_fit = "no vote may fit into a block",
                                endless = "one transaction can stop the ledger for a long time",
@@ -55,7 +55,7 @@ U256 distance_beyond(const EffectLimit& limit) {
     return limit.value > limit.most ? limit.value - limit.most : U256{};
 }
 
-Excess excess_of(const EffectLimit& limit) {
+LimitViolation excess_of(const EffectLimit& limit) {
     const bool is_below = limit.value < limit.least;
     return {.name = limit.name,
             .object = limit.object,
@@ -67,16 +67,17 @@ Excess excess_of(const EffectLimit& limit) {
 
 }  // namespace
 
-std::vector<Excess> excesses_of(const Terms& terms, EngineKind engine) {
-    std::vector<Excess> found;
+std::vector<LimitViolation> excesses_of(const ChainParams& terms, EngineKind engine) {
+    std::vector<LimitViolation> found;
     for (const EffectLimit& limit : effect_limits(terms, engine))
         if (!distance_beyond(limit).is_zero()) found.push_back(excess_of(limit));
     return found;
 }
 
-std::vector<Excess> new_excesses(const Terms& before, const Terms& after, EngineKind engine) {
+std::vector<LimitViolation> new_excesses(const ChainParams& before, const ChainParams& after,
+                                         EngineKind engine) {
     const auto earlier = effect_limits(before, engine), later = effect_limits(after, engine);
-    std::vector<Excess> found;
+    std::vector<LimitViolation> found;
     for (size_t i = 0; i < later.size(); ++i)
         if (distance_beyond(later[i]) > distance_beyond(earlier[i]))
             found.push_back(excess_of(later[i]));
@@ -84,7 +85,7 @@ std::vector<Excess> new_excesses(const Terms& before, const Terms& after, Engine
 }
 
 // Rounding stops a falling fee above zero, so a minimum of zero does not make gas free again.
-U256 lasting_fee(const FeeRules& fees) {
+U256 idle_base_fee(const FeeRules& fees) {
     if (fees.base_fee_fixed) return fees.base_fee_initial;
     return fees.begins_free() ? U256{} : std::max(fees.base_fee_min, U256(1));
 }

@@ -10,18 +10,19 @@
 namespace holdfast::chain {
 
 /// A value beyond its limit.
-struct Excess {
+struct LimitViolation {
     std::string_view name;
     std::string_view object;  ///< that has it in the file of a genesis, with a dot at its end
     std::string why;          ///< the value, the limit and the effect
 };
-std::vector<Excess> excesses_of(const Terms& terms, EngineKind engine);
+std::vector<LimitViolation> excesses_of(const ChainParams& terms, EngineKind engine);
 /// Only those that are further out than in `before`. So a ledger that has such values from older
 /// rules can still change others, and can repair them in steps.
-std::vector<Excess> new_excesses(const Terms& before, const Terms& after, EngineKind engine);
+std::vector<LimitViolation> new_excesses(const ChainParams& before, const ChainParams& after,
+                                         EngineKind engine);
 
 /// The base fee that an idle ledger keeps. Zero only if no load can raise it.
-U256 lasting_fee(const FeeRules& fees);
+U256 idle_base_fee(const FeeRules& fees);
 /// The balance with which a command can send a vote of so many members, at this base fee.
 U256 vote_reserve(const U256& base_fee, size_t members);
 

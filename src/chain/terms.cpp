@@ -46,7 +46,7 @@ void visit_terms(Of&& terms, EngineKind engine, Visitor&& each) {
 
 }  // namespace
 
-Terms terms_of(const Genesis& genesis) {
+ChainParams terms_of(const Genesis& genesis) {
     return {.gas_limit = genesis.gas_limit,
             .transaction_gas_max = genesis.transaction_gas_max,
             .fees = genesis.fees,
@@ -54,14 +54,14 @@ Terms terms_of(const Genesis& genesis) {
             .delta_ms = genesis.bft.delta_ms};
 }
 
-Terms first_terms(const Genesis& genesis) {
+ChainParams first_terms(const Genesis& genesis) {
     return genesis.first_terms != nullptr ? *genesis.first_terms : terms_of(genesis);
 }
 
-Genesis with_terms(Genesis genesis, const Terms& terms) {
-    if (!genesis.let_go) genesis = without_accounts(std::move(genesis));
+Genesis with_terms(Genesis genesis, const ChainParams& terms) {
+    if (!genesis.alloc_summary) genesis = without_accounts(std::move(genesis));
     if (genesis.first_terms == nullptr)
-        genesis.first_terms = std::make_shared<const Terms>(terms_of(genesis));
+        genesis.first_terms = std::make_shared<const ChainParams>(terms_of(genesis));
     genesis.gas_limit = terms.gas_limit;
     genesis.transaction_gas_max = terms.transaction_gas_max;
     genesis.fees = terms.fees;
@@ -70,7 +70,7 @@ Genesis with_terms(Genesis genesis, const Terms& terms) {
     return genesis;
 }
 
-std::vector<NamedValue> values_of(const Terms& terms, EngineKind engine) {
+std::vector<NamedValue> values_of(const ChainParams& terms, EngineKind engine) {
     std::vector<NamedValue> all;
     visit_terms(terms, engine, [&](std::string_view name, const auto& value, auto&&...) {
         all.push_back({std::string(name), U256(value)});
@@ -81,7 +81,7 @@ std::vector<NamedValue> values_of(const Terms& terms, EngineKind engine) {
 std::optional<ValueRange> range_of(std::string_view name, EngineKind engine) {
     std::optional<ValueRange> found;
     visit_terms(
-        Terms{}, engine,
+        ChainParams{}, engine,
         [&]<class Field>(std::string_view one, const Field&, const U256& least, const U256& most) {
             constexpr ValueKind kind = std::is_same_v<Field, U256>   ? ValueKind::amount
                                        : std::is_same_v<Field, bool> ? ValueKind::flag
@@ -91,7 +91,7 @@ std::optional<ValueRange> range_of(std::string_view name, EngineKind engine) {
     return found;
 }
 
-void set_value(Terms& terms, const NamedValue& value, EngineKind engine) {
+void set_value(ChainParams& terms, const NamedValue& value, EngineKind engine) {
     bool is_set = false;
     visit_terms(terms, engine, [&]<class Field>(std::string_view name, Field& field, auto&&...) {
         if (name != value.name) return;
@@ -107,11 +107,11 @@ void set_value(Terms& terms, const NamedValue& value, EngineKind engine) {
 }
 
 // After one lost heartbeat, the leader must not count as dead. [Raft §5.6]
-bool is_consistent(const Terms& terms) {
+bool is_consistent(const ChainParams& terms) {
     return terms.parameters.heartbeat_ms * 2 < terms.parameters.election_timeout_ms;
 }
 
-bool is_small_step(const Terms& from, const Terms& to) {
+bool is_small_step(const ChainParams& from, const ChainParams& to) {
     constexpr uint64_t most = 4;
     const auto is_small = [](uint64_t before, uint64_t after) { return after >= before / most; };
     return is_small(from.delta_ms, to.delta_ms) &&

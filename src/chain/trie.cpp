@@ -186,9 +186,10 @@ void Trie::rebuild(Child& child, ByteView path) {
     const std::vector<TrieItem> items = source_.items(path);
     require(!items.empty(), path);
     child.node = trie::build_node(items, path.size());
-    const std::vector<trie::Named> nodes = trie::name_nodes(*child.node, few_max_);
+    const std::vector<trie::HashedNode> nodes = trie::name_nodes(*child.node, few_max_);
     require(equal(crypto::keccak256(nodes.front().rlp).view(), child.ref.hash()), path);
-    for (const trie::Named& named : std::span(nodes).subspan(1)) bytes_ += bytes_of(*named.node);
+    for (const trie::HashedNode& named : std::span(nodes).subspan(1))
+        bytes_ += bytes_of(*named.node);
 }
 
 /// The same, `depth` nibbles towards the key of `item`. A hash costs far less than a read.
@@ -332,10 +333,10 @@ TrieUpdate Trie::finish() {
     std::ranges::sort(update.nodes, {}, &NodeChange::path);
     if (root_ == nullptr) return update;
     const auto left = static_cast<std::ptrdiff_t>(update.nodes.size());
-    std::vector<trie::Named> nodes = trie::name_nodes(*root_, few_max_);
+    std::vector<trie::HashedNode> nodes = trie::name_nodes(*root_, few_max_);
     update.root = crypto::keccak256(nodes.front().rlp);
     update.nodes.reserve(update.nodes.size() + nodes.size());
-    for (trie::Named& named : nodes) {
+    for (trie::HashedNode& named : nodes) {
         const bool is_hashed = named.rlp.size() >= trie::hashed_size_min;
         named.node->is_kept = named.path.empty() || (is_hashed && named.keys == trie::many_keys);
         Bytes& before = named.node->before;

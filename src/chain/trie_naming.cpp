@@ -12,7 +12,7 @@ class Naming {
   public:
     Naming(Node& root, size_t few_max) : few_max_(few_max) { collect(root, nullptr, 0); }
 
-    std::vector<Named> finish() {
+    std::vector<HashedNode> finish() {
         for (size_t level = levels_.size(); level-- > 0;) name(levels_[level]);
         return std::move(nodes_);
     }
@@ -46,7 +46,7 @@ class Naming {
         std::vector<ByteView> long_ones;
         std::vector<Ref*> their_names;
         for (const auto& [at, child] : level) {
-            Named& named = nodes_[at];
+            HashedNode& named = nodes_[at];
             named.rlp = encode_node(*named.node);
             named.keys = keys_below(*named.node);
             named.node->is_named = true;
@@ -75,13 +75,13 @@ class Naming {
 
     size_t few_max_;
     Nibbles current_path_;
-    std::vector<Named> nodes_;
+    std::vector<HashedNode> nodes_;
     std::vector<std::vector<Place>> levels_;
 };
 
 }  // namespace
 
-std::vector<Named> name_nodes(Node& root, size_t few_max) {
+std::vector<HashedNode> name_nodes(Node& root, size_t few_max) {
     return Naming(root, few_max).finish();
 }
 

@@ -118,7 +118,7 @@ inline void Children::erase(size_t place) {
     places_ &= static_cast<uint16_t>(~(1U << place));
 }
 
-struct Named {
+struct HashedNode {
     Node* node = nullptr;
     Nibbles path;
     Bytes rlp;
@@ -128,7 +128,7 @@ struct Named {
 /// Encodes all changed nodes and sets the references to them: the deepest first, and those of one
 /// level hashed together. Returns them in the order of their paths, the root first. Counts up to
 /// `few_max` keys below each node.
-std::vector<Named> name_nodes(Node& root, size_t few_max = 0);
+std::vector<HashedNode> name_nodes(Node& root, size_t few_max = 0);
 
 struct PathItem {
     ByteView path;

@@ -153,7 +153,7 @@ std::vector<Bytes> prove_ordered(const std::vector<ByteView>& items, size_t inde
     Nibbles nibbles;
     const auto root = trie::build_node(ordered_list(items, nibbles), 0);
     std::vector<Bytes> proof;
-    for (trie::Named& node : trie::name_nodes(*root)) {
+    for (trie::HashedNode& node : trie::name_nodes(*root)) {
         // Embedded nodes are not listed: their parent contains them.
         const bool is_listed = node.path.empty() || node.rlp.size() >= trie::hashed_size_min;
         if (is_listed && trie::common_prefix(node.path, way) == node.path.size())

@@ -41,7 +41,7 @@ std::optional<uint64_t> find_nonce(Bytes header, const Target& target, uint64_t 
 
 std::optional<uint64_t> find_nonce_above(Bytes& header, const Target& target, uint64_t low) {
     set_nonce(header, low);
-    const crypto::Sha256After all_but_last(ByteView(header).first(header.size() - 1));
+    const crypto::PrefixedSha256 all_but_last(ByteView(header).first(header.size() - 1));
     for (uint64_t high = 0; high < nonces_together; ++high) {
         const auto last = static_cast<uint8_t>(high);
         if (meets(crypto::sha256(all_but_last({&last, 1}).view()), target))

@@ -60,7 +60,7 @@ std::vector<Result<Address>> recover_addresses(std::span<const SignedDigest> ite
     const Lanes* const lanes = fast_lanes();
     std::vector<std::optional<Address>> found(items.size());
     // A cached result is faster still.
-    if (lanes != nullptr && items.size() >= lanes->length_min && !verdicts::are_remembered())
+    if (lanes != nullptr && items.size() >= lanes->length_min && !verdicts::has_signature_cache())
         found = recover_in_lanes(*lanes, items);
     std::vector<Result<Address>> addresses;
     addresses.reserve(items.size());

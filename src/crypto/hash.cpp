@@ -65,7 +65,7 @@ Hash32 sha256(ByteView data) {
     return digest;
 }
 
-Sha256After::Sha256After(ByteView beginning) {
+PrefixedSha256::PrefixedSha256(ByteView beginning) {
     static_assert(sizeof(SHA256_CTX) == sizeof(state_));
     SHA256_CTX context;
     SHA256_Init(&context);
@@ -73,7 +73,7 @@ Sha256After::Sha256After(ByteView beginning) {
     std::memcpy(state_.data(), &context, sizeof context);
 }
 
-Hash32 Sha256After::operator()(ByteView rest) const {
+Hash32 PrefixedSha256::operator()(ByteView rest) const {
     SHA256_CTX context;
     std::memcpy(&context, state_.data(), sizeof context);
     SHA256_Update(&context, rest.data(), rest.size());

@@ -14,9 +14,9 @@ Hash32 keccak256(ByteView data);
 Hash32 sha256(ByteView data);
 
 /// SHA-256 of many messages with the same beginning, which is processed only once.
-class Sha256After {
+class PrefixedSha256 {
   public:
-    explicit Sha256After(ByteView beginning);
+    explicit PrefixedSha256(ByteView beginning);
     [[nodiscard]] Hash32 operator()(ByteView rest) const;
 
   private:

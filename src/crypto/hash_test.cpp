@@ -59,11 +59,11 @@ TEST(Sha256, PublishedDigests) {
               "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad");
 }
 
-TEST(Sha256After, IsTheHashOfBothPartsTogether) {
+TEST(PrefixedSha256, IsTheHashOfBothPartsTogether) {
     Bytes message(200);
     for (size_t i = 0; i < message.size(); ++i) message[i] = static_cast<uint8_t>(i * 7);
     for (const size_t cut : std::initializer_list<size_t>{0, 1, 63, 64, 65, 128, 199, 200}) {
-        const Sha256After after(ByteView(message).first(cut));
+        const PrefixedSha256 after(ByteView(message).first(cut));
         EXPECT_EQ(after(ByteView(message).subspan(cut)), sha256(message)) << cut;
         EXPECT_EQ(after(ByteView(message).subspan(cut)), sha256(message)) << "again " << cut;
     }

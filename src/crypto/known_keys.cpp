@@ -32,7 +32,7 @@ Digest sha512(std::initializer_list<ByteView> parts) {
 }  // namespace
 
 KnownKeys::KnownKeys(const std::vector<NodePublicKey>& keys, const KnownKeys& before) {
-    if (verdicts::are_remembered()) return;  // that is faster still
+    if (verdicts::has_signature_cache()) return;  // that is faster still
     for (const NodePublicKey& key : keys) {
         if (multiples_.size() == keys_max) break;
         if (const auto known = before.multiples_.find(key); known != before.multiples_.end()) {
@@ -49,7 +49,7 @@ KnownKeys::KnownKeys(const std::vector<NodePublicKey>& keys, const KnownKeys& be
 bool KnownKeys::confirms(const NodePublicKey& key, ByteView message,
                          const NodeSignature& signature) const {
     // The simulator confirms every other signature, so that its nodes meet both answers.
-    if (verdicts::are_remembered())
+    if (verdicts::has_signature_cache())
         return signature.bytes[1] % 2 == 0 && crypto::verify(key, message, signature);
     const auto known = multiples_.find(key);
     if (known == multiples_.end()) return false;

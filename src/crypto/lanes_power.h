@@ -8,19 +8,20 @@ namespace {
 
 /// Several at a time, since each multiplication in such a chain waits for the one before it.
 template <size_t count>
-struct Several {
+struct ElementBatch {
     Element of[count];
 };
 
 template <size_t count>
-[[gnu::noinline]] Several<count> square_times(Several<count> x, int times) {
+[[gnu::noinline]] ElementBatch<count> square_times(ElementBatch<count> x, int times) {
     for (int i = 0; i < times; ++i)
         for (size_t j = 0; j < count; ++j) x.of[j] = reduce(square(x.of[j]));
     return x;
 }
 template <size_t count>
-[[gnu::noinline]] Several<count> operator*(const Several<count>& x, const Several<count>& y) {
-    Several<count> product;
+[[gnu::noinline]] ElementBatch<count> operator*(const ElementBatch<count>& x,
+                                                const ElementBatch<count>& y) {
+    ElementBatch<count> product;
     for (size_t j = 0; j < count; ++j) product.of[j] = reduce(x.of[j] * y.of[j]);
     return product;
 }
@@ -29,9 +30,9 @@ template <size_t count>
 /// bits of p, 223 ones, a zero and 22 ones.
 template <size_t count>
 struct Chain {
-    Several<count> ones_2, start;
+    ElementBatch<count> ones_2, start;
 
-    explicit Chain(const Several<count>& x) {
+    explicit Chain(const ElementBatch<count>& x) {
         ones_2 = square_times(x, 1) * x;
         const auto ones_3 = square_times(ones_2, 1) * x;
         const auto ones_6 = square_times(ones_3, 3) * ones_3;
@@ -49,14 +50,14 @@ struct Chain {
 
 /// x^((p + 1) / 4): the square root, if there is one.
 template <size_t count>
-Several<count> root(const Several<count>& x) {
+ElementBatch<count> root(const ElementBatch<count>& x) {
     const Chain chain(x);
     return square_times(square_times(chain.start, 6) * chain.ones_2, 2);
 }
 
 /// x^(p - 2) = 1 / x.
 template <size_t count>
-Several<count> inverse(const Several<count>& x) {
+ElementBatch<count> inverse(const ElementBatch<count>& x) {
     const Chain chain(x);
     const auto next = square_times(square_times(chain.start, 5) * x, 3) * chain.ones_2;
     return square_times(next, 2) * x;

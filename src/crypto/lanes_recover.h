@@ -21,7 +21,7 @@ struct Group {
 /// The y of each x, with the parity `y_parity`.
 template <size_t count>
 [[gnu::noinline]] void find_y(Group* groups) {
-    Several<count> squares;
+    ElementBatch<count> squares;
     for (size_t i = 0; i < count; ++i) {
         const auto& r = groups[i].signatures->r;
         const size_t at = groups[i].column;
@@ -30,7 +30,7 @@ template <size_t count>
         groups[i].x = x;
         squares.of[i] = reduce(fold(reduce(square(x)) * x) + number(7));
     }
-    const Several<count> roots = root(squares);
+    const ElementBatch<count> roots = root(squares);
     for (size_t i = 0; i < count; ++i) {
         const Element y = canonical(roots.of[i]);
         const Element off = reduce(fold(square(y)) + negative(squares.of[i]));
@@ -55,7 +55,7 @@ void recover_lanes(const SignatureLanes* signatures, KeyLanes* keys, size_t colu
     for (; at + 4 <= count; at += 4) find_y<4>(groups + at);
     for (; at < count; ++at) find_y<1>(groups + at);
 
-    Several<1> product{{number(1)}};
+    ElementBatch<1> product{{number(1)}};
     for (size_t i = 0; i < count; ++i) {
         Group& group = groups[i];
         group.key = sum_of_multiples(*group.signatures, group.column, group.x, group.y, generator);

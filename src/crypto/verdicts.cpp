@@ -58,13 +58,13 @@ std::optional<typename Table::mapped_type> find_in(const Table& table, const std
 
 }  // namespace
 
-void remember_verdicts() {
+void enable_signature_cache() {
     if (!tables()) tables() = std::make_unique<Tables>();
 }
 
 namespace verdicts {
 
-bool are_remembered() {
+bool has_signature_cache() {
     return tables() != nullptr;
 }
 

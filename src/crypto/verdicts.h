@@ -11,11 +11,11 @@ namespace holdfast::crypto {
 
 /// Turns the cache on for the whole process, which must then check signatures on one thread only.
 /// The results are the same as without it.
-void remember_verdicts();
+void enable_signature_cache();
 
 namespace verdicts {
 
-bool are_remembered();
+bool has_signature_cache();
 
 /// Null: not in the cache, or the cache is off.
 std::optional<bool> find(const NodePublicKey& key, ByteView message,

@@ -100,7 +100,8 @@ Height Chain::first_height() const {
 }
 
 ledger::LedgerView Chain::reader() const {
-    return ledger::LedgerView(ledger::with_given(store_.snapshot(), accounts_of(settings_)));
+    return ledger::LedgerView(
+        ledger::with_dev_overrides(store_.snapshot(), accounts_of(settings_)));
 }
 
 // ------------------------------------------------------------------------------------ settings
@@ -171,7 +172,7 @@ Result<int64_t> Chain::increase_time(uint64_t seconds) {
     return settings_.ahead_s += static_cast<int64_t>(seconds);
 }
 
-Status Chain::check_times(const Several& several) const {
+Status Chain::check_times(const BlockSeries& several) const {
     const uint64_t steps = several.begins_later ? several.count : several.count - 1;
     if (several.count == 0 || steps == 0 || several.interval_s == 0) return {};
     if (several.interval_s > timestamp_max / steps ||
@@ -194,7 +195,7 @@ Status Chain::give(const ledger::AccountOverride& account, Nonce nonce) {
         return fail(errc::balance_too_large,
                     fmt::format("one account can have 2^{} - 1 at most", balance_bits_max));
     // Reads all that it changes. Later, that must not fail.
-    ledger::with_given(store_.snapshot(), {account});
+    ledger::with_dev_overrides(store_.snapshot(), {account});
     if (const auto failure = fork::take_failure()) return std::unexpected(*failure);
     merge(settings_.given[account.address], account);
     pool_->jumped(next_base_fee());
@@ -223,7 +224,8 @@ Status Chain::add(ledger::TransactionPtr transaction, mempool::Admit admit) {
 }
 
 std::shared_ptr<const ledger::Executed> Chain::execute_next() {
-    const auto given = std::make_shared<const ledger::Given>(next_block(), accounts_of(settings_));
+    const auto given =
+        std::make_shared<const ledger::DevOverrides>(next_block(), accounts_of(settings_));
     // By the gas that they use, not by their limits: clients of a development network often leave
     // the highest limit, and expect several transactions in a block. What does not fit waits.
     const auto chosen =
@@ -251,7 +253,7 @@ std::shared_ptr<const ledger::Executed> Chain::add_block() {
     settings_.next_prev_randao.reset();
     settings_.given.clear();
     pool_->executed(executed->block.transactions, next_base_fee(), executed->touched);
-    for (const ledger::LeftOut& left_out : executed->left_out)
+    for (const ledger::SkippedTransaction& left_out : executed->left_out)
         if (!left_out.may_fit_later) pool_->drop(left_out.transaction->hash, left_out.reason);
     return executed;
 }
@@ -262,7 +264,7 @@ std::shared_ptr<const ledger::Executed> Chain::mine() {
     return executed;
 }
 
-Status Chain::mine_many(const Several& several) {
+Status Chain::mine_many(const BlockSeries& several) {
     if (auto ok = check_times(several); !ok) return ok;
     for (uint64_t i = 0; i < several.count; ++i) {
         const uint64_t last = head().header.timestamp;

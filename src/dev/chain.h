@@ -91,7 +91,7 @@ class Chain {
     /// be fetched [fork/failure.h].
     std::shared_ptr<const ledger::Executed> mine();
     /// How many blocks, and how far apart in time; zero: as the clock says.
-    struct Several {
+    struct BlockSeries {
         uint64_t count = 1;
         uint64_t interval_s = 0;
         bool begins_later = false;  ///< the interval also passes before the first
@@ -99,7 +99,7 @@ class Chain {
     /// In memory, most of many empty blocks take no space: see empty_blocks.h. Listeners hear of
     /// the blocks with transactions and of the last: thousands of empty blocks would only fill
     /// their queues. Errors: errc::time_too_late, before the first.
-    Status mine_many(const Several& several);
+    Status mine_many(const BlockSeries& several);
     /// The block that `mine` would make now, and the state after it.
     struct Preview {
         std::shared_ptr<const ledger::Executed> executed;
@@ -137,7 +137,7 @@ class Chain {
     [[nodiscard]] Settings first_settings(Height height) const;
     [[nodiscard]] Height first_height() const;
     [[nodiscard]] Status check_time(uint64_t timestamp) const;
-    [[nodiscard]] Status check_times(const Several& several) const;
+    [[nodiscard]] Status check_times(const BlockSeries& several) const;
     /// With a ledger that was opened or replaced.
     void begin();
     /// Reads the store again, after it was changed without the ledger.

@@ -24,7 +24,7 @@ std::string read_headers(const json::value& given, std::vector<std::string>& hea
 }
 
 /// Reads {jsonRpcUrl, blockNumber, httpHeaders} into `options`. Returns the problem; empty: none.
-std::string read_wish(const json::object& wish, fork::Options& options) {
+std::string read_payload_attributes(const json::object& wish, fork::Options& options) {
     options.block.reset();
     std::string problem =
         api::scalar::read_field(wish, "blockNumber", &api::scalar::quantity, options.block);
@@ -58,7 +58,8 @@ RpcResult reset(const Request& request) {
     fork::RemotePtr remote;
     if (field != nullptr && field->is_object()) {
         fork::Options options = forking != nullptr ? forking->options : fork::Options{};
-        if (const std::string problem = read_wish(field->get_object(), options); !problem.empty())
+        if (const std::string problem = read_payload_attributes(field->get_object(), options);
+            !problem.empty())
             return api::bad_param(0, problem);
         if (!options.http.url.empty()) {
             if (forking == nullptr) return api::bad_param(0, "forking is not supported here");

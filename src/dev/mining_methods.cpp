@@ -24,7 +24,7 @@ RpcResult set(const Request& request, Set into) {
 }
 
 std::expected<Status, api::RpcError> mine_blocks(const Request& request,
-                                                 const Chain::Several& several) {
+                                                 const Chain::BlockSeries& several) {
     if (several.count > blocks_at_once_max)
         return api::bad_param(0, fmt::format("more than {} blocks", blocks_at_once_max));
     return request.context.network.with_chain(
@@ -78,7 +78,7 @@ std::expected<void, api::RpcError> mine_wanted(const Request& request, const Wan
 
 // With anvil, the interval passes before each block, with Hardhat between them.
 RpcResult mine(const Request& request) {
-    Chain::Several several{.begins_later = request.is_anvil_call};
+    Chain::BlockSeries several{.begins_later = request.is_anvil_call};
     for (const auto& [index, into] :
          {std::pair{size_t{0}, &several.count}, {size_t{1}, &several.interval_s}}) {
         const auto value = request.params.quantity_or(index, *into);

@@ -119,7 +119,7 @@ Result<std::shared_ptr<const ledger::Executed>> Network::send(
         chain_->pool().drop(transaction->hash, failure);
         return std::unexpected(failure);
     }
-    for (const ledger::LeftOut& left_out : executed->left_out)
+    for (const ledger::SkippedTransaction& left_out : executed->left_out)
         if (left_out.transaction->hash == transaction->hash)
             return std::unexpected(left_out.reason);
     return executed;
@@ -168,7 +168,7 @@ void Network::find_pending(const Hash32& hash,
 }
 
 void Network::pooled_of(const Address& sender,
-                        std::function<void(Result<mempool::Mempool::OfSender>)> done) {
+                        std::function<void(Result<mempool::Mempool::SenderTransactions>)> done) {
     done(with_chain([&](Chain& chain) { return chain.pool().of(sender); }));
 }
 

@@ -61,7 +61,7 @@ ledger::LedgerView with_money(ledger::LedgerView reader, const api::Call& call, 
     if (reader.account_at_head(from).balance >= value) return reader;
     const auto held = std::make_shared<const ledger::LedgerView>(std::move(reader));
     return ledger::LedgerView(
-        ledger::with_given({held, &held->view()}, {{.address = from, .balance = value}}));
+        ledger::with_dev_overrides({held, &held->view()}, {{.address = from, .balance = value}}));
 }
 
 /// Runs the call again to see what it logs, and why it fails. The parameters were read once, so

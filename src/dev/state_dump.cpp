@@ -28,7 +28,7 @@ bool is_native(const Address& address) {
            std::ranges::find(natives, address, &ledger::NativeContract::address) != natives.end();
 }
 
-void add_given(Places& places, const ledger::AccountOverride& given) {
+void add_dev_overrides(Places& places, const ledger::AccountOverride& given) {
     auto& slots = places[given.address];
     for (const auto& [slot, value] : given.slots) slots.insert(slot);
 }
@@ -51,7 +51,7 @@ Places places_of(const Chain& chain) {
     const Bytes no_transactions = ledger::encode_body({});
     for (Height height(1); height <= reader.head(); ++height) {
         for (const auto& given : ledger::overrides_at(reader.view(), height))
-            add_given(places, given);
+            add_dev_overrides(places, given);
         const auto body = reader.view().get(
             env::Column::blocks, ledger::keys::block_part(ledger::keys::BlockPart::body, height));
         if (!body || *body == no_transactions) continue;
@@ -63,7 +63,7 @@ Places places_of(const Chain& chain) {
             (*replay)->next(nullptr, [&](const ledger::JournaledState& state,
                                          ledger::StateSource&) { add_changed(places, state); });
     }
-    for (const auto& [address, given] : chain.settings().given) add_given(places, given);
+    for (const auto& [address, given] : chain.settings().given) add_dev_overrides(places, given);
     return places;
 }
 

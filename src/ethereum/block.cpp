@@ -174,7 +174,7 @@ Hash32 withdrawals_root(const std::vector<Withdrawal>& withdrawals) {
     return chain::ordered_root(items);
 }
 
-Bytes encode_rest(const BlockRest& rest) {
+Bytes encode_rest(const BlockExtras& rest) {
     ByteWriter out;
     out.count(rest.header_fields);
     out.count(rest.ommers.size());
@@ -193,9 +193,9 @@ Bytes encode_rest(const BlockRest& rest) {
     return out.take();
 }
 
-std::optional<BlockRest> decode_rest(ByteView bytes) {
+std::optional<BlockExtras> decode_rest(ByteView bytes) {
     ByteReader in(bytes);
-    BlockRest rest;
+    BlockExtras rest;
     rest.header_fields = in.count(fields_of_prague);
     rest.ommers.resize(in.count(ommers_max));
     for (Bytes& ommer : rest.ommers) ommer = in.bytes_copy(block_bytes_max);

@@ -22,20 +22,20 @@ struct Withdrawal {
 };
 
 /// What a block has in addition to its header and its transactions.
-struct BlockRest {
+struct BlockExtras {
     size_t header_fields = 0;   ///< 15 at first, 21 since Prague
     std::vector<Bytes> ommers;  ///< headers in RLP
     std::optional<std::vector<Withdrawal>> withdrawals;
     /// The state after each transaction, which receipts contained before Byzantium. [EIP-658]
     std::vector<Hash32> roots;
-    bool operator==(const BlockRest&) const = default;
+    bool operator==(const BlockExtras&) const = default;
 };
 
 struct Block {
     chain::Header header;
     Hash32 hash;
     std::vector<Bytes> transactions;  ///< each as it is signed [EIP-2718]
-    BlockRest rest;
+    BlockExtras rest;
 };
 
 /// Errors: chain::errc::rlp_*, errc::unsupported.
@@ -57,8 +57,8 @@ Hash32 ommers_hash(const std::vector<Bytes>& ommers);
 Hash32 withdrawals_root(const std::vector<Withdrawal>& withdrawals);
 
 /// As it is stored next to the block.
-Bytes encode_rest(const BlockRest& rest);
-std::optional<BlockRest> decode_rest(ByteView bytes);
+Bytes encode_rest(const BlockExtras& rest);
+std::optional<BlockExtras> decode_rest(ByteView bytes);
 
 /// The length of the list that starts like this; nine bytes of it are enough. Null: it is no list.
 std::optional<size_t> list_bytes(ByteView beginning);

@@ -79,62 +79,63 @@ inline constexpr auto unary<Opcode::bit_not> = complement;
 template <>
 inline constexpr auto unary<Opcode::clz> = [](Word a) { return U256(256 - a.bit_length()); };
 
-using Here = const Frame&;
+using FrameRef = const Frame&;
 
 template <>
-inline constexpr auto query<Opcode::push0> = [](Here, Execution&) { return U256{}; };
+inline constexpr auto query<Opcode::push0> = [](FrameRef, Execution&) { return U256{}; };
 template <>
 inline constexpr auto query<Opcode::msize> =
-    [](Here f, Execution&) { return U256(f.memory.size()); };
+    [](FrameRef f, Execution&) { return U256(f.memory.size()); };
 template <>
 inline constexpr auto query<Opcode::address> =
-    [](Here f, Execution&) { return to_word(f.message.recipient); };
+    [](FrameRef f, Execution&) { return to_word(f.message.recipient); };
 template <>
 inline constexpr auto query<Opcode::caller> =
-    [](Here f, Execution&) { return to_word(f.message.caller); };
+    [](FrameRef f, Execution&) { return to_word(f.message.caller); };
 template <>
-inline constexpr auto query<Opcode::callvalue> = [](Here f, Execution&) { return f.message.value; };
+inline constexpr auto query<Opcode::callvalue> =
+    [](FrameRef f, Execution&) { return f.message.value; };
 template <>
 inline constexpr auto query<Opcode::calldatasize> =
-    [](Here f, Execution&) { return U256(f.message.input.size()); };
+    [](FrameRef f, Execution&) { return U256(f.message.input.size()); };
 template <>
 inline constexpr auto query<Opcode::codesize> =
-    [](Here f, Execution&) { return U256(f.code->size()); };
+    [](FrameRef f, Execution&) { return U256(f.code->size()); };
 template <>
 inline constexpr auto query<Opcode::returndatasize> =
-    [](Here f, Execution&) { return U256(f.return_data.size()); };
+    [](FrameRef f, Execution&) { return U256(f.return_data.size()); };
 template <>
 inline constexpr auto query<Opcode::selfbalance> =
-    [](Here f, Execution& e) { return e.host().account(f.message.recipient).balance; };
+    [](FrameRef f, Execution& e) { return e.host().account(f.message.recipient).balance; };
 template <>
 inline constexpr auto query<Opcode::origin> =
-    [](Here, Execution& e) { return to_word(e.context().origin); };
+    [](FrameRef, Execution& e) { return to_word(e.context().origin); };
 template <>
 inline constexpr auto query<Opcode::gasprice> =
-    [](Here, Execution& e) { return e.context().gas_price; };
+    [](FrameRef, Execution& e) { return e.context().gas_price; };
 template <>
 inline constexpr auto query<Opcode::blobbasefee> =
-    [](Here, Execution& e) { return e.host().block().blob_base_fee; };
+    [](FrameRef, Execution& e) { return e.host().block().blob_base_fee; };
 template <>
 inline constexpr auto query<Opcode::coinbase> =
-    [](Here, Execution& e) { return to_word(e.host().block().beneficiary); };
+    [](FrameRef, Execution& e) { return to_word(e.host().block().beneficiary); };
 template <>
 inline constexpr auto query<Opcode::timestamp> =
-    [](Here, Execution& e) { return U256(e.host().block().timestamp); };
+    [](FrameRef, Execution& e) { return U256(e.host().block().timestamp); };
 template <>
 inline constexpr auto query<Opcode::number> =
-    [](Here, Execution& e) { return U256(e.host().block().number.value); };
+    [](FrameRef, Execution& e) { return U256(e.host().block().number.value); };
 template <>
 inline constexpr auto query<Opcode::prevrandao> =
-    [](Here, Execution& e) { return to_word(e.host().block().prev_randao); };
+    [](FrameRef, Execution& e) { return to_word(e.host().block().prev_randao); };
 template <>
 inline constexpr auto query<Opcode::gaslimit> =
-    [](Here, Execution& e) { return U256(e.host().block().gas_limit); };
+    [](FrameRef, Execution& e) { return U256(e.host().block().gas_limit); };
 template <>
 inline constexpr auto query<Opcode::chainid> =
-    [](Here, Execution& e) { return U256(e.host().block().chain_id); };
+    [](FrameRef, Execution& e) { return U256(e.host().block().chain_id); };
 template <>
 inline constexpr auto query<Opcode::basefee> =
-    [](Here, Execution& e) { return e.host().block().base_fee; };
+    [](FrameRef, Execution& e) { return e.host().block().base_fee; };
 
 }  // namespace holdfast::evm

@@ -49,9 +49,9 @@ void warm_up(Execution& execution, const Address& sender, const chain::Transacti
 
 }  // namespace
 
-Ran run_transaction(Execution& execution, const Address& sender,
-                    const chain::Transaction& transaction, const PayFees& pay_fees,
-                    Beneficiary beneficiary) {
+TxResult run_transaction(Execution& execution, const Address& sender,
+                         const chain::Transaction& transaction, const PayFees& pay_fees,
+                         Beneficiary beneficiary) {
     ledger::Host& host = execution.host();
     const Revision revision = execution.revision();
     // For a new contract, its creation raises the nonce.

@@ -7,7 +7,7 @@
 
 namespace holdfast::evm {
 
-struct Ran {
+struct TxResult {
     bool success = false;
     Exit exit = Exit::stop;
     uint64_t gas_used = 0;
@@ -25,8 +25,8 @@ enum class Beneficiary : uint8_t { warm, cold };
 
 /// The gas is paid already, and covers chain::intrinsic_gas and floor_gas. The sender's nonce is
 /// raised here.
-Ran run_transaction(Execution& execution, const Address& sender,
-                    const chain::Transaction& transaction, const PayFees& pay_fees = {},
-                    Beneficiary beneficiary = Beneficiary::warm);
+TxResult run_transaction(Execution& execution, const Address& sender,
+                         const chain::Transaction& transaction, const PayFees& pay_fees = {},
+                         Beneficiary beneficiary = Beneficiary::warm);
 
 }  // namespace holdfast::evm

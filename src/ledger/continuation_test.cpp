@@ -246,7 +246,7 @@ class ProofsAfterRecovery : public RecoveryTest {
             const auto steps = member_steps_from(chain.reader(), at, known);
             EXPECT_TRUE(steps) << describe(steps.error());
             if (!steps || steps->empty()) return known;
-            const StepAt& step = steps->front();
+            const MemberStepAt& step = steps->front();
             EXPECT_EQ(step.step.members.hash(), known);
             at = step.height;
             known =

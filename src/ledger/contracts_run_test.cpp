@@ -218,7 +218,7 @@ TEST(ContractsBegin, WithTheRulesThatKnowThem) {
     TestChain chain(genesis);
     const auto refusals = [](const Executed& executed) {
         std::vector<Errc> refused;
-        for (const LeftOut& one : executed.left_out) refused.push_back(one.reason.code);
+        for (const SkippedTransaction& one : executed.left_out) refused.push_back(one.reason.code);
         return refused;
     };
     auto newer = std::make_shared<chain::RecoveredTransaction>(*send(3, 0, account_address(1)));

@@ -135,7 +135,8 @@ void give(chain::Header& header, const BlockOverride& block) {
     header.prev_randao = block.prev_randao.value_or(header.prev_randao);
 }
 
-void put_given(env::Batch& batch, Height height, const std::vector<AccountOverride>& accounts) {
+void put_dev_overrides(env::Batch& batch, Height height,
+                       const std::vector<AccountOverride>& accounts) {
     if (accounts.empty()) return;
     ByteWriter out;
     out.count(accounts.size());
@@ -158,8 +159,8 @@ std::vector<AccountOverride> set_after(const env::StateView& view, Height height
     return overrides_at(view, height.next());
 }
 
-std::shared_ptr<const env::StateView> with_given(std::shared_ptr<const env::StateView> view,
-                                                 const std::vector<AccountOverride>& accounts) {
+std::shared_ptr<const env::StateView> with_dev_overrides(
+    std::shared_ptr<const env::StateView> view, const std::vector<AccountOverride>& accounts) {
     if (accounts.empty()) return view;
     return std::make_shared<WithGiven>(std::move(view), accounts);
 }

@@ -10,7 +10,7 @@
 namespace holdfast::ledger {
 
 /// Changes for one block.
-struct Given {
+struct DevOverrides {
     BlockOverride block;  ///< gas limit, base fee and randomness; the rest is from the payload
     std::vector<AccountOverride> accounts;  ///< `clears_storage` is ignored
 };
@@ -19,7 +19,8 @@ void give(JournaledState& state, const std::vector<AccountOverride>& accounts);
 void give(chain::Header& header, const BlockOverride& block);
 
 /// Stored with the block, so that it can be executed again. [replay.h]
-void put_given(env::Batch& batch, Height height, const std::vector<AccountOverride>& accounts);
+void put_dev_overrides(env::Batch& batch, Height height,
+                       const std::vector<AccountOverride>& accounts);
 std::vector<AccountOverride> overrides_at(const env::StateView& view, Height height);
 /// What was set while the block at `height` was the newest. The state after this block shows it
 /// from then on, as with anvil and Hardhat: clients compare a balance with that of the block
@@ -27,7 +28,7 @@ std::vector<AccountOverride> overrides_at(const env::StateView& view, Height hei
 std::vector<AccountOverride> set_after(const env::StateView& view, Height height, Height head);
 
 /// A view of the newest state as the next block will find it.
-std::shared_ptr<const env::StateView> with_given(std::shared_ptr<const env::StateView> view,
-                                                 const std::vector<AccountOverride>& accounts);
+std::shared_ptr<const env::StateView> with_dev_overrides(
+    std::shared_ptr<const env::StateView> view, const std::vector<AccountOverride>& accounts);
 
 }  // namespace holdfast::ledger

@@ -7,19 +7,19 @@
 namespace holdfast::ledger::testing {
 namespace {
 
-TEST(Given, IsPartOfItsBlock) {
+TEST(DevOverrides, IsPartOfItsBlock) {
     TestChain chain;
     const Address someone = plain_address(7);
     const Hash32 slot{};
     const AccountOverride account{
         .address = someone, .nonce = 3, .code = Bytes{0x5f}, .slots = {{slot, U256(9)}}};
-    const auto foreseen = LedgerView(with_given(chain.store->snapshot(), {account}));
+    const auto foreseen = LedgerView(with_dev_overrides(chain.store->snapshot(), {account}));
     EXPECT_EQ(foreseen.slot(someone, slot, Height(0)).value(), U256(9));
     EXPECT_EQ(chain.reader().slot(someone, slot, Height(0)).value(), U256());
 
     OrderedPayload payload = chain.payload({});
-    payload.given = std::make_shared<const Given>(
-        Given{.block = {.gas_limit = 7'000'000}, .accounts = {account}});
+    payload.given = std::make_shared<const DevOverrides>(
+        DevOverrides{.block = {.gas_limit = 7'000'000}, .accounts = {account}});
     EXPECT_EQ(chain.ledger().execute(payload).block.header.gas_limit, 7'000'000U);
     chain.execute({});
     chain.expect_sound();

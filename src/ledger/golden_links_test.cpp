@@ -78,9 +78,9 @@ class FixedLedgers {
     }
     /// Makes both ledgers parts of one.
     void spread(uint64_t number, uint64_t first_weight, uint64_t second_weight) {
-        const Spread spread{.number = number,
-                            .parts = {{.ledger = first_.id, .weight = first_weight},
-                                      {.ledger = second_.id, .weight = second_weight}}};
+        const PartitionMap spread{.number = number,
+                                  .parts = {{.ledger = first_.id, .weight = first_weight},
+                                            {.ledger = second_.id, .weight = second_weight}}};
         std::vector<crypto::RecoverableSignature> approvals;
         for (const uint64_t by : std::array<uint64_t, 3>{1, 2, 3})
             approvals.push_back(

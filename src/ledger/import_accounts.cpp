@@ -64,7 +64,7 @@ void AccountImport::write() {
     store_.write(std::exchange(batch_, {}));
 }
 
-void AccountImport::add(const AccountFromElsewhere& given) {
+void AccountImport::add(const ImportedAccount& given) {
     chain::Account account = chain::new_account();
     account.nonce = given.nonce;
     account.balance = given.balance;

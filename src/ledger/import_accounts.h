@@ -8,7 +8,7 @@
 
 namespace holdfast::ledger {
 
-struct AccountFromElsewhere {
+struct ImportedAccount {
     Hash32 key;  ///< Keccak-256 of its address: some files have no more
     uint64_t nonce = 0;
     U256 balance;
@@ -20,7 +20,7 @@ class AccountImport {
   public:
     /// `store` must not contain a ledger. What another import left there is deleted.
     explicit AccountImport(env::StateStore& store);
-    void add(const AccountFromElsewhere& account);
+    void add(const ImportedAccount& account);
     /// How many were added. Empty accounts do not count.
     [[nodiscard]] uint64_t accounts() const { return added_; }
     /// Builds the tries. Then the store is ready for Ledger::create. Errors:

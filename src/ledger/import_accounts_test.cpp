@@ -8,10 +8,10 @@ namespace {
 
 using namespace testing;
 
-AccountFromElsewhere account(uint64_t number) {
-    AccountFromElsewhere account{.key = crypto::keccak256(plain_address(number).view()),
-                                 .nonce = number,
-                                 .balance = U256(number + 1)};
+ImportedAccount account(uint64_t number) {
+    ImportedAccount account{.key = crypto::keccak256(plain_address(number).view()),
+                            .nonce = number,
+                            .balance = U256(number + 1)};
     if (number % 100 == 0) {
         account.code = {0x60, static_cast<uint8_t>(number / 100)};
         for (uint64_t slot = 0; slot < number / 50; ++slot)

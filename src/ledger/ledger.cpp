@@ -135,7 +135,7 @@ Ledger::~Ledger() = default;
 Status Ledger::create(env::StateStore& store, const chain::Genesis& genesis) {
     if (store.get(Column::meta, view_of(keys::genesis)))
         return fail(errc::already_exists, "the store holds a ledger already");
-    CHECK(!genesis.let_go, "a ledger begins with all its accounts");
+    CHECK(!genesis.alloc_summary, "a ledger begins with all its accounts");
     const auto supply = genesis.supply();
     if (!supply)
         return fail(chain::errc::genesis_invalid, "the balances add up to more than 2^256-1");
@@ -241,7 +241,7 @@ bool Ledger::take_terms() {
     for (const Decision& one : all)
         if (one.from > head().next() && one.from < terms_change_at_.value_or(Height(UINT64_MAX)))
             terms_change_at_ = one.from;
-    const chain::Terms terms =
+    const chain::ChainParams terms =
         terms_at(chain::first_terms(genesis_), all, head().next(), genesis_.engine);
     if (terms == chain::terms_of(genesis_)) return false;
     genesis_ = chain::with_terms(std::move(genesis_), terms);
@@ -379,7 +379,7 @@ void Ledger::seal(const OrderedPayload& payload, JournaledState& state, const U2
     header.state_root = state_->commit(state, &undo, batch);
     executed.block.hash = chain::header_hash(header);
     put_block(batch, executed.block, executed.receipts, payload.checkpoint);
-    if (payload.given) put_given(batch, payload.height, payload.given->accounts);
+    if (payload.given) put_dev_overrides(batch, payload.height, payload.given->accounts);
     if (executed.members_changed) put_members(batch, payload.height, executed.members);
     const U256 lost = burnt_here + counted_here(state, slashed_slot());
     const auto keep_sum = [&](std::string_view key) {

@@ -22,7 +22,7 @@ class CodeCache;
 
 namespace holdfast::ledger {
 
-struct Given;
+struct DevOverrides;
 class JournaledState;
 class LiveState;
 class SnapshotImport;
@@ -40,11 +40,12 @@ struct OrderedPayload {
     chain::Origin origin;
     Bytes checkpoint;  ///< from the engine, stored with the block, not part of any hash
     std::vector<TransactionPtr> transactions;
-    std::shared_ptr<const Given> given;  ///< null in all ledgers with an engine: see dev_state.h
+    std::shared_ptr<const DevOverrides>
+        given;  ///< null in all ledgers with an engine: see dev_state.h
 };
 
 /// A transaction that is no longer valid. The block does not contain it.
-struct LeftOut {
+struct SkippedTransaction {
     TransactionPtr transaction;
     Error reason;  ///< one of errc
     bool may_fit_later = false;
@@ -60,7 +61,7 @@ struct RolledBack {
 struct Executed {
     chain::Block block;
     std::vector<chain::Receipt> receipts;
-    std::vector<LeftOut> left_out;
+    std::vector<SkippedTransaction> left_out;
     chain::MemberSet members;      ///< in force in the state after this block
     bool members_changed = false;  ///< by this block
     /// All accounts that changed, if code ran: it can change accounts that no transaction names.

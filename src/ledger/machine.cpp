@@ -46,7 +46,7 @@ Hash32 existing_block_hash(Host& host, const PastBlocks& existing, Height height
 
 }  // namespace
 
-evm::Execution begin_execution(Host& host, const Machine& machine, const Rules& rules,
+evm::Execution begin_execution(Host& host, const EvmContext& machine, const Rules& rules,
                                const Payer& payer, std::vector<Hash32> blob_hashes) {
     const PastBlocks* past = machine.past;
     const auto native = [&rules](Host& its_host, const evm::Message& message) {

@@ -15,7 +15,7 @@ struct PastBlocks {
 };
 
 /// What the transactions of a block share.
-struct Machine {
+struct EvmContext {
     evm::CodeCache& codes;
     evm::Tracer* tracer = nullptr;
     const PastBlocks* past = nullptr;  ///< for imported chains, without native contracts
@@ -32,7 +32,7 @@ struct Payer {
 };
 
 /// All arguments must outlive the result.
-evm::Execution begin_execution(Host& host, const Machine& machine, const Rules& rules,
+evm::Execution begin_execution(Host& host, const EvmContext& machine, const Rules& rules,
                                const Payer& payer, std::vector<Hash32> blob_hashes = {});
 
 }  // namespace holdfast::ledger

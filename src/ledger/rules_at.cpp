@@ -15,12 +15,13 @@ std::vector<Decision> decisions(const LedgerView& reader) {
     });
 }
 
-chain::Terms terms_at(const LedgerView& reader, const chain::Genesis& genesis, Height height) {
+chain::ChainParams terms_at(const LedgerView& reader, const chain::Genesis& genesis,
+                            Height height) {
     return terms_at(chain::first_terms(genesis), decisions(reader), height, genesis.engine);
 }
 
 chain::Genesis genesis_at(const LedgerView& reader, const chain::Genesis& genesis, Height height) {
-    const chain::Terms terms = terms_at(reader, genesis, height);
+    const chain::ChainParams terms = terms_at(reader, genesis, height);
     return terms == chain::terms_of(genesis) ? genesis : chain::with_terms(genesis, terms);
 }
 
@@ -29,7 +30,7 @@ Rules rules_at(const LedgerView& reader, const chain::Genesis& genesis, Height h
     rules.genesis = chain::instance_at(recoveries(reader.view()), height, reader.genesis());
     rules.set = rules_after(height.previous(), reader, genesis);
     if (height > reader.head()) return rules;
-    const chain::Terms terms = terms_at(reader, genesis, height);
+    const chain::ChainParams terms = terms_at(reader, genesis, height);
     rules.parameters = terms.parameters;
     rules.transaction_gas_max = terms.transaction_gas_max;
     return rules;

@@ -129,8 +129,8 @@ chain::RuleSet rules_after(const chain::Block& block, chain::RuleSet now,
         if (transaction->transaction.to != rules_address()) continue;
         const auto vote = decode_rules_vote(transaction->transaction.data);
         if (vote && vote->rules > next && vote->until >= height &&
-            are_enough(approving_operators(*vote, members, reader.genesis()), members,
-                       genesis.quorum_rule()))
+            is_operator_quorum(approving_operators(*vote, members, reader.genesis()), members,
+                               genesis.quorum_rule()))
             next = vote->rules;
     }
     return next;

@@ -31,9 +31,9 @@ struct RulesVote {
     std::vector<crypto::RecoverableSignature> approvals;
     bool operator==(const RulesVote&) const = default;
 };
-using chain::are_enough;
 using chain::decode_approval;
 using chain::encode_approval;
+using chain::is_operator_quorum;
 /// The call adopt(uint64 rules, uint64 until, bytes approvals), with all approvals joined.
 Bytes encode_rules_vote(const RulesVote& vote);
 /// Null: the data is another call.

@@ -174,9 +174,9 @@ TEST_F(RulesVoteTest, WhereMembersMayLieWeightDecides) {
     }();
     const std::vector<Address> three{account_address(1), account_address(2), account_address(3)};
     const std::vector<Address> heavy{account_address(1), account_address(2), account_address(4)};
-    EXPECT_TRUE(are_enough(three, set, chain::QuorumRule::majority));
-    EXPECT_FALSE(are_enough(three, set, chain::QuorumRule::two_thirds));
-    EXPECT_TRUE(are_enough(heavy, set, chain::QuorumRule::two_thirds));
+    EXPECT_TRUE(is_operator_quorum(three, set, chain::QuorumRule::majority));
+    EXPECT_FALSE(is_operator_quorum(three, set, chain::QuorumRule::two_thirds));
+    EXPECT_TRUE(is_operator_quorum(heavy, set, chain::QuorumRule::two_thirds));
 }
 
 chain::Genesis genesis_by_work() {

@@ -101,7 +101,7 @@ class Table {
                                   receipt.cumulative_gas_used - gas_before);
                 gas_before = receipt.cumulative_gas_used;
             } else {
-                const LeftOut& item = executed.left_out.at(left_out++);
+                const SkippedTransaction& item = executed.left_out.at(left_out++);
                 got = std::string(item.reason.code.name) + (item.may_fit_later ? " later" : "");
             }
             EXPECT_EQ(got, line.want) << line.text;

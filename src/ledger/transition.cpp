@@ -123,17 +123,18 @@ std::optional<Refusal> check_against_state(JournaledState& state,
     return std::nullopt;
 }
 
-evm::Ran run_in_machine(JournaledState& state, const Machine& machine,
-                        const chain::RecoveredTransaction& recovered, const U256& price,
-                        const Rules& rules, const evm::PayFees& pay_fees) {
+evm::TxResult run_in_machine(JournaledState& state, const EvmContext& machine,
+                             const chain::RecoveredTransaction& recovered, const U256& price,
+                             const Rules& rules, const evm::PayFees& pay_fees) {
     evm::Execution execution =
         begin_execution(state, machine, rules, {.address = recovered.sender, .gas_price = price},
                         recovered.transaction.blob_hashes);
     return evm::run_transaction(execution, recovered.sender, recovered.transaction, pay_fees);
 }
 
-evm::Ran run_without_contracts(JournaledState& state, const Machine& machine,
-                               const chain::RecoveredTransaction& recovered, const Rules& rules) {
+evm::TxResult run_without_contracts(JournaledState& state, const EvmContext& machine,
+                                    const chain::RecoveredTransaction& recovered,
+                                    const Rules& rules) {
     const chain::Transaction& transaction = recovered.transaction;
     const uint64_t intrinsic = chain::intrinsic_gas(transaction);
     state.set_nonce(recovered.sender, transaction.nonce + 1);
@@ -203,7 +204,7 @@ void begin_block(JournaledState& state, const chain::Header& header, const Rules
 std::expected<Applied, Refusal> apply_transaction(JournaledState& state,
                                                   const chain::RecoveredTransaction& recovered,
                                                   uint64_t gas_left, const Rules& rules,
-                                                  const Machine& machine) {
+                                                  const EvmContext& machine) {
     const chain::Transaction& transaction = recovered.transaction;
     const BlockContext& block = state.block();
     const bool runs_contracts = rules.set.runs_contracts();
@@ -227,7 +228,7 @@ std::expected<Applied, Refusal> apply_transaction(JournaledState& state,
 }
 
 Applied execute_transaction(JournaledState& state, const chain::RecoveredTransaction& recovered,
-                            const U256& price, const Rules& rules, const Machine& machine) {
+                            const U256& price, const Rules& rules, const EvmContext& machine) {
     const chain::Transaction& transaction = recovered.transaction;
     const BlockContext& block = state.block();
     // Pay for all gas, run, refund the rest: code can see this order. The price is at most the cap,
@@ -245,14 +246,14 @@ Applied execute_transaction(JournaledState& state, const chain::RecoveredTransac
         state.add_balance(block.beneficiary, (price - block.base_fee) * U256(gas_used));
     };
     const bool pays_first = rules.set.pays_fee_before_removal();
-    const evm::Ran ran = rules.set.runs_contracts()
-                             ? run_in_machine(state, machine, recovered, price, rules,
-                                              pays_first ? pay_fees : evm::PayFees{})
-                             : run_without_contracts(state, machine, recovered, rules);
-    if (!pays_first) pay_fees(ran.gas_used);
-    return Applied{.success = ran.success,
-                   .gas_used = ran.gas_used,
-                   .burnt = block.base_fee * U256(ran.gas_used) + blob_fee + ran.burnt,
+    const evm::TxResult tx_result = rules.set.runs_contracts()
+                                        ? run_in_machine(state, machine, recovered, price, rules,
+                                                         pays_first ? pay_fees : evm::PayFees{})
+                                        : run_without_contracts(state, machine, recovered, rules);
+    if (!pays_first) pay_fees(tx_result.gas_used);
+    return Applied{.success = tx_result.success,
+                   .gas_used = tx_result.gas_used,
+                   .burnt = block.base_fee * U256(tx_result.gas_used) + blob_fee + tx_result.burnt,
                    .logs = state.end_transaction()};
 }
 

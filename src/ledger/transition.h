@@ -36,11 +36,11 @@ void begin_block(JournaledState& state, const chain::Header& header, const Rules
 std::expected<Applied, Refusal> apply_transaction(JournaledState& state,
                                                   const chain::RecoveredTransaction& recovered,
                                                   uint64_t gas_left, const Rules& rules,
-                                                  const Machine& machine);
+                                                  const EvmContext& machine);
 
 /// The same without checks: the simulation has already checked that the sender can pay at this
 /// price, and that the gas covers the cost before the call.
 Applied execute_transaction(JournaledState& state, const chain::RecoveredTransaction& recovered,
-                            const U256& price, const Rules& rules, const Machine& machine);
+                            const U256& price, const Rules& rules, const EvmContext& machine);
 
 }  // namespace holdfast::ledger

@@ -210,7 +210,7 @@ class Comparison {
 
     /// Debts less missing money must be the excess of the stock. While payments are in flight, only
     /// its bounds are known. Then missing money is the least, since releasing more would create it.
-    Result<std::vector<Difference>> fitted_to(const Stock& stock) const {
+    Result<std::vector<Difference>> fitted_to(const CrossLedgerBalance& stock) const {
         std::set<Hash32> gone_back;
         for (LinkedLedger* one : ledgers_)
             if (TRY(one->has_gone_back())) gone_back.insert(one->ledger());
@@ -253,7 +253,7 @@ class Comparison {
     }
 
     /// After those of the stock come the totals, in which no two payments cancel each other.
-    Result<std::vector<U256>> numbers_of(const Stock& stock) const {
+    Result<std::vector<U256>> numbers_of(const CrossLedgerBalance& stock) const {
         auto numbers = TRY(stock.read());
         for (const auto& [payer, receiver] : pairs()) {
             Flow flow(*payer, *receiver, money_.ledger);
@@ -303,7 +303,7 @@ Result<std::vector<Difference>> differences_in(const Difference::Side& money, Li
     const Comparison of_two({&one, &other}, money, open_max);
     const bool has_one_gone_back = TRY(one.has_gone_back());
     if (!has_one_gone_back && !TRY(other.has_gone_back())) return of_two.by_totals();
-    const auto stock = TRY(Stock::between(one, other, money.ledger, all));
+    const auto stock = TRY(CrossLedgerBalance::between(one, other, money.ledger, all));
     if (stock) return Comparison(stock->ledgers(), money, open_max).fitted_to(*stock);
     auto found = TRY(of_two.by_totals());
     for (LinkedLedger* side : {&one, &other}) {

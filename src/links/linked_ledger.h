@@ -32,7 +32,7 @@ struct Report {
 };
 
 /// How far a ledger follows another one.
-struct Followed {
+struct FollowStatus {
     ledger::Link link;
     std::optional<ledger::TrackedChain> tracked = {};  ///< null: members sign there
 };
@@ -76,7 +76,7 @@ class LinkedLedger {
     virtual Result<std::vector<Report>> reports(const std::vector<Hash32>& bundles,
                                                 std::optional<Height> height = {}) = 0;
     /// The other ledgers that it knows.
-    virtual Result<std::map<Hash32, Followed>> followed() = 0;
+    virtual Result<std::map<Hash32, FollowStatus>> followed() = 0;
     virtual Result<chain::MemberSet> members() = 0;
     /// How its members changed after `known`: what another ledger needs to follow it further.
     virtual Result<std::vector<chain::MemberStep>> member_steps(const ledger::Link& known) = 0;

@@ -46,14 +46,14 @@ Result<Report> report_on(const ledger::LedgerView& reader, const Hash32& bundle,
     return Report{.part = part, .statement = std::move(statement), .newest = part};
 }
 
-std::map<Hash32, Followed> followed_by(const ledger::LedgerView& reader) {
+std::map<Hash32, FollowStatus> followed_by(const ledger::LedgerView& reader) {
     const ledger::ReadSlot slots = ledger::links_slots(reader);
     const auto newest = reader.header(reader.head());
-    std::map<Hash32, Followed> all;
+    std::map<Hash32, FollowStatus> all;
     for (const Hash32& ledger : ledger::read_linked_ledgers(slots)) {
         const auto link = ledger::read_link(slots, ledger);
         if (!link) continue;
-        Followed followed{.link = *link, .tracked = ledger::read_tracked_chain(slots, ledger)};
+        FollowStatus followed{.link = *link, .tracked = ledger::read_tracked_chain(slots, ledger)};
         if (followed.tracked && newest) {
             followed.tracked->advance_finality(newest->timestamp);
             const ledger::TrackedBlock& final =
@@ -121,7 +121,7 @@ Result<std::vector<Report>> LocalLedger::reports(const std::vector<Hash32>& bund
     return all;
 }
 
-Result<std::map<Hash32, Followed>> LocalLedger::followed() {
+Result<std::map<Hash32, FollowStatus>> LocalLedger::followed() {
     return followed_by(TRY(read()));
 }
 
@@ -136,7 +136,7 @@ Result<std::vector<chain::MemberStep>> LocalLedger::member_steps(const ledger::L
     const auto reader = TRY(read());
     auto steps = TRY(ledger::member_steps_from(reader, known.height, known.members));
     std::vector<chain::MemberStep> all;
-    for (ledger::StepAt& one : steps) all.push_back(std::move(one.step));
+    for (ledger::MemberStepAt& one : steps) all.push_back(std::move(one.step));
     return all;
 }
 

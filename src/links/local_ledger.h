@@ -12,7 +12,7 @@ namespace holdfast::links {
 Result<Report> report_on(const ledger::LedgerView& reader, const Hash32& bundle,
                          std::optional<Height> height = {});
 /// The other ledgers that this one knows, as of its newest block.
-std::map<Hash32, Followed> followed_by(const ledger::LedgerView& reader);
+std::map<Hash32, FollowStatus> followed_by(const ledger::LedgerView& reader);
 
 struct PaidCall {
     Bytes data;  ///< for the links contract
@@ -39,7 +39,7 @@ class LocalLedger : public LinkedLedger {
     Result<NewBundles> new_bundles(std::optional<Height> from) override;
     Result<std::vector<Report>> reports(const std::vector<Hash32>& bundles,
                                         std::optional<Height> height) override;
-    Result<std::map<Hash32, Followed>> followed() override;
+    Result<std::map<Hash32, FollowStatus>> followed() override;
     Result<chain::MemberSet> members() override;
     Result<std::vector<chain::MemberStep>> member_steps(const ledger::Link& known) override;
     Result<Bytes> encoded_genesis() override;

@@ -90,7 +90,7 @@ chain::BundleStatus Relayer::status_at(const Hash32& ledger) const {
 
 void Relayer::find_bundles() {
     if (only_) {
-        open_.try_emplace(only_->name(), Open{.bundle = *only_, .next = now_});
+        open_.try_emplace(only_->name(), PendingBundle{.bundle = *only_, .next = now_});
         return;
     }
     for (LinkedLedger* ledger : ledgers_.all()) {
@@ -109,13 +109,13 @@ Status Relayer::find_bundles_at(LinkedLedger& ledger) {
     source.next = found.next;
     for (chain::Bundle& bundle : found.bundles) {
         const Hash32 name = bundle.name();
-        open_.try_emplace(name, Open{.bundle = std::move(bundle), .next = now_});
+        open_.try_emplace(name, PendingBundle{.bundle = std::move(bundle), .next = now_});
     }
     if (now_ < source.list_at) return {};
     const auto all =
         TRY(ledger.open_bundles([this](const Hash32& name) { return open_.contains(name); }));
     for (const auto& [name, bundle] : all)
-        open_.try_emplace(name, Open{.bundle = bundle, .next = now_});
+        open_.try_emplace(name, PendingBundle{.bundle = bundle, .next = now_});
     source.list_at = now_ + list_interval;
     return {};
 }
@@ -148,13 +148,14 @@ void Relayer::read_reports() {
     }
 }
 
-const Followed* Relayer::followed(LinkedLedger& at, const Hash32& other) {
+const FollowStatus* Relayer::followed(LinkedLedger& at, const Hash32& other) {
     auto known = followed_.find(at.ledger());
     if (known == followed_.end()) {
         auto all = at.followed();
         if (!all) round_.problems.push_back({at.name(), all.error()});
-        known = followed_.emplace(at.ledger(), all ? std::move(*all) : std::map<Hash32, Followed>())
-                    .first;
+        known =
+            followed_.emplace(at.ledger(), all ? std::move(*all) : std::map<Hash32, FollowStatus>())
+                .first;
     }
     const auto found = known->second.find(other);
     return found == known->second.end() ? nullptr : &found->second;
@@ -167,7 +168,7 @@ void Relayer::read_work() {
         for (const auto& [name, report] : reports_[other->ledger()]) names.push_back(name);
         for (LinkedLedger* at : ledgers_.all()) {
             if (at == other) continue;
-            const Followed* known = followed(*at, other->ledger());
+            const FollowStatus* known = followed(*at, other->ledger());
             if (known != nullptr && known->tracked)
                 views_.emplace(Pair{at->ledger(), other->ledger()},
                                WorkRelayer::look(*known->tracked, *other, names));
@@ -177,21 +178,22 @@ void Relayer::read_work() {
     }
 }
 
-void Relayer::look_at(const Hash32& name, Open& open) {
+void Relayer::look_at(const Hash32& name, PendingBundle& open) {
     const Duration wait =
         ledgers_.is_own(open.bundle.coordinator()) ? wait_ : wait_ + neighbours_wait;
     for (const ledger::LinkStep& step : steps_of(name, open.bundle)) {
         const StepKey key{name, step.act, step.at, step.proof_from};
         seen_.insert(key);
-        const Due& due = due_.try_emplace(key, Due{.since = now_, .sent = {}}).first->second;
+        const SendTimer& due =
+            due_.try_emplace(key, SendTimer{.since = now_, .sent = {}}).first->second;
         const bool is_in_flight = due.sent && now_ < *due.sent + timeout_for(step.at);
         if (!is_in_flight && now_ >= due.since + wait) add_step(name, open.bundle, step);
     }
 }
 
 // While a step is due, the bundle is looked at each round.
-bool Relayer::rest(const Hash32& name, Open& open) const {
-    const auto first = seen_.lower_bound({name, ledger::LinkAct{}, Hash32{}, Hash32{}});
+bool Relayer::rest(const Hash32& name, PendingBundle& open) const {
+    const auto first = seen_.lower_bound({name, ledger::RelayAction{}, Hash32{}, Hash32{}});
     if (only_ || (first != seen_.end() && std::get<0>(*first) == name)) return false;
     // Those that are away may still need steps; those that were never here are not our concern.
     auto ledgers = open.bundle.participants();
@@ -223,7 +225,7 @@ bool Relayer::rest(const Hash32& name, Open& open) const {
 
 // A vote counts as due for as long as it is stuck.
 bool Relayer::is_vote_stuck(const Hash32& name, const Hash32& at, const Hash32& of) {
-    const StepKey key{name, ledger::LinkAct::vote, at, of};
+    const StepKey key{name, ledger::RelayAction::vote, at, of};
     const auto due = due_.find(key);
     if (due == due_.end() || now_ < due->second.since + vote_attempts * timeout_for(at))
         return false;
@@ -257,9 +259,9 @@ std::vector<ledger::LinkStep> Relayer::steps_of(const Hash32& name, const chain:
         }
         for (auto& [ledger, part] : known) part.is_provable = !is_vote_stuck(name, at, ledger);
         for (const ledger::LinkStep& step : ledger::next_steps(bundle, known))
-            if (step.at == at && step.act != ledger::LinkAct::forget) found.push_back(step);
+            if (step.at == at && step.act != ledger::RelayAction::forget) found.push_back(step);
         for (const ledger::LinkStep& step : ledger::next_steps(bundle, final))
-            if (step.at == at && step.act == ledger::LinkAct::forget) found.push_back(step);
+            if (step.at == at && step.act == ledger::RelayAction::forget) found.push_back(step);
         for (const ledger::LinkStep& step : ledger::next_steps(bundle, newest))
             if (step.at == at && views_.contains({at, step.proof_from}) &&
                 std::ranges::find(found, step) == found.end())
@@ -274,7 +276,7 @@ void Relayer::add_step(const Hash32& name, const chain::Bundle& bundle,
     LinkedLedger* at = ledgers_.find(step.at);
     LinkedLedger* source = step.proof_from.is_zero() ? nullptr : ledgers_.find(step.proof_from);
     if (at == nullptr || (source == nullptr && !step.proof_from.is_zero())) return;
-    if (step.act == ledger::LinkAct::prepare || step.act == ledger::LinkAct::acknowledge)
+    if (step.act == ledger::RelayAction::prepare || step.act == ledger::RelayAction::acknowledge)
         introduce_sources(bundle, *at);
     chain::StorageProof statement;
     if (const auto view = views_.find({step.at, step.proof_from}); view != views_.end()) {
@@ -303,7 +305,7 @@ void Relayer::introduce_sources(const chain::Bundle& bundle, LinkedLedger& at) {
 }
 
 bool Relayer::is_followed(LinkedLedger& at, LinkedLedger& of, const Hash32& members) {
-    const Followed* known = followed(at, of.ledger());
+    const FollowStatus* known = followed(at, of.ledger());
     if (known != nullptr && known->link.members == members) return true;
     // The steps that wait for it are taken in a later round.
     if (!updated_pairs_.emplace(at.ledger(), of.ledger()).second) return false;
@@ -347,7 +349,7 @@ void Relayer::follow_all() {
         const auto members = of->members();
         if (!members) continue;
         for (LinkedLedger* at : ledgers_.all()) {
-            const Followed* known = at == of ? nullptr : followed(*at, of->ledger());
+            const FollowStatus* known = at == of ? nullptr : followed(*at, of->ledger());
             if (known != nullptr && known->link.members != members->hash() &&
                 updated_pairs_.emplace(at->ledger(), of->ledger()).second)
                 send_member_step(*at, *of, known->link);
@@ -384,7 +386,7 @@ void Relayer::send() {
         if (at == nullptr) continue;
         // After a ledger has forgotten a bundle, it cannot tell whether it had lost another one.
         std::ranges::stable_partition(calls, [](const Call& call) {
-            return !call.step || std::get<1>(*call.step) != ledger::LinkAct::forget;
+            return !call.step || std::get<1>(*call.step) != ledger::RelayAction::forget;
         });
         std::vector<Bytes> data;
         for (Call& call : calls) data.push_back(std::move(call.data));

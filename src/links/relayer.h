@@ -38,9 +38,9 @@ class Relayer {
     [[nodiscard]] chain::BundleStatus status_at(const Hash32& ledger) const;
 
   private:
-    using StepKey = std::tuple<Hash32, ledger::LinkAct, Hash32, Hash32>;
+    using StepKey = std::tuple<Hash32, ledger::RelayAction, Hash32, Hash32>;
     using Pair = std::pair<Hash32, Hash32>;  ///< who follows, and whom
-    struct Open {
+    struct PendingBundle {
         chain::Bundle bundle;
         Instant next;  ///< when to ask about it again
     };
@@ -49,7 +49,7 @@ class Relayer {
         Instant list_at;             ///< when to ask for all of them again
         Instant time_at;             ///< when to ask for its time again
     };
-    struct Due {
+    struct SendTimer {
         Instant since;
         std::optional<Instant> sent;
     };
@@ -64,9 +64,9 @@ class Relayer {
     Status wake_late_bundles(LinkedLedger& ledger);
     void read_reports();
     void read_work();
-    void look_at(const Hash32& name, Open& open);
+    void look_at(const Hash32& name, PendingBundle& open);
     /// There is nothing to do for this bundle: when to ask again. True: never.
-    bool rest(const Hash32& name, Open& open) const;
+    bool rest(const Hash32& name, PendingBundle& open) const;
     [[nodiscard]] std::vector<ledger::LinkStep> steps_of(const Hash32& name,
                                                          const chain::Bundle& bundle);
     /// The coordinator has not accepted the vote of `of` for long.
@@ -79,7 +79,7 @@ class Relayer {
     void report_unknown(const LinkedLedger& at, const LinkedLedger& other);
     void send_member_step(LinkedLedger& at, LinkedLedger& of, const ledger::Link& known);
     /// As `at` follows the other one, asked once a round. Null: it does not know it, or is away.
-    const Followed* followed(LinkedLedger& at, const Hash32& other);
+    const FollowStatus* followed(LinkedLedger& at, const Hash32& other);
     /// Keeps ledgers close behind each other's members, so that a payment need not wait for it.
     void follow_all();
     void show_work();
@@ -90,9 +90,9 @@ class Relayer {
     Ledgers& ledgers_;
     Duration wait_;
     std::optional<chain::Bundle> only_;
-    std::map<Hash32, Open> open_;       ///< by name
-    std::map<Hash32, Source> sources_;  ///< by ledger
-    std::map<StepKey, Due> due_;
+    std::map<Hash32, PendingBundle> open_;  ///< by name
+    std::map<Hash32, Source> sources_;      ///< by ledger
+    std::map<StepKey, SendTimer> due_;
     WorkRelayer work_;
     std::map<Pair, Instant> follow_again_;
     Instant follow_at_;
@@ -101,8 +101,8 @@ class Relayer {
     Instant now_;
     Round round_;
     std::set<StepKey> seen_;
-    std::map<Hash32, std::map<Hash32, Report>> reports_;     ///< by ledger and bundle
-    std::map<Hash32, std::map<Hash32, Followed>> followed_;  ///< by ledger
+    std::map<Hash32, std::map<Hash32, Report>> reports_;         ///< by ledger and bundle
+    std::map<Hash32, std::map<Hash32, FollowStatus>> followed_;  ///< by ledger
     std::map<Pair, WorkRelayer::View> views_;
     std::set<Pair> updated_pairs_;
     std::map<Hash32, std::vector<Call>> calls_;  ///< by ledger

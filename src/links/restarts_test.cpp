@@ -439,7 +439,7 @@ TEST_F(Restarts, OneRoundFollowsManyChangesOfMembers) {
     for (int times = 0; times < 5; ++times) branch.restart_from(branch.back_up());
     std::vector<chain::MemberStep> steps;
     const auto found = ledger::member_steps(branch.chain.reader(), {}).value();
-    for (const ledger::StepAt& one : found) steps.push_back(one.step);
+    for (const ledger::MemberStepAt& one : found) steps.push_back(one.step);
     ASSERT_EQ(steps.size(), 5U);
     ASSERT_TRUE(bank.call(ann, ledger::encode_follow(branch.id, steps[0])));
     EXPECT_FALSE(

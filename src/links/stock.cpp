@@ -10,9 +10,9 @@
 namespace holdfast::links {
 namespace {
 
-Result<ledger::Spread> spread_at(LinkedLedger& at) {
+Result<ledger::PartitionMap> spread_at(LinkedLedger& at) {
     Status requested;
-    ledger::Spread spread = ledger::read_spread([&](const Hash32& key) {
+    ledger::PartitionMap spread = ledger::read_spread([&](const Hash32& key) {
         const auto slot = at.slot(key);
         if (!slot) requested = std::unexpected(slot.error());
         return slot.value_or(U256{});
@@ -31,9 +31,9 @@ Result<U256> paid_out_at(LinkedLedger& at, const Hash32& asset) {
 
 }  // namespace
 
-Result<std::optional<Stock>> Stock::between(LinkedLedger& one, LinkedLedger& other,
-                                            const Hash32& asset,
-                                            std::span<LinkedLedger* const> all) {
+Result<std::optional<CrossLedgerBalance>> CrossLedgerBalance::between(
+    LinkedLedger& one, LinkedLedger& other, const Hash32& asset,
+    std::span<LinkedLedger* const> all) {
     const auto named = [&](const Hash32& name) -> LinkedLedger* {
         const auto found = std::ranges::find(all, name, &LinkedLedger::ledger);
         return found == all.end() ? nullptr : *found;
@@ -55,11 +55,12 @@ Result<std::optional<Stock>> Stock::between(LinkedLedger& one, LinkedLedger& oth
         const U256 steward = TRY(at->slot(ledger::steward_slot()));
         if (!steward.is_zero() && TRY(at->money()) == asset) return std::nullopt;
     }
-    return Stock(asset, is_part ? ledger::parts_account() : far.ledger(), std::move(ledgers));
+    return CrossLedgerBalance(asset, is_part ? ledger::parts_account() : far.ledger(),
+                              std::move(ledgers));
 }
 
-Result<std::vector<U256>> Stock::read() const {
-    const U256 sent = TRY(ledgers_.front()->slot(ledger::there_slot(holder_, asset_)));
+Result<std::vector<U256>> CrossLedgerBalance::read() const {
+    const U256 sent = TRY(ledgers_.front()->slot(ledger::remote_balance_slot(holder_, asset_)));
     std::vector<U256> numbers{U256{} - sent};
     for (LinkedLedger* at : std::span(ledgers_).subspan(1))
         numbers.push_back(TRY(paid_out_at(*at, asset_)));

@@ -9,14 +9,14 @@
 
 namespace holdfast::links {
 
-class Stock {
+class CrossLedgerBalance {
   public:
     /// Of `asset`, where it passes between these two. `all`: in which their other parts are found.
     /// Null: it cannot be counted, because a part is not among them, or genesis allows money to
     /// come from elsewhere.
-    static Result<std::optional<Stock>> between(LinkedLedger& one, LinkedLedger& other,
-                                                const Hash32& asset,
-                                                std::span<LinkedLedger* const> all);
+    static Result<std::optional<CrossLedgerBalance>> between(LinkedLedger& one, LinkedLedger& other,
+                                                             const Hash32& asset,
+                                                             std::span<LinkedLedger* const> all);
 
     /// First the one that the money began on.
     [[nodiscard]] const std::vector<LinkedLedger*>& ledgers() const { return ledgers_; }
@@ -25,7 +25,8 @@ class Stock {
     [[nodiscard]] Result<std::vector<U256>> read() const;
 
   private:
-    Stock(const Hash32& asset, const Hash32& holder, std::vector<LinkedLedger*> ledgers)
+    CrossLedgerBalance(const Hash32& asset, const Hash32& holder,
+                       std::vector<LinkedLedger*> ledgers)
         : asset_(asset), holder_(holder), ledgers_(std::move(ledgers)) {}
 
     Hash32 asset_;

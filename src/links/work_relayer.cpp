@@ -33,7 +33,7 @@ void WorkRelayer::want(const LinkedLedger& at, const LinkedLedger& other,
         .status = status, .since = status == chain::BundleStatus::unknown ? bundle.deadline : 0};
 }
 
-bool WorkRelayer::is_proven_by(LinkedLedger& other, const std::map<Hash32, Wanted>& wanted,
+bool WorkRelayer::is_proven_by(LinkedLedger& other, const std::map<Hash32, WantedProof>& wanted,
                                Height height) {
     if (height == Height{}) return false;
     std::vector<Hash32> bundles;
@@ -90,7 +90,8 @@ Result<std::optional<Bytes>> WorkRelayer::next_call(LinkedLedger& at, LinkedLedg
         due_.erase(pair);
         return std::optional<Bytes>();
     }
-    Due& due = due_.try_emplace(pair, Due{.since = now, .sent = {}, .work = {}}).first->second;
+    SendTimer& due =
+        due_.try_emplace(pair, SendTimer{.since = now, .sent = {}, .work = {}}).first->second;
     const bool is_in_flight = due.sent && due.work == tracked.work && now < *due.sent + timeout;
     const uint64_t on_trial = from - tracked.milestones[tracked.final].height;
     if (is_in_flight || now < due.since + wait_ || on_trial >= pow::run_headers_max)

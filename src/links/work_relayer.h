@@ -32,12 +32,12 @@ class WorkRelayer {
 
   private:
     using Pair = std::pair<Hash32, Hash32>;  ///< who follows, and whom
-    struct Due {
+    struct SendTimer {
         Instant since;
         std::optional<Instant> sent;
         U256 work;  ///< that was known then
     };
-    struct Wanted {
+    struct WantedProof {
         chain::BundleStatus status = chain::BundleStatus::unknown;
         uint64_t since = 0;  ///< for `unknown`: it counts only from the deadline on
     };
@@ -45,11 +45,12 @@ class WorkRelayer {
                               const ledger::TrackedChain& tracked, Height head);
     /// Once a chain up to `height` is final, it proves everything that is wanted.
     [[nodiscard]] static bool is_proven_by(LinkedLedger& other,
-                                           const std::map<Hash32, Wanted>& wanted, Height height);
+                                           const std::map<Hash32, WantedProof>& wanted,
+                                           Height height);
 
     Duration wait_;
-    std::map<Pair, std::map<Hash32, Wanted>> wanted_;  ///< by bundle, in this round
-    std::map<Pair, Due> due_;
+    std::map<Pair, std::map<Hash32, WantedProof>> wanted_;  ///< by bundle, in this round
+    std::map<Pair, SendTimer> due_;
 };
 
 }  // namespace holdfast::links

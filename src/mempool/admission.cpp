@@ -101,10 +101,10 @@ Status Mempool::Impl::make_space(const Entry& entry, const chain::Account& accou
         // Transactions that cannot pay the base fee are evicted first, whatever their tip.
         const bool stuck = tail_caps.begin()->price < base_fee && entry.cap() >= base_fee;
         Sender& victim = stuck ? *tail_caps.begin()->sender : *tails.begin()->sender;
-        Worth worth{.ready = nonce == account.nonce,
-                    .tip = entry.tip(),
-                    .cap = entry.cap(),
-                    .senders_count = 1};
+        EvictionRank worth{.ready = nonce == account.nonce,
+                           .tip = entry.tip(),
+                           .cap = entry.cap(),
+                           .senders_count = 1};
         if (const auto own = senders.find(address); own != senders.end()) {
             const Sender& sender = own->second;
             worth.ready = nonce <= sender.nonce + sender.ready;

@@ -7,7 +7,7 @@
 
 namespace holdfast::mempool {
 
-bool Worth::below(const Worth& other) const {
+bool EvictionRank::below(const EvictionRank& other) const {
     if (ready != other.ready) return !ready;
     if (const auto order = tip <=> other.tip; order != 0) return order < 0;
     if (const auto order = cap <=> other.cap; order != 0) return order < 0;
@@ -137,12 +137,12 @@ void Mempool::Impl::index_tail(Sender& sender) {
     }
     if (sender.entries.empty()) return;
     const Entry& entry = sender.entries.rbegin()->second;
-    sender.tail = Worth{.ready = sender.ready == sender.entries.size(),
-                        .tip = entry.tip(),
-                        .cap = entry.cap(),
-                        .senders_count = sender.entries.size(),
-                        .sequence = entry.sequence,
-                        .sender = &sender};
+    sender.tail = EvictionRank{.ready = sender.ready == sender.entries.size(),
+                               .tip = entry.tip(),
+                               .cap = entry.cap(),
+                               .senders_count = sender.entries.size(),
+                               .sequence = entry.sequence,
+                               .sender = &sender};
     tails.insert(*sender.tail);
     tail_caps.insert({entry.cap(), entry.sequence, &sender});
 }

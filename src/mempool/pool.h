@@ -40,26 +40,26 @@ struct Entry {
 struct Sender;
 
 /// A price and its sender. The older one wins a tie.
-struct Priced {
+struct PriceKey {
     U256 price;
     uint64_t sequence = 0;
     Sender* sender = nullptr;
 };
 struct HighestFirst {
-    bool operator()(const Priced& a, const Priced& b) const {
+    bool operator()(const PriceKey& a, const PriceKey& b) const {
         if (const auto order = a.price <=> b.price; order != 0) return order > 0;
         return a.sequence < b.sequence;
     }
 };
 struct LowestFirst {
-    bool operator()(const Priced& a, const Priced& b) const {
+    bool operator()(const PriceKey& a, const PriceKey& b) const {
         if (const auto order = a.price <=> b.price; order != 0) return order < 0;
         return a.sequence < b.sequence;
     }
 };
 
 /// How much a tail is worth. The least is evicted first.
-struct Worth {
+struct EvictionRank {
     bool ready = false;  ///< no gap before it
     U256 tip;
     U256 cap;
@@ -67,10 +67,10 @@ struct Worth {
     uint64_t sequence = 0;
     Sender* sender = nullptr;
 
-    [[nodiscard]] bool below(const Worth& other) const;
+    [[nodiscard]] bool below(const EvictionRank& other) const;
 };
 struct LeastFirst {
-    bool operator()(const Worth& a, const Worth& b) const {
+    bool operator()(const EvictionRank& a, const EvictionRank& b) const {
         if (a.below(b)) return true;
         if (b.below(a)) return false;
         return a.sequence > b.sequence;
@@ -90,7 +90,7 @@ struct Sender {
     std::optional<uint64_t> head;  ///< sequence of the indexed head
     U256 head_tip, head_cap;
     bool head_limited = false;  ///< by its cap
-    std::optional<Worth> tail;
+    std::optional<EvictionRank> tail;
 };
 
 /// The reason for a transaction whose nonce `successor` has taken.
@@ -142,12 +142,12 @@ struct Mempool::Impl {
     };
     std::unordered_map<Address, Sender, SeededHasher> senders;
     std::unordered_map<Hash32, PoolPosition, SeededHasher> by_hash;
-    std::set<Priced, HighestFirst> full_tip_heads, limited_heads;
-    std::set<Priced, LowestFirst> thresholds;  ///< of all heads
+    std::set<PriceKey, HighestFirst> full_tip_heads, limited_heads;
+    std::set<PriceKey, LowestFirst> thresholds;  ///< of all heads
     /// Only a full pool needs the next two. They are dropped again when it is empty.
     bool has_tails = false;
-    std::set<Worth, LeastFirst> tails;
-    std::set<Priced, LowestFirst> tail_caps;
+    std::set<EvictionRank, LeastFirst> tails;
+    std::set<PriceKey, LowestFirst> tail_caps;
     struct Dropped {
         Error reason;
         uint64_t sequence = 0;

@@ -269,7 +269,7 @@ void Intake::on_executed(const ledger::Executed& executed) {
         for (const TransactionPtr& one : pool_.all()) waiting.push_back(one->sender);
         pool_.executed({}, context_.next_base_fee, waiting);
     }
-    for (const ledger::LeftOut& left_out : executed.left_out)
+    for (const ledger::SkippedTransaction& left_out : executed.left_out)
         if (!left_out.may_fit_later) pool_.drop(left_out.transaction->hash, left_out.reason);
 }
 

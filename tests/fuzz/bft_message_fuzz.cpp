@@ -45,7 +45,7 @@ const bft::Config& config() {
 
 consensus::Members founders() {
     consensus::Members members{.epoch = 1, .voters = {}};
-    for (const chain::Turn& turn : fuzz::turns)
+    for (const chain::ProposerWeight& turn : fuzz::turns)
         members.voters.push_back(
             {.id = turn.id, .weight = turn.weight, .voting_key = key_of(turn.id)});
     return members;
@@ -235,7 +235,7 @@ class Maker {
                                               NodeId without) {
         if (!statement) return std::nullopt;
         bft::Certificate certificate{.statement = *statement, .signatures = {}};
-        for (const chain::Turn& turn : fuzz::turns)
+        for (const chain::ProposerWeight& turn : fuzz::turns)
             if (turn.id != without)
                 certificate.signatures.emplace_back(turn.id, crypto::NodeSignature{});
         return bft::Certified{std::move(certificate)};

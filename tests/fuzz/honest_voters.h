@@ -16,7 +16,7 @@
 namespace holdfast::fuzz {
 
 inline constexpr NodeId tested{1}, byzantine_node{4};
-inline constexpr std::array<chain::Turn, 4> turns{
+inline constexpr std::array<chain::ProposerWeight, 4> turns{
     {{.id = tested}, {.id = NodeId(2)}, {.id = NodeId(3)}, {.id = byzantine_node}}};
 
 class HonestVoters {

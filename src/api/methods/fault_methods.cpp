@@ -43,7 +43,7 @@ RpcResult method::faults(Service& service, const Call& /*call*/) {
         const auto header = reader.header(one.height);
         const auto extra = chain::extra_of(header.value_or(chain::Header{}));
         out.object().key("id").number(one.about.value);
-        out.key("condition").text(one.condition == chain::Condition::silent ? "silent" : "back");
+        out.key("condition").text(one.condition == chain::Reachability::silent ? "silent" : "back");
         out.key("block").number(one.height.value);
         out.key("timeMs").number(extra.value_or(chain::Extra{}).time_ms).end_object();
     }

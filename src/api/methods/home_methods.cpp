@@ -13,7 +13,7 @@ namespace holdfast::api::method {
 
 RpcResult parts(Service& service, const Call&, const ledger::LedgerView& reader) {
     const ledger::ReadSlot slots = ledger::links_slots(reader);
-    const ledger::Spread spread = ledger::read_spread(slots);
+    const ledger::PartitionMap spread = ledger::read_spread(slots);
     JsonOut out;
     if (spread.number == 0) return out.null().take();
     const Hash32 here = service.backend().genesis_hash();

@@ -154,7 +154,7 @@ RpcResult member_steps(Service&, const Call& call, const ledger::LedgerView& rea
     if (!steps) return rpc_fail(steps.error());
     JsonOut out;
     out.array();
-    for (const ledger::StepAt& one : *steps)
+    for (const ledger::MemberStepAt& one : *steps)
         out.object()
             .key("height")
             .number(one.height.value)

@@ -30,14 +30,14 @@ void write_values(JsonOut& out, const std::vector<chain::NamedValue>& values,
 
 RpcResult parameters(Service& service, const Call&, const ledger::LedgerView& reader) {
     const chain::Genesis& genesis = service.backend().genesis();
-    const chain::Terms first = chain::first_terms(genesis);
+    const chain::ChainParams first = chain::first_terms(genesis);
     const std::vector<ledger::Decision> decisions = ledger::decisions(reader);
     const Height next = reader.head().next();
     JsonOut out;
     out.object().key("block").number(next.value);
     out.key("decisions").number(decisions.size());
     write_values(out.key("first"), chain::values_of(first, genesis.engine), genesis.engine);
-    const chain::Terms now = ledger::terms_at(first, decisions, next, genesis.engine);
+    const chain::ChainParams now = ledger::terms_at(first, decisions, next, genesis.engine);
     write_values(out.key("now"), chain::values_of(now, genesis.engine), genesis.engine);
     out.key("later").array();
     for (const ledger::Decision& one : decisions) {

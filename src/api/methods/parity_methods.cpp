@@ -93,7 +93,7 @@ class Look {
     explicit Look(const Wanted& wanted) : wanted_(wanted) {}
 
     evm::Tracer* tracer() { return &calls_; }
-    ledger::LookAtChanges at_changes() {
+    ledger::StateDiffHook at_changes() {
         if (!wanted_.state) return {};
         return [this](const ledger::JournaledState& state, ledger::StateSource& before) {
             JsonOut out;
@@ -141,7 +141,7 @@ class CallsInARow {
         call.gas_limit = std::min(call.gas_limit, gas_left_);
         for (const auto& [address, account] : changed_) call.overrides.push_back(account);
         Look look(wanted);
-        const ledger::LookAtChanges at_changes = look.at_changes();
+        const ledger::StateDiffHook at_changes = look.at_changes();
         const auto result =
             ledger::simulate(reader_, service_.backend().genesis(), height_, call, look.tracer(),
                              [&](const ledger::JournaledState& state, ledger::StateSource& before) {

@@ -213,7 +213,7 @@ void Hub::on_block(const BlockPtr& executed) {
             log_index += executed->receipts[i].logs.size();
         }
         if (notified > 0) awaited_in_block_ = notified;
-        for (const ledger::LeftOut& left_out : executed->left_out)
+        for (const ledger::SkippedTransaction& left_out : executed->left_out)
             if (!left_out.may_fit_later)
                 notify_waiters(left_out.transaction->hash, rpc_fail(left_out.reason));
     }

@@ -62,8 +62,9 @@ class TestBackend : public Backend {
         }
         done(pending);
     }
-    void pooled_of(const Address& sender,
-                   std::function<void(Result<mempool::Mempool::OfSender>)> done) override {
+    void pooled_of(
+        const Address& sender,
+        std::function<void(Result<mempool::Mempool::SenderTransactions>)> done) override {
         look_at_pool(done, [&] { return pool_.of(sender); });
     }
     void pooled(std::function<void(Result<mempool::BySender>)> done) override {

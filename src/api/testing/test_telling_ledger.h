@@ -135,7 +135,7 @@ class PopulatedLedger : public ServerTest {
         run(payer, ledger::links_address(),
             ledger::encode_admit(chain::encode_genesis(second), {}));
 
-        const ledger::Spread spread{.number = 1, .parts = {{here, 0}, {there, 1}}};
+        const ledger::PartitionMap spread{.number = 1, .parts = {{here, 0}, {there, 1}}};
         const Hash32 text = chain::digest_of_text(ledger::spread_text(spread));
         run(payer, ledger::links_address(),
             ledger::encode_spread(spread, {crypto::sign(text, led::secret_key(1)).value(),

@@ -72,7 +72,7 @@ void Tracing::begin(const Address& beneficiary, const Address& sender,
     }
 }
 
-ledger::LookAtChanges Tracing::look() {
+ledger::StateDiffHook Tracing::look() {
     return [this](const ledger::JournaledState& state, ledger::StateSource& before) {
         for (Part& part : parts_)
             if (auto* const prestate = std::get_if<PrestateTracer>(&part))

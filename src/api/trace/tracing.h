@@ -28,7 +28,7 @@ class Tracing final : public evm::Tracer {
     /// Adds the accounts that every transaction uses.
     void begin(const Address& beneficiary, const Address& sender,
                const std::vector<chain::Authorization>& authorizations);
-    ledger::LookAtChanges look();
+    ledger::StateDiffHook look();
     /// False: the trace takes more than trace_bytes_max.
     [[nodiscard]] bool write(JsonOut& out, const TracedTransaction& transaction);
 

@@ -50,7 +50,7 @@ VaultParts::VaultParts(storage::Objects& vault, const VaultBackup* before, const
                        AddedBackup& made)
     : vault_(vault), cipher_(cipher), made_(made) {
     // With other ends, the sizes of the parts tell nothing about their content.
-    if (cipher != nullptr) hash_of_key_ = crypto::Sha256After(cipher->secret_for("ends").view());
+    if (cipher != nullptr) hash_of_key_ = crypto::PrefixedSha256(cipher->secret_for("ends").view());
     if (before == nullptr) return;
     if (before->encrypted) {
         // Otherwise a change there would spoil all later backups.

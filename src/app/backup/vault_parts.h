@@ -55,7 +55,7 @@ class VaultParts {
     size_t noted_parts_ = 0;                     ///< how many of them were noted
     std::map<Hash32, VaultRange> known_ranges_;  ///< by the labels of their manifests
     std::map<Hash32, bool> intact_;              ///< the parts that this backup has read or written
-    crypto::Sha256After hash_of_key_{{}};        ///< of a record; decides where chunks end
+    crypto::PrefixedSha256 hash_of_key_{{}};     ///< of a record; decides where chunks end
     Bytes chunk_;
     ArchivedRanges archived_;
 };

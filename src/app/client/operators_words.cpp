@@ -38,7 +38,7 @@ Status check_enough(RpcClient& client, const std::string& text,
     const chain::QuorumRule rule = chain::quorum_rule_of(engine.value_or(chain::EngineKind::bft));
     const auto approved =
         chain::approving_operators(chain::digest_of_text(text), approvals, members);
-    if (chain::are_enough(approved, members, rule)) return {};
+    if (chain::is_operator_quorum(approved, members, rule)) return {};
     std::string others;
     for (const chain::Member& member : members.members)
         if (member.weight > 0 &&

@@ -47,7 +47,7 @@ struct ParameterEffect {
     std::string size;
 };
 
-std::vector<ParameterEffect> parameter_effects(const chain::Terms& terms,
+std::vector<ParameterEffect> parameter_effects(const chain::ChainParams& terms,
                                                chain::EngineKind engine) {
     constexpr uint64_t transfer_gas = 21'000;
     constexpr uint64_t slow_gas_per_ms = 10'000;
@@ -60,7 +60,7 @@ std::vector<ParameterEffect> parameter_effects(const chain::Terms& terms,
     const uint64_t pause_ms =
         2 * (engine == chain::EngineKind::bft ? terms.delta_ms : parameters.election_timeout_ms);
     return {
-        {"a transfer burns at least", amount_text(chain::lasting_fee(fees) * U256(transfer_gas))},
+        {"a transfer burns at least", amount_text(chain::idle_base_fee(fees) * U256(transfer_gas))},
         {"a full block raises the fee by", fmt::format("{}%", rise_percent)},
         {"at 10 million gas a second, a full block takes",
          seconds_of_ms(chain::usable_gas(terms.gas_limit) / slow_gas_per_ms)},
@@ -90,7 +90,7 @@ Result<LedgerTerms> read_ledger_terms(const boost::json::value& response,
     return terms;
 }
 
-std::string effects_text(const chain::Terms& before, const chain::Terms& after,
+std::string effects_text(const chain::ChainParams& before, const chain::ChainParams& after,
                          chain::EngineKind engine) {
     const auto earlier = parameter_effects(before, engine);
     const auto later = parameter_effects(after, engine);

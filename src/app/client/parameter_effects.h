@@ -12,7 +12,7 @@ namespace holdfast::app {
 
 /// The terms of the next block, and the decisions for later ones.
 struct LedgerTerms {
-    chain::Terms now;
+    chain::ChainParams now;
     std::vector<ledger::Decision> later;
 };
 /// From an answer to holdfast_parameters. Leaves out parameters that this program does not know.
@@ -20,7 +20,7 @@ struct LedgerTerms {
 Result<LedgerTerms> read_ledger_terms(const boost::json::value& response, chain::EngineKind engine);
 
 /// One line for each effect that differs.
-std::string effects_text(const chain::Terms& before, const chain::Terms& after,
+std::string effects_text(const chain::ChainParams& before, const chain::ChainParams& after,
                          chain::EngineKind engine);
 
 }  // namespace holdfast::app

@@ -48,7 +48,7 @@ Result<std::vector<RightsHolder>> fetch_holders(RpcClient& client, uint64_t list
     return holders;
 }
 
-Result<chain::AccessListEntry> make_stamp(RpcClient& client, const ledger::Stamped& what,
+Result<chain::AccessListEntry> make_stamp(RpcClient& client, const ledger::StampInput& what,
                                           uint64_t gas_limit) {
     const auto in_force = TRY(fetch_rights(client));
     const ledger::Quota& quota = in_force.rules.quota;

@@ -30,7 +30,7 @@ Result<std::vector<RightsHolder>> fetch_holders(RpcClient& client, uint64_t list
 
 /// Computes a stamp, which may take seconds. Errors: errc::rights_argument if the ledger accepts no
 /// stamps.
-Result<chain::AccessListEntry> make_stamp(RpcClient& client, const ledger::Stamped& what,
+Result<chain::AccessListEntry> make_stamp(RpcClient& client, const ledger::StampInput& what,
                                           uint64_t gas_limit);
 
 /// The hash of the genesis, which approvals contain.

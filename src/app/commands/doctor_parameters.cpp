@@ -19,8 +19,9 @@ std::vector<Diagnosis> examine_parameters(RpcClient& client, const boost::json::
     const auto terms = read_ledger_terms(*response, engine);
     if (!terms) return {};
     std::vector<Diagnosis> all;
-    const auto report = [&](const std::vector<chain::Excess>& excesses, const std::string& when) {
-        for (const chain::Excess& one : excesses)
+    const auto report = [&](const std::vector<chain::LimitViolation>& excesses,
+                            const std::string& when) {
+        for (const chain::LimitViolation& one : excesses)
             all.push_back(
                 {.subject = "parameters",
                  .health = Health::warning,
@@ -33,9 +34,9 @@ std::vector<Diagnosis> examine_parameters(RpcClient& client, const boost::json::
     report(chain::excesses_of(terms->now, engine), "");
     std::set<Height> blocks;
     for (const ledger::Decision& one : terms->later) blocks.insert(one.from);
-    chain::Terms before = terms->now;
+    chain::ChainParams before = terms->now;
     for (const Height block : blocks) {
-        const chain::Terms then = ledger::terms_at(terms->now, terms->later, block, engine);
+        const chain::ChainParams then = ledger::terms_at(terms->now, terms->later, block, engine);
         report(chain::new_excesses(before, then, engine), fmt::format("from block {} on, ", block));
         before = then;
     }

@@ -101,7 +101,7 @@ Result<ExitCode> show_parts(const LinkArguments& options) {
 Status decide_parts(const LinkArguments& options, const LinkedNodes& nodes) {
     auto parts = TRY(typed_parts(options, nodes));
     const auto last = TRY(last_decision(nodes));
-    const ledger::Spread spread{.number = last + 1, .parts = std::move(parts)};
+    const ledger::PartitionMap spread{.number = last + 1, .parts = std::move(parts)};
     const std::string text = ledger::spread_text(spread);
     const auto collected =
         TRY(collect_approvals(text, options.approvals, options.keys, errc::link_argument));

@@ -132,19 +132,19 @@ Result<std::set<NodeId>> fetch_signers(RpcClient& client, const crypto::AccountK
 /// voids all later proofs. The member that leaves cannot sign it: it may not post any more.
 Status check_private_removal(RpcClient& client, const crypto::AccountKey& key, uint64_t wait_ms,
                              const chain::MemberSet& members, NodeId leaving) {
-    const auto are_enough = [&](const auto& signs) {
+    const auto is_operator_quorum = [&](const auto& signs) {
         uint64_t weight = 0;
         for (const chain::Member& one : members.members)
             if (one.id != leaving && signs(one.id)) weight += one.weight;
         return chain::is_quorum(weight, members.total_weight(), chain::QuorumRule::majority);
     };
-    if (!are_enough([](NodeId) { return true; }))
+    if (!is_operator_quorum([](NodeId) { return true; }))
         return fail(
             errc::too_few_sign,
             fmt::format("member {} cannot sign its own removal, and the others are no majority",
                         leaving));
     const auto signers = TRY(fetch_signers(client, key, wait_ms));
-    if (are_enough([&](NodeId id) { return signers.contains(id); })) return {};
+    if (is_operator_quorum([&](NodeId id) { return signers.contains(id); })) return {};
     return fail(errc::too_few_sign,
                 fmt::format("the newest certificate needs the signature of member {}", leaving));
 }

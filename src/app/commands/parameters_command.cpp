@@ -69,15 +69,16 @@ Status check_fee_reserve(RpcClient& client, const U256& fee) {
 /// Refuses what rules 8 refuse, under older rules too. Prints the effects of the rest.
 Status check_effects(RpcClient& client, const LedgerTerms& terms, const ledger::Decision& decision,
                      chain::EngineKind engine) {
-    const ledger::DecisionHarm harm = ledger::harm_of(terms.now, terms.later, decision, engine);
+    const ledger::DecisionRisks harm = ledger::harm_of(terms.now, terms.later, decision, engine);
     if (!harm.excesses.empty()) {
-        const chain::Excess& first = harm.excesses.front();
+        const chain::LimitViolation& first = harm.excesses.front();
         return fail(errc::parameters_invalid,
                     fmt::format("{} {}; choose a value within the limit", first.name, first.why));
     }
     if (!harm.raised_fee.is_zero()) TRY(check_fee_reserve(client, harm.raised_fee));
-    const chain::Terms before = ledger::terms_at(terms.now, terms.later, decision.from, engine);
-    const chain::Terms after = ledger::terms_at(before, {decision}, decision.from, engine);
+    const chain::ChainParams before =
+        ledger::terms_at(terms.now, terms.later, decision.from, engine);
+    const chain::ChainParams after = ledger::terms_at(before, {decision}, decision.from, engine);
     fmt::print(stderr, "{}", effects_text(before, after, engine));
     return {};
 }

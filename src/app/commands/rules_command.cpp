@@ -157,7 +157,7 @@ Result<ledger::RulesVote> gather(const RulesArguments& options, const Electorate
     }
     const auto operators =
         ledger::approving_operators(vote, electorate.members, electorate.genesis);
-    if (!ledger::are_enough(operators, electorate.members, electorate.rules.quorum_rule()))
+    if (!ledger::is_operator_quorum(operators, electorate.members, electorate.rules.quorum_rule()))
         return fail(errc::rules_not_enough,
                     fmt::format("approved by {} so far, but {} are needed; each of the others must "
                                 "run: holdfast rules approve --number {} --until {} --key KEY",

@@ -33,7 +33,7 @@ class AccountReader {
         if (error_) return;
         if (age_ == chain::LedgerAge::begins)
             if (const auto problem = problem_with_account(json)) return refuse(name, *problem);
-        ledger::AccountFromElsewhere account;
+        ledger::ImportedAccount account;
         const auto key = key_of(name, json);
         if (!key) return refuse(name, "has neither an address nor a key");
         account.key = *key;

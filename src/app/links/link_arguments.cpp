@@ -68,7 +68,7 @@ namespace {
 
 /// Proof of work names no restarts. It has had one if it has another final block where `followed`
 /// has its newest final one. That block's checkpoint then names the restart.
-Result<std::optional<ClosedLink>> closed_work_link(const links::Followed& followed,
+Result<std::optional<ClosedLink>> closed_work_link(const links::FollowStatus& followed,
                                                    LinkedNode& other) {
     const ledger::Link& known = followed.link;
     if (known.height == Height{}) return std::nullopt;

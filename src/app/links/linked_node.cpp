@@ -246,16 +246,17 @@ Result<std::vector<links::Report>> LinkedNode::reports(const std::vector<Hash32>
     return all;
 }
 
-Result<std::map<Hash32, links::Followed>> LinkedNode::followed() {
+Result<std::map<Hash32, links::FollowStatus>> LinkedNode::followed() {
     const auto response = TRY(client_.call("holdfast_linkedLedgers"));
     if (!response.is_array()) return malformed(client_, "no list of ledgers");
-    std::map<Hash32, links::Followed> all;
+    std::map<Hash32, links::FollowStatus> all;
     for (const json::value& one : response.get_array()) {
-        links::Followed followed{.link = {.engine = chain::engine_kind_from(text_at(one, "/engine"))
-                                                        .value_or(chain::EngineKind::bft),
-                                          .height = Height(number_at(one, "/height")),
-                                          .members = hash_at(one, "/members"),
-                                          .instance = {}}};
+        links::FollowStatus followed{
+            .link = {.engine = chain::engine_kind_from(text_at(one, "/engine"))
+                                   .value_or(chain::EngineKind::bft),
+                     .height = Height(number_at(one, "/height")),
+                     .members = hash_at(one, "/members"),
+                     .instance = {}}};
         if (const json::array& milestones = list_at(one, "/milestones"); !milestones.empty())
             followed.tracked = tracked_chain_in(one, milestones);
         all.emplace(hash_at(one, "/ledger"), std::move(followed));

@@ -58,7 +58,7 @@ class LinkedNode final : public links::LinkedLedger {
     Result<links::NewBundles> new_bundles(std::optional<Height> from) override;
     Result<std::vector<links::Report>> reports(const std::vector<Hash32>& bundles,
                                                std::optional<Height> height = {}) override;
-    Result<std::map<Hash32, links::Followed>> followed() override;
+    Result<std::map<Hash32, links::FollowStatus>> followed() override;
     Result<chain::MemberSet> members() override;
     Result<std::vector<chain::MemberStep>> member_steps(const ledger::Link& known) override;
     Result<Bytes> encoded_genesis() override;

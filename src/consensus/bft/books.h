@@ -13,7 +13,7 @@ namespace holdfast::bft {
 struct Epoch {
     uint64_t number = 0;
     consensus::Members members;
-    std::vector<chain::Turn> turns;
+    std::vector<chain::ProposerWeight> turns;
     consensus::Weight whole = 0;
 
     Epoch() = default;

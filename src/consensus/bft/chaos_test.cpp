@@ -232,7 +232,7 @@ struct Totals {
 
 Totals run_all(consensus::Seeds seeds, Chaos::DishonestMembers byzantine,
                Chaos::Size size = Chaos::Size::several) {
-    crypto::remember_verdicts();
+    crypto::enable_signature_cache();
     Totals totals;
     for (uint64_t seed = seeds.first; seed < seeds.first + seeds.count; ++seed) {
         SCOPED_TRACE(fmt::format("HOLDFAST_SEED={}", seed));

@@ -142,7 +142,7 @@ Status check_ommers(const Block& block, const ledger::LedgerView& chain, const F
         const Height height(number - age);
         const auto stored_rest = chain.checkpoint(height);
         for (const Bytes& ommer :
-             decode_rest(stored_rest.value_or(Bytes{})).value_or(BlockRest{}).ommers)
+             decode_rest(stored_rest.value_or(Bytes{})).value_or(BlockExtras{}).ommers)
             known.insert(crypto::keccak256(ommer));
         ancestors.emplace(chain.block_hash(height).value_or(Hash32{}),
                           chain.header(height).value_or(chain::Header{}));

@@ -37,7 +37,7 @@ uint64_t blob_gas_in(const std::vector<Bytes>& transactions) {
 }
 
 /// The part that is known before execution.
-Result<Block> begin_block(const chain::Header& parent, const Forks& forks, BlockWish wish) {
+Result<Block> begin_block(const chain::Header& parent, const Forks& forks, PayloadAttributes wish) {
     Block block;
     chain::Header& header = block.header;
     header.parent_hash = wish.parent;
@@ -85,7 +85,7 @@ U256 value_of(const Block& block, const std::vector<TransactionPtr>& transaction
 }  // namespace
 
 Result<BuiltBlock> build_block(const ledger::LedgerView& reader, const Forks& forks,
-                               BlockWish wish) {
+                               PayloadAttributes wish) {
     const auto height = reader.height_of(wish.parent);
     const auto parent = height ? reader.header(*height) : std::nullopt;
     if (!parent || *height < reader.oldest_proof())

@@ -12,7 +12,7 @@ inline constexpr Errc block_refused{"explore.block_refused"};  ///< it would bre
 }  // namespace errc
 
 /// What the proposer of a block decides.
-struct BlockWish {
+struct PayloadAttributes {
     Hash32 parent;
     uint64_t timestamp = 0;
     Hash32 prev_randao;
@@ -31,6 +31,6 @@ struct BuiltBlock {
 
 /// Errors: errc::block_refused, ledger::errc::unknown_height.
 Result<BuiltBlock> build_block(const ledger::LedgerView& reader, const Forks& forks,
-                               BlockWish wish);
+                               PayloadAttributes wish);
 
 }  // namespace holdfast::ethereum

@@ -16,7 +16,7 @@ using api::JsonOut;
 
 constexpr size_t extra_bytes_max = 32;
 
-std::string read_attributes(const json::object& object, BlockWish& into) {
+std::string read_attributes(const json::object& object, PayloadAttributes& into) {
     std::string problem = scalar::check_names(object,
                                               {"timestamp", "prevRandao", "suggestedFeeRecipient",
                                                "withdrawals", "parentBeaconBlockRoot"},
@@ -49,8 +49,8 @@ std::string read_transactions(const json::value* value, std::vector<Bytes>& into
     return {};
 }
 
-std::expected<BlockWish, api::RpcError> read_wish(const api::Params& params) {
-    BlockWish wish;
+std::expected<PayloadAttributes, api::RpcError> read_payload_attributes(const api::Params& params) {
+    PayloadAttributes wish;
     const auto parent = params.hash(0);
     if (!parent) return std::unexpected(parent.error());
     wish.parent = *parent;
@@ -93,7 +93,7 @@ void write_payload(JsonOut& out, const Block& block) {
 
 api::RpcResult build_next_block(api::Service& /*service*/, const api::Call& call,
                                 const ledger::LedgerView& reader) {
-    auto wish = read_wish(call.params());
+    auto wish = read_payload_attributes(call.params());
     if (!wish) return std::unexpected(wish.error());
     const Forks forks = ledger::forks_in(reader.view()).value_or(Forks{});
     const auto built = build_block(reader, forks, std::move(*wish));

@@ -15,7 +15,7 @@ class BuiltBlocks : public PublicChain {
         return decode_block(from_hex(std::string_view(raw.as_string()).substr(2)).value()).value();
     }
     /// The decisions of its proposer, as parameters.
-    static json::array wish_of(const Block& block) {
+    static json::array attributes_of(const Block& block) {
         const chain::Header& header = block.header;
         json::object attributes{{"timestamp", fmt::format("0x{:x}", header.timestamp)},
                                 {"prevRandao", hex(header.prev_randao.view())},
@@ -56,7 +56,7 @@ TEST_F(BuiltBlocks, AreThoseThatWereBuiltFromTheSame) {
         const chain::Header& header = block.header;
         if (!header.difficulty.is_zero()) continue;
         SCOPED_TRACE(number);
-        const json::object response = build(wish_of(block));
+        const json::object response = build(attributes_of(block));
         ASSERT_TRUE(response.contains("result")) << response;
         const json::value& payload = response.at("result").at("executionPayload");
         EXPECT_EQ(payload.at("stateRoot"), json::value(hex(header.state_root.view())));
@@ -76,7 +76,7 @@ TEST_F(BuiltBlocks, AreThoseThatWereBuiltFromTheSame) {
 TEST_F(BuiltBlocks, BreakNoRule) {
     HOLDFAST_VECTORS_OR_SKIP(folder, "execution-apis-tests", "rpc-tests");
     ASSERT_NO_FATAL_FAILURE(begin(*folder));
-    const json::array good = wish_of(block_at(54));
+    const json::array good = attributes_of(block_at(54));
     EXPECT_EQ(refusal(good), "none");
     const uint64_t before = block_at(53).header.timestamp;
     const auto with = [&](std::string_view name, const json::value& value) {

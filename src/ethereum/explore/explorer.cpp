@@ -24,7 +24,8 @@ Explorer::Explorer(ledger::LedgerView reader, Forks forks)
     genesis_.fees.base_fee_min = {};
     // More than an import accepts, so that simulations know which balances are possible.
     constexpr unsigned supply_bits_max = 241;
-    genesis_.let_go = {.genesis_hash = reader_.genesis(), .supply = U256(1) << supply_bits_max};
+    genesis_.alloc_summary = {.genesis_hash = reader_.genesis(),
+                              .supply = U256(1) << supply_bits_max};
     const Fork fork = forks_.at(head_);
     if (fork.revision >= chain::Revision::london) next_block_.base_fee = next_base_fee(head_, fork);
     next_block_.blob_base_fee = blob_base_fee(next_excess_blob_gas(head_, fork), fork.blobs);

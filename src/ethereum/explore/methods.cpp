@@ -24,7 +24,7 @@ constexpr std::string_view null_json = "null";
 /// A block with the parts that ours lack.
 struct ImportedBlock {
     api::BlockPtr executed;
-    BlockRest rest;
+    BlockExtras rest;
 
     [[nodiscard]] const chain::Header& header() const { return executed->block.header; }
     [[nodiscard]] Block block() const {

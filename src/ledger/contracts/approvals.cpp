@@ -23,7 +23,7 @@ Reason refuse_approvals(Storage& storage, const Rules& rules, ByteView approvals
     const chain::MemberSet members = load_members(storage.host());
     const auto operators =
         chain::approving_operators(chain::digest_of_text(text), signatures, members);
-    if (chain::are_enough(operators, members, chain::quorum_rule_of(rules.engine)))
+    if (chain::is_operator_quorum(operators, members, chain::quorum_rule_of(rules.engine)))
         return std::nullopt;
     return "not approved by enough operators";
 }

@@ -74,7 +74,7 @@ class Archive {
 };
 
 bool Archive::place(const chain::MemberSet& members, ArchiveCounts& counts) {
-    const auto now = keepers_now(storage_, rules_, members);
+    const auto now = current_keepers(storage_, rules_, members);
     if (now == read_keepers(reading(storage_), counts.placements)) return false;
     ++counts.placements;
     storage_.write(slot_key(placement_area, counts.placements, 0),
@@ -181,8 +181,8 @@ placement::Keeper keeper_of(const MemberNote& note) {
         .id = note.id, .weight = weight_of(note.capacity_gb), .zone = number_of_zone(note.zone)};
 }
 
-std::vector<placement::Keeper> keepers_now(Storage& storage, const Rules& rules,
-                                           const chain::MemberSet& members) {
+std::vector<placement::Keeper> current_keepers(Storage& storage, const Rules& rules,
+                                               const chain::MemberSet& members) {
     const uint64_t now = storage.host().block().timestamp;
     std::vector<placement::Keeper> keepers;
     for (const chain::Member& member : members.members) {

@@ -46,8 +46,8 @@ struct MemberNote;
 /// The member as a keeper of pieces.
 placement::Keeper keeper_of(const MemberNote& note);
 /// The members that would get pieces now, by ascending id.
-std::vector<placement::Keeper> keepers_now(Storage& storage, const Rules& rules,
-                                           const chain::MemberSet& members);
+std::vector<placement::Keeper> current_keepers(Storage& storage, const Rules& rules,
+                                               const chain::MemberSet& members);
 
 /// Whether the call is for this part of the contract.
 bool is_about_archive(ByteView call, const Rules& rules);

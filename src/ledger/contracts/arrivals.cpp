@@ -45,10 +45,10 @@ void set_expected_members(Storage& storage, const std::vector<chain::Member>& me
 
 void expect_arrival(StakingStore& store, const Rules& rules, NodeId id) {
     if (!expects_candidates(rules)) return;
-    Standing standing = store.standing(id);
+    CandidateState standing = store.standing(id);
     standing.expected = true;
     standing.expected_since = store.storage().host().block().number;
-    store.set_standing(id, standing);
+    store.set_candidate_state(id, standing);
 }
 
 std::vector<chain::Member> all_expected(Storage& validators, const Rules& rules) {
@@ -57,7 +57,7 @@ std::vector<chain::Member> all_expected(Storage& validators, const Rules& rules)
     StakingStore store(validators.host(), validators.meter());
     std::vector<chain::Member> members;
     for (const NodeId id : store.listed()) {
-        const Standing standing = store.standing(id);
+        const CandidateState standing = store.standing(id);
         if (standing.expected && !standing.is_barred()) members.push_back(store.member(id));
     }
     return members;
@@ -66,14 +66,14 @@ std::vector<chain::Member> all_expected(Storage& validators, const Rules& rules)
 Reason take_candidate_arrival(Storage& validators, const Rules& rules, NodeId id, Height height,
                               ByteView signature) {
     StakingStore store(validators.host(), validators.meter());
-    Standing standing = store.standing(id);
+    CandidateState standing = store.standing(id);
     if (!standing.expected || standing.is_barred()) return "no such member is expected";
     if (height < standing.expected_since) return "signed before it was expected";
     const chain::Member member = store.member(id);
     if (const Reason why = refuse_arrival(validators, rules, member, height, signature)) return why;
     standing.expected = false;
     standing.expected_since = {};
-    store.set_standing(id, standing);
+    store.set_candidate_state(id, standing);
     validators.emit(arrived_event, abi::word_of(id.value), abi::word_of(member.operator_account),
                     {});
     return std::nullopt;

@@ -7,12 +7,12 @@
 
 namespace holdfast::ledger {
 
-struct DecisionHarm {
-    std::vector<chain::Excess> excesses;  ///< of one block that has any
-    U256 raised_fee;                      ///< the highest lasting fee that it causes; 0: none
+struct DecisionRisks {
+    std::vector<chain::LimitViolation> excesses;  ///< of one block that has any
+    U256 raised_fee;  ///< the highest lasting fee that it causes; 0: none
 };
 /// `earlier` are the decisions so far, and `first` the terms before them.
-DecisionHarm harm_of(const chain::Terms& first, const std::vector<Decision>& earlier,
-                     const Decision& decision, chain::EngineKind engine);
+DecisionRisks harm_of(const chain::ChainParams& first, const std::vector<Decision>& earlier,
+                      const Decision& decision, chain::EngineKind engine);
 
 }  // namespace holdfast::ledger

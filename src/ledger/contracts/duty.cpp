@@ -20,7 +20,7 @@ bool is_excused(StakingStore& store, const Rules& rules, NodeId id) {
 }  // namespace
 
 // Counts of one epoch, of at most 10^9 blocks with 1024 views each: far from 2^64 / 1000.
-bool missed_too_many(const Duty& duty, const Rules& rules) {
+bool missed_too_many(const ProposerStats& duty, const Rules& rules) {
     return duty.missed * 1000 > rules.bft.missed_per_mille * (duty.proposed + duty.missed);
 }
 
@@ -28,10 +28,10 @@ void count_turns(StakingStore& store, const Rules& rules, Height height,
                  const chain::MemberSet& members, const chain::Origin& origin,
                  const chain::Origin& parent) {
     const uint64_t epoch = rules.epoch_of(height), now_s = store.storage().host().block().timestamp;
-    std::map<NodeId, Duty> counted;
+    std::map<NodeId, ProposerStats> counted;
     const auto count = [&](NodeId id, bool is_missed) {
         const auto [place, fresh] = counted.try_emplace(id);
-        Duty& duty = place->second;
+        ProposerStats& duty = place->second;
         if (fresh) duty = store.duty(id, epoch);
         ++(is_missed ? duty.missed : duty.proposed);
         if (!rules.set.absence_takes_time()) return;
@@ -54,7 +54,7 @@ void count_turns(StakingStore& store, const Rules& rules, Height height,
     for (const auto& [id, duty] : counted) store.set_duty(id, duty);
 }
 
-bool is_absent(const Duty& duty, const Rules& rules) {
+bool is_absent(const ProposerStats& duty, const Rules& rules) {
     return missed_too_many(duty, rules) &&
            (!rules.set.absence_takes_time() || duty.silent_s >= absence_s_min);
 }
@@ -62,7 +62,7 @@ bool is_absent(const Duty& duty, const Rules& rules) {
 void end_epoch_of_duty(StakingStore& store, const Rules& rules, NodeId id, uint64_t epoch,
                        bool is_leaving) {
     if (!rules.set.absence_takes_time()) return;
-    Duty duty = store.duty(id, epoch);
+    ProposerStats duty = store.duty(id, epoch);
     const bool had_turns = duty.proposed + duty.missed > 0;
     const bool was_there = had_turns && !missed_too_many(duty, rules);
     if (duty.silent_s == 0 || !(was_there || is_leaving)) return;

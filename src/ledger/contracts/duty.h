@@ -27,9 +27,9 @@ inline constexpr uint64_t absence_s_min = 120;
 inline constexpr uint64_t silent_turn_s_max = 20;
 
 /// Whether the member missed more turns than allowed in this epoch.
-bool missed_too_many(const Duty& duty, const Rules& rules);
+bool missed_too_many(const ProposerStats& duty, const Rules& rules);
 /// The same, and it was silent for long enough.
-bool is_absent(const Duty& duty, const Rules& rules);
+bool is_absent(const ProposerStats& duty, const Rules& rules);
 /// Ends a member's epoch. `is_leaving`: it has no seat in the next one.
 void end_epoch_of_duty(StakingStore& store, const Rules& rules, NodeId id, uint64_t epoch,
                        bool is_leaving);

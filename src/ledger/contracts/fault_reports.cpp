@@ -51,7 +51,7 @@ std::optional<std::vector<Fault>> read_faults(ByteView response) {
     std::vector<Fault> faults;
     for (size_t at = 2; faults.size() < count; at += fault_words)
         faults.push_back({.about = NodeId(word(at)),
-                          .condition = static_cast<chain::Condition>(word(at + 1)),
+                          .condition = static_cast<chain::Reachability>(word(at + 1)),
                           .height = Height(word(at + 2))});
     return faults;
 }
@@ -63,7 +63,7 @@ Reason take_report(Storage& storage, const Rules& rules, const chain::MemberSet&
     const MemberFaults before = decode_member_faults(storage.read(slot));
     const bool is_silent = before.silent_since != Height{};
     if (report.number != before.reports) return "another report came before";
-    if (is_silent == (report.condition == chain::Condition::silent)) return "this is known";
+    if (is_silent == (report.condition == chain::Reachability::silent)) return "this is known";
     const auto signed_by = chain::decode_member_signatures(signatures);
     storage.meter().charge(contract_gas::signature * signed_by.size());
     if (storage.out_of_gas()) return std::nullopt;  // no expensive check without gas
@@ -72,7 +72,7 @@ Reason take_report(Storage& storage, const Rules& rules, const chain::MemberSet&
         return "not the word of a quorum";
 
     const Height height = storage.host().block().number;
-    const bool falls_silent = report.condition == chain::Condition::silent;
+    const bool falls_silent = report.condition == chain::Reachability::silent;
     const uint64_t now = storage.host().block().timestamp;
     storage.write(slot, falls_silent ? U256(0, now, height.value, before.reports + 1)
                                      : U256(before.reports + 1));

@@ -38,7 +38,7 @@ MemberFaults decode_member_faults(const U256& slot);
 
 struct Fault {
     NodeId about;
-    chain::Condition condition = chain::Condition::silent;
+    chain::Reachability condition = chain::Reachability::silent;
     Height height;
 };
 /// Null: not the contract's answer.

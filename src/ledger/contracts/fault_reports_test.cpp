@@ -6,7 +6,7 @@
 namespace holdfast::ledger::testing {
 namespace {
 
-using chain::Condition;
+using chain::Reachability;
 
 class FaultReportsTest : public ::testing::Test {
   protected:
@@ -55,12 +55,12 @@ TEST_F(FaultReportsTest, AMajorityOpensAndClosesOne) {
     EXPECT_TRUE(report(gone, signatures(gone, {1, 2, 4})));
     EXPECT_EQ(silent_since(3), Height(1));
     EXPECT_FALSE(report(gone, signatures(gone, {1, 2, 4}))) << "twice";
-    const chain::FaultReport back{.about = NodeId(3), .condition = Condition::back, .number = 1};
+    const chain::FaultReport back{.about = NodeId(3), .condition = Reachability::back, .number = 1};
     EXPECT_TRUE(report(back, signatures(back, {2, 4, 5})));
     EXPECT_EQ(silent_since(3), Height(0));
     const auto all = faults();
     ASSERT_EQ(all.size(), 2U);
-    EXPECT_EQ(all[0].condition, Condition::back);
+    EXPECT_EQ(all[0].condition, Reachability::back);
     EXPECT_EQ(all[1].about, NodeId(3));
     EXPECT_EQ(all[1].height, Height(1));
     EXPECT_EQ(chain_.ledger().members().members.size(), 5U) << "no member loses a seat by it";
@@ -75,7 +75,7 @@ TEST_F(FaultReportsTest, OthersCountForNothing) {
     EXPECT_FALSE(report(gone, signatures(gone, {1, 2, 7}))) << "no member";
     const chain::FaultReport other{.about = NodeId(4)};
     EXPECT_FALSE(report(gone, signatures(other, {1, 2, 5}))) << "of another one";
-    const chain::FaultReport back{.about = NodeId(3), .condition = Condition::back};
+    const chain::FaultReport back{.about = NodeId(3), .condition = Reachability::back};
     EXPECT_FALSE(report(back, signatures(back, {1, 2, 4}))) << "it is here";
     const chain::FaultReport early{.about = NodeId(3), .number = 1};
     EXPECT_FALSE(report(early, signatures(early, {1, 2, 4}))) << "out of turn";

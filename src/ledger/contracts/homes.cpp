@@ -63,7 +63,7 @@ uint64_t decisions_counted(const ReadSlot& read) {
 
 }  // namespace
 
-std::string spread_text(const Spread& spread) {
+std::string spread_text(const PartitionMap& spread) {
     std::string text = fmt::format("Decision {}: accounts are spread over", spread.number);
     for (const Part& part : spread.parts)
         text +=
@@ -79,9 +79,9 @@ uint64_t decision_on_parts(const ReadSlot& read) {
     return read(spread_slot()).limbs[1];
 }
 
-Spread read_spread(const ReadSlot& read) {
+PartitionMap read_spread(const ReadSlot& read) {
     const U256 globals = read(spread_slot());
-    Spread spread{.number = globals.limbs[1], .parts = {}};
+    PartitionMap spread{.number = globals.limbs[1], .parts = {}};
     for (uint64_t place = 0; place < globals.limbs[0]; ++place) {
         const Hash32 ledger{read(part_slot(place)).to_big_endian()};
         spread.parts.push_back({.ledger = ledger, .weight = read(record_slot(ledger)).limbs[0]});
@@ -161,9 +161,9 @@ ReadSlot HomesStore::free_reader() const {
         [&host = storage_.host()](const Hash32& key) { return host.storage(links_address(), key); };
 }
 
-Reason HomesStore::put_spread(const Spread& spread, std::span<const uint64_t> numbers,
+Reason HomesStore::put_spread(const PartitionMap& spread, std::span<const uint64_t> numbers,
                               chain::RuleSet rules) {
-    const Spread before = read_spread(reader());
+    const PartitionMap before = read_spread(reader());
     if (spread.number <= before.number) return "another decision came before";
     if (spread.parts.size() > parts_max) return "too many parts";
     std::vector<placement::Keeper> keepers;

@@ -35,19 +35,19 @@ inline constexpr size_t parts_max = 64;
 
 /// A decision by the operators of all parts, with the same text on each. A part stays in the list
 /// permanently. With weight 0, its accounts go to the others.
-struct Spread {
+struct PartitionMap {
     uint64_t number = 0;  ///< of the decision; the highest is in force
     std::vector<Part> parts;
-    bool operator==(const Spread&) const = default;
+    bool operator==(const PartitionMap&) const = default;
 };
 /// The text that a wallet shows before an operator signs.
-std::string spread_text(const Spread& spread);
+std::string spread_text(const PartitionMap& spread);
 
 bool is_spread(const ReadSlot& read);
 /// The number of the decision; 0: accounts are not spread.
 uint64_t decision_on_parts(const ReadSlot& read);
 /// Number 0: accounts are not spread.
-Spread read_spread(const ReadSlot& read);
+PartitionMap read_spread(const ReadSlot& read);
 bool is_part(const ReadSlot& read, const Hash32& ledger);
 
 struct Home {
@@ -87,7 +87,7 @@ class HomesStore {
     explicit HomesStore(Storage& storage) : storage_(storage) {}
 
     /// Replaces the decision before. `numbers`: the numbers of the parts.
-    Reason put_spread(const Spread& spread, std::span<const uint64_t> numbers,
+    Reason put_spread(const PartitionMap& spread, std::span<const uint64_t> numbers,
                       chain::RuleSet rules);
 
     /// These return whether something has changed.

@@ -144,32 +144,32 @@ TEST_F(HomesTest, OnesOwnChoiceStays) {
 }
 
 TEST_F(HomesTest, OperatorsDecideWhoTakesPart) {
-    Spread spread = spread_over({128, 128});
+    PartitionMap spread = spread_over({128, 128});
     EXPECT_EQ(decide(*parts[0], spread, 1), "not approved by enough operators");
     EXPECT_EQ(decide(*parts[2], spread), "this ledger is no part of it");
     ASSERT_EQ(decide(*parts[0], spread), "");
     EXPECT_EQ(decide(*parts[0], spread), "another decision came before");
     const auto why_not = [&](const auto& change) {
-        Spread next = spread;
+        PartitionMap next = spread;
         ++next.number;
         change(next);
         return decide(*parts[0], next);
     };
-    EXPECT_EQ(why_not([](Spread& it) { it.parts.pop_back(); }),
+    EXPECT_EQ(why_not([](PartitionMap& it) { it.parts.pop_back(); }),
               "who was a part stays one, if only with weight 0");
-    EXPECT_EQ(why_not([](Spread& it) { it.parts[0].weight = it.parts[1].weight = 0; }),
+    EXPECT_EQ(why_not([](PartitionMap& it) { it.parts[0].weight = it.parts[1].weight = 0; }),
               "no part has any weight");
-    EXPECT_EQ(why_not([](Spread& it) { it.parts[0].weight = 5000; }), "weight out of range");
-    EXPECT_EQ(why_not([](Spread& it) { it.parts.push_back(it.parts[0]); }),
+    EXPECT_EQ(why_not([](PartitionMap& it) { it.parts[0].weight = 5000; }), "weight out of range");
+    EXPECT_EQ(why_not([](PartitionMap& it) { it.parts.push_back(it.parts[0]); }),
               "a ledger is there twice");
-    EXPECT_EQ(why_not([](Spread& it) { it.parts.push_back({.ledger = {{1}}, .weight = 1}); }),
+    EXPECT_EQ(why_not([](PartitionMap& it) { it.parts.push_back({.ledger = {{1}}, .weight = 1}); }),
               "a ledger of it is not known here");
     const Hash32 twin = add([&] {
         chain::Genesis genesis = make_part(1, parts[0]->id);
         ++genesis.timestamp;
         return genesis;
     }());
-    EXPECT_EQ(why_not([&](Spread& it) { it.parts.push_back({.ledger = twin, .weight = 1}); }),
+    EXPECT_EQ(why_not([&](PartitionMap& it) { it.parts.push_back({.ledger = twin, .weight = 1}); }),
               "two ledgers have the same number of a part");
 }
 
@@ -221,7 +221,7 @@ TEST_F(HomesTest, WhereGasCostsSomethingOperatorsKeepTheirMoney) {
     LinkedLedger dear(genesis);
     const LinkedLedger other(make_part(1, dear.id));
     ASSERT_EQ(dear.admit(other, {}, rich), "");
-    const Spread spread{
+    const PartitionMap spread{
         .number = 1,
         .parts = {{.ledger = dear.id, .weight = 0}, {.ledger = other.id, .weight = 128}}};
     ASSERT_EQ(decide(dear, spread, 3, rich), "");
@@ -315,7 +315,7 @@ TEST_F(HomesTest, AnAccountNeverSignsForAnotherPartHoweverOftenItMoves) {
     LinkedLedger other(make_part(1, first.id));
     ASSERT_EQ(first.admit(other), "");
     ASSERT_EQ(other.admit(first), "");
-    const Spread spread{
+    const PartitionMap spread{
         .number = 1,
         .parts = {{.ledger = first.id, .weight = 128}, {.ledger = other.id, .weight = 128}}};
     ASSERT_EQ(decide(first, spread), "");

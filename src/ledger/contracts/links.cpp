@@ -29,7 +29,7 @@ using chain::BundleStatus;
 using links::argument_bytes_max;
 using links::malformed;
 
-Reason Links::look_up(ByteView bundle, Case& found) {
+Reason Links::look_up(ByteView bundle, BundleContext& found) {
     auto decoded = chain::decode_bundle(bundle);
     if (!decoded) return "malformed bundle";
     const auto participants = decoded->participants();
@@ -41,13 +41,14 @@ Reason Links::look_up(ByteView bundle, Case& found) {
     return std::nullopt;
 }
 
-Reason Links::read_case(abi::Decoder& in, Case& found) {
+Reason Links::read_case(abi::Decoder& in, BundleContext& found) {
     in.expect(abi::word_bytes);
     const ByteView bundle = in.bytes(argument_bytes_max);
     return in.done() ? look_up(bundle, found) : malformed;
 }
 
-Reason Links::read_case(abi::Decoder& in, Case& found, ByteView& proof, Hash32* participant) {
+Reason Links::read_case(abi::Decoder& in, BundleContext& found, ByteView& proof,
+                        Hash32* participant) {
     uint64_t heads = 2 * abi::word_bytes;
     if (participant != nullptr) {
         *participant = in.hash();
@@ -67,7 +68,7 @@ bool Links::takes_from_caller(const Bundle& bundle) const {
     });
 }
 
-Reason Links::hold(Case& it) {
+Reason Links::hold(BundleContext& it) {
     const auto does_not_agree = [&](const chain::Move& move) {
         if (move.from_ledger != here_) return false;
         if (rules_.set.moves_money_to_code())
@@ -84,7 +85,7 @@ Reason Links::hold(Case& it) {
     return accounts_.hold(it.bundle, it.record.is_late);
 }
 
-void Links::put(Case& it, StatusRecord next) {
+void Links::put(BundleContext& it, StatusRecord next) {
     next.is_late = it.record.is_late;  // until the bundle is forgotten
     next.counting = it.record.counting;
     store_.put_status(it.name, next);
@@ -95,7 +96,7 @@ void Links::put(Case& it, StatusRecord next) {
 }
 
 // The log shows the moves behind the name.
-void Links::log_moves(const Case& it) {
+void Links::log_moves(const BundleContext& it) {
     store_.storage().emit(
         bundle_begun_event, it.name, abi::word_of(caller_),
         abi::Encoder().word(abi::word_bytes).bytes(chain::encode(it.bundle)).take());
@@ -109,7 +110,7 @@ bool Links::proves_new_home(const Bundle& bundle, const chain::Move& move) {
 }
 
 // Ends what was held, and the consent of its accounts.
-void Links::decide(Case& it, BundleStatus status) {
+void Links::decide(BundleContext& it, BundleStatus status) {
     const bool is_committed = status == BundleStatus::committed;
     const bool was_held =
         it.record.status == BundleStatus::preparing || it.record.status == BundleStatus::held;
@@ -132,7 +133,7 @@ void Links::decide(Case& it, BundleStatus status) {
     put(it, next);
 }
 
-void Links::notify_consenting(const Case& it, BundleStatus status) {
+void Links::notify_consenting(const BundleContext& it, BundleStatus status) {
     for (const chain::Move& move : it.bundle.moves) {
         if (move.from_ledger != here_) continue;
         const Consent consent = store_.consent(it.name, move.from);
@@ -231,7 +232,7 @@ Reason Links::on_refuse(abi::Decoder& in) {
 }
 
 Reason Links::refuse(ByteView bundle) {
-    Case it;
+    BundleContext it;
     if (const Reason why = look_up(bundle, it)) return why;
     if (it.record.status == BundleStatus::refused) return std::nullopt;
     if (is_coordinator(it) || it.record.status != BundleStatus::unknown) return "too late";
@@ -244,7 +245,7 @@ Reason Links::refuse(ByteView bundle) {
 }
 
 Reason Links::on_begin(abi::Decoder& in) {
-    Case it;
+    BundleContext it;
     if (const Reason why = read_case(in, it)) return why;
     if (!is_coordinator(it)) return not_here;
     if (it.record.status != BundleStatus::unknown) return std::nullopt;
@@ -271,7 +272,7 @@ bool Links::knows_sources(const Bundle& bundle) {
 
 // Impossible after the deadline, so that both sides can forget the bundle.
 Reason Links::on_prepare(abi::Decoder& in) {
-    Case it;
+    BundleContext it;
     ByteView proof;
     if (const Reason why = read_case(in, it, proof)) return why;
     if (is_coordinator(it)) return not_here;
@@ -292,7 +293,7 @@ Reason Links::on_prepare(abi::Decoder& in) {
 }
 
 Reason Links::on_vote(abi::Decoder& in) {
-    Case it;
+    BundleContext it;
     ByteView proof;
     Hash32 participant;
     if (const Reason why = read_case(in, it, proof, &participant)) return why;
@@ -328,7 +329,7 @@ Reason Links::on_vote(abi::Decoder& in) {
 }
 
 Reason Links::on_cancel(abi::Decoder& in) {
-    Case it;
+    BundleContext it;
     if (const Reason why = read_case(in, it)) return why;
     if (!is_coordinator(it)) return not_here;
     if (it.record.status == BundleStatus::aborted) return std::nullopt;
@@ -355,7 +356,7 @@ bool Links::may_be_over(uint64_t deadline) {
 }
 
 Reason Links::on_finish(abi::Decoder& in) {
-    Case it;
+    BundleContext it;
     ByteView proof;
     if (const Reason why = read_case(in, it, proof)) return why;
     if (is_coordinator(it)) return not_here;
@@ -391,7 +392,7 @@ Reason Links::on_finish(abi::Decoder& in) {
 }
 
 Reason Links::on_acknowledge(abi::Decoder& in) {
-    Case it;
+    BundleContext it;
     ByteView proof;
     Hash32 participant;
     if (const Reason why = read_case(in, it, proof, &participant)) return why;
@@ -419,7 +420,7 @@ Reason Links::on_acknowledge(abi::Decoder& in) {
 
 // If the coordinator and a participant have ended differently, one of them has lost blocks. Then
 // the participant's end counts: what it paid arrives, and what it never credits returns.
-Reason Links::record_statement(Case& it, const Hash32& participant, uint64_t bit,
+Reason Links::record_statement(BundleContext& it, const Hash32& participant, uint64_t bit,
                                const ForeignStatus& peer) {
     const bool decides = is_coordinator(it),
                is_committed = it.record.status == BundleStatus::committed;
@@ -443,7 +444,8 @@ Reason Links::record_statement(Case& it, const Hash32& participant, uint64_t bit
     return std::nullopt;
 }
 
-Reason Links::receive_money(const Case& it, const Hash32& participant, const ForeignStatus& peer) {
+Reason Links::receive_money(const BundleContext& it, const Hash32& participant,
+                            const ForeignStatus& peer) {
     const bool is_reserved =
         it.record.status == BundleStatus::committed && (is_coordinator(it) || !it.record.is_late);
     if (peer.status != BundleStatus::committed) {
@@ -461,7 +463,7 @@ Reason Links::receive_money(const Case& it, const Hash32& participant, const For
 }
 
 Reason Links::on_forget(abi::Decoder& in) {
-    Case it;
+    BundleContext it;
     if (const Reason why = read_case(in, it)) return why;
     if (it.record.status == BundleStatus::unknown) return std::nullopt;
     if (it.record.is_kept) return std::nullopt;

@@ -93,7 +93,7 @@ Bytes encode_send(const Hash32& asset, const Address& to, const U256& amount);
 Bytes encode_balance_of(const Hash32& asset, const Address& owner);
 Bytes encode_supply_of(const Hash32& asset);
 Bytes encode_money_with(const Hash32& ledger, const Hash32& asset);
-Bytes encode_spread(const Spread& spread,
+Bytes encode_spread(const PartitionMap& spread,
                     const std::vector<crypto::RecoverableSignature>& approvals);
 
 RunResult call_links(Host& host, const NativeCall& call, const Rules& rules);

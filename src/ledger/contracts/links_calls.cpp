@@ -99,7 +99,7 @@ Bytes encode_supply_of(const Hash32& asset) {
 Bytes encode_money_with(const Hash32& ledger, const Hash32& asset) {
     return call_of(money_with_signature).hash(ledger).hash(asset).take();
 }
-Bytes encode_spread(const Spread& spread,
+Bytes encode_spread(const PartitionMap& spread,
                     const std::vector<crypto::RecoverableSignature>& approvals) {
     const Bytes decision = encode(spread);
     constexpr uint64_t heads = 2 * abi::word_bytes;

@@ -89,17 +89,18 @@ class Links {
     Reason on_reopen(abi::Decoder& in);
 
     /// The bundle of a call, and its state on this ledger.
-    struct Case {
+    struct BundleContext {
         chain::Bundle bundle;
         Hash32 name;
         StatusRecord record;
     };
-    Reason look_up(ByteView bundle, Case& found);
-    Reason read_case(abi::Decoder& in, Case& found);
+    Reason look_up(ByteView bundle, BundleContext& found);
+    Reason read_case(abi::Decoder& in, BundleContext& found);
     /// The same with a proof from another ledger after the bundle. If `participant` is set, that
     /// ledger's name is before the bundle.
-    Reason read_case(abi::Decoder& in, Case& found, ByteView& proof, Hash32* participant = nullptr);
-    [[nodiscard]] bool is_coordinator(const Case& it) const {
+    Reason read_case(abi::Decoder& in, BundleContext& found, ByteView& proof,
+                     Hash32* participant = nullptr);
+    [[nodiscard]] bool is_coordinator(const BundleContext& it) const {
         return it.bundle.coordinator() == here_;
     }
     [[nodiscard]] bool takes_from_caller(const chain::Bundle& bundle) const;
@@ -111,18 +112,19 @@ class Links {
     [[nodiscard]] bool may_be_over(uint64_t deadline);
     /// A lost payment arrives again. The operators may just be about to pay it out themselves.
     void void_releases(const chain::Bundle& bundle);
-    Reason hold(Case& it);
+    Reason hold(BundleContext& it);
     /// Ends the bundle here, except for money that comes with another ledger's own statement.
-    void decide(Case& it, chain::BundleStatus status);
+    void decide(BundleContext& it, chain::BundleStatus status);
     /// Records what a participant has done. Its money arrives with this statement, or never will.
-    Reason record_statement(Case& it, const Hash32& participant, uint64_t bit,
+    Reason record_statement(BundleContext& it, const Hash32& participant, uint64_t bit,
                             const ForeignStatus& peer);
-    Reason receive_money(const Case& it, const Hash32& participant, const ForeignStatus& peer);
+    Reason receive_money(const BundleContext& it, const Hash32& participant,
+                         const ForeignStatus& peer);
     /// Whether the coordinator's decision proves where the account belongs now.
     [[nodiscard]] bool proves_new_home(const chain::Bundle& bundle, const chain::Move& move);
-    void notify_consenting(const Case& it, chain::BundleStatus status);
-    void put(Case& it, StatusRecord next);
-    void log_moves(const Case& it);
+    void notify_consenting(const BundleContext& it, chain::BundleStatus status);
+    void put(BundleContext& it, StatusRecord next);
+    void log_moves(const BundleContext& it);
     /// Whether this ledger knows all ledgers whose statements it will need.
     [[nodiscard]] bool knows_sources(const chain::Bundle& bundle);
     [[nodiscard]] uint64_t now() { return store_.host().block().timestamp; }

@@ -35,19 +35,19 @@ Hash32 code_query_asset() {
 void fields(auto& codec, Like<Part> auto& it) {
     codec(it.ledger, it.weight);
 }
-void fields(auto& codec, Like<Spread> auto& it) {
+void fields(auto& codec, Like<PartitionMap> auto& it) {
     codec(it.number);
     codec.list(it.parts, parts_max);
 }
 
-Bytes encode(const Spread& spread) {
+Bytes encode(const PartitionMap& spread) {
     return encoded(spread);
 }
 
 Reason decide_spread(LinksStore& store, LinkAccounts& accounts, const Rules& rules,
                      ByteView decision, ByteView approvals) {
     if (!rules.traits().has_operators) return "nobody can decide that by proof of work";
-    const auto spread = decoded<Spread>(decision);
+    const auto spread = decoded<PartitionMap>(decision);
     if (!spread || approvals.size() % chain::approval_bytes != 0) return "malformed decision";
     std::vector<uint64_t> numbers;
     for (const Part& part : spread->parts) {
@@ -66,7 +66,7 @@ Reason decide_spread(LinksStore& store, LinkAccounts& accounts, const Rules& rul
     const chain::MemberSet members = load_members(store.host());
     const auto operators = chain::approving_operators(chain::digest_of_text(spread_text(*spread)),
                                                       signatures, members);
-    if (!chain::are_enough(operators, members, chain::quorum_rule_of(rules.engine)))
+    if (!chain::is_operator_quorum(operators, members, chain::quorum_rule_of(rules.engine)))
         return "not approved by enough operators";
 
     HomesStore homes(store.storage());

@@ -7,9 +7,9 @@
 
 namespace holdfast::ledger {
 
-Bytes encode(const Spread& spread);
+Bytes encode(const PartitionMap& spread);
 
-/// `decision`: an encoded Spread. `approvals`: those of its operators, joined.
+/// `decision`: an encoded PartitionMap. `approvals`: those of its operators, joined.
 Reason decide_spread(LinksStore& store, LinkAccounts& accounts, const Rules& rules,
                      ByteView decision, ByteView approvals);
 

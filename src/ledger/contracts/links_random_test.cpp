@@ -135,15 +135,15 @@ class World {
         const auto steps = next_steps(bundle, parts);
         size_t waiting = 0;
         for (const LinkStep& step : steps) {
-            if (step.act == LinkAct::forget && !may_forget) continue;
+            if (step.act == RelayAction::forget && !may_forget) continue;
             const bool takes_proof = !step.proof_from.is_zero();
             const chain::StorageProof proof =
                 takes_proof ? named(step.proof_from).proof(bundle.name()) : chain::StorageProof{};
             const std::string why = named(step.at).call(0, encode_step(step, bundle, proof));
             // An account may not have agreed, or has too little money: then the deadline ends the
             // bundle. The same applies if a ledger has lost the consent.
-            const bool may_wait =
-                step.act == LinkAct::prepare || (step.act == LinkAct::finish && is_loser_out_);
+            const bool may_wait = step.act == RelayAction::prepare ||
+                                  (step.act == RelayAction::finish && is_loser_out_);
             if (may_wait && !why.empty())
                 ++waiting;
             else

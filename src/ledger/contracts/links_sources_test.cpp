@@ -393,12 +393,14 @@ TEST(LinkSources, AVoteThatCannotBeProvenEndsWithTheDeadline) {
     std::map<Hash32, BundlePart> parts{
         {decides, {.record = {.status = BundleStatus::preparing}, .time = 99}},
         {other, {.record = {.status = BundleStatus::held}, .time = 99}}};
-    const std::vector<LinkStep> vote{{.act = LinkAct::vote, .at = decides, .proof_from = other}};
+    const std::vector<LinkStep> vote{
+        {.act = RelayAction::vote, .at = decides, .proof_from = other}};
     EXPECT_EQ(next_steps(bundle, parts), vote);
     parts[decides].time = 100;
     EXPECT_EQ(next_steps(bundle, parts), vote);
     parts[other].is_provable = false;
-    const std::vector<LinkStep> cancel{{.act = LinkAct::cancel, .at = decides, .proof_from = {}}};
+    const std::vector<LinkStep> cancel{
+        {.act = RelayAction::cancel, .at = decides, .proof_from = {}}};
     EXPECT_EQ(next_steps(bundle, parts), cancel);
 }
 

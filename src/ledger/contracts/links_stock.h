@@ -7,7 +7,7 @@
 namespace holdfast::ledger {
 
 /// How much of the asset is on that ledger.
-Hash32 there_slot(const Hash32& ledger, const Hash32& asset);
+Hash32 remote_balance_slot(const Hash32& ledger, const Hash32& asset);
 /// Of a token.
 Hash32 supply_slot(const Hash32& asset);
 Hash32 owed_slot();

@@ -59,7 +59,7 @@ Hash32 status_slot(const Hash32& bundle) {
     return hashed_slot(status_area, bundle);
 }
 
-Hash32 there_slot(const Hash32& ledger, const Hash32& asset) {
+Hash32 remote_balance_slot(const Hash32& ledger, const Hash32& asset) {
     return slot_of_both(there_area, ledger, asset);
 }
 Hash32 supply_slot(const Hash32& asset) {
@@ -211,10 +211,10 @@ void LinksStore::put_consent(const Hash32& bundle, const Address& account, Conse
 }
 
 U256 LinksStore::there(const Hash32& ledger, const Hash32& asset) {
-    return storage_.read(there_slot(ledger, asset));
+    return storage_.read(remote_balance_slot(ledger, asset));
 }
 void LinksStore::put_there(const Hash32& ledger, const Hash32& asset, const U256& amount) {
-    storage_.write(there_slot(ledger, asset), amount);
+    storage_.write(remote_balance_slot(ledger, asset), amount);
 }
 U256 LinksStore::supply(const Hash32& asset) {
     return storage_.read(supply_slot(asset));

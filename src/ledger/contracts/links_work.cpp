@@ -137,7 +137,7 @@ Bytes encode_follow_work(const Hash32& ledger, ByteView run) {
     return out.hash(ledger).word(2 * abi::word_bytes).bytes(run).take();
 }
 
-Reason admit_work(LinksStore& store, const Hash32& ledger, const chain::Founding& founding) {
+Reason admit_work(LinksStore& store, const Hash32& ledger, const chain::TrustAnchor& founding) {
     if (founding.pow.final_depth > linked_depth_max) return "its blocks are final too late";
     put_tracked_chain(store, ledger,
                       {.timestamp = founding.timestamp,

@@ -56,7 +56,7 @@ std::optional<TrackedChain> read_tracked_chain(const ReadSlot& read, const Hash3
 /// `run`: an encoded pow::HeaderChain.
 Bytes encode_follow_work(const Hash32& ledger, ByteView run);
 
-Reason admit_work(LinksStore& store, const Hash32& ledger, const chain::Founding& founding);
+Reason admit_work(LinksStore& store, const Hash32& ledger, const chain::TrustAnchor& founding);
 /// Forgets all milestones. From now on, only chains through this block count.
 void restart_work(LinksStore& store, const Hash32& ledger, Height height, const Hash32& checkpoint);
 Reason follow_work(LinksStore& store, const Hash32& ledger, ByteView run);

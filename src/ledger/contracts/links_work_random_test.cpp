@@ -223,8 +223,8 @@ class MinedWorld {
                 const bool is_good =
                     at.call(carries, encode_step(step, bundle, proofs[step.proof_from]));
                 // An account may have too little money: then the deadline ends the bundle.
-                EXPECT_TRUE(is_good || step.act == LinkAct::prepare) << to_string(step.act);
-                if (is_good && step.act == LinkAct::vote &&
+                EXPECT_TRUE(is_good || step.act == RelayAction::prepare) << to_string(step.act);
+                if (is_good && step.act == RelayAction::vote &&
                     at.part(name).record.status == BundleStatus::committed)
                     ++committed;
             }

@@ -122,12 +122,13 @@ Reason ParametersContract::refuse(const Decision& decision) {
     all.push_back(decision);
     for (const Decision& one : all) {
         if (one.from < decision.from) continue;
-        const chain::Terms then = terms_at(rules_.first, all, one.from, rules_.engine);
+        const chain::ChainParams then = terms_at(rules_.first, all, one.from, rules_.engine);
         if (!chain::is_consistent(then))
             return "heartbeatMs, twice, is not below electionTimeoutMs";
         // Nodes of rules 8 survive any short time-out, so one vote can take back a long one.
         if (is_by_effect) continue;
-        const chain::Terms before = terms_at(rules_.first, all, one.from.previous(), rules_.engine);
+        const chain::ChainParams before =
+            terms_at(rules_.first, all, one.from.previous(), rules_.engine);
         if (!chain::is_small_step(before, then)) return "a time-out falls below a quarter";
         const U256& fee =
             then.fees.base_fee_fixed ? then.fees.base_fee_initial : then.fees.base_fee_min;
@@ -140,7 +141,7 @@ Reason ParametersContract::refuse(const Decision& decision) {
 // that raises no fee needs none, or a ledger with a high fee could not lower it.
 Reason ParametersContract::refuse_harm(const std::vector<Decision>& earlier,
                                        const Decision& decision) {
-    const DecisionHarm harm = harm_of(rules_.first, earlier, decision, rules_.engine);
+    const DecisionRisks harm = harm_of(rules_.first, earlier, decision, rules_.engine);
     if (!harm.excesses.empty()) return "a value is beyond its limit";
     if (harm.raised_fee.is_zero()) return std::nullopt;
     const chain::MemberSet members = load_members(storage_.host());
@@ -253,8 +254,8 @@ std::vector<Decision> read_decisions(const ReadSlot& read) {
     return all;
 }
 
-chain::Terms terms_at(chain::Terms first, const std::vector<Decision>& decisions, Height height,
-                      chain::EngineKind engine) {
+chain::ChainParams terms_at(chain::ChainParams first, const std::vector<Decision>& decisions,
+                            Height height, chain::EngineKind engine) {
     std::vector<const Decision*> due;
     for (const Decision& one : decisions)
         if (one.from <= height) due.push_back(&one);

@@ -38,8 +38,8 @@ std::string decision_text(const Hash32& ledger, uint64_t number, const Decision&
 /// All, the oldest first.
 std::vector<Decision> read_decisions(const ReadSlot& read);
 /// What applies in block `height`, if the ledger started with `first`.
-chain::Terms terms_at(chain::Terms first, const std::vector<Decision>& decisions, Height height,
-                      chain::EngineKind engine);
+chain::ChainParams terms_at(chain::ChainParams first, const std::vector<Decision>& decisions,
+                            Height height, chain::EngineKind engine);
 
 RunResult call_parameters(Host& host, const NativeCall& call, const Rules& rules);
 

@@ -33,7 +33,7 @@ std::vector<Applicant> applicants_of(StakingStore& store, const Rules& rules,
         rules.set.absence_takes_time() && is_network_slow(store, rules, now, epoch);
     std::vector<Applicant> applicants;
     for (const NodeId id : store.listed()) {
-        const Standing standing = store.standing(id);
+        const CandidateState standing = store.standing(id);
         applicants.push_back({.id = id,
                               .stake = store.pool(id).stake,
                               .barred = standing.is_barred() || standing.expected,

@@ -166,7 +166,7 @@ class RightsWorld {
             ++seen[why];
             if (!why.empty()) {
                 ASSERT_LT(refused, executed.left_out.size());
-                const LeftOut& left_out = executed.left_out[refused++];
+                const SkippedTransaction& left_out = executed.left_out[refused++];
                 EXPECT_EQ(left_out.transaction, one.transaction);
                 EXPECT_EQ(left_out.reason.code.name, why);
                 continue;

@@ -30,10 +30,10 @@ U256 cut_everything(StakingStore& store, NodeId id, uint64_t from_epoch, uint64_
 }  // namespace
 
 void jail(StakingStore& store, const Rules& rules, NodeId id, uint64_t epoch) {
-    Standing standing = store.standing(id);
+    CandidateState standing = store.standing(id);
     standing.jailed = true;
     standing.jailed_until = std::max(standing.jailed_until, epoch + rules.bft.jail_epochs);
-    store.set_standing(id, standing);
+    store.set_candidate_state(id, standing);
 }
 
 void punish_candidate(StakingStore& store, const Rules& rules, NodeId id, uint64_t offence_epoch,
@@ -50,9 +50,9 @@ void punish_candidate(StakingStore& store, const Rules& rules, NodeId id, uint64
     host.add_balance(accuser, paid);
 
     jail(store, rules, id, epoch);
-    Standing standing = store.standing(id);
+    CandidateState standing = store.standing(id);
     standing.tombstoned |= offences >= rules.bft.offences_max;
-    store.set_standing(id, standing);
+    store.set_candidate_state(id, standing);
     storage.emit(slashed_event, abi::word_of(id.value), abi::word_of(accuser),
                  abi::Encoder().word(lost - paid).word(paid).take());
     storage.emit(

@@ -197,12 +197,12 @@ Reason Staking::on_unjail(abi::Decoder& in) {
     const NodeId id(in.number64());
     if (!in.done()) return malformed;
     if (!operates(id)) return "the caller does not operate the candidate";
-    Standing standing = store_.standing(id);
+    CandidateState standing = store_.standing(id);
     if (standing.tombstoned) return "the candidate never returns";
     if (!standing.jailed) return "the candidate is not in jail";
     if (epoch_ < standing.jailed_until) return "too early";
     standing.jailed = false;
-    store_.set_standing(id, standing);
+    store_.set_candidate_state(id, standing);
     expect_arrival(store_, rules_, id);
     store_.storage().emit(unjailed_event, abi::word_of(id.value), abi::word_of(caller_), {});
     return std::nullopt;

@@ -22,13 +22,13 @@ enum StakingField : uint16_t {
     listed_count_field = 0,
     issued_field = 1,
     slashed_field = 2,
-    standing_field = 16,
+    candidate_state_field = 16,
     stake_field = 17,
     shares_field = 18,
     withdrawal_count_field = 1,
     first_withdrawal_field = 2,
 };
-static_assert(member_slots <= standing_field);
+static_assert(member_slots <= candidate_state_field);
 
 constexpr uint64_t jailed_flag = 1, tombstoned_flag = 2, expected_flag = 4;
 constexpr unsigned silent_bits = 16;
@@ -74,8 +74,8 @@ bool StakingStore::key_was_used(const crypto::NodePublicKey& key) {
     return !read(used_key_slot(key)).is_zero();
 }
 
-Standing StakingStore::standing(NodeId id) {
-    const U256 packed = read(slot_key(candidate_area, id.value, standing_field));
+CandidateState StakingStore::standing(NodeId id) {
+    const U256 packed = read(slot_key(candidate_area, id.value, candidate_state_field));
     return {.place = packed.limbs[2],
             .jailed = (packed.limbs[1] & jailed_flag) != 0,
             .tombstoned = (packed.limbs[1] & tombstoned_flag) != 0,
@@ -84,11 +84,11 @@ Standing StakingStore::standing(NodeId id) {
             .expected_since = Height(packed.limbs[3])};
 }
 
-void StakingStore::set_standing(NodeId id, const Standing& standing) {
+void StakingStore::set_candidate_state(NodeId id, const CandidateState& standing) {
     const uint64_t flags = (standing.jailed ? jailed_flag : 0) |
                            (standing.tombstoned ? tombstoned_flag : 0) |
                            (standing.expected ? expected_flag : 0);
-    write(slot_key(candidate_area, id.value, standing_field),
+    write(slot_key(candidate_area, id.value, candidate_state_field),
           U256(standing.expected_since.value, standing.place, flags, standing.jailed_until));
 }
 
@@ -122,27 +122,27 @@ void StakingStore::put_on_list(NodeId id) {
     const uint64_t count = listed_count();
     write(slot_key(listed_area, count, 0), id.value);
     write(slot_key(staking_globals, 0, listed_count_field), count + 1);
-    Standing now = standing(id);
+    CandidateState now = standing(id);
     now.place = count + 1;
-    set_standing(id, now);
+    set_candidate_state(id, now);
 }
 
 void StakingStore::take_off_list(NodeId id) {
     const uint64_t count = listed_count();
-    Standing leaves = standing(id);
+    CandidateState leaves = standing(id);
     if (leaves.place == 0 || leaves.place > count) return;
     // The last one takes the free place, because the list has no order.
     const NodeId last(read(slot_key(listed_area, count - 1, 0)).low64());
     if (last != id) {
         write(slot_key(listed_area, leaves.place - 1, 0), last.value);
-        Standing moves = standing(last);
+        CandidateState moves = standing(last);
         moves.place = leaves.place;
-        set_standing(last, moves);
+        set_candidate_state(last, moves);
     }
     write(slot_key(listed_area, count - 1, 0), U256{});
     write(slot_key(staking_globals, 0, listed_count_field), count - 1);
     leaves.place = 0;
-    set_standing(id, leaves);
+    set_candidate_state(id, leaves);
 }
 
 Pool StakingStore::leaving(NodeId id, uint64_t epoch) {
@@ -196,7 +196,7 @@ void StakingStore::set_withdrawals(NodeId id, const Address& holder,
     }
 }
 
-Duty StakingStore::duty(NodeId id, uint64_t epoch) {
+ProposerStats StakingStore::duty(NodeId id, uint64_t epoch) {
     const U256 packed = read(slot_key(duty_area, id.value, 0));
     const bool is_of_now = packed.limbs[2] == epoch;
     return {.epoch = epoch,
@@ -206,7 +206,7 @@ Duty StakingStore::duty(NodeId id, uint64_t epoch) {
             .silent_s = packed.limbs[3] & silent_max};
 }
 
-void StakingStore::set_duty(NodeId id, const Duty& duty) {
+void StakingStore::set_duty(NodeId id, const ProposerStats& duty) {
     const uint64_t times = duty.last_turn_s << silent_bits | std::min(duty.silent_s, silent_max);
     write(slot_key(duty_area, id.value, 0), U256(times, duty.epoch, duty.proposed, duty.missed));
 }

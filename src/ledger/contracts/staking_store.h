@@ -22,7 +22,7 @@
 namespace holdfast::ledger {
 
 /// The state of a candidate, without its stake.
-struct Standing {
+struct CandidateState {
     uint64_t place = 0;  ///< in the list, from 1; 0: not in it
     bool jailed = false;
     bool tombstoned = false;
@@ -30,7 +30,7 @@ struct Standing {
     uint64_t jailed_until = 0;  ///< the epoch from which on it can ask to return
     Height expected_since;      ///< expected since this block
     [[nodiscard]] bool is_barred() const { return jailed || tombstoned; }
-    bool operator==(const Standing&) const = default;
+    bool operator==(const CandidateState&) const = default;
 };
 
 /// Shares of the stake that leaves a candidate in an epoch.
@@ -41,14 +41,14 @@ struct Withdrawal {
 };
 
 /// A member's turns in an epoch so far.
-struct Duty {
+struct ProposerStats {
     uint64_t epoch = 0;
     uint64_t proposed = 0;
     uint64_t missed = 0;
     // These two are kept for the next epochs: see duty.h.
     uint64_t last_turn_s = 0;  ///< time of the block that counted its last turn
     uint64_t silent_s = 0;     ///< how long it has been silent
-    bool operator==(const Duty&) const = default;
+    bool operator==(const ProposerStats&) const = default;
 };
 
 class StakingStore {
@@ -62,8 +62,8 @@ class StakingStore {
     /// Adds a candidate, or changes one.
     void put_candidate(const chain::Member& member);
     bool key_was_used(const crypto::NodePublicKey& key);
-    Standing standing(NodeId id);
-    void set_standing(NodeId id, const Standing& standing);
+    CandidateState standing(NodeId id);
+    void set_candidate_state(NodeId id, const CandidateState& standing);
     Pool pool(NodeId id);
     void set_pool(NodeId id, const Pool& pool);
 
@@ -82,8 +82,8 @@ class StakingStore {
     void set_withdrawals(NodeId id, const Address& holder, const std::vector<Withdrawal>& all);
 
     /// Without turns if the stored ones are of another epoch.
-    Duty duty(NodeId id, uint64_t epoch);
-    void set_duty(NodeId id, const Duty& duty);
+    ProposerStats duty(NodeId id, uint64_t epoch);
+    void set_duty(NodeId id, const ProposerStats& duty);
 
     U256 issued();
     U256 slashed();

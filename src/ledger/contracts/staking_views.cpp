@@ -13,7 +13,7 @@ constexpr uint64_t candidate_head_words = 7;
 
 Bytes Staking::candidate_tuple(NodeId id) {
     const Pool pool = store_.pool(id);
-    const Standing standing = store_.standing(id);
+    const CandidateState standing = store_.standing(id);
     return abi::Encoder()
         .word(candidate_head_words * abi::word_bytes)
         .word(pool.stake)
@@ -77,7 +77,7 @@ Reason Staking::on_withdrawals(abi::Decoder& in) {
 Reason Staking::on_duty(abi::Decoder& in) {
     const NodeId id(in.number64());
     if (!in.done()) return malformed_view;
-    const Duty duty = store_.duty(id, epoch_);
+    const ProposerStats duty = store_.duty(id, epoch_);
     output = abi::Encoder().word(duty.epoch).word(duty.proposed).word(duty.missed).take();
     return std::nullopt;
 }

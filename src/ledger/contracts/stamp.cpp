@@ -10,7 +10,7 @@
 namespace holdfast::ledger {
 namespace {
 
-Bytes preimage_of(const Stamped& what, const Hash32& salt) {
+Bytes preimage_of(const StampInput& what, const Hash32& salt) {
     return abi::Encoder()
         .word(what.chain_id)
         .address(what.sender)
@@ -21,7 +21,7 @@ Bytes preimage_of(const Stamped& what, const Hash32& salt) {
 
 }  // namespace
 
-Hash32 stamp_hash(const Stamped& what, const Hash32& salt) {
+Hash32 stamp_hash(const StampInput& what, const Hash32& salt) {
     return crypto::keccak256(preimage_of(what, salt));
 }
 
@@ -37,15 +37,15 @@ bool has_stamp(const chain::RecoveredTransaction& recovered, uint64_t hashes_per
     const auto entry = std::ranges::find(transaction.access_list, rights_address(),
                                          &chain::AccessListEntry::address);
     if (entry == transaction.access_list.end() || entry->storage_keys.empty()) return false;
-    const Stamped what{.chain_id = transaction.chain_id.value_or(0),
-                       .sender = recovered.sender,
-                       .nonce = transaction.nonce};
+    const StampInput what{.chain_id = transaction.chain_id.value_or(0),
+                          .sender = recovered.sender,
+                          .nonce = transaction.nonce};
     return has_enough_work(stamp_hash(what, entry->storage_keys.front()), transaction.gas_limit,
                            hashes_per_gas);
 }
 
 // Eight hashes together cost little more than one (crypto/batch.h), so salts are tried in lists.
-bool find_salt(const Stamped& what, uint64_t gas_limit, uint64_t hashes_per_gas, uint64_t tries,
+bool find_salt(const StampInput& what, uint64_t gas_limit, uint64_t hashes_per_gas, uint64_t tries,
                U256& salt) {
     constexpr size_t at_once = 64;
     std::vector<Bytes> preimages(at_once, preimage_of(what, Hash32{}));

@@ -17,13 +17,13 @@
 
 namespace holdfast::ledger {
 
-struct Stamped {
+struct StampInput {
     uint64_t chain_id = 0;
     Address sender;
     uint64_t nonce = 0;
 };
 /// Keccak-256 of the three fields and the salt, each as a word of the ABI.
-Hash32 stamp_hash(const Stamped& what, const Hash32& salt);
+Hash32 stamp_hash(const StampInput& what, const Hash32& salt);
 /// True if the hash, times the average number of hashes that are needed, stays below 2^256.
 bool has_enough_work(const Hash32& hash, uint64_t gas_limit, uint64_t hashes_per_gas);
 
@@ -31,7 +31,7 @@ bool has_enough_work(const Hash32& hash, uint64_t gas_limit, uint64_t hashes_per
 bool has_stamp(const chain::RecoveredTransaction& recovered, uint64_t hashes_per_gas);
 
 /// Tries `tries` salts from `salt` on. Sets it to the first valid one, or to the next one to try.
-bool find_salt(const Stamped& what, uint64_t gas_limit, uint64_t hashes_per_gas, uint64_t tries,
+bool find_salt(const StampInput& what, uint64_t gas_limit, uint64_t hashes_per_gas, uint64_t tries,
                U256& salt);
 /// The intrinsic gas of the entry. [EIP-2930]
 inline constexpr uint64_t stamp_gas = 2'400 + 1'900;

@@ -171,8 +171,8 @@ TEST(UntidyOperators, AnAuditorsOperatorCountsOnlyForItsOtherMembers) {
             it.operator_of.erase(id);
         }
         const auto [all, is_enough] = it.draw_approvals(Hash32{{2}});
-        EXPECT_EQ(chain::are_enough(chain::approving_operators(Hash32{{2}}, all, members), members,
-                                    it.chain.chain.genesis().quorum_rule()),
+        EXPECT_EQ(chain::is_operator_quorum(chain::approving_operators(Hash32{{2}}, all, members),
+                                            members, it.chain.chain.genesis().quorum_rule()),
                   is_enough);
     });
 }
@@ -218,8 +218,8 @@ TEST(UntidyMembers, AreReportedSilentAndBackAgainAndAgain) {
             std::vector<Bytes>& before = taken[about];
             const chain::FaultReport report{.about = NodeId(about),
                                             .condition = before.size() % 2 == 0
-                                                             ? chain::Condition::silent
-                                                             : chain::Condition::back,
+                                                             ? chain::Reachability::silent
+                                                             : chain::Reachability::back,
                                             .number = before.size()};
             const auto [signatures, is_valid] =
                 it.draw_signatures(chain::bytes_to_sign(report, it.chain.genesis_hash), about);

@@ -423,10 +423,11 @@ Reason Validators::on_report(abi::Decoder& in) {
     if (!in.done() || condition < 1 || condition > 2 ||
         signatures.size() % chain::member_signature_bytes != 0)
         return "malformed arguments";
-    return take_report(
-        store_.storage(), rules_, store_.members(),
-        {.about = about, .condition = static_cast<chain::Condition>(condition), .number = number},
-        signatures);
+    return take_report(store_.storage(), rules_, store_.members(),
+                       {.about = about,
+                        .condition = static_cast<chain::Reachability>(condition),
+                        .number = number},
+                       signatures);
 }
 
 Reason Validators::on_faults(abi::Decoder& in) {

@@ -56,7 +56,7 @@ std::optional<chain::Member> expected_member(const LedgerView& reader,
     if (genesis.has_stakes()) {
         StateAtHead at_head(reader);
         StakingStore store(at_head.state, at_head.meter);
-        const Standing standing = store.standing(id);
+        const CandidateState standing = store.standing(id);
         return standing.expected && !standing.is_barred() ? std::optional(store.member(id))
                                                           : std::nullopt;
     }
@@ -98,7 +98,7 @@ std::vector<chain::Member> followers(const LedgerView& reader, const chain::Gene
 std::string why_barred(const LedgerView& reader, const chain::Genesis& genesis, NodeId id) {
     if (!genesis.has_stakes()) return {};
     StateAtHead at_head(reader);
-    const Standing standing = StakingStore(at_head.state, at_head.meter).standing(id);
+    const CandidateState standing = StakingStore(at_head.state, at_head.meter).standing(id);
     if (standing.tombstoned) return "barred for ever, for guilt: stop this node";
     if (!standing.jailed) return {};
     return fmt::format(

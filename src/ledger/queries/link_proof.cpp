@@ -56,11 +56,11 @@ Result<chain::StorageProof> link_proof(const LedgerView& reader, const Hash32& b
                                .slot_proof = std::move(claim.slot_proof)};
 }
 
-Result<std::vector<StepAt>> member_steps(const LedgerView& reader, Height after) {
+Result<std::vector<MemberStepAt>> member_steps(const LedgerView& reader, Height after) {
     auto members = reader.members(after);
     if (!members) return fail(errc::history_unknown, fmt::format("block {}", after));
     auto changes = TRY(member_changes_after(reader, after, reader.certified()));
-    std::vector<StepAt> steps;
+    std::vector<MemberStepAt> steps;
     const auto add = [&](Height height, chain::MemberStep step, const chain::MemberSet& next) {
         steps.push_back({.height = height, .step = std::move(step)});
         members = next;
@@ -91,11 +91,11 @@ Result<std::vector<StepAt>> member_steps(const LedgerView& reader, Height after)
     return steps;
 }
 
-Result<std::vector<StepAt>> member_steps_from(const LedgerView& reader, Height height,
-                                              const Hash32& members) {
+Result<std::vector<MemberStepAt>> member_steps_from(const LedgerView& reader, Height height,
+                                                    const Hash32& members) {
     auto steps = TRY(member_steps(reader, steps_query_start(height)));
-    const auto next = std::ranges::find(steps, members,
-                                        [](const StepAt& one) { return one.step.members.hash(); });
+    const auto next = std::ranges::find(
+        steps, members, [](const MemberStepAt& one) { return one.step.members.hash(); });
     steps.erase(steps.begin(), next);
     return steps;
 }
@@ -103,7 +103,7 @@ Result<std::vector<StepAt>> member_steps_from(const LedgerView& reader, Height h
 std::optional<Link> reopened_link(const Link& known, const LedgerView& reader) {
     std::vector<chain::MemberStep> steps;
     if (auto found = member_steps(reader, steps_query_start(known.height)))
-        for (StepAt& one : *found) steps.push_back(std::move(one.step));
+        for (MemberStepAt& one : *found) steps.push_back(std::move(one.step));
     return reopened_link(known, recoveries(reader.view()), steps);
 }
 

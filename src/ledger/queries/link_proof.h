@@ -13,13 +13,13 @@ namespace holdfast::ledger {
 Result<chain::StorageProof> link_proof(const LedgerView& reader, const Hash32& bundle);
 
 /// A step, and the height from which on it was the newest one.
-struct StepAt {
+struct MemberStepAt {
     Height height;
     chain::MemberStep step;
 };
 /// The steps from the members after block `after`, the oldest first, as many as fit one answer. Ask
 /// again above the last one until there are none. Errors: those of member_changes_after.
-Result<std::vector<StepAt>> member_steps(const LedgerView& reader, Height after);
+Result<std::vector<MemberStepAt>> member_steps(const LedgerView& reader, Height after);
 
 /// Where to start asking if a ledger follows up to `height`. That is one block earlier, because a
 /// block can change the members and also be the last one before a recovery.
@@ -27,8 +27,8 @@ inline Height steps_query_start(Height height) {
     return height == Height{} ? height : height.previous();
 }
 /// The steps from the members with this hash, which are in force after `height`.
-Result<std::vector<StepAt>> member_steps_from(const LedgerView& reader, Height height,
-                                              const Hash32& members);
+Result<std::vector<MemberStepAt>> member_steps_from(const LedgerView& reader, Height height,
+                                                    const Hash32& members);
 
 /// reopened_link for the link of another ledger to the one of `reader`.
 std::optional<Link> reopened_link(const Link& known, const LedgerView& reader);

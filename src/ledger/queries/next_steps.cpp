@@ -54,7 +54,8 @@ class Payments {
             if (has_paid && part != parts_.end() && !part->second.record.is_kept &&
                 part->second.record.status == BundleStatus::committed &&
                 part->second.time >= bundle_.deadline)
-                steps.push_back({.act = LinkAct::acknowledge, .at = decides, .proof_from = ledger});
+                steps.push_back(
+                    {.act = RelayAction::acknowledge, .at = decides, .proof_from = ledger});
         }
     }
     /// The coordinator hears everybody anyway.
@@ -65,7 +66,7 @@ class Payments {
                 if (has_place(part.record.awaited, i) && source != parts_.end() &&
                     is_done(source->second))
                     steps.push_back(
-                        {.act = LinkAct::acknowledge, .at = ledger, .proof_from = all_[i]});
+                        {.act = RelayAction::acknowledge, .at = ledger, .proof_from = all_[i]});
             }
     }
 
@@ -86,19 +87,19 @@ bool have_all_reported(const StatusRecord& coordinator, const chain::Bundle& bun
     return coordinator.reporters == (uint64_t{1} << bundle.participants().size()) - 1;
 }
 
-std::string_view to_string(LinkAct act) {
+std::string_view to_string(RelayAction act) {
     switch (act) {
-        case LinkAct::prepare:
+        case RelayAction::prepare:
             return "prepare";
-        case LinkAct::vote:
+        case RelayAction::vote:
             return "vote";
-        case LinkAct::cancel:
+        case RelayAction::cancel:
             return "cancel";
-        case LinkAct::finish:
+        case RelayAction::finish:
             return "finish";
-        case LinkAct::acknowledge:
+        case RelayAction::acknowledge:
             return "acknowledge";
-        case LinkAct::forget:
+        case RelayAction::forget:
             return "forget";
     }
     return "";
@@ -128,7 +129,7 @@ std::vector<LinkStep> next_steps(const chain::Bundle& bundle,
                               !is_late(coordinator->second);
         if (!is_preparing && !is_early && !part->second.record.is_kept &&
             part->second.record.awaited == 0 && !payments.is_needed(i))
-            steps.push_back({.act = LinkAct::forget, .at = participants[i], .proof_from = {}});
+            steps.push_back({.act = RelayAction::forget, .at = participants[i], .proof_from = {}});
     }
     const bool is_lost = coordinator != parts.end() && decided.status == BundleStatus::unknown &&
                          coordinator->second.time >= bundle.deadline + loss_is_certain_after;
@@ -145,39 +146,40 @@ std::vector<LinkStep> next_steps(const chain::Bundle& bundle,
                              decided.status == BundleStatus::committed &&
                              (!is_late(part->second) || is_late(coordinator->second));
         if (is_gone || (status == BundleStatus::held && !is_preparing))
-            steps.push_back({.act = LinkAct::finish, .at = ledger, .proof_from = decides});
+            steps.push_back({.act = RelayAction::finish, .at = ledger, .proof_from = decides});
         if (is_lost || (status == BundleStatus::held && !is_preparing)) continue;
         if (status == BundleStatus::unknown && is_preparing && !is_late(part->second))
-            steps.push_back({.act = LinkAct::prepare, .at = ledger, .proof_from = decides});
+            steps.push_back({.act = RelayAction::prepare, .at = ledger, .proof_from = decides});
         else if (status != BundleStatus::unknown && is_preparing && !has_reported) {
             if (part->second.is_provable || !is_late(coordinator->second))
-                steps.push_back({.act = LinkAct::vote, .at = decides, .proof_from = ledger});
+                steps.push_back({.act = RelayAction::vote, .at = decides, .proof_from = ledger});
         } else if (!is_preparing && !has_reported && (is_over(status) || is_late(part->second)))
-            steps.push_back({.act = LinkAct::acknowledge, .at = decides, .proof_from = ledger});
+            steps.push_back({.act = RelayAction::acknowledge, .at = decides, .proof_from = ledger});
     }
     if (is_lost || !is_late(coordinator->second)) return steps;
-    const bool is_voted = std::ranges::find(steps, LinkAct::vote, &LinkStep::act) != steps.end();
+    const bool is_voted =
+        std::ranges::find(steps, RelayAction::vote, &LinkStep::act) != steps.end();
     if (is_preparing && !is_voted)
-        steps.push_back({.act = LinkAct::cancel, .at = decides, .proof_from = {}});
+        steps.push_back({.act = RelayAction::cancel, .at = decides, .proof_from = {}});
     else if (!is_preparing && have_all_reported(decided, bundle))
-        steps.push_back({.act = LinkAct::forget, .at = decides, .proof_from = {}});
+        steps.push_back({.act = RelayAction::forget, .at = decides, .proof_from = {}});
     return steps;
 }
 
 Bytes encode_step(const LinkStep& step, const chain::Bundle& bundle,
                   const chain::StorageProof& proof) {
     switch (step.act) {
-        case LinkAct::prepare:
+        case RelayAction::prepare:
             return encode_prepare(bundle, proof);
-        case LinkAct::vote:
+        case RelayAction::vote:
             return encode_vote(step.proof_from, bundle, proof);
-        case LinkAct::cancel:
+        case RelayAction::cancel:
             return encode_cancel(bundle);
-        case LinkAct::finish:
+        case RelayAction::finish:
             return encode_finish(bundle, proof);
-        case LinkAct::acknowledge:
+        case RelayAction::acknowledge:
             return encode_acknowledge(step.proof_from, bundle, proof);
-        case LinkAct::forget:
+        case RelayAction::forget:
             return encode_forget(bundle);
     }
     return {};

@@ -23,11 +23,11 @@ bool is_over(chain::BundleStatus status);
 /// The coordinator knows that all others have done their part.
 bool have_all_reported(const StatusRecord& coordinator, const chain::Bundle& bundle);
 
-enum class LinkAct : uint8_t { prepare, vote, cancel, finish, acknowledge, forget };
-std::string_view to_string(LinkAct act);
+enum class RelayAction : uint8_t { prepare, vote, cancel, finish, acknowledge, forget };
+std::string_view to_string(RelayAction act);
 
 struct LinkStep {
-    LinkAct act = LinkAct::prepare;
+    RelayAction act = RelayAction::prepare;
     Hash32 at;          ///< the ledger to call
     Hash32 proof_from;  ///< the ledger whose proof the call takes; zero: none
     bool operator==(const LinkStep&) const = default;

@@ -29,8 +29,8 @@ TEST(NextSteps, WhatWasDecidedInLostBlocksIsDecidedAgainOrCancelled) {
                        .time = time,
                        .is_provable = is_provable}}});
     };
-    const LinkStep vote{.act = LinkAct::vote, .at = coordinator, .proof_from = participant};
-    const LinkStep cancel{.act = LinkAct::cancel, .at = coordinator, .proof_from = {}};
+    const LinkStep vote{.act = RelayAction::vote, .at = coordinator, .proof_from = participant};
+    const LinkStep cancel{.act = RelayAction::cancel, .at = coordinator, .proof_from = {}};
     EXPECT_EQ(steps_at(deadline - 1, true), std::vector{vote});
     EXPECT_EQ(steps_at(deadline, true), std::vector{vote});
     EXPECT_EQ(steps_at(deadline, false), std::vector{cancel});

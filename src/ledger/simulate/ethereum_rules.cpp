@@ -26,7 +26,7 @@ bool has_code(Host& host, const Address& contract) {
 }
 
 /// A call without a sender's transaction, and free of charge.
-evm::Result call_by_system(JournaledState& state, const Rules& rules, const Machine& machine,
+evm::Result call_by_system(JournaledState& state, const Rules& rules, const EvmContext& machine,
                            const Address& contract, ByteView input) {
     constexpr int64_t gas = 30'000'000;
     Address system;
@@ -139,7 +139,7 @@ Rules rules_of(const ethereum::Forks& forks, const chain::Header& header) {
 }
 
 void begin_ethereum_block(OverriddenState& state, const ethereum::Forks& forks,
-                          const chain::Header& header, const Machine& machine) {
+                          const chain::Header& header, const EvmContext& machine) {
     const Rules rules = rules_of(forks, header);
     const BlockContext context = context_of(forks, header);
     if (forks.dao_fork == header.number.value)
@@ -155,7 +155,7 @@ void begin_ethereum_block(OverriddenState& state, const ethereum::Forks& forks,
 std::optional<std::vector<Bytes>> requests_of_block(JournaledState& state,
                                                     const std::vector<chain::Receipt>& receipts,
                                                     const ethereum::Forks& forks,
-                                                    const Rules& rules, const Machine& machine) {
+                                                    const Rules& rules, const EvmContext& machine) {
     std::vector<Bytes> all;
     if (rules.revision < Revision::prague) return all;
     const auto deposits = deposits_in(receipts, forks.deposit_contract);

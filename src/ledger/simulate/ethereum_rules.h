@@ -27,13 +27,13 @@ Rules rules_of(const ethereum::Forks& forks, const chain::Header& header);
 /// What happens before the first transaction: hashes of past blocks, also of the beacon chain, are
 /// stored in the state. One block moves the money of The DAO. [EIP-2935, EIP-4788, EIP-779]
 void begin_ethereum_block(OverriddenState& state, const ethereum::Forks& forks,
-                          const chain::Header& header, const Machine& machine);
+                          const chain::Header& header, const EvmContext& machine);
 /// The block's requests to validators, each kind with its number in front; none before Prague.
 /// Null: a system contract is missing, failed or returned another format. [EIP-7685]
 std::optional<std::vector<Bytes>> requests_of_block(JournaledState& state,
                                                     const std::vector<chain::Receipt>& receipts,
                                                     const ethereum::Forks& forks,
-                                                    const Rules& rules, const Machine& machine);
+                                                    const Rules& rules, const EvmContext& machine);
 /// As in the block's header; zero before Prague.
 Hash32 requests_hash(const std::vector<Bytes>& requests, const Rules& rules);
 /// For the work on a block; nothing after the merge.

@@ -34,7 +34,7 @@ class PaymentLogs final : public evm::Tracer {
         U256 value;
         bool is_undone = false;
     };
-    struct Open {
+    struct OpenFrame {
         std::optional<size_t> payment;
         size_t logs_before = 0;
     };
@@ -43,7 +43,7 @@ class PaymentLogs final : public evm::Tracer {
     Host& host_;
     bool is_wanted_;
     std::vector<Payment> payments_;
-    std::vector<Open> open_;  ///< the calls that have not ended
+    std::vector<OpenFrame> open_;  ///< the calls that have not ended
     uint64_t first_, next_;
     std::vector<uint64_t> numbers_;  ///< for the logs that were not reverted so far
     evm::Result result_;

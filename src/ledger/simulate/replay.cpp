@@ -61,7 +61,7 @@ void Replay::begin_ledger_block() {
     state_.lay(first);
 }
 
-Applied Replay::next(evm::Tracer* tracer, const LookAtChanges& look) {
+Applied Replay::next(evm::Tracer* tracer, const StateDiffHook& look) {
     CHECK(at_ < block_.transactions.size(), "next() is called once for each transaction");
     JournaledState state(state_, context_);
     TouchedAccounts touched(state_, tracer);

@@ -20,7 +20,7 @@ class Replay {
 
     [[nodiscard]] const chain::Block& block() const { return block_; }
     /// Executes the next transaction. Call it at most once for each in the block.
-    Applied next(evm::Tracer* tracer = nullptr, const LookAtChanges& look = {});
+    Applied next(evm::Tracer* tracer = nullptr, const StateDiffHook& look = {});
 
   private:
     Replay(const LedgerView& reader, const chain::Genesis& genesis, chain::Block block);

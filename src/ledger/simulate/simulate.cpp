@@ -45,20 +45,20 @@ chain::Transaction shape_of(const Call& call, const BlockContext& block, uint64_
 }
 
 CallResult run(JournaledState& state, const Call& call, const chain::Transaction& shape,
-               const Rules& rules, const Machine& machine) {
+               const Rules& rules, const EvmContext& machine) {
     evm::Execution execution =
         begin_execution(state, machine, rules, {.address = call.from, .gas_price = call.gas_price});
     const bool is_unknown = call.is_estimate && !call.block.beneficiary;
-    evm::Ran ran =
+    evm::TxResult tx_result =
         evm::run_transaction(execution, call.from, shape, {},
                              is_unknown ? evm::Beneficiary::cold : evm::Beneficiary::warm);
-    const bool has_ended = ran.success || ran.exit == evm::Exit::revert;
-    return {.success = ran.success,
-            .output = std::move(ran.output),
-            .gas_used = ran.gas_used,
-            .gas_most = std::max(ran.gas_most, ran.gas_used),
+    const bool has_ended = tx_result.success || tx_result.exit == evm::Exit::revert;
+    return {.success = tx_result.success,
+            .output = std::move(tx_result.output),
+            .gas_used = tx_result.gas_used,
+            .gas_most = std::max(tx_result.gas_most, tx_result.gas_used),
             .logs = {},
-            .halted = has_ended ? std::string_view{} : evm::error_text(ran.exit),
+            .halted = has_ended ? std::string_view{} : evm::error_text(tx_result.exit),
             .accessed = state.accessed()};
 }
 
@@ -81,7 +81,7 @@ Result<CallResult> run_without_contracts(JournaledState& state, const Call& call
 }  // namespace
 
 Result<CallResult> simulate(const LedgerView& reader, const chain::Genesis& genesis, Height height,
-                            const Call& call, evm::Tracer* tracer, const LookAtChanges& look) {
+                            const Call& call, evm::Tracer* tracer, const StateDiffHook& look) {
     // Also checks that the state of this height is kept.
     const auto from = reader.account(call.from, height);
     if (!from) return std::unexpected(from.error());
@@ -132,8 +132,8 @@ Result<CallResult> simulate(const LedgerView& reader, const chain::Genesis& gene
     const PastBlocks blocks{reader, height};
     TouchedAccounts touched(source, tracer);
     const bool creates_touched = rules.revision < chain::Revision::spurious_dragon;
-    const Machine machine{codes, creates_touched ? &touched : tracer, forks ? &blocks : nullptr,
-                          &*moved, call.block.number ? &blocks : nullptr};
+    const EvmContext machine{codes, creates_touched ? &touched : tracer, forks ? &blocks : nullptr,
+                             &*moved, call.block.number ? &blocks : nullptr};
     auto result = rules.set.runs_contracts() ? run(state, call, shape, rules, machine)
                                              : run_without_contracts(state, call, shape, rules);
     if (result) result->logs = state.end_transaction();

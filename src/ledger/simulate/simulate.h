@@ -53,13 +53,13 @@ struct CallResult {
 };
 
 /// Called after a transaction, with its changes and the state before it.
-using LookAtChanges = std::function<void(const JournaledState& state, StateSource& before)>;
+using StateDiffHook = std::function<void(const JournaledState& state, StateSource& before)>;
 
 /// Runs a call on the state after `height`, without changing it. Errors: errc::unknown_height,
 /// override_too_large, override_native, those of move_precompiles, insufficient_funds,
 /// transaction.gas_below_intrinsic; code_not_supported under rules without contracts.
 Result<CallResult> simulate(const LedgerView& reader, const chain::Genesis& genesis, Height height,
                             const Call& call, evm::Tracer* tracer = nullptr,
-                            const LookAtChanges& look = {});
+                            const StateDiffHook& look = {});
 
 }  // namespace holdfast::ledger

@@ -90,7 +90,7 @@ class Simulation {
     [[nodiscard]] Status check_accounts(const std::vector<AccountOverride>& wishes) const;
     void begin(const chain::Header& header);
     void end_ethereum(chain::Header& header, const std::vector<chain::Receipt>& receipts);
-    Machine machine(evm::Tracer* tracer = nullptr) {
+    EvmContext machine(evm::Tracer* tracer = nullptr) {
         return {codes_, tracer, forks_ ? &past_blocks_ : nullptr, &moved_};
     }
     Status run(const SimulatedTransaction& requested, SimulatedBlock& into,

@@ -6,12 +6,13 @@
 namespace holdfast::ledger {
 
 AccountCache::AccountCache(size_t bytes_max, uint64_t seed)
-    : plain_(entries_in(bytes_max / 16 * 15, sizeof(std::pair<Hash32, Plain>)), KeyHasher{seed}),
+    : plain_(entries_in(bytes_max / 16 * 15, sizeof(std::pair<Hash32, CompactAccount>)),
+             KeyHasher{seed}),
       others_(entries_in(bytes_max / 16, sizeof(std::pair<Hash32, chain::Account>)),
               KeyHasher{seed}) {}
 
 std::optional<chain::Account> AccountCache::find(const Hash32& key) {
-    if (const Plain* plain = plain_.find(key)) {
+    if (const CompactAccount* plain = plain_.find(key)) {
         chain::Account account = chain::new_account();
         account.nonce = plain->nonce;
         account.balance = {0, 0, plain->balance[1], plain->balance[0]};

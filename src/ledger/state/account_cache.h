@@ -34,12 +34,12 @@ class AccountCache {
     void clear();
 
   private:
-    struct Plain {
+    struct CompactAccount {
         uint64_t nonce = 0;
         std::array<uint64_t, 2> balance{};  ///< lowest first
     };
 
-    GenerationCache<Hash32, Plain, KeyHasher> plain_;
+    GenerationCache<Hash32, CompactAccount, KeyHasher> plain_;
     GenerationCache<Hash32, chain::Account, KeyHasher> others_;
 };
 

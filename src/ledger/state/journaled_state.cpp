@@ -50,7 +50,7 @@ void JournaledState::expect(const std::vector<Address>& accounts) {
 
 JournaledState::AccountEntry& JournaledState::writable(const Address& address) {
     AccountEntry& found = entry(address);
-    journal_.emplace_back(AccountWas{&found, found.now});
+    journal_.emplace_back(AccountUndo{&found, found.now});
     return found;
 }
 
@@ -111,7 +111,7 @@ void JournaledState::set_storage(const Address& address, const Hash32& key, cons
     }
     // Reverting always goes back to a snapshot, so values in between are not needed.
     if (slot.noted <= snapshot_) {
-        journal_.emplace_back(SlotWas{&slot, slot.now, slot.noted});
+        journal_.emplace_back(SlotUndo{&slot, slot.now, slot.noted});
         slot.noted = journal_.size();
     }
     slot.now = value;
@@ -130,7 +130,7 @@ U256 JournaledState::original_storage(const Address& address, const Hash32& key)
 }
 
 void JournaledState::set(uint64_t& place, uint64_t value) {
-    journal_.emplace_back(NumberWas{&place, place});
+    journal_.emplace_back(NumberUndo{&place, place});
     place = value;
 }
 
@@ -155,7 +155,7 @@ U256 JournaledState::transient(const Address& address, const Hash32& key) {
 
 void JournaledState::set_transient(const Address& address, const Hash32& key, const U256& value) {
     U256& slot = transient_[{address, key}];
-    journal_.emplace_back(TransientWas{{address, key}, slot});
+    journal_.emplace_back(TransientUndo{{address, key}, slot});
     slot = value;
 }
 
@@ -175,7 +175,7 @@ void JournaledState::remove_created(const Address& address) {
 }
 
 void JournaledState::emit(chain::Log log) {
-    journal_.emplace_back(OneLogLess{});
+    journal_.emplace_back(LogUndo{});
     logs_.push_back(std::move(log));
 }
 
@@ -183,14 +183,14 @@ void JournaledState::revert_to(size_t snapshot) {
     CHECK(snapshot <= journal_.size(), "a snapshot lies in the past");
     while (journal_.size() > snapshot) {
         std::visit(Overload{
-                       [](const AccountWas& was) { was.entry->now = was.value; },
-                       [](const SlotWas& was) {
+                       [](const AccountUndo& was) { was.entry->now = was.value; },
+                       [](const SlotUndo& was) {
                            was.entry->now = was.value;
                            was.entry->noted = was.noted;
                        },
-                       [](const NumberWas& was) { *was.place = was.value; },
-                       [this](const TransientWas& was) { transient_[was.slot] = was.value; },
-                       [this](OneLogLess) { logs_.pop_back(); },
+                       [](const NumberUndo& was) { *was.place = was.value; },
+                       [this](const TransientUndo& was) { transient_[was.slot] = was.value; },
+                       [this](LogUndo) { logs_.pop_back(); },
                    },
                    journal_.back());
         journal_.pop_back();

@@ -82,25 +82,25 @@ class JournaledState final : public Host {
   private:
     using TransientSlot = std::pair<Address, Hash32>;
     /// The values before a change.
-    struct AccountWas {
+    struct AccountUndo {
         AccountEntry* entry;
         chain::Account value;
     };
-    struct SlotWas {
+    struct SlotUndo {
         SlotEntry* entry;
         U256 value;
         size_t noted;
     };
-    struct NumberWas {
+    struct NumberUndo {
         uint64_t* place;
         uint64_t value;
     };
-    struct TransientWas {
+    struct TransientUndo {
         TransientSlot slot;
         U256 value;
     };
-    struct OneLogLess {};
-    using Change = std::variant<AccountWas, SlotWas, NumberWas, TransientWas, OneLogLess>;
+    struct LogUndo {};
+    using Change = std::variant<AccountUndo, SlotUndo, NumberUndo, TransientUndo, LogUndo>;
 
     void set(uint64_t& place, uint64_t value);
     AccountEntry& entry(const Address& address);

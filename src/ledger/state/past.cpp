@@ -28,7 +28,7 @@ Bytes place_of(env::Column column, ByteView key, Height height) {
 
 }  // namespace
 
-void put_past(const std::vector<Overwritten>& values, Height height, env::Batch& batch) {
+void put_past(const std::vector<PreviousValue>& values, Height height, env::Batch& batch) {
     for (const auto& [column, key, old] : values)
         batch.push_back({env::Column::undo, place_of(column, key, height), old.value_or(Bytes{})});
 }

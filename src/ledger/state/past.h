@@ -18,12 +18,12 @@ inline bool has_past(env::Column column) {
     return column == env::Column::accounts || column == env::Column::slots;
 }
 
-struct Overwritten {
+struct PreviousValue {
     env::Column column;
     Bytes key;
     std::optional<Bytes> old;
 };
-void put_past(const std::vector<Overwritten>& values, Height height, env::Batch& batch);
+void put_past(const std::vector<PreviousValue>& values, Height height, env::Batch& batch);
 
 /// Appends the deletes of what the block at `height` overwrote, because that block is rolled back.
 /// Its undo records have the same values.

@@ -14,7 +14,7 @@ struct Rules {
     Hash32 genesis;      ///< what signatures name: chain::instance_at
     chain::RuleSet set;  ///< of the current block
     uint64_t transaction_gas_max = UINT64_MAX;
-    chain::Terms first;  ///< that the ledger started with
+    chain::ChainParams first;  ///< that the ledger started with
     /// For the EVM. Only tests use another one.
     chain::Revision revision = chain::Revision::osaka;
 

@@ -194,7 +194,7 @@ class FlatStateAt final : public env::StateView {
     explicit FlatStateAt(std::shared_ptr<const env::StateView> now) : now_(std::move(now)) {}
     /// Must be called in ascending order of blocks: the first that overwrote a key has its old
     /// value.
-    void take(std::vector<Overwritten> values) {
+    void take(std::vector<PreviousValue> values) {
         for (auto& [column, key, old] : values)
             then_[column].try_emplace(std::move(key), std::move(old));
     }
@@ -301,8 +301,8 @@ void erase_undo(const env::StateView& view, Height height, env::Batch& batch) {
     batch.push_back({env::Column::undo, record_key(height, index_shard), std::nullopt});
 }
 
-std::vector<Overwritten> overwritten_by(const env::StateView& view, Height height) {
-    std::vector<Overwritten> values;
+std::vector<PreviousValue> overwritten_by(const env::StateView& view, Height height) {
+    std::vector<PreviousValue> values;
     each_overwritten(view, height, [&values](env::Column column, ByteView key, const Old& old) {
         if (has_past(column)) values.push_back({column, to_bytes(key), old.value()});
     });

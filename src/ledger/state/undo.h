@@ -39,7 +39,7 @@ class UndoRecorder {
 
     std::array<ByteWriter, undo_shards> shards_;
     bool keeps_past_;
-    std::vector<Overwritten> past_;
+    std::vector<PreviousValue> past_;
 };
 
 /// The first height from which all undo records exist, in a store whose newest block is `head`.
@@ -47,7 +47,7 @@ class UndoRecorder {
 Height first_undo_height(env::StateStore& store, Height head);
 
 /// Accounts and slots that the block at `height` overwrote.
-std::vector<Overwritten> overwritten_by(const env::StateView& view, Height height);
+std::vector<PreviousValue> overwritten_by(const env::StateView& view, Height height);
 
 /// Appends deletes of the undo records of `height`.
 void erase_undo(const env::StateView& view, Height height, env::Batch& batch);

@@ -38,9 +38,9 @@ inline TransactionPtr with_salt(const TransactionPtr& plain, uint64_t from, cons
 inline TransactionPtr with_stamp(const TransactionPtr& plain, uint64_t from,
                                  uint64_t hashes_per_gas) {
     U256 salt;
-    const Stamped what{.chain_id = *plain->transaction.chain_id,
-                       .sender = plain->sender,
-                       .nonce = plain->transaction.nonce};
+    const StampInput what{.chain_id = *plain->transaction.chain_id,
+                          .sender = plain->sender,
+                          .nonce = plain->transaction.nonce};
     CHECK(find_salt(what, plain->transaction.gas_limit, hashes_per_gas, 1 << 24, salt),
           "tests ask for little work");
     return with_salt(plain, from, salt);

@@ -46,7 +46,7 @@ class HomesTest : public ::testing::Test {
         }
         return parts.back()->id;
     }
-    static std::string decide(LinkedLedger& at, const Spread& spread, uint64_t approvals = 3,
+    static std::string decide(LinkedLedger& at, const PartitionMap& spread, uint64_t approvals = 3,
                               uint64_t by = mover) {
         std::vector<crypto::RecoverableSignature> all;
         for (uint64_t i = 1; i <= approvals; ++i)
@@ -54,14 +54,14 @@ class HomesTest : public ::testing::Test {
                 crypto::sign(chain::digest_of_text(spread_text(spread)), secret_key(i)).value());
         return at.call(by, encode_spread(spread, all));
     }
-    Spread spread_over(const std::vector<uint64_t>& weights) {
-        Spread spread{.number = ++decisions, .parts = {}};
+    PartitionMap spread_over(const std::vector<uint64_t>& weights) {
+        PartitionMap spread{.number = ++decisions, .parts = {}};
         for (size_t i = 0; i < weights.size(); ++i)
             spread.parts.push_back({.ledger = parts[i]->id, .weight = weights[i]});
         return spread;
     }
     void spread_all(const std::vector<uint64_t>& weights) {
-        const Spread spread = spread_over(weights);
+        const PartitionMap spread = spread_over(weights);
         for (size_t i = 0; i < weights.size(); ++i) ASSERT_EQ(decide(*parts[i], spread), "");
     }
     LinkedLedger& part(const Hash32& ledger) {

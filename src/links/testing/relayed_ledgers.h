@@ -40,7 +40,7 @@ class CountedLedger final : public LocalLedger {
         queries_.reports += bundles.size();
         return LocalLedger::reports(bundles, height);
     }
-    Result<std::map<Hash32, Followed>> followed() override {
+    Result<std::map<Hash32, FollowStatus>> followed() override {
         ++queries_.links;
         return LocalLedger::followed();
     }

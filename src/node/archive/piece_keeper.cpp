@@ -302,7 +302,7 @@ PieceKeeper::Saving PieceKeeper::saving(Height below) {
     const bool is_needed = !lacking.empty() || !unnamed.empty();
     const auto run = [this, lacking, unnamed = std::move(unnamed), keepers = std::move(keepers),
                       engine = context_.genesis.engine] {
-        std::optional<archive::Cut> cut;
+        std::optional<archive::EncodedRange> cut;
         Saved saved = Saved::all;
         const auto write = [&](const Hash32& name, const Bytes& piece) {
             if (!context_.ports.pieces->write(name, piece)) saved = Saved::no_space;
@@ -324,8 +324,8 @@ PieceKeeper::Saving PieceKeeper::saving(Height below) {
                     saved = std::max(saved, Saved::unreadable);
                     continue;
                 }
-                cut = archive::Cut{.manifest = *manifest,
-                                   .pieces = archive::cut(*whole, manifest->code())};
+                cut = archive::EncodedRange{.manifest = *manifest,
+                                            .pieces = archive::cut(*whole, manifest->code())};
                 challenges_.prepare(one.id.range, keepers.at(one.id.range), cut->pieces);
             }
             write(one.name, cut->pieces.at(one.id.piece));

@@ -23,7 +23,7 @@ class FaultReports {
 
   private:
     struct Seen {
-        chain::Condition condition = chain::Condition::back;
+        chain::Reachability condition = chain::Reachability::back;
         Instant since;
     };
     using Signatures = std::map<NodeId, chain::MemberSignature>;

@@ -100,8 +100,8 @@ std::optional<chain::Recoveries> Approvals::take(NodeId from, ByteView content) 
         ++posted_[from];
     }
     const auto are_enough_in = [&](const chain::MemberSet& members) {
-        return chain::are_enough(operators(restart.approvals, members), members,
-                                 chain::QuorumRule::majority);
+        return chain::is_operator_quorum(operators(restart.approvals, members), members,
+                                         chain::QuorumRule::majority);
     };
     if (!are_enough_in(deciding) || !are_enough_in(restart.members)) return std::nullopt;
     chain::Recoveries all = ledger::recoveries(reader.view());

@@ -122,7 +122,7 @@ class ArchiveMarginTest : public ::testing::Test {
 
     TestChain chain_{genesis()};
     ArchiveStage stage_{chain_};
-    archive::Cut cut_;
+    archive::EncodedRange cut_;
     ledger::Executed sealed_;
     CheckerPtr checker_;
 };

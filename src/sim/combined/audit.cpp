@@ -45,7 +45,8 @@ void release(Site& debtor, ledger::Correction missing) {
     const Hash32 holder =
         ledger::is_part(slots, missing.ledger) ? ledger::parts_account() : missing.ledger;
     if (missing.asset == debtor.id())
-        missing.amount = std::min(missing.amount, slots(ledger::there_slot(holder, missing.asset)));
+        missing.amount =
+            std::min(missing.amount, slots(ledger::remote_balance_slot(holder, missing.asset)));
     const Address to = account(treasury);
     const Hash32 instance = ledger::newest_instance(debtor.newest().view(), debtor.id());
     const std::string text = ledger::release_text(instance, missing, to);

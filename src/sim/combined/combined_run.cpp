@@ -161,7 +161,7 @@ bool CombinedRun::becomes_well(Party& party) {
 
 /// `used`: the parts that get accounts, as bits.
 void CombinedRun::spread_accounts(uint64_t used) {
-    const ledger::Spread decision{
+    const ledger::PartitionMap decision{
         .number = ++spreads_,
         .parts = {{.ledger = parties_[0].site.id(), .weight = used & 1},
                   {.ledger = parties_[1].site.id(), .weight = used >> 1}}};
@@ -382,7 +382,7 @@ Outcome CombinedRun::run() {
 }  // namespace
 
 Outcome run_combination(uint64_t seed) {
-    crypto::remember_verdicts();
+    crypto::enable_signature_cache();
     return CombinedRun(seed).run();
 }
 

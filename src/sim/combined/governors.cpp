@@ -52,7 +52,7 @@ void Governors::keep_parts() {
     const uint64_t number = ledger::decision_on_parts(ledger::links_slots(reader));
     if (number >= spreads_.size()) return;
     if (site_.money() == site_.id() && !choose_home(site_, site_, treasury)) return;
-    const ledger::Spread& next = number == 0 ? spreads_.front() : spreads_.back();
+    const ledger::PartitionMap& next = number == 0 ? spreads_.front() : spreads_.back();
     site_.call_links(ledger::encode_spread(next, site_.cluster().approvals(spread_text(next))));
 }
 
@@ -196,8 +196,8 @@ void Governors::vote_for_parameters() {
 void Governors::slow_down_disks() {
     constexpr uint64_t short_ms = 10;
     const chain::Genesis& genesis = site_.genesis();
-    const chain::Terms now = ledger::terms_at(chain::first_terms(genesis), decisions(),
-                                              site_.newest().head(), genesis.engine);
+    const chain::ChainParams now = ledger::terms_at(chain::first_terms(genesis), decisions(),
+                                                    site_.newest().head(), genesis.engine);
     const bool is_bft = genesis.engine == chain::EngineKind::bft;
     const bool is_short = (is_bft ? now.delta_ms : now.parameters.election_timeout_ms) < short_ms;
     if (std::exchange(are_disks_slow_, is_short) == is_short) return;
@@ -221,13 +221,13 @@ void Governors::vote_for_largest_blocks() {
 bool Governors::undo_votes() {
     constexpr uint64_t notice_max = 64;
     const chain::EngineKind engine = site_.genesis().engine;
-    const chain::Terms first = chain::first_terms(site_.genesis());
+    const chain::ChainParams first = chain::first_terms(site_.genesis());
     const std::vector<ledger::Decision> all = decisions();
     const Height head = site_.newest().head();
     Height last;
     for (const ledger::Decision& one : all) last = std::max(last, one.from);
     const auto wanted = chain::values_of(first, engine);
-    const chain::Terms newest = ledger::terms_at(first, all, last, engine);
+    const chain::ChainParams newest = ledger::terms_at(first, all, last, engine);
     const auto voted = chain::values_of(newest, engine);
     if (wanted == voted && head >= last) return true;
     if (wanted == voted || script_.now() < undo_again_) {
@@ -241,7 +241,7 @@ bool Governors::undo_votes() {
         if (wanted[i] != voted[i]) decision.changes.push_back(wanted[i]);
     // Values beyond their limits come last: they must not keep other votes out.
     auto others = decision.changes;
-    for (const chain::Excess& excess : chain::excesses_of(newest, engine))
+    for (const chain::LimitViolation& excess : chain::excesses_of(newest, engine))
         std::erase_if(others, [&](const auto& one) { return one.name == excess.name; });
     if (!others.empty() && site_.newest().header(head).value().gas_limit > chain::block_gas_max)
         decision.changes = std::move(others);

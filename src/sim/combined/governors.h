@@ -21,7 +21,7 @@ class Governors {
     void want_newest_rules() { wants_rules_ = true; }
     void vote_for_rules(Machine* via = nullptr);
     /// The first decision must leave all accounts on the bank.
-    void spread(ledger::Spread decision) { spreads_.push_back(std::move(decision)); }
+    void spread(ledger::PartitionMap decision) { spreads_.push_back(std::move(decision)); }
     /// No change of members or keys is on its way.
     [[nodiscard]] bool are_idle() const;
     /// A step back to the parameters of genesis. True: they apply.
@@ -49,7 +49,7 @@ class Governors {
     Site& site_;
     Script& script_;
     bool wants_rules_ = false, are_disks_slow_ = false;
-    std::vector<ledger::Spread> spreads_;
+    std::vector<ledger::PartitionMap> spreads_;
     Height busy_until_;
     uint64_t spares_used_ = 0;
     uint64_t undo_notice_ = 4;

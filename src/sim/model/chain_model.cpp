@@ -57,18 +57,19 @@ ChainBlock keep(const chain::Block& block, const std::vector<chain::Receipt>& re
                     .transactions = block.transactions,
                     .origin = {},
                     .next_rules = 1,
-                    .ran = {}};
+                    .tx_result = {}};
     if (const auto extra = chain::extra_of(block.header)) {
         kept.origin = extra->origin;
         if (!block.header.extra_preimage.empty()) kept.next_rules = extra->next_rules.number;
     }
     uint64_t before = 0;
     for (const chain::Receipt& receipt : receipts) {
-        kept.ran.push_back({receipt.success, receipt.cumulative_gas_used - before,
-                            receipt.logs.size(), payments_in(receipt), bundle_events_in(receipt)});
+        kept.tx_result.push_back({receipt.success, receipt.cumulative_gas_used - before,
+                                  receipt.logs.size(), payments_in(receipt),
+                                  bundle_events_in(receipt)});
         before = receipt.cumulative_gas_used;
     }
-    kept.ran.resize(kept.transactions.size());
+    kept.tx_result.resize(kept.transactions.size());
     return kept;
 }
 
@@ -222,7 +223,7 @@ void Interpreter::execute(Height height, const ChainBlock& block) {
     uint64_t gas = 0;
     for (size_t i = 0; i < block.transactions.size(); ++i) {
         run(height, block, i);
-        gas += block.ran[i].gas;
+        gas += block.tx_result[i].gas;
     }
     if (gas != block.gas_used) problem(height, "the gas of its receipts is not the header's");
     if (members_) close(height, block);
@@ -267,7 +268,7 @@ uint64_t Interpreter::rules_of(Height height) const {
 
 // All calls of plans and reports have enough gas, so only the rules can refuse them.
 void Interpreter::call_contract(Height height, const chain::RecoveredTransaction& call,
-                                const ChainBlock::Ran& ran) {
+                                const ChainBlock::TxResult& tx_result) {
     const chain::Transaction& it = call.transaction;
     auto offences = members_->offences();
     const auto expected = members_->call({.height = height,
@@ -279,13 +280,13 @@ void Interpreter::call_contract(Height height, const chain::RecoveredTransaction
                                           .data = it.data});
     for (const auto& [id, times] : members_->offences())
         if (times != offences[id]) offences_.push_back({height, id});
-    if (expected == MemberModel::Effect{ran.success, ran.paid}) return;
+    if (expected == MemberModel::Effect{tx_result.success, tx_result.paid}) return;
     contract_problems_.push_back(
         fmt::format("in block {} call {} of {} {}, and {} payments are in its logs; by the rules "
                     "it {} and makes {}",
                     height, to_hex(call.hash.view()),
                     to_hex(ByteView(it.data).first(std::min<size_t>(it.data.size(), 36))),
-                    ran.success ? "succeeds" : "fails", ran.paid.size(),
+                    tx_result.success ? "succeeds" : "fails", tx_result.paid.size(),
                     expected.success ? "succeeds" : "fails", expected.paid.size()));
 }
 
@@ -357,19 +358,19 @@ Interpreter::State& Interpreter::open(const Address& account, Height height) {
 void Interpreter::run(Height height, const ChainBlock& block, size_t index) {
     const chain::RecoveredTransaction& recovered = *block.transactions[index];
     const chain::Transaction& transaction = recovered.transaction;
-    const ChainBlock::Ran& ran = block.ran[index];
+    const ChainBlock::TxResult& tx_result = block.tx_result[index];
     const bool makes_book = !transaction.to && recovered.sender == account(book_maker_number);
     if ((!transaction.to && !makes_book) || transaction.max_fee_per_gas < block.base_fee)
         return problem(height, "a transaction that cannot be executed here");
     const Address to = transaction.to.value_or(book_address());
     const bool plain = transaction.data.empty() && transaction.access_list.empty() &&
                        std::ranges::find(contracts_, to) == contracts_.end();
-    if (plain && (ran.gas != transfer_gas || !ran.success))
+    if (plain && (tx_result.gas != transfer_gas || !tx_result.success))
         problem(height, "a plain transfer costs 21000 gas and succeeds");
     const U256 offered = block.base_fee + transaction.max_priority_fee_per_gas;
     const U256 price = std::min(offered, transaction.max_fee_per_gas);
-    const U256 gas(ran.gas);
-    const U256 moved = ran.success ? transaction.value : U256{};
+    const U256 gas(tx_result.gas);
+    const U256 moved = tx_result.success ? transaction.value : U256{};
 
     State& sender = open(recovered.sender, height);
     if (sender.nonce != transaction.nonce) problem(height, "a nonce out of order");
@@ -387,18 +388,18 @@ void Interpreter::run(Height height, const ChainBlock& block, size_t index) {
     };
     credit(to, moved);
     std::optional<Address> gone;
-    if (to == book_address()) gone = run_book(height, ran, transaction);
-    if (to == slate_address()) run_slate(height, ran, transaction);
+    if (to == book_address()) gone = run_book(height, tx_result, transaction);
+    if (to == slate_address()) run_slate(height, tx_result, transaction);
     // The balance that its address had before is destroyed with it.
     if (gone && !state(*gone, height).balance.is_zero())
         burnt_.back() += std::exchange(open(*gone, height).balance, U256{});
-    if (to == ledger::parameters_address() && ran.success &&
+    if (to == ledger::parameters_address() && tx_result.success &&
         chain::RuleSet{rules_of(height)}.changes_parameters())
         parameters_.take(transaction.data);
-    pay_from_stakes(height, ran.paid);
-    pay_for_bundles(height, ran.bundles);
+    pay_from_stakes(height, tx_result.paid);
+    pay_for_bundles(height, tx_result.bundles);
     if (members_ && std::ranges::find(contracts_, to) != contracts_.end())
-        call_contract(height, recovered, ran);
+        call_contract(height, recovered, tx_result);
     const U256 tip = (price - block.base_fee) * gas;
     if (gone == block.beneficiary && rules_of(height) >= rules_with_fee_first)
         burnt_.back() += tip;
@@ -410,7 +411,7 @@ void Interpreter::run(Height height, const ChainBlock& block, size_t index) {
 }
 
 // Until the contract exists, a call only pays its address.
-std::optional<Address> Interpreter::run_book(Height height, const ChainBlock::Ran& ran,
+std::optional<Address> Interpreter::run_book(Height height, const ChainBlock::TxResult& tx_result,
                                              const chain::Transaction& call) {
     std::optional<Address> gone;
     State& book = open(book_address(), height);
@@ -427,17 +428,18 @@ std::optional<Address> Interpreter::run_book(Height height, const ChainBlock::Ra
         book.balance -= 1;
         burnt_.back() += 1;
     }
-    if (ran.logs != 0) problem(height, "a call of the book tells what it took back");
-    if (!ran.success || ran.gas != expected)
-        problem(height, fmt::format("a call of the book {} for {} gas; by the rules it succeeds, "
-                                    "for {}",
-                                    ran.success ? "succeeds" : "fails", ran.gas, expected));
+    if (tx_result.logs != 0) problem(height, "a call of the book tells what it took back");
+    if (!tx_result.success || tx_result.gas != expected)
+        problem(height,
+                fmt::format("a call of the book {} for {} gas; by the rules it succeeds, "
+                            "for {}",
+                            tx_result.success ? "succeeds" : "fails", tx_result.gas, expected));
     return gone;
 }
 
-void Interpreter::run_slate(Height height, const ChainBlock::Ran& ran,
+void Interpreter::run_slate(Height height, const ChainBlock::TxResult& tx_result,
                             const chain::Transaction& call) {
-    if (!ran.success) return problem(height, "the slate cannot create its contract again");
+    if (!tx_result.success) return problem(height, "the slate cannot create its contract again");
     State& slate = open(slate_address(), height);
     if (slate.nonce == 0) return;  // the rules of genesis had no contracts
     if (++slate.nonce > 2) HF_SOMETIMES("sim.contract_created_again");

@@ -29,14 +29,14 @@ struct ChainBlock {
     std::vector<ledger::TransactionPtr> transactions;
     chain::Origin origin;
     uint64_t next_rules = 1;  ///< from its header; under the first rules, headers do not have it
-    struct Ran {
+    struct TxResult {
         bool success = false;
         uint64_t gas = 0;
         size_t logs = 0;
         std::vector<Paid> paid;  ///< from the logs of the staking contract
         std::vector<BundleEvent> bundles;
     };
-    std::vector<Ran> ran;  ///< one for each of `transactions`
+    std::vector<TxResult> tx_result;  ///< one for each of `transactions`
 };
 
 /// What is kept of a block in a store; null if it is not there.
@@ -120,13 +120,14 @@ class Interpreter {
     void execute(Height height, const ChainBlock& block);
     void run(Height height, const ChainBlock& block, size_t index);
     /// The contract that it created, which has destroyed itself; null if there was none.
-    std::optional<Address> run_book(Height height, const ChainBlock::Ran& ran,
+    std::optional<Address> run_book(Height height, const ChainBlock::TxResult& tx_result,
                                     const chain::Transaction& call);
-    void run_slate(Height height, const ChainBlock::Ran& ran, const chain::Transaction& call);
+    void run_slate(Height height, const ChainBlock::TxResult& tx_result,
+                   const chain::Transaction& call);
     void pay_from_stakes(Height height, const std::vector<Paid>& payments);
     void pay_for_bundles(Height height, const std::vector<BundleEvent>& events);
     void call_contract(Height height, const chain::RecoveredTransaction& call,
-                       const ChainBlock::Ran& ran);
+                       const ChainBlock::TxResult& tx_result);
     void close(Height height, const ChainBlock& block);
     [[nodiscard]] uint64_t rules_of(Height height) const;
     void check_base_fee(Height height, const ChainBlock& block);

@@ -60,7 +60,7 @@ void LinkedChain::follow() {
         for (size_t i = 0; i < block.transactions.size(); ++i) {
             if (block.transactions[i]->transaction.to != ledger::links_address()) continue;
             touched_at_ = at_;
-            for (const BundleEvent& event : block.ran[i].bundles) {
+            for (const BundleEvent& event : block.tx_result[i].bundles) {
                 if (forgotten_.contains(event.name))
                     problems_.push_back(fmt::format("bundle {} was forgotten and is {} again",
                                                     to_hex(event.name.view()),

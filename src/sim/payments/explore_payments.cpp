@@ -51,7 +51,7 @@ std::string problem_with(const PaymentBounds& bounds) {
 Exploration explore_payments(const PaymentBounds& bounds, const PaymentReports& reports) {
     Exploration all{.incomplete = problem_with(bounds)};
     if (!all.incomplete.empty()) return all;
-    crypto::remember_verdicts();
+    crypto::enable_signature_cache();
     running = {.reports = &reports, .so_far = &all};
     if (reports.on_failed_check) set_fatal_handler(report_failed_check);
     for (const payments::Scenario& scenario : payments::scenarios(bounds.ledgers, bounds.bundles)) {

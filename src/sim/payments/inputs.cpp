@@ -8,10 +8,10 @@
 namespace holdfast::sim::payments {
 namespace {
 
-using ledger::LinkAct;
+using ledger::RelayAction;
 
-bool names_a_ledger(LinkAct act) {
-    return act == LinkAct::vote || act == LinkAct::acknowledge;
+bool names_a_ledger(RelayAction act) {
+    return act == RelayAction::vote || act == RelayAction::acknowledge;
 }
 
 /// Whether a call that names this ledger is one that the protocol has at `here`.
@@ -20,7 +20,7 @@ bool is_meant(const Setting& setting, size_t here, const Input& call) {
     if (call.source == here || !setting.takes_part(*call.source, call.bundle)) return false;
     if (!names_a_ledger(call.act)) return call.source == decides;
     if (call.named != call.source || call.named == decides) return false;
-    return call.act == LinkAct::acknowledge || here == decides;
+    return call.act == RelayAction::acknowledge || here == decides;
 }
 
 void add_proven_calls(const Setting& setting, size_t here, Input call, std::vector<Input>& all) {
@@ -85,10 +85,10 @@ std::vector<Input> inputs_of(const Setting& setting, size_t ledger) {
             all.push_back({.kind = kind, .bundle = bundle});
         if (setting.scenario.is_thorough() && setting.takes_from(ledger, bundle))
             all.push_back({.kind = Kind::agree, .bundle = bundle});
-        for (const LinkAct act : {LinkAct::cancel, LinkAct::forget})
+        for (const RelayAction act : {RelayAction::cancel, RelayAction::forget})
             all.push_back({.bundle = bundle, .act = act});
-        for (const LinkAct act :
-             {LinkAct::prepare, LinkAct::vote, LinkAct::finish, LinkAct::acknowledge})
+        for (const RelayAction act : {RelayAction::prepare, RelayAction::vote, RelayAction::finish,
+                                      RelayAction::acknowledge})
             add_proven_calls(setting, ledger, {.bundle = bundle, .act = act}, all);
     }
     return all;

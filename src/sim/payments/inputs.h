@@ -30,7 +30,7 @@ struct Input {
     enum class Kind : uint8_t { step, begin, agree, refuse, cancel, tick, backup, restart };
     Kind kind = Kind::step;  ///< a relayer calls `step`; the payer calls the next four
     size_t bundle = 0;
-    ledger::LinkAct act = ledger::LinkAct::prepare;  ///< of a step
+    ledger::RelayAction act = ledger::RelayAction::prepare;  ///< of a step
     size_t named = 0;  ///< the ledger that a vote or an acknowledgement claims to be from
     /// The ledger whose statement the call has. The input needs it to have made that statement.
     std::optional<size_t> source;

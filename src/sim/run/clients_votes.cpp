@@ -9,7 +9,7 @@ namespace {
 
 /// One of a few changes that every run can bear: calls need three million gas, and clients offer
 /// 100 gwei.
-std::vector<chain::NamedValue> some_changes(chain::Terms now, chain::EngineKind engine,
+std::vector<chain::NamedValue> some_changes(chain::ChainParams now, chain::EngineKind engine,
                                             Random& rng) {
     constexpr uint64_t gwei = 1'000'000'000;
     const auto other = [&](uint64_t value, uint64_t least) {

@@ -86,7 +86,7 @@ Disasters::Disasters(std::span<const Plan> plans)
       are_parts_(random_.chance(1, 3)),
       victim_(random_.below(plans.size())),
       duration_(std::min(plans.front().duration, strikes_within)) {
-    crypto::remember_verdicts();
+    crypto::enable_signature_cache();
     CoveragePoint::forget();
     constexpr std::array among_parts{Disaster::none, Disaster::none, Disaster::backup,
                                      Disaster::quorum};

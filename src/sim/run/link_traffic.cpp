@@ -209,7 +209,7 @@ void LinkTraffic::take_step(uint64_t relayer, const Begun& one, const ledger::Li
     const size_t at = place_of(step.at);
     const uint64_t caller = relayer_number(relayer);
     const bool is_decided =
-        step.act == ledger::LinkAct::finish || step.act == ledger::LinkAct::acknowledge;
+        step.act == ledger::RelayAction::finish || step.act == ledger::RelayAction::acknowledge;
     if (is_decided && at == one.left_out && now_ < one.left_out_until) return;
     const Observation* observation =
         step.proof_from.is_zero() ? nullptr : &view.at(step.proof_from);
@@ -245,13 +245,13 @@ void LinkTraffic::invent_step(uint64_t relayer, const Begun& one) {
     const auto others = one.bundle.participants();
     if (others.empty() || observations_.empty()) return;
     const Hash32& other = others[random_.below(others.size())];
-    constexpr std::array acts{ledger::LinkAct::prepare, ledger::LinkAct::vote,
-                              ledger::LinkAct::finish, ledger::LinkAct::acknowledge};
-    const ledger::LinkAct act = acts.at(random_.below(acts.size()));
-    const bool is_there = act == ledger::LinkAct::prepare || act == ledger::LinkAct::finish;
+    constexpr std::array acts{ledger::RelayAction::prepare, ledger::RelayAction::vote,
+                              ledger::RelayAction::finish, ledger::RelayAction::acknowledge};
+    const ledger::RelayAction act = acts.at(random_.below(acts.size()));
+    const bool is_there = act == ledger::RelayAction::prepare || act == ledger::RelayAction::finish;
     const Hash32& decides = one.bundle.coordinator();
     // Participants need statements of each other as well.
-    const bool is_between = act == ledger::LinkAct::acknowledge && random_.chance(1, 2);
+    const bool is_between = act == ledger::RelayAction::acknowledge && random_.chance(1, 2);
     const Hash32& recipient = is_between ? others[random_.below(others.size())] : decides;
     const ledger::LinkStep step{
         .act = act, .at = is_there ? other : recipient, .proof_from = is_there ? decides : other};

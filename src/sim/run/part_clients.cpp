@@ -101,7 +101,7 @@ void PartClients::decide() {
     if (is_healed_) return;
     const uint64_t all = (uint64_t{1} << parts_.size()) - 1;
     const uint64_t used = random_.chance(1, 3) ? all : random_.between(1, all);
-    ledger::Spread next{.number = decided_.number + 1, .parts = {}};
+    ledger::PartitionMap next{.number = decided_.number + 1, .parts = {}};
     for (size_t at = 0; at < parts_.size(); ++at)
         next.parts.push_back({.ledger = parts_[at]->id(), .weight = used >> at & 1});
     decided_ = std::move(next);

@@ -45,7 +45,7 @@ class PartClients {
     Random random_;
     const bool keep_refused_;  ///< payments, to send them again
     const bool has_rival_;     ///< a stranger moves accounts too, until stop_faults
-    ledger::Spread decided_;
+    ledger::PartitionMap decided_;
     std::map<uint64_t, size_t> home_;  ///< as each client believes, by account
     std::vector<std::pair<size_t, ledger::TransactionPtr>> refused_;  ///< and by which part
     bool is_healed_ = false, is_anything_away_ = true;

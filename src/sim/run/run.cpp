@@ -84,7 +84,7 @@ Run::Run(const Plan& plan, const RunOptions& options)
             outside->take(from, to, message);
         };
     set_fatal_handler(on_fatal);
-    crypto::remember_verdicts();
+    crypto::enable_signature_cache();
     CoveragePoint::forget();
     CoveragePoint::watch(sim::on_coverage_point);
 }
