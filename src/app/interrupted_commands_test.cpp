@@ -237,7 +237,7 @@ TEST_F(InterruptedCommands, ARecoveryThatIsRepeatedWithoutTheStoreKeepsTheJourna
     fs::rename(store_folder(data()), outside.path() / "unmounted");
     fs::create_directory(store_folder(data()));
     EXPECT_FALSE(apply_recovery(config(), read_recovery_file(file).value().recovery,
-                                journal::Birth::newborn));
+                                journal::JoinMode::newborn));
     fs::remove_all(store_folder(data()));
     fs::rename(outside.path() / "unmounted", store_folder(data()));
     ASSERT_DONE(finish_recovery(data(), instance_of(data(), genesis())));

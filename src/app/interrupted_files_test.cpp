@@ -123,7 +123,7 @@ TEST_F(InterruptedFiles, TheJournalKeepsItsRecordsWhileSegmentsComeAndGo) {
     constexpr uint64_t groups = 7, kept = 2;
     constexpr size_t record_bytes = 300 << 10;  // too large for space that is made ahead
     const journal::Identity identity{.genesis = {}, .node = NodeId(1)};
-    ASSERT_DONE(create_journal(root, identity, journal::Birth::newborn));
+    ASSERT_DONE(create_journal(root, identity, journal::JoinMode::newborn));
     const Interruptions run(root, [&] {
         const auto device = storage::open_journal_folder(journal_folder(root)).value();
         journal::Journal journal(*device, 3 * record_bytes / 2);

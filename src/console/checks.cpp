@@ -12,11 +12,11 @@ std::optional<Check> clocks_check(const Overview& overview, const Texts& texts) 
     uint64_t apart_ms = 0, known = 0;
     std::vector<NodeId> wrong;
     for (const MemberView& member : overview.members) {
-        if (member.away_since != 0 || !member.vitals) continue;
+        if (member.away_since != 0 || !member.machine_report) continue;
         ++known;
-        apart_ms =
-            std::max(apart_ms, static_cast<uint64_t>(std::abs(member.vitals->clock_ahead_ms)));
-        if (is_clock_wrong(member.vitals->clock_ahead_ms)) wrong.push_back(member.id);
+        apart_ms = std::max(apart_ms,
+                            static_cast<uint64_t>(std::abs(member.machine_report->clock_ahead_ms)));
+        if (is_clock_wrong(member.machine_report->clock_ahead_ms)) wrong.push_back(member.id);
     }
     if (!overview.is_watching || known < 2) return std::nullopt;
     return Check{texts.translate("check.clocks"),

@@ -30,13 +30,13 @@ class Console : public ::testing::Test {
         status.missing.push_back({.id = NodeId(id), .since_ms = status.clock_ms - 5'000});
     }
     /// What member `id` has reported just now.
-    node::Vitals& report_of(uint64_t id) {
+    node::MachineReport& report_of(uint64_t id) {
         contacts.push_back({.id = NodeId(id),
-                            .vitals = node::Vitals{.api = "https://bank.example",
-                                                   .config = "/srv/bank/node.toml",
-                                                   .data = "/mnt/data"},
+                            .machine_report = node::MachineReport{.api = "https://bank.example",
+                                                                  .config = "/srv/bank/node.toml",
+                                                                  .data = "/mnt/data"},
                             .received_ms = status.clock_ms});
-        return *contacts.back().vitals;
+        return *contacts.back().machine_report;
     }
     std::string title() { return verdict_of(overview(), status, texts).title; }
     std::string verdict_text() { return verdict_of(overview(), status, texts).text; }
@@ -124,18 +124,18 @@ TEST_F(Console, SaysHowManyHaveToComeBack) {
 
 TEST_F(Console, TellsAFullDiskOfAnotherMemberApart) {
     const std::string largest = R"sh(du -axh "$(stat -c %m /mnt/data)" | sort -rh | head -20)sh";
-    node::Vitals& report = report_of(3);
+    node::MachineReport& report = report_of(3);
     report.is_disk_low = true;
     EXPECT_EQ(title(), "The disk of member 3 is almost full.");
     EXPECT_EQ(commands(), Commands{largest});
     EXPECT_TRUE(page().contains("Free disk space at member 3."));
     report.disk_lacking_bytes = 35'000'000;
     EXPECT_TRUE(page().contains("Free about 35 MB of disk space at member 3."));
-    report.leaving = node::Leaving::disk_full;
+    report.leaving = node::StopReason::disk_full;
     lose(3);
     EXPECT_TRUE(page().contains("The disk of member 3 is full"));
     EXPECT_EQ(commands(), (Commands{largest, "holdfast node --config /srv/bank/node.toml"}));
-    report.leaving = node::Leaving::failed;
+    report.leaving = node::StopReason::failed;
     EXPECT_EQ(commands(), Commands{"holdfast doctor --config /srv/bank/node.toml"});
     contacts.back().received_ms -=
         3'600'000;  // it has run since, with a program that reports nothing
@@ -145,7 +145,7 @@ TEST_F(Console, TellsAFullDiskOfAnotherMemberApart) {
 
 TEST_F(Console, PutsNoTextOfAMemberIntoACommandOrThePolicy) {
     lose(3);
-    node::Vitals& report = report_of(3);
+    node::MachineReport& report = report_of(3);
     for (const std::string path : {"/a; reboot", "/$(reboot)", "--discard", "/a\nreboot", "/a'b"}) {
         report.config = path;
         EXPECT_EQ(commands()[0], "holdfast node --config node3/config.toml") << path;
@@ -163,7 +163,7 @@ TEST_F(Console, PutsNoTextOfAMemberIntoACommandOrThePolicy) {
 }
 
 TEST_F(Console, MovesByItselfOnlyToTheHostThatTheLedgerNames) {
-    node::Vitals& report = report_of(2);
+    node::MachineReport& report = report_of(2);
     report.api = "https://10.0.0.2";
     EXPECT_TRUE(other_nodes(overview(), "10.0.0.1:8545").at(0).is_own_host);
     report.api = "https://elsewhere.example";
@@ -175,7 +175,7 @@ TEST_F(Console, MovesByItselfOnlyToTheHostThatTheLedgerNames) {
 }
 
 TEST_F(Console, ListsFewEventsOfWhatKeepsChanging) {
-    node::Vitals& report = report_of(2);
+    node::MachineReport& report = report_of(2);
     uint64_t lies = 0;
     const auto away = [&](bool is_away) { is_away ? lose(3) : status.missing.clear(); };
     const std::map<std::string, std::function<void(bool)>> changes{
@@ -245,7 +245,7 @@ TEST_F(Console, FindsEachChangeOnce) {
     status.phase = node::Phase::degraded;
     EXPECT_EQ(look(), "Member 2 is away. In touch: 2 of 3.|");
     EXPECT_EQ(look(), "");
-    report_of(3).leaving = node::Leaving::disk_full;
+    report_of(3).leaving = node::StopReason::disk_full;
     lose(3);
     status.has_quorum = false;
     status.head = Height(1'234);

@@ -101,8 +101,8 @@ void EventFinder::look_at_members(const node::NodeStatus& status,
         follow({Happening::member_away, id}, is_away ? 1 : 0, event);
     }
     for (const Contact& one : contacts) {
-        if (!one.vitals || status.members.find(one.id) == nullptr) continue;
-        const bool is_low = one.vitals->is_disk_low;
+        if (!one.machine_report || status.members.find(one.id) == nullptr) continue;
+        const bool is_low = one.machine_report->is_disk_low;
         follow(
             {Happening::disk_low, one.id}, is_low ? 1 : 0,
             {.what = is_low ? Happening::disk_low : Happening::disk_freed, .args = {one.id.value}});

@@ -65,17 +65,17 @@ MemberView member_view(const chain::Member& member, const node::NodeStatus& stat
     const auto contact = std::ranges::find(contacts, member.id, &Contact::id);
     const WallMillis last_seen = view.away_since == 0 ? status.clock_ms : view.away_since;
     if (contact != contacts.end() && contact->received_ms + last_report_ms >= last_seen)
-        view.vitals = contact->vitals;
+        view.machine_report = contact->machine_report;
     if (view.is_here) {
-        if (!view.vitals) view.vitals.emplace();
-        view.vitals->head = status.head;
-        view.vitals->is_catching_up = status.state == node::NodeState::syncing;
-        view.vitals->clock_ahead_ms = status.clock_ahead_ms;
-        if (status.space) view.vitals->disk_free_bytes = status.space->free_bytes;
+        if (!view.machine_report) view.machine_report.emplace();
+        view.machine_report->head = status.head;
+        view.machine_report->is_catching_up = status.state == node::NodeState::syncing;
+        view.machine_report->clock_ahead_ms = status.clock_ahead_ms;
+        if (status.space) view.machine_report->disk_free_bytes = status.space->free_bytes;
     }
-    if (!view.vitals) return view;
-    if (!host_of_url(view.vitals->api)) view.vitals->api.clear();
-    for (std::string* path : {&view.vitals->config, &view.vitals->data})
+    if (!view.machine_report) return view;
+    if (!host_of_url(view.machine_report->api)) view.machine_report->api.clear();
+    for (std::string* path : {&view.machine_report->config, &view.machine_report->data})
         if (!view.is_here && !is_plain_path(*path)) path->clear();
     return view;
 }
@@ -115,11 +115,11 @@ size_t needed_back(const chain::MemberSet& members, chain::EngineKind engine,
 /// Empty: this browser cannot reach it.
 std::string url_of(const MemberView& member, const std::optional<HostAndPort>& typed,
                    const std::optional<HostAndPort>& own) {
-    if (member.vitals) {
-        const auto advertised = host_of_url(member.vitals->api);
+    if (member.machine_report) {
+        const auto advertised = host_of_url(member.machine_report->api);
         const bool is_reached =
             advertised && (!advertised->is_loopback() || (typed && typed->is_loopback()));
-        return is_reached ? member.vitals->api : "";
+        return is_reached ? member.machine_report->api : "";
     }
     const auto there = host_and_port(member.endpoint);
     if (!typed || !own || !there) return {};
@@ -153,11 +153,12 @@ std::string_view name_of(Cause cause) {
 Cause cause_of(const node::MissingMember& member, std::span<const Contact> contacts) {
     const auto contact = std::ranges::find(contacts, member.id, &Contact::id);
     const bool is_known = contact != contacts.end();
-    if (is_known && contact->vitals && contact->received_ms + last_report_ms >= member.since_ms) {
-        const node::Leaving leaving = contact->vitals->leaving;
-        if (leaving == node::Leaving::disk_full) return Cause::disk_full;
-        if (leaving == node::Leaving::failed) return Cause::failed;
-        if (leaving == node::Leaving::requested) return Cause::stopped;
+    if (is_known && contact->machine_report &&
+        contact->received_ms + last_report_ms >= member.since_ms) {
+        const node::StopReason leaving = contact->machine_report->leaving;
+        if (leaving == node::StopReason::disk_full) return Cause::disk_full;
+        if (leaving == node::StopReason::failed) return Cause::failed;
+        if (leaving == node::StopReason::requested) return Cause::stopped;
     }
     if (member.is_connected) return Cause::silent;
     if (!is_known || contact->last_error.empty()) return Cause::unknown;
@@ -208,11 +209,12 @@ Overview overview_of(const node::NodeStatus& status, chain::EngineKind engine,
 void redact_locations(Overview& overview) {
     for (MemberView& member : overview.members) {
         member.endpoint.clear();
-        if (!member.vitals) continue;
-        member.vitals->api = member.vitals->config = member.vitals->data = "";
+        if (!member.machine_report) continue;
+        member.machine_report->api = member.machine_report->config = member.machine_report->data =
+            "";
         if (member.is_here) continue;
-        member.vitals->disk_free_bytes.reset();
-        member.vitals->disk_lacking_bytes = 0;
+        member.machine_report->disk_free_bytes.reset();
+        member.machine_report->disk_lacking_bytes = 0;
     }
     std::string& reason = overview.reason;
     reason.resize(std::min(reason.find(':'), reason.size()));

@@ -54,7 +54,7 @@ std::string_view name_of(Cause cause);
 struct Contact {
     NodeId id;
     std::string last_error = {};  ///< of the last attempt to connect; empty: none
-    std::optional<node::Vitals> vitals = {};
+    std::optional<node::MachineReport> machine_report = {};
     WallMillis received_ms = 0;  ///< when these came
 };
 Cause cause_of(const node::MissingMember& member, std::span<const Contact> contacts);
@@ -69,9 +69,9 @@ struct MemberView {
     Cause cause = Cause::unknown;
     bool is_announced = false;  ///< its operator has said that it would be away
     /// Its last report, without texts that are unfit for a link or a command. Null: none.
-    std::optional<node::Vitals> vitals = {};
+    std::optional<node::MachineReport> machine_report = {};
 
-    [[nodiscard]] bool is_disk_low() const { return vitals && vitals->is_disk_low; }
+    [[nodiscard]] bool is_disk_low() const { return machine_report && machine_report->is_disk_low; }
 };
 
 struct Overview {

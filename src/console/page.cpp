@@ -210,15 +210,16 @@ class Page {
                     ? fmt::format(R"( <span class="wide tag">{}</span>)", translate("here"))
                     : "",
                 state);
-            const auto& vitals = member.vitals;
-            const bool is_new = vitals && member.away_since == 0;
-            const bool has_disk =
-                vitals && vitals->disk_free_bytes && (is_new || vitals->is_disk_low);
+            const auto& machine_report = member.machine_report;
+            const bool is_new = machine_report && member.away_since == 0;
+            const bool has_disk = machine_report && machine_report->disk_free_bytes &&
+                                  (is_new || machine_report->is_disk_low);
             add(R"(<td class="number">{}<td class="number wide">{}<td class="number wide">{})",
-                vitals ? grouped(vitals->head.value) : "–",
-                has_disk ? size_text(*vitals->disk_free_bytes) : "–",
-                is_new && overview_.is_watching ? fmt::format("{} ms", vitals->clock_ahead_ms)
-                                                : "–");
+                machine_report ? grouped(machine_report->head.value) : "–",
+                has_disk ? size_text(*machine_report->disk_free_bytes) : "–",
+                is_new && overview_.is_watching
+                    ? fmt::format("{} ms", machine_report->clock_ahead_ms)
+                    : "–");
         }
         add("</table></section>");
     }
@@ -236,7 +237,7 @@ class Page {
         if (!overview_.is_watching && !member.is_here)
             return {Level::well, translate("not.watched")};
         if (member.is_disk_low()) return state(Level::attention, translate("disk.low"));
-        if (member.vitals && member.vitals->is_catching_up)
+        if (member.machine_report && member.machine_report->is_catching_up)
             return state(Level::attention, translate("catching.up"));
         return state(Level::well, translate(member.is_here ? "here.up" : "in.touch"));
     }

@@ -86,8 +86,8 @@ class Advisor {
     void free_space(NodeId id) {
         add("room", id, of(id).largest_files());
         const auto member = std::ranges::find(overview_.members, id, &MemberView::id);
-        if (member != overview_.members.end() && member->vitals)
-            steps_.back().bytes = member->vitals->disk_lacking_bytes;
+        if (member != overview_.members.end() && member->machine_report)
+            steps_.back().bytes = member->machine_report->disk_lacking_bytes;
     }
     [[nodiscard]] Step doctor() const {
         return {"doctor", {self_}, of(self_).run("doctor"), self_};
@@ -97,8 +97,9 @@ class Advisor {
     /// folder with its number, and services have the same path everywhere.
     [[nodiscard]] Installation of(NodeId id) const {
         const auto member = std::ranges::find(overview_.members, id, &MemberView::id);
-        if (member != overview_.members.end() && member->vitals && !member->vitals->config.empty())
-            return {member->vitals->config, member->vitals->data};
+        if (member != overview_.members.end() && member->machine_report &&
+            !member->machine_report->config.empty())
+            return {member->machine_report->config, member->machine_report->data};
         std::string config = config_;
         const std::string mine = fmt::format("node{}/", self_);
         const size_t at = config.rfind(mine);

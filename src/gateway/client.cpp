@@ -41,7 +41,7 @@ RpcResults results_in(std::string_view text, size_t count) {
 }
 
 asio::awaitable<bool> dial_into(sockets::Dialer& dialer, const sockets::Endpoint& endpoint,
-                                const sockets::Dialing& how, asio::ip::tcp::socket& socket) {
+                                const sockets::DialOptions& how, asio::ip::tcp::socket& socket) {
     const auto start = [&dialer, endpoint, how, &socket](auto resume) {
         dialer.dial(endpoint, how, [&socket, resume = std::move(resume)](auto found) mutable {
             if (found) socket = std::move(*found);
@@ -124,7 +124,7 @@ asio::awaitable<bool> Client::exchange(Connection& connection, const std::string
     if (!stream.socket().is_open()) {
         const auto endpoint = address_.host_and_port();
         if (!endpoint) co_return false;
-        const sockets::Dialing dialing{
+        const sockets::DialOptions dialing{
             .lookup_timeout = how.timeout,
             .connect_timeout = std::min(how.timeout, connect_timeout_max)};
         const bool is_open = co_await dial_into(dialer_, *endpoint, dialing, stream.socket());

@@ -59,7 +59,7 @@ void Detector::on_message(Instant now, NodeId from) {
     if (std::exchange(peer.is_reported, false)) wake_at_ = std::min(wake_at_, now);
     // Under load, messages come in bursts, whose inner gaps do not predict the next silence.
     if (now - peer.sample_at < Limits::heartbeat / 2) return;
-    peer.rhythm.add(now - peer.sample_at);
+    peer.accrual.add(now - peer.sample_at);
     peer.sample_at = now;
     if (peer.suspected_at) wake_at_ = std::min(wake_at_, now);
 }
@@ -84,7 +84,7 @@ void Detector::on_heartbeat(Instant now, NodeId from, const Heartbeat& heartbeat
 
 Instant Detector::timeout_at(const Peer& peer) const {
     const Instant silent =
-        peer.last_seen + peer.rhythm.timeout(Limits::heartbeat, Limits::deviation);
+        peer.last_seen + peer.accrual.timeout(Limits::heartbeat, Limits::deviation);
     return peer.unlinked_at ? std::min(silent, *peer.unlinked_at + Limits::relink) : silent;
 }
 

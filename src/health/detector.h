@@ -51,7 +51,7 @@ class Detector {
     struct Peer {
         Instant last_seen;  ///< any message
         Instant sample_at;  ///< the sign of life from which the next gap is measured
-        Rhythm rhythm = {};
+        PhiAccrual accrual = {};
         std::optional<Instant> unlinked_at = {};
         uint64_t incarnation = 0;
         std::optional<Instant> suspected_at = {};

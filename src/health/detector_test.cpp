@@ -242,16 +242,16 @@ TEST(Detector, WhoHearsOfADoubtAboutItselfGoesOnUnderAHigherNumber) {
     EXPECT_EQ(cluster.of(2).incarnation(), before + 1);
 }
 
-TEST(Rhythm, PatienceEndsWherePhiSays) {
+TEST(PhiAccrual, PatienceEndsWherePhiSays) {
     constexpr Duration gap_min = 1ms, deviation_min = 1ms;
     for (const Duration spread : {Duration(5ms), Duration(50ms), Duration(200ms)}) {
-        Rhythm rhythm;
-        for (int i = 0; i < 100; ++i) rhythm.add(300ms + (i % 2 == 0 ? spread : -spread));
-        const Duration timeout = rhythm.timeout(gap_min, deviation_min);
-        EXPECT_NEAR(rhythm.phi(timeout, gap_min, deviation_min), Limits::phi_max, 0.1);
-        EXPECT_LT(rhythm.phi(300ms, gap_min, deviation_min), 1);
+        PhiAccrual accrual;
+        for (int i = 0; i < 100; ++i) accrual.add(300ms + (i % 2 == 0 ? spread : -spread));
+        const Duration timeout = accrual.timeout(gap_min, deviation_min);
+        EXPECT_NEAR(accrual.phi(timeout, gap_min, deviation_min), Limits::phi_max, 0.1);
+        EXPECT_LT(accrual.phi(300ms, gap_min, deviation_min), 1);
     }
-    EXPECT_EQ(Rhythm().timeout(gap_min, deviation_min), Duration(6620));
+    EXPECT_EQ(PhiAccrual().timeout(gap_min, deviation_min), Duration(6620));
 }
 
 }  // namespace

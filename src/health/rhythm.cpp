@@ -21,11 +21,11 @@ int64_t root_of(int64_t square) {
 
 }  // namespace
 
-void Rhythm::add(Duration gap) {
+void PhiAccrual::add(Duration gap) {
     gaps_.at(count_++ % gaps_kept) = std::min(gap, Limits::gap_max);
 }
 
-Rhythm::Spread Rhythm::spread(Duration gap_min, Duration deviation_min) const {
+PhiAccrual::GapStatistics PhiAccrual::spread(Duration gap_min, Duration deviation_min) const {
     const auto known = static_cast<int64_t>(std::min(count_, gaps_kept));
     if (known == 0) return {.mean = gap_min, .deviation = deviation_min};
     int64_t sum = 0, squares = 0;
@@ -39,12 +39,12 @@ Rhythm::Spread Rhythm::spread(Duration gap_min, Duration deviation_min) const {
             .deviation = std::max(deviation_min, Duration(root_of(squares / known)))};
 }
 
-Duration Rhythm::timeout(Duration gap_min, Duration deviation_min) const {
+Duration PhiAccrual::timeout(Duration gap_min, Duration deviation_min) const {
     const auto [mean, deviation] = spread(gap_min, deviation_min);
     return mean + deviation * Limits::deviations_per_cent / 100;
 }
 
-double Rhythm::phi(Duration silence, Duration gap_min, Duration deviation_min) const {
+double PhiAccrual::phi(Duration silence, Duration gap_min, Duration deviation_min) const {
     const auto [mean, deviation] = spread(gap_min, deviation_min);
     const double off =
         static_cast<double>((silence - mean).count()) / static_cast<double>(deviation.count());

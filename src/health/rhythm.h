@@ -10,7 +10,7 @@
 
 namespace holdfast::health {
 
-class Rhythm {
+class PhiAccrual {
   public:
     /// The time between two signs of life in a row.
     void add(Duration gap);
@@ -25,10 +25,10 @@ class Rhythm {
 
   private:
     static constexpr size_t gaps_kept = 64;
-    struct Spread {
+    struct GapStatistics {
         Duration mean{}, deviation{};
     };
-    [[nodiscard]] Spread spread(Duration gap_min, Duration deviation_min) const;
+    [[nodiscard]] GapStatistics spread(Duration gap_min, Duration deviation_min) const;
 
     std::array<Duration, gaps_kept> gaps_{};
     size_t count_ = 0;  ///< of all gaps ever added

@@ -56,7 +56,7 @@ void append_header(Bytes& out, const SegmentHeader& header) {
     writer.fixed(header.identity.genesis);
     writer.ordinal(header.identity.node);
     writer.u64(header.incarnation);
-    writer.u64(static_cast<uint64_t>(header.birth));
+    writer.u64(static_cast<uint64_t>(header.join_mode));
     writer.u64(header.number);
     writer.ordinal(header.after);
     append(out, writer.take());
@@ -76,9 +76,9 @@ std::optional<SegmentHeader> read_header(ByteView file) {
     header.identity.genesis = in.fixed<Hash32>();
     header.identity.node = in.ordinal<NodeId>();
     header.incarnation = in.u64();
-    const uint64_t birth = in.u64();
-    if (birth > static_cast<uint64_t>(Birth::rejoin)) return std::nullopt;
-    header.birth = static_cast<Birth>(birth);
+    const uint64_t join_mode = in.u64();
+    if (join_mode > static_cast<uint64_t>(JoinMode::rejoin)) return std::nullopt;
+    header.join_mode = static_cast<JoinMode>(join_mode);
     header.number = in.u64();
     header.after = in.ordinal<consensus::Token>();
     return header;

@@ -21,7 +21,7 @@ struct SegmentHeader {
     uint32_t version = format_version;
     Identity identity;
     uint64_t incarnation = 0;
-    Birth birth = Birth::newborn;
+    JoinMode join_mode = JoinMode::newborn;
     uint64_t number = 0;     ///< of this file: exposes a swapped or renamed one
     consensus::Token after;  ///< the last token before this segment, already durable then
 };

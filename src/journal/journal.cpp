@@ -46,25 +46,25 @@ Status refuse(const Scan& found, const Identity& identity) {
 
 }  // namespace
 
-Status Journal::create(env::ByteDevice& device, const Identity& identity, Birth birth,
+Status Journal::create(env::ByteDevice& device, const Identity& identity, JoinMode join_mode,
                        uint64_t incarnation) {
     const auto files = device.list();
     const bool begun =
         std::ranges::any_of(files, [&](uint64_t file) { return !device.read(file).empty(); });
-    if (begun && birth == Birth::newborn)
+    if (begun && join_mode == JoinMode::newborn)
         return fail(errc::exists,
                     "there is a journal here already, and a second birth would forget what it "
                     "promised; start the node, or, to give the journal up, run `holdfast init "
                     "--rejoin`");
     if (begun || !device.read_superblock().empty()) device.quarantine();
-    Journal(device).begin(identity, birth, incarnation);
+    Journal(device).begin(identity, join_mode, incarnation);
     return {};
 }
 
-void Journal::begin(const Identity& identity, Birth birth, uint64_t incarnation) {
+void Journal::begin(const Identity& identity, JoinMode join_mode, uint64_t incarnation) {
     CHECK(incarnation != 0, "an incarnation is random and not zero");
     identity_ = identity;
-    birth_ = birth;
+    join_mode_ = join_mode;
     incarnation_ = incarnation;
     seed_ = record_seed(incarnation);
     segments_.clear();
@@ -89,7 +89,7 @@ void Journal::start_segment(Bytes& out) {
     const uint64_t number = segments_.empty() ? 1 : segments_.back().file + 1;
     append_header(out, {.identity = identity_,
                         .incarnation = incarnation_,
-                        .birth = birth_,
+                        .join_mode = join_mode_,
                         .number = number,
                         .after = durable_});
     segments_.push_back({.file = number, .last = durable_, .size_bytes = 0});
@@ -99,7 +99,7 @@ Recovered Journal::begin_after_damage(const Identity& identity, uint64_t fresh_i
                                       Scan found, Salvage salvage) {
     HF_SOMETIMES("journal.damage_found");
     device_.quarantine();
-    begin(identity, Birth::rejoin, fresh_incarnation);
+    begin(identity, JoinMode::rejoin, fresh_incarnation);
     if (salvage == Salvage::nothing) found.records.clear();
     std::vector<consensus::Persist> saved;
     saved.reserve(found.records.size());
@@ -111,16 +111,16 @@ Recovered Journal::begin_after_damage(const Identity& identity, uint64_t fresh_i
               "--rejoin`)"
             : fmt::format("{} records before the damage are kept", saved.size());
     return {.health = JournalHealth::damaged,
-            .birth = Birth::rejoin,
+            .join_mode = JoinMode::rejoin,
             .incarnation = fresh_incarnation,
             .records = std::move(found.records),
             .note = fmt::format("the journal is {}: {}. Its files were set aside; {}{}",
-                                found.is_old_copy ? "too old" : "damaged", found.note, then,
-                                found.is_old_copy ? "" : "; check the disk")};
+                                found.is_stale_copy ? "too old" : "damaged", found.note, then,
+                                found.is_stale_copy ? "" : "; check the disk")};
 }
 
 Result<Recovered> Journal::open(const Identity& identity, uint64_t fresh_incarnation,
-                                Salvage salvage, const Ending& known) {
+                                Salvage salvage, const SyncPoint& known) {
     CHECK(segments_.empty(), "a journal is opened once");
     Scan found = scan(device_, identity, known);
     TRY(refuse(found, identity));
@@ -128,7 +128,7 @@ Result<Recovered> Journal::open(const Identity& identity, uint64_t fresh_incarna
         return begin_after_damage(identity, fresh_incarnation, std::move(found), salvage);
 
     identity_ = identity;
-    birth_ = found.newest_header.birth;
+    join_mode_ = found.newest_header.join_mode;
     incarnation_ = found.newest_header.incarnation;
     seed_ = record_seed(incarnation_);
     durable_ = found.last;
@@ -148,9 +148,9 @@ Result<Recovered> Journal::open(const Identity& identity, uint64_t fresh_incarna
 
     // This never changes: the journal cannot know when the engine is past the lost promises. The
     // engine can, and has its own record for it.
-    const bool lost = birth_ == Birth::rejoin;
+    const bool lost = join_mode_ == JoinMode::rejoin;
     return Recovered{.health = lost ? JournalHealth::lost : JournalHealth::intact,
-                     .birth = birth_,
+                     .join_mode = join_mode_,
                      .incarnation = incarnation_,
                      .records = std::move(found.records),
                      .note = std::move(found.note)};

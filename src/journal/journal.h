@@ -29,7 +29,7 @@ inline constexpr Errc unsupported{
     "journal.unsupported"};  ///< written by another version of holdfast
 }  // namespace errc
 
-enum class Birth : uint8_t {
+enum class JoinMode : uint8_t {
     newborn,  ///< a member that has never sent anything
     rejoin,   ///< a member that lost its journal: it must not vote like a new one
 };
@@ -40,10 +40,10 @@ struct Identity {
 };
 
 /// How far a journal was once synced, as reported from outside it.
-struct Ending {
+struct SyncPoint {
     uint64_t incarnation = 0;  ///< of that journal; 0: unknown
     consensus::Token last;
-    bool operator==(const Ending&) const = default;
+    bool operator==(const SyncPoint&) const = default;
 };
 /// The journal is known to lack promises, but not how many.
 inline constexpr consensus::Token beyond_any{UINT64_MAX};
@@ -54,7 +54,7 @@ inline constexpr size_t segment_bytes = 32 * 1024 * 1024;
 
 struct Recovered {
     consensus::JournalHealth health = consensus::JournalHealth::intact;
-    Birth birth = Birth::newborn;
+    JoinMode join_mode = JoinMode::newborn;
     uint64_t incarnation = 0;  ///< from the birth record
     std::vector<consensus::JournalRecord> records;
     std::string note;  ///< for the operator: the finding, in one line; empty if nothing unusual
@@ -74,7 +74,7 @@ class Journal {
     /// Writes the birth record. `incarnation` is random and not zero. A rejoin journal replaces an
     /// existing one, which is quarantined. Errors: errc::exists, for a newborn if anything was
     /// written before.
-    static Status create(env::ByteDevice& device, const Identity& identity, Birth birth,
+    static Status create(env::ByteDevice& device, const Identity& identity, JoinMode join_mode,
                          uint64_t incarnation);
 
     /// Reads everything. It drops an incomplete write after the superblock, and reports damage
@@ -84,7 +84,7 @@ class Journal {
     /// an older copy has replaced it. Errors: errc::missing, wrong_node, wrong_genesis,
     /// unsupported. The files then stay unchanged. Call it once, before the other functions.
     Result<Recovered> open(const Identity& identity, uint64_t fresh_incarnation,
-                           Salvage salvage = Salvage::nothing, const Ending& known = {});
+                           Salvage salvage = Salvage::nothing, const SyncPoint& known = {});
 
     /// Blocking. Appends the group with one write and one sync, then advances the superblock.
     /// Returns the last token, now durable. Groups must come in token order. (The first group of a
@@ -103,7 +103,7 @@ class Journal {
         consensus::Token last;  ///< highest token inside
         uint64_t size_bytes = 0;
     };
-    void begin(const Identity& identity, Birth birth, uint64_t incarnation);
+    void begin(const Identity& identity, JoinMode join_mode, uint64_t incarnation);
     Recovered begin_after_damage(const Identity& identity, uint64_t fresh_incarnation, Scan found,
                                  Salvage salvage);
     void start_segment(Bytes& out);
@@ -118,7 +118,7 @@ class Journal {
     env::ByteDevice& device_;
     size_t rotate_bytes_;
     Identity identity_;
-    Birth birth_ = Birth::newborn;
+    JoinMode join_mode_ = JoinMode::newborn;
     uint64_t incarnation_ = 0;
     uint32_t seed_ = 0;  ///< of the records' checksums
     std::deque<Segment> segments_;

@@ -19,7 +19,7 @@ constexpr size_t small_segment = 700;
 class History {
   public:
     explicit History(uint64_t seed) : random_(seed) {
-        CHECK(Journal::create(device_, me(), Birth::newborn, 7), "an empty device");
+        CHECK(Journal::create(device_, me(), JoinMode::newborn, 7), "an empty device");
     }
 
     /// One run of the process, which ends after at most `operations` changes to the disk, including
@@ -175,23 +175,23 @@ INSTANTIATE_TEST_SUITE_P(Deaths, JournalCrash, testing::Bool(),
                          [](const auto& kind) { return kind.param ? "PowerLoss" : "Kill"; });
 
 TEST(JournalCrash, DuringBirthNeverGivesAJournalThatVotesWrongly) {
-    for (const Birth birth : {Birth::newborn, Birth::rejoin}) {
+    for (const JoinMode join_mode : {JoinMode::newborn, JoinMode::rejoin}) {
         for (uint64_t operations = 0; operations < 16; ++operations) {
             for (uint64_t seed = 1; seed <= 20; ++seed) {
                 MemoryDevice device;
                 Random random(seed);
                 device.die_after(operations);
-                std::ignore = Journal::create(device, me(), birth, 7);
+                std::ignore = Journal::create(device, me(), join_mode, 7);
                 device.lose_power(random);
                 const auto opened = Journal(device).open(me(), 8);
                 if (!opened) {
                     EXPECT_EQ(opened.error().code, errc::missing);
                     // Creating it again works.
-                    EXPECT_TRUE(Journal::create(device, me(), birth, 7));
+                    EXPECT_TRUE(Journal::create(device, me(), join_mode, 7));
                     continue;
                 }
                 EXPECT_TRUE(opened->records.empty());
-                if (birth == Birth::rejoin) {
+                if (join_mode == JoinMode::rejoin) {
                     EXPECT_NE(opened->health, JournalHealth::intact);
                 }
             }
@@ -291,7 +291,7 @@ struct TrailingSuperblock {
     size_t last_end = 0;
 
     explicit TrailingSuperblock(bool new_segment) {
-        CHECK(Journal::create(device, me(), Birth::newborn, 7), "an empty device");
+        CHECK(Journal::create(device, me(), JoinMode::newborn, 7), "an empty device");
         Journal journal(device, rotate_bytes);
         CHECK(journal.open(me(), 8), "a new journal opens");
         for (uint64_t token = 1; token <= 9; token += 3) append(journal, token, 3, 30);

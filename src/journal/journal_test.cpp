@@ -13,21 +13,21 @@ namespace {
 using namespace test;
 using consensus::JournalHealth;
 
-TEST(JournalBirth, NewbornIsIntactAndEmpty) {
+TEST(JournalJoinMode, NewbornIsIntactAndEmpty) {
     MemoryDevice device;
-    ASSERT_TRUE(Journal::create(device, me(), Birth::newborn, 7));
+    ASSERT_TRUE(Journal::create(device, me(), JoinMode::newborn, 7));
     const auto opened = Journal(device).open(me(), 8);
     ASSERT_TRUE(opened);
     EXPECT_EQ(opened->health, JournalHealth::intact);
-    EXPECT_EQ(opened->birth, Birth::newborn);
+    EXPECT_EQ(opened->join_mode, JoinMode::newborn);
     EXPECT_EQ(opened->incarnation, 7u);
     EXPECT_TRUE(opened->records.empty());
     EXPECT_EQ(opened->note, "");
 }
 
-TEST(JournalBirth, RejoinIsLostForItsWholeLife) {
+TEST(JournalJoinMode, RejoinIsLostForItsWholeLife) {
     MemoryDevice device;
-    ASSERT_TRUE(Journal::create(device, me(), Birth::rejoin, 7));
+    ASSERT_TRUE(Journal::create(device, me(), JoinMode::rejoin, 7));
     {
         Journal journal(device);
         const auto opened = journal.open(me(), 8);
@@ -38,11 +38,11 @@ TEST(JournalBirth, RejoinIsLostForItsWholeLife) {
     const auto again = Journal(device).open(me(), 9);
     ASSERT_TRUE(again);
     EXPECT_EQ(again->health, JournalHealth::lost);
-    EXPECT_EQ(again->birth, Birth::rejoin);
+    EXPECT_EQ(again->join_mode, JoinMode::rejoin);
     EXPECT_EQ(texts(*again), "1:abstain until 5 ");
 }
 
-TEST(JournalBirth, MissingNamesTheRepair) {
+TEST(JournalJoinMode, MissingNamesTheRepair) {
     MemoryDevice device;
     const auto opened = Journal(device).open(me(), 8);
     ASSERT_FALSE(opened);
@@ -51,7 +51,7 @@ TEST(JournalBirth, MissingNamesTheRepair) {
     EXPECT_TRUE(device.list().empty()) << "a node never makes its own journal";
 }
 
-TEST(JournalBirth, AllFilesEmptyIsMissing) {
+TEST(JournalJoinMode, AllFilesEmptyIsMissing) {
     MemoryDevice device;
     filled(device, {1, 2, 3});
     device.cut(1, 0);
@@ -60,19 +60,19 @@ TEST(JournalBirth, AllFilesEmptyIsMissing) {
     EXPECT_EQ(opened.error().code, errc::missing);
 }
 
-TEST(JournalBirth, NoSecondBirthOverARecord) {
+TEST(JournalJoinMode, NoSecondBirthOverARecord) {
     MemoryDevice device;
-    ASSERT_TRUE(Journal::create(device, me(), Birth::newborn, 7));
-    const auto again = Journal::create(device, me(), Birth::newborn, 8);
+    ASSERT_TRUE(Journal::create(device, me(), JoinMode::newborn, 7));
+    const auto again = Journal::create(device, me(), JoinMode::newborn, 8);
     ASSERT_FALSE(again);
     EXPECT_EQ(again.error().code, errc::exists);
     EXPECT_EQ(Journal(device).open(me(), 9)->incarnation, 7u);
 }
 
-TEST(JournalBirth, RejoinSetsTheOldFilesAside) {
+TEST(JournalJoinMode, RejoinSetsTheOldFilesAside) {
     MemoryDevice device;
     filled(device, {1, 2, 3});
-    ASSERT_TRUE(Journal::create(device, me(), Birth::rejoin, 70));
+    ASSERT_TRUE(Journal::create(device, me(), JoinMode::rejoin, 70));
     EXPECT_EQ(device.quarantined_files(), 1u);
     const auto opened = Journal(device).open(me(), 9);
     ASSERT_TRUE(opened);
@@ -80,7 +80,7 @@ TEST(JournalBirth, RejoinSetsTheOldFilesAside) {
     EXPECT_EQ(opened->health, JournalHealth::lost);
 }
 
-TEST(JournalBirth, OtherPeoplesJournalsAreRefusedAndLeftAlone) {
+TEST(JournalJoinMode, OtherPeoplesJournalsAreRefusedAndLeftAlone) {
     MemoryDevice device;
     filled(device, {1, 2});
     const Bytes before = device.read(1);
@@ -94,7 +94,7 @@ TEST(JournalBirth, OtherPeoplesJournalsAreRefusedAndLeftAlone) {
     EXPECT_EQ(device.quarantined_files(), 0u);
 }
 
-TEST(JournalBirth, AnotherFormatVersionIsRefusedNotQuarantined) {
+TEST(JournalJoinMode, AnotherFormatVersionIsRefusedNotQuarantined) {
     MemoryDevice device;
     filled(device, {1, 2});
     auto header = *read_header(device.read(1));
@@ -109,7 +109,7 @@ TEST(JournalBirth, AnotherFormatVersionIsRefusedNotQuarantined) {
 
 TEST(JournalGroups, ComeBackInOrder) {
     MemoryDevice device;
-    ASSERT_TRUE(Journal::create(device, me(), Birth::newborn, 7));
+    ASSERT_TRUE(Journal::create(device, me(), JoinMode::newborn, 7));
     {
         Journal journal(device);
         ASSERT_TRUE(journal.open(me(), 8));
@@ -170,7 +170,7 @@ TEST(JournalSegments, RotateAndComeBack) {
 
 TEST(JournalSegments, ForgettingKeepsBirthAndTail) {
     MemoryDevice device;
-    ASSERT_TRUE(Journal::create(device, me(), Birth::rejoin, 7));
+    ASSERT_TRUE(Journal::create(device, me(), JoinMode::rejoin, 7));
     {
         Journal journal(device, 400);
         ASSERT_TRUE(journal.open(me(), 8));
@@ -183,7 +183,7 @@ TEST(JournalSegments, ForgettingKeepsBirthAndTail) {
     const auto opened = Journal(device, 400).open(me(), 8);
     ASSERT_TRUE(opened);
     EXPECT_EQ(opened->incarnation, 7u);
-    EXPECT_EQ(opened->birth, Birth::rejoin);
+    EXPECT_EQ(opened->join_mode, JoinMode::rejoin);
     EXPECT_EQ(opened->health, JournalHealth::lost);
     ASSERT_FALSE(opened->records.empty());
     EXPECT_LE(opened->records.front().token, Token(41)) << "nothing beyond 40 may go";
@@ -253,7 +253,7 @@ TEST_P(JournalDamage, IsToldSetAsideAndBegunAnew) {
         const auto opened = journal.open(me(), 1234);
         ASSERT_TRUE(opened);
         EXPECT_EQ(opened->health, JournalHealth::damaged);
-        EXPECT_EQ(opened->birth, Birth::rejoin);
+        EXPECT_EQ(opened->join_mode, JoinMode::rejoin);
         EXPECT_EQ(opened->incarnation, 1234u);
         EXPECT_TRUE(opened->records.empty());
         EXPECT_NE(opened->note.find("damaged"), std::string::npos);
@@ -417,8 +417,8 @@ TEST(JournalCopy, OneThatEndsBeforeWhatSomebodyKnowsIsDamaged) {
 }
 
 TEST(JournalCopy, WhatIsKnownOfItsEndOrOfAnotherBirthHarmsNobody) {
-    for (const Ending& known : {Ending{.incarnation = 7, .last = Token(3)},
-                                Ending{.incarnation = 6, .last = Token(4)}, Ending{}}) {
+    for (const SyncPoint& known : {SyncPoint{.incarnation = 7, .last = Token(3)},
+                                   SyncPoint{.incarnation = 6, .last = Token(4)}, SyncPoint{}}) {
         MemoryDevice device;
         filled(device, {1, 2, 3});
         const auto opened = Journal(device).open(me(), 8, Salvage::nothing, known);

@@ -21,7 +21,7 @@ constexpr uint64_t token_jump_max = uint64_t{1} << 48;
 
 class Scanner {
   public:
-    Scanner(const env::ByteDevice& device, const Identity& identity, const Ending& known)
+    Scanner(const env::ByteDevice& device, const Identity& identity, const SyncPoint& known)
         : device_(device), identity_(identity), known_(known) {}
 
     Scan run() {
@@ -90,7 +90,7 @@ class Scanner {
             return true;
         }
         if (header.incarnation != result_.newest_header.incarnation ||
-            header.birth != result_.newest_header.birth)
+            header.join_mode != result_.newest_header.join_mode)
             return decide(Finding::damaged, fmt::format("segment {} is of another birth", file));
         if (file != result_.newest_header.number + 1)
             return decide(Finding::damaged,
@@ -178,7 +178,7 @@ class Scanner {
 
     void put_back() {
         HF_SOMETIMES("journal.older_copy_found");
-        result_.is_old_copy = true;
+        result_.is_stale_copy = true;
         const std::string further = known_.last == beyond_any
                                         ? "other members know of promises that are not in it"
                                         : fmt::format("it once went on to token {}", known_.last);
@@ -195,7 +195,7 @@ class Scanner {
 
     const env::ByteDevice& device_;
     const Identity& identity_;
-    const Ending known_;
+    const SyncPoint known_;
     Scan result_;
     uint32_t seed_ = 0;
     Token last_;     ///< of the valid records so far
@@ -207,7 +207,7 @@ class Scanner {
 
 }  // namespace
 
-Scan scan(const env::ByteDevice& device, const Identity& identity, const Ending& known) {
+Scan scan(const env::ByteDevice& device, const Identity& identity, const SyncPoint& known) {
     return Scanner(device, identity, known).run();
 }
 

@@ -24,8 +24,8 @@ enum class Finding : uint8_t {
 
 struct Scan {
     Finding finding = Finding::missing;
-    std::string note;          ///< the finding, in one line; empty if nothing unusual
-    bool is_old_copy = false;  ///< complete, but `damaged`: it lacks later records
+    std::string note;            ///< the finding, in one line; empty if nothing unusual
+    bool is_stale_copy = false;  ///< complete, but `damaged`: it lacks later records
     SegmentHeader newest_header;
     std::optional<Superblock> superblock;
     std::vector<ScannedSegment> segments;  ///< the ones to keep, in order
@@ -35,6 +35,6 @@ struct Scan {
 };
 
 /// `known`: how far this journal had once been synced.
-Scan scan(const env::ByteDevice& device, const Identity& identity, const Ending& known = {});
+Scan scan(const env::ByteDevice& device, const Identity& identity, const SyncPoint& known = {});
 
 }  // namespace holdfast::journal

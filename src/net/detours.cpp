@@ -12,16 +12,16 @@
 
 namespace holdfast::net {
 
-std::string detours_line(const Detours& detours) {
+std::string detours_line(const DialOverrides& detours) {
     std::string line;
     for (const auto& [peer, port] : detours)
         line += fmt::format("{}{}={}", line.empty() ? "" : " ", peer.value, port);
     return line + "\n";
 }
 
-std::optional<Detours> parse_detours(std::string_view line) {
+std::optional<DialOverrides> parse_detours(std::string_view line) {
     if (!line.ends_with('\n')) return std::nullopt;
-    Detours detours;
+    DialOverrides detours;
     const char* const end = &line.back();
     for (const char* at = line.data(); at < end;) {
         uint64_t peer = 0;
@@ -70,9 +70,9 @@ void Hub::read_detours() {
         std::function<void(boost::system::error_code, size_t)>(on_line));
 }
 
-void Hub::take_detours(const Detours& detours) {
-    const Detours before = std::exchange(shared_.detours, detours);
-    const auto port_in = [](const Detours& table, NodeId peer) {
+void Hub::take_detours(const DialOverrides& detours) {
+    const DialOverrides before = std::exchange(shared_.detours, detours);
+    const auto port_in = [](const DialOverrides& table, NodeId peer) {
         return table.contains(peer) ? table.at(peer) : uint16_t{0};
     };
     for (const auto& [id, link] : links_)

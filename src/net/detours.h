@@ -17,12 +17,12 @@ inline constexpr const char* detours_variable = "HOLDFAST_DETOURS";
 inline constexpr size_t detours_line_bytes_max = 4096;
 
 /// The loopback port for each peer that is not dialed at its endpoint.
-using Detours = std::map<NodeId, uint16_t>;
+using DialOverrides = std::map<NodeId, uint16_t>;
 
 /// "2=40001 3=40002", and the end of the line.
-std::string detours_line(const Detours& detours);
+std::string detours_line(const DialOverrides& detours);
 /// Null: it is no such line.
-std::optional<Detours> parse_detours(std::string_view line);
+std::optional<DialOverrides> parse_detours(std::string_view line);
 
 /// Reads lines from a socket or pipe until it ends. A link whose detour changes connects again, and
 /// its session continues. Call it once, with a network that `Network::start` has made.

@@ -10,17 +10,17 @@
 namespace holdfast::net {
 namespace {
 
-TEST(Detours, a_line_is_the_whole_table) {
-    const Detours two{{NodeId(2), 40'001}, {NodeId(13), 7}};
+TEST(DialOverrides, a_line_is_the_whole_table) {
+    const DialOverrides two{{NodeId(2), 40'001}, {NodeId(13), 7}};
     EXPECT_EQ(detours_line(two), "2=40001 13=7\n");
     EXPECT_EQ(parse_detours(detours_line(two)), two);
-    EXPECT_EQ(parse_detours("\n"), Detours{});
+    EXPECT_EQ(parse_detours("\n"), DialOverrides{});
     for (const char* bad : {"", "2=1", "2\n", "2=\n", "=1\n", "2=0\n", "2=65536\n", "2=1,3=1\n",
                             "2=example.org:1\n", "-2=1\n"})
         EXPECT_EQ(parse_detours(bad), std::nullopt) << bad;
 }
 
-TEST(Detours, a_link_takes_one_and_leaves_it_with_its_messages_in_order) {
+TEST(DialOverrides, a_link_takes_one_and_leaves_it_with_its_messages_in_order) {
     TestNode a(1), b(2);
     b.start({});
     a.start({b.as_peer()});

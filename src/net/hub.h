@@ -55,11 +55,11 @@ class Hub final : public Network {
     void dial_addresses();
     void own_key_seen(Connection& connection, const Peer* called);
     void read_detours();
-    void take_detours(const Detours& detours);
+    void take_detours(const DialOverrides& detours);
     void close_all();
     [[nodiscard]] std::vector<PeerInfo> collect() const;
 
-    mutable Shared shared_;
+    mutable LinkContext shared_;
     Listener listener_;
     uint16_t port_ = 0;
     Work work_;

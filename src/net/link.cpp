@@ -34,24 +34,24 @@ std::string suppressed_text(uint64_t silent) {
 
 }  // namespace
 
-Shared::Shared(NetworkConfig config_in, Network::Callbacks callbacks_in, Logger logger_in)
+LinkContext::LinkContext(NetworkConfig config_in, Network::Callbacks callbacks_in, Logger logger_in)
     : config(std::move(config_in)),
       callbacks(std::move(callbacks_in)),
       logger(std::move(logger_in)),
       own_key(crypto::NodeKey(config.transport_seed).public_key()) {}
 
-Instant Shared::now() {
+Instant LinkContext::now() {
     const auto since = std::chrono::steady_clock::now().time_since_epoch();
     return Instant(std::chrono::duration_cast<Duration>(since));
 }
 
-session::Identity Shared::fresh_identity() {
+session::Identity LinkContext::fresh_identity() {
     session::Identity identity = config.identity;
     identity.incarnation += links_made++;
     return identity;
 }
 
-Link::Link(Shared& shared, Peer peer, Channel channel)
+Link::Link(LinkContext& shared, Peer peer, Channel channel)
     : shared_(shared),
       peer_(std::move(peer)),
       channel_(channel),
@@ -115,12 +115,12 @@ Link& Link::blocks() {
 
 bool Link::can_send_now() {
     if (session_.is_connected()) return true;
-    if (!dial_pending_ && Shared::now() >= dial_again_at_) dial();
+    if (!dial_pending_ && LinkContext::now() >= dial_again_at_) dial();
     return false;
 }
 
 void Link::dial_after(Duration delay) {
-    if (channel_ == Channel::blocks) dial_again_at_ = Shared::now() + delay;
+    if (channel_ == Channel::blocks) dial_again_at_ = LinkContext::now() + delay;
     if (stopped_ || peer_.endpoint.empty() || channel_ == Channel::blocks) return;
     dial_pending_ = true;
     dial_timer_.expires_after(delay);
@@ -190,7 +190,7 @@ void Link::dial_failed(const std::string& why) {
     // No answer, or not reachable from here: so no copy of this node answers there either.
     if (shared_.is_own(peer_)) return dial_after(own_dial_interval);
     if (channel_ != Channel::blocks && (why != last_error_ || !is_failure_logged_)) {
-        const auto silent = failure_gate_.pass(Shared::now());
+        const auto silent = failure_gate_.pass(LinkContext::now());
         is_failure_logged_ = silent.has_value();
         if (silent)
             shared_.logger.info("net", "peer {} at {} cannot be reached: {}{}", peer_.id,
@@ -210,7 +210,7 @@ void Link::on_established(Connection& connection) {
         // Closed only at the next dial, or this node's own listener would log a failed handshake.
         return dial_after(own_dial_interval);
     }
-    if (Shared::is_address(peer_)) {
+    if (LinkContext::is_address(peer_)) {
         dialing_.reset();
         backoff_.reset();
         responder_key_ = key.value_or(crypto::NodePublicKey{});
@@ -245,7 +245,7 @@ void Link::take(const std::shared_ptr<Connection>& connection) {
     // A dial cancelled here is not complete on this side. The dialing side completes first, so the
     // peer cannot have closed its own connection in favour of this one.
     stop_dialing();
-    const Instant now = Shared::now();
+    const Instant now = LinkContext::now();
     if (current_) {
         const bool racing = now - current_since_ < shared_.config.handshake_timeout;
         if (racing && is_preferred(*current_) && !is_preferred(*connection))
@@ -275,7 +275,7 @@ void Link::lost(const std::string& why) {
     arm();
     // After a stable link, dialing again at once is right. After one that ended at once, it would
     // cause a storm. The node with the lower id dials first, so that two dials seldom cross.
-    const bool stood = Shared::now() - current_since_ >= shared_.config.backoff_cap;
+    const bool stood = LinkContext::now() - current_since_ >= shared_.config.backoff_cap;
     if (stood) backoff_.reset();
     refusals_ = stood ? 0 : refusals_ + 1;
     // A copy of this node has run and stopped.
@@ -290,7 +290,7 @@ void Link::report_link(bool up) {
         logged_up_ = up;
         return;
     }
-    if (const auto changes = log_gate_.admit(Shared::now(), changed)) {
+    if (const auto changes = log_gate_.admit(LinkContext::now(), changed)) {
         logged_up_ = up;
         const std::string more = suppressed_text(*changes - 1);
         if (up)
@@ -306,7 +306,7 @@ void Link::report_link(bool up) {
 // Moving bytes.
 
 void Link::on_bytes(Connection& /*connection*/, ByteView bytes) {
-    apply(session_.received(Shared::now(), bytes));
+    apply(session_.received(LinkContext::now(), bytes));
     write_due();
     arm();
 }
@@ -320,7 +320,7 @@ void Link::on_written(Connection& /*connection*/) {
 void Link::send(env::Priority priority, Buffer message) {
     if (priority == env::Priority::bulk && may_use_blocks_link() && blocks().can_send_now())
         return blocks_->send(priority, std::move(message));
-    apply(session_.send(Shared::now(), priority, std::move(message)));
+    apply(session_.send(LinkContext::now(), priority, std::move(message)));
 }
 
 void Link::pump() {
@@ -332,7 +332,7 @@ void Link::pump() {
 // NOLINTBEGIN(misc-no-recursion)
 void Link::write_due() {
     if (!current_ || current_->writing()) return;
-    session::Output output = session_.writable(Shared::now(), write_bytes_max);
+    session::Output output = session_.writable(LinkContext::now(), write_bytes_max);
     if (output.frames.empty()) return;
     const Bytes& frames = *output.frames.front();
     current_->write(frames);
@@ -364,7 +364,7 @@ void Link::apply(session::Output output) {
     const std::string why = describe(*output.close);
     // The peer sees only the end of the stream: the reason is only in this log.
     if (output.close->code != session::errc::silent)
-        if (const auto silent = failure_gate_.pass(Shared::now()))
+        if (const auto silent = failure_gate_.pass(LinkContext::now()))
             shared_.logger.warn("net", "peer {} at {} refused: {}{}", peer_.id, remote, why,
                                 suppressed_text(*silent));
     lost(why);
@@ -375,10 +375,11 @@ void Link::apply(session::Output output) {
 void Link::arm() {
     auto deadline = session_.deadline();
     // Without a session, the timer fires only to log that the peer is disconnected.
-    if (!deadline && up_ != logged_up_) deadline = Shared::now() + shared_.config.link_log_interval;
+    if (!deadline && up_ != logged_up_)
+        deadline = LinkContext::now() + shared_.config.link_log_interval;
     if (!deadline || stopped_ || (armed_for_ && *armed_for_ <= *deadline)) return;
     armed_for_ = deadline;
-    session_timer_.expires_after(std::max(*deadline - Shared::now(), Duration{0}));
+    session_timer_.expires_after(std::max(*deadline - LinkContext::now(), Duration{0}));
     session_timer_.async_wait([weak = weak_from_this()](error_code error) {
         const auto self = weak.lock();
         if (error || !self) return;
@@ -389,7 +390,7 @@ void Link::arm() {
 
 void Link::on_timer() {
     armed_for_.reset();
-    apply(session_.tick(Shared::now()));
+    apply(session_.tick(LinkContext::now()));
     report_link(up_);  // the last change may not be logged yet
     write_due();
     arm();

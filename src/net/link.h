@@ -26,8 +26,8 @@ namespace holdfast::net {
 
 /// What all links of a network share. Only the thread that holds the lock of `take_turn` may use
 /// it, which is nearly always the network's thread.
-struct Shared {
-    Shared(NetworkConfig config_in, Network::Callbacks callbacks_in, Logger logger_in);
+struct LinkContext {
+    LinkContext(NetworkConfig config_in, Network::Callbacks callbacks_in, Logger logger_in);
 
     NetworkConfig config;
     Network::Callbacks callbacks;
@@ -35,7 +35,7 @@ struct Shared {
     crypto::NodePublicKey own_key;
     boost::asio::io_context io{1};
     std::unique_ptr<Tls> tls;
-    Detours detours;
+    DialOverrides detours;
     /// A dialed endpoint has this node's own key: it is a copy of this node, or this process.
     std::function<void(Connection&, const Peer& called)> own_key_responded;
     /// A new link to a peer remembers nothing of the last one, but the peer may still have its half
@@ -56,7 +56,7 @@ struct Shared {
 
 class Link final : public Connection::Handler, public std::enable_shared_from_this<Link> {
   public:
-    Link(Shared& shared, Peer peer, Channel channel = Channel::votes);
+    Link(LinkContext& shared, Peer peer, Channel channel = Channel::votes);
 
     void start();
     /// Ends the link: no callback follows.
@@ -103,7 +103,7 @@ class Link final : public Connection::Handler, public std::enable_shared_from_th
     void report_link(bool up);
     [[nodiscard]] bool is_preferred(const Connection& connection) const;
 
-    Shared& shared_;
+    LinkContext& shared_;
     Peer peer_;
     Channel channel_;
     std::shared_ptr<Link> blocks_;  ///< null: not needed yet

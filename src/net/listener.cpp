@@ -16,12 +16,12 @@ constexpr Duration accept_retry{100'000};
 
 }  // namespace
 
-Listener::Listener(Shared& shared, Admit admit)
+Listener::Listener(LinkContext& shared, Admit admit)
     : shared_(shared), admit_(std::move(admit)), log_gate_(log_interval) {}
 
 Status Listener::listen(const std::string& endpoint) {
     auto open = sockets::listen_at(shared_.io, TRY(sockets::parse_endpoint(endpoint)),
-                                   sockets::OwnName::everywhere);
+                                   sockets::HostnameBinding::everywhere);
     if (!open)
         return fail(sockets::errc::cannot_listen,
                     fmt::format("{}: {}", endpoint, open.error().detail));
@@ -74,7 +74,7 @@ void Listener::start_handshake(tcp::socket socket) {
 
 bool Listener::within_rate(const boost::asio::ip::address& address) {
     if (buckets_.size() >= accept_addresses_max && !buckets_.contains(address)) buckets_.clear();
-    const Instant now = Shared::now();
+    const Instant now = LinkContext::now();
     Bucket& bucket = buckets_.try_emplace(address, Bucket{.filled_at = now}).first->second;
     const double seconds = std::chrono::duration<double>(now - bucket.filled_at).count();
     bucket.tokens = std::min<double>(accept_burst, bucket.tokens + seconds * accepts_per_second);
@@ -127,7 +127,7 @@ bool Listener::is_in_handshake(const ClientRandom& random) const {
 }
 
 void Listener::log_refusal(const std::string& remote, std::string_view why) {
-    if (const auto silent = log_gate_.pass(Shared::now()))
+    if (const auto silent = log_gate_.pass(LinkContext::now()))
         shared_.logger.warn("net", "connection from {} refused: {} ({} more since the last line)",
                             remote, why, *silent);
 }

@@ -23,7 +23,7 @@ class Listener final : public Connection::Handler {
     /// Gets each connection that has proven a known key.
     using Admit = std::function<void(const std::shared_ptr<Connection>&)>;
 
-    Listener(Shared& shared, Admit admit);
+    Listener(LinkContext& shared, Admit admit);
 
     /// Errors: net.bad_endpoint, net.cannot_listen.
     Status listen(const std::string& endpoint);
@@ -58,7 +58,7 @@ class Listener final : public Connection::Handler {
     std::shared_ptr<Connection> remove(const Connection& connection);
     void log_refusal(const std::string& remote, std::string_view why);
 
-    Shared& shared_;
+    LinkContext& shared_;
     Admit admit_;
     std::list<Port> ports_;  ///< one for each address
     uint16_t port_ = 0;

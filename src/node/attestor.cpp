@@ -175,7 +175,7 @@ void Attestor::on_attestations(NodeId from, const Attestations& message) {
     verify_due();
 }
 
-void Attestor::on_attestation_again(NodeId from, const chain::Attestation& attestation) {
+void Attestor::on_attestation_retry(NodeId from, const chain::Attestation& attestation) {
     if (has_certificate(attestation.height)) {
         // The peer has waited for a while, so it missed this node's: send the certificate instead.
         if (const auto certificate = context_.reader().certificate(attestation.height))
@@ -229,22 +229,22 @@ void Attestor::try_certify(Height height, Slot& slot) {
 // One job for all claims that arrived together.
 void Attestor::verify_due() {
     if (due_.empty()) return;
-    auto job = std::make_shared<std::vector<Due>>(std::exchange(due_, {}));
+    auto job = std::make_shared<std::vector<VerifyBatch>>(std::exchange(due_, {}));
     context_.ports.lanes.run(
         env::Lane::verify,
         [job, genesis = context_.instance, keys = context_.voting_keys] {
-            for (Due& due : *job)
+            for (VerifyBatch& due : *job)
                 for (const chain::Attestation& one : due.claims)
                     due.valid.push_back(
                         chain::verify_attestation(one, due.members, genesis, *keys));
         },
         [this, job] {
-            for (const Due& checked : *job) on_verified(checked);
+            for (const VerifyBatch& checked : *job) on_verified(checked);
             verify_due();
         });
 }
 
-void Attestor::on_verified(const Due& due) {
+void Attestor::on_verified(const VerifyBatch& due) {
     const auto& [height, checked, members, valid] = due;
     const auto place = slots_.find(height);
     if (place == slots_.end()) return;
@@ -401,7 +401,7 @@ void Attestor::repeat_own() {
         ++repeated;
         ++slot.repeats;
         if (is_signed(*slot.own) || !context_.can_sign_in(slot.attesting))
-            context_.broadcast(env::Priority::consensus, AttestationAgain{*slot.own});
+            context_.broadcast(env::Priority::consensus, AttestationRetry{*slot.own});
     }
     head_at_repeat_ = context_.head.number;
     pass_over();

@@ -31,7 +31,7 @@ class Attestor {
     void on_executed_certified(const chain::Certificate& certificate,
                                const chain::MemberSet& attesting);
     void on_attestations(NodeId from, const Attestations& message);
-    void on_attestation_again(NodeId from, const chain::Attestation& attestation);
+    void on_attestation_retry(NodeId from, const chain::Attestation& attestation);
     void on_certificate(const chain::Certificate& certificate);
     void on_certificates_request(NodeId from, const CertificatesRequest& request);
     void on_certificates(NodeId from, const Certificates& message);
@@ -61,7 +61,7 @@ class Attestor {
     };
 
     /// Claims of one height whose signatures are worth checking.
-    struct Due {
+    struct VerifyBatch {
         Height height;
         std::vector<chain::Attestation> claims;
         chain::MemberSet members;
@@ -74,7 +74,7 @@ class Attestor {
     void limit_slots();
     void try_certify(Height height, Slot& slot);
     void verify_due();
-    void on_verified(const Due& checked);
+    void on_verified(const VerifyBatch& checked);
     void broadcast_own(const chain::Attestation& own);
     void sign_next();
     void send_own();
@@ -89,7 +89,7 @@ class Attestor {
     Hooks hooks_;
     Height certified_;
     std::map<Height, Slot> slots_;
-    std::vector<Due> due_;  ///< to be checked by the next job on the workers
+    std::vector<VerifyBatch> due_;  ///< to be checked by the next job on the workers
     std::vector<chain::Attestation> unsent_;
     std::optional<Instant> send_at_;
     bool is_signing_ = false;  ///< a device

@@ -62,7 +62,7 @@ void BlockFetch::examine_blocks(BlocksReply& reply) {
     struct Job {
         std::vector<SyncBlock> blocks;
         Height from;
-        Examined found;
+        ReplyCheck found;
     };
     auto job = std::make_shared<Job>(Job{std::move(reply.blocks), pipeline_.next_height(), {}});
     // An answer to an earlier, repeated request overlaps.
@@ -132,7 +132,7 @@ void BlockFetch::take(std::span<const SyncBlock> blocks) {
     if (!blocks.empty() && !is_full()) return request();
     is_held_ = !blocks.empty();
     arrived_();
-    if (source_.wanted() == SyncSource::Wanted::blocks) source_.retry_later();
+    if (source_.wanted() == SyncSource::SyncGoal::blocks) source_.retry_later();
 }
 
 void BlockFetch::on_executed() {

@@ -59,7 +59,7 @@ void CertifiedFinality::on_message(NodeId from, Message& message) {
     std::visit(
         Overload{
             [&](Attestations& it) { attestor_.on_attestations(from, it); },
-            [&](AttestationAgain& it) { attestor_.on_attestation_again(from, it.attestation); },
+            [&](AttestationRetry& it) { attestor_.on_attestation_retry(from, it.attestation); },
             [&](chain::Certificate& it) { attestor_.on_certificate(it); },
             [&](CertificatesRequest& it) { attestor_.on_certificates_request(from, it); },
             [&](Certificates& it) { attestor_.on_certificates(from, it); },

@@ -95,7 +95,7 @@ void EngineHost::carry_out(Effects effects) {
         // Effects arrive by ascending token, so this nearly always appends.
         auto place = held_.end();
         while (place != held_.begin() && std::prev(place)->after > after) --place;
-        held_.insert(place, Held{after, std::move(effect)});
+        held_.insert(place, DeferredEffect{after, std::move(effect)});
     }
     write_group();
 }

@@ -69,7 +69,7 @@ class EngineHost {
     void forget(consensus::Token upto);
 
   private:
-    struct Held {
+    struct DeferredEffect {
         consensus::Token after;
         consensus::Effect effect;
     };
@@ -102,7 +102,7 @@ class EngineHost {
     size_t in_flight_ = 0;                     ///< records of the group being written
     consensus::Token persisted_;               ///< highest token seen
     consensus::Token durable_;
-    std::deque<Held> held_;                ///< by ascending token: effects behind a Persist
+    std::deque<DeferredEffect> held_;      ///< by ascending token: effects behind a Persist
     size_t held_ordered_ = 0;              ///< how many of them are Deliver, Final or Revert
     consensus::Token last_ordered_after_;  ///< the token the newest of those waits for
 

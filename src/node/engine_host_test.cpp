@@ -43,7 +43,7 @@ class EngineHostTest : public ::testing::Test {
   protected:
     EngineHostTest() : journal_(device_), host_(journal_, lanes_, clock_, recorder_) {
         const journal::Identity identity{.genesis = {}, .node = NodeId(1)};
-        EXPECT_TRUE(journal::Journal::create(device_, identity, journal::Birth::newborn, 7));
+        EXPECT_TRUE(journal::Journal::create(device_, identity, journal::JoinMode::newborn, 7));
         EXPECT_TRUE(journal_.open(identity, 8));
     }
     /// Makes the engine answer each Tick with the next of these lists. `final`: it may revert.

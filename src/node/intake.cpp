@@ -291,7 +291,7 @@ void Intake::on_jumped() {
 void Intake::on_tick() {
     std::vector<TransactionPtr> again;
     while (!own_.empty() && own_.front().due <= context_.now() && again.size() < offers_max) {
-        Own own = std::move(own_.front());
+        LocalTransaction own = std::move(own_.front());
         own_.pop_front();
         if (!pool_.find(own.transaction->hash)) {
             own_hashes_.erase(own.transaction->hash);

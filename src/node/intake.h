@@ -68,11 +68,11 @@ class Intake {
     std::optional<Instant> send_at_;  ///< while they wait for a payload, or for more of them
     Instant unsent_since_;
     /// Admitted from clients here, by the time when each is due to be sent again.
-    struct Own {
+    struct LocalTransaction {
         TransactionPtr transaction;
         Instant due;
     };
-    std::deque<Own> own_;
+    std::deque<LocalTransaction> own_;
     std::unordered_set<Hash32> own_hashes_;
     static constexpr size_t recovering_max = 32'768;
     std::vector<Bytes> gossiped_;  ///< gossiped transactions that wait for the workers

@@ -16,7 +16,7 @@ using consensus::Token;
 class HostUnderLoad final : public EngineClient {
   public:
     explicit HostUnderLoad(uint64_t seed) : random_(seed) {
-        EXPECT_TRUE(journal::Journal::create(device_, identity_, journal::Birth::newborn, 7));
+        EXPECT_TRUE(journal::Journal::create(device_, identity_, journal::JoinMode::newborn, 7));
         EXPECT_TRUE(journal_.open(identity_, 8));
         const auto script = [this](const auto& input, auto& out) { respond(input, out); };
         host_.start(std::make_unique<ScriptedEngine>(script), {}, Height(0));

@@ -14,12 +14,12 @@ constexpr std::string_view comes_after =
     "the ledger went on while this node was away: it follows, and takes part as soon as it is "
     "there";
 
-std::optional<Context::Awaited> awaited_by(const env::StateView& store,
-                                           const ledger::Ledger& ledger) {
+std::optional<Context::RecoveryPoint> awaited_by(const env::StateView& store,
+                                                 const ledger::Ledger& ledger) {
     if (!ledger.awaited()) return std::nullopt;
     for (const chain::Recovery& one : ledger::recoveries(store))
         if (one.height == ledger.awaited())
-            return Context::Awaited{
+            return Context::RecoveryPoint{
                 .height = one.height, .block = one.block, .members = one.members.hash()};
     return std::nullopt;
 }
@@ -54,7 +54,7 @@ Result<std::unique_ptr<Node>> Node::open(Config config, const Ports& ports,
          .node = config.self},
         config.fresh_incarnation,
         genesis.traits().members_vote ? journal::Salvage::nothing : journal::Salvage::records,
-        known_ending(ledger::LedgerView(ports.store.snapshot()))));
+        known_sync_point(ledger::LedgerView(ports.store.snapshot()))));
     if (!recovered.note.empty()) ports.logger.warn("journal", "{}", recovered.note);
 
     if (ledger->awaited()) config.engine = reader_engine(comes_after);
@@ -69,8 +69,8 @@ Node::Node(Config config, const Ports& ports, const chain::Genesis& genesis,
       ledger_(std::move(ledger)),
       payloads_(context_.traits.payload_names_parent),
       host_(context_.ports.journal, context_.ports.lanes, context_.ports.clock, *this),
-      old_copies_(context_, {.synced = [this] { return host_.durable(); },
-                             .silence = [this] { host_.stop(); }}),
+      stale_copy_detector_(context_, {.synced = [this] { return host_.durable(); },
+                                      .silence = [this] { host_.stop(); }}),
       intake_(context_,
               [this] {
                   if (!is_gathering_) proposer_.poke();
@@ -93,15 +93,15 @@ Node::Node(Config config, const Ports& ports, const chain::Genesis& genesis,
       reporter_(context_, payer_),
       peers_(context_, context_.outsiders, [this] { return host_.counted(); }),
       known_rules_(context_),
-      distances_(context_, context_.connectivity, [this] { finality_->tune_engine(); }),
-      turns_(context_, {.can_vote =
-                            [this] {
-                                return context_.is_member() &&
-                                       host_.status().role != "abstaining" &&
-                                       host_.status().role != "reader";
-                            },
-                        .never_could_vote = [this] { return is_newborn_; },
-                        .stop = [this](const Error& reason) { stop(reason); }}),
+      latencies_(context_, context_.connectivity, [this] { finality_->tune_engine(); }),
+      missed_recovery_(context_, {.can_vote =
+                                      [this] {
+                                          return context_.is_member() &&
+                                                 host_.status().role != "abstaining" &&
+                                                 host_.status().role != "reader";
+                                      },
+                                  .never_could_vote = [this] { return is_newborn_; },
+                                  .stop = [this](const Error& reason) { stop(reason); }}),
       readiness_(
           context_, context_.connectivity,
           [this] {
@@ -138,7 +138,7 @@ Node::Node(Config config, const Ports& ports, const chain::Genesis& genesis,
                                .stop = [this](const Error& reason) { stop(reason); }})) {}
 
 void Node::start(const journal::Recovered& recovered) {
-    is_newborn_ = recovered.birth == journal::Birth::newborn;
+    is_newborn_ = recovered.join_mode == journal::JoinMode::newborn;
     const consensus::Base base = finality_->base();
     context_.has_run = recovered.health == consensus::JournalHealth::damaged ||
                        !recovered.records.empty() || base.applied > Height{};
@@ -154,8 +154,8 @@ void Node::start(const journal::Recovered& recovered) {
                                           .effects = effects,
                                           .instance = context_.instance,
                                           .genesis = &context_.genesis});
-    old_copies_.start(recovered);
-    context_.journal_ending = [this] { return old_copies_.journal_ending(); };
+    stale_copy_detector_.start(recovered);
+    context_.journal_ending = [this] { return stale_copy_detector_.journal_ending(); };
     context_.log().info("node", "node {} starts at block {} with {} journal records",
                         context_.config.self, base.applied, recovered.records.size());
     host_.start(std::move(engine), std::move(effects), base.applied,
@@ -200,7 +200,7 @@ void Node::on_message(NodeId from, const Buffer& bytes) {
 void Node::dispatch(NodeId from, Message& message) {
     std::visit(Overload{
                    [&](EngineMessage& it) {
-                       if (old_copies_.has_forgotten(from)) return;
+                       if (stale_copy_detector_.has_forgotten(from)) return;
                        host_.step(consensus::Received{.from = from,
                                                       .bytes = make_buffer(to_bytes(it.bytes))});
                    },
@@ -210,13 +210,13 @@ void Node::dispatch(NodeId from, Message& message) {
                    [&](ChunkRequest& it) { sync_server_.on_chunk_request(from, it); },
                    [&](HistoryRequest& it) { sync_server_.on_history_request(from, it); },
                    [&](RulesKnown& it) { known_rules_.on_announced(from, it); },
-                   [&](JournalNotice& it) { old_copies_.on_message(from, it); },
-                   [&](Echo& it) { distances_.on_echo(from, it); },
+                   [&](JournalNotice& it) { stale_copy_detector_.on_message(from, it); },
+                   [&](Echo& it) { latencies_.on_echo(from, it); },
                    [](health::Heartbeat&) {},  // for readiness alone
                    [&](FaultVote& it) { fault_reports_.on_message(from, it); },
                    [&](ArrivalNotice& it) { arrivals_.on_message(from, it); },
                    [&](SealVote& it) { archive_.on_message(from, it); },
-                   [&](Kept& it) { archive_.on_kept(from, it); },
+                   [&](PieceInventory& it) { archive_.on_kept(from, it); },
                    [&](PieceRequest& it) { archive_.on_request(from, it); },
                    [&](PieceReply& it) { archive_.on_reply(from, it); },
                    [&](PieceChallenge& it) { archive_.on_challenge(from, it); },
@@ -233,7 +233,7 @@ void Node::dispatch(NodeId from, Message& message) {
 void Node::on_effect(const consensus::Effect& effect) {
     std::visit(Overload{
                    [&](const consensus::Send& it) {
-                       old_copies_.before_engine_send();
+                       stale_copy_detector_.before_engine_send();
                        context_.send(it.to, env::Priority::consensus, EngineMessage{*it.bytes});
                    },
                    [&](const consensus::NeedPayload& it) { proposer_.on_need_payload(it); },
@@ -379,8 +379,8 @@ void Node::on_tick() {
     reads_.on_tick();
     reporter_.on_tick();
     known_rules_.on_tick();
-    distances_.on_tick();
-    old_copies_.on_tick();
+    latencies_.on_tick();
+    stale_copy_detector_.on_tick();
     readiness_.on_tick();
     fault_reports_.on_tick();
     arrivals_.on_tick();
@@ -402,8 +402,8 @@ std::optional<Instant> Node::deadline() const {
     consider(reads_.deadline());
     consider(reporter_.deadline());
     consider(known_rules_.deadline());
-    consider(distances_.deadline());
-    consider(old_copies_.deadline());
+    consider(latencies_.deadline());
+    consider(stale_copy_detector_.deadline());
     consider(readiness_.deadline());
     consider(fault_reports_.deadline());
     consider(arrivals_.deadline());

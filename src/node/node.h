@@ -49,7 +49,7 @@ class Node final : private EngineClient {
     Status transfer_leadership(NodeId to);
     /// A peer greeted with another instance, and sent the recoveries that led to it.
     void on_recovery_notice(NodeId from, ByteView recoveries) {
-        turns_.on_announced(from, recoveries);
+        missed_recovery_.on_announced(from, recoveries);
     }
     /// All peers that this node can reach. Call it after opening, and after each change. Until the
     /// first call, all peers count as reachable.
@@ -68,8 +68,8 @@ class Node final : private EngineClient {
     /// The same as for Events::on_peers.
     [[nodiscard]] PeerSet peers() const { return peers_.all(); }
     [[nodiscard]] const EngineHost& engine() const { return host_; }
-    /// For note_ending, when the node has ended.
-    [[nodiscard]] journal::Ending journal_ending() const { return context_.journal_ending(); }
+    /// For record_sync_point, when the node has ended.
+    [[nodiscard]] journal::SyncPoint journal_ending() const { return context_.journal_ending(); }
 
   private:
     Node(Config config, const Ports& ports, const chain::Genesis& genesis,
@@ -88,7 +88,7 @@ class Node final : private EngineClient {
     std::unique_ptr<ledger::Ledger> ledger_;
     Payloads payloads_;
     EngineHost host_;
-    OldCopies old_copies_;
+    StaleCopyDetector stale_copy_detector_;
     Intake intake_;
     Pipeline pipeline_;
     Proposer proposer_;
@@ -98,8 +98,8 @@ class Node final : private EngineClient {
     Reporter reporter_;
     Peers peers_;
     KnownRules known_rules_;
-    Distances distances_;
-    Turns turns_;
+    LatencyTracker latencies_;
+    MissedRecovery missed_recovery_;
     Readiness readiness_;
     FaultReports fault_reports_;
     Arrivals arrivals_;

@@ -149,7 +149,7 @@ TEST_F(FollowerTest, GetsTheCertificateThatItAsksForByAnAttestation) {
     const auto request_blocks = [&](Height height) {
         const crypto::NodeKey key(node_seed(4, 1));
         const Hash32 genesis = chain::genesis_hash(genesis_);
-        machine(1).node->on_message(NodeId(4), encode_message(AttestationAgain{chain::attest(
+        machine(1).node->on_message(NodeId(4), encode_message(AttestationRetry{chain::attest(
                                                    key, NodeId(4), genesis, 0, height, Hash32{})}));
     };
     const auto uncertified = [&] {

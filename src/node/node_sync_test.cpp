@@ -163,7 +163,7 @@ TEST_F(NodeTest, ABlockWithoutACertificateIsPassedOverUnlessItChangedTheMembers)
         auto message = decode_message(*item.bytes);
         if (!message) return;
         const auto about = [&](const auto& it) { return it.height == kept_back; };
-        const auto* again = std::get_if<AttestationAgain>(&*message);
+        const auto* again = std::get_if<AttestationRetry>(&*message);
         const auto* one = std::get_if<chain::Certificate>(&*message);
         if ((again != nullptr && about(again->attestation)) || (one != nullptr && about(*one)))
             message = Attestations{};

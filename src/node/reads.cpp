@@ -15,11 +15,11 @@ std::optional<consensus::ReadId> Reads::begin(Done done) {
         return std::nullopt;
     }
     ++last_;
-    waiting_.emplace(last_, Waiting{std::move(done), context_.now() + timeout, std::nullopt});
+    waiting_.emplace(last_, OpenRead{std::move(done), context_.now() + timeout, std::nullopt});
     return last_;
 }
 
-void Reads::respond(std::map<consensus::ReadId, Waiting>::iterator place, Result<Height> result) {
+void Reads::respond(std::map<consensus::ReadId, OpenRead>::iterator place, Result<Height> result) {
     const Done done = std::move(place->second.done);
     waiting_.erase(place);
     done(std::move(result));

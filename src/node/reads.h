@@ -26,18 +26,18 @@ class Reads {
     [[nodiscard]] size_t waiting() const { return waiting_.size(); }
 
   private:
-    struct Waiting {
+    struct OpenRead {
         Done done;
         Instant expires;
         std::optional<Height> at;
     };
-    void respond(std::map<consensus::ReadId, Waiting>::iterator place, Result<Height> result);
+    void respond(std::map<consensus::ReadId, OpenRead>::iterator place, Result<Height> result);
 
     static constexpr size_t waiting_max = 8192;
     static constexpr Duration timeout = 5s;
 
     const Context& context_;
-    std::map<consensus::ReadId, Waiting> waiting_;  ///< by id, so by age as well
+    std::map<consensus::ReadId, OpenRead> waiting_;  ///< by id, so by age as well
     consensus::ReadId last_;
 };
 

@@ -34,7 +34,7 @@ class SigningTest : public ::testing::Test {
                                         .message = to_bytes(std::string_view(text))};
         signing_.sign(key_, statement, note(text));
     }
-    Signing::Then note(const std::string& text) {
+    Signing::OnSigned note(const std::string& text) {
         return [this, text](const crypto::NodeSignature& signature) {
             EXPECT_TRUE(crypto::verify(key_.public_key(), view_of(text), signature));
             signed_.push_back(text);

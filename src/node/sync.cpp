@@ -21,14 +21,14 @@ void Sync::on_catch_up(const consensus::CatchUp& wanted) {
     context_.log().info("sync", "behind: at block {}, fetching up to {} from peers",
                         context_.head.number, blocks_.target());
     source_.start_with(wanted.source);
-    source_.want(Wanted::blocks);
+    source_.want(SyncGoal::blocks);
     blocks_.start();
 }
 
 void Sync::explore() {
-    if (source_.wanted() != Wanted::nothing || context_.stopped()) return;
+    if (source_.wanted() != SyncGoal::nothing || context_.stopped()) return;
     source_.next();
-    source_.want(Wanted::news);
+    source_.want(SyncGoal::news);
     blocks_.look_for_more();
     blocks_.start();
 }
@@ -36,7 +36,7 @@ void Sync::explore() {
 void Sync::on_blocks(NodeId from, BlocksReply& reply) {
     if (!source_.expects_blocks(from)) return snapshot_.on_blocks(from, reply);
     source_.on_useful_reply();
-    if (source_.wanted() == Wanted::news && !learn_news(from, reply)) return;
+    if (source_.wanted() == SyncGoal::news && !learn_news(from, reply)) return;
     is_by_choice_ = reply.lowest <= pipeline_.next_height();
     if (is_by_choice_ && !prefers_snapshot(from, reply.head)) return blocks_.on_blocks(reply);
     if (is_by_choice_)
@@ -45,7 +45,7 @@ void Sync::on_blocks(NodeId from, BlocksReply& reply) {
     else
         context_.log().info("sync", "node {} keeps blocks from {} only; fetching a snapshot", from,
                             reply.lowest);
-    source_.want(Wanted::snapshot);
+    source_.want(SyncGoal::snapshot);
     blocks_.pause();
     snapshot_.start();
 }
@@ -70,7 +70,7 @@ bool Sync::learn_news(NodeId from, const BlocksReply& reply) {
     const Height next = pipeline_.next_height();
     blocks_.raise_target(reply.head);
     found_ = reply.head >= next;
-    source_.want(found_ ? Wanted::blocks : Wanted::nothing);
+    source_.want(found_ ? SyncGoal::blocks : SyncGoal::nothing);
     if (!found_) {
         source_.stop_waiting();
         return false;
@@ -86,20 +86,20 @@ void Sync::on_snapshot(const SnapshotOffer& taken) {
     const chain::Header& header = taken.block->header;
     hooks_.jumped(header, taken.members);
     context_.log().info("sync", "snapshot of block {} is in place", header.number);
-    source_.want(Wanted::blocks);
+    source_.want(SyncGoal::blocks);
     finish_if_caught_up();
     if (active()) blocks_.request();
 }
 
 void Sync::on_executed() {
-    if (source_.wanted() != Wanted::blocks) return;
+    if (source_.wanted() != SyncGoal::blocks) return;
     finish_if_caught_up();
     if (active()) blocks_.on_executed();
 }
 
 void Sync::finish_if_caught_up() {
-    if (source_.wanted() != Wanted::blocks || !blocks_.is_done()) return;
-    source_.want(Wanted::nothing);
+    if (source_.wanted() != SyncGoal::blocks || !blocks_.is_done()) return;
+    source_.want(SyncGoal::nothing);
     source_.stop_waiting();
     snapshot_.on_caught_up();
     if (is_notable_) context_.log().info("sync", "caught up at block {}", context_.head.number);
@@ -110,9 +110,9 @@ void Sync::on_tick() {
     if (!source_.deadline() || context_.now() < *source_.deadline()) return;
     source_.stop_waiting();
     // No news: the next peer is asked when the node explores again.
-    if (source_.wanted() == Wanted::news) source_.want(Wanted::nothing);
-    if (source_.wanted() == Wanted::nothing || context_.stopped()) return;
-    if (source_.wanted() == Wanted::snapshot) return snapshot_.on_timeout();
+    if (source_.wanted() == SyncGoal::news) source_.want(SyncGoal::nothing);
+    if (source_.wanted() == SyncGoal::nothing || context_.stopped()) return;
+    if (source_.wanted() == SyncGoal::snapshot) return snapshot_.on_timeout();
     finish_if_caught_up();
     if (!active()) return;
     if (blocks_.is_full()) return source_.retry_later();

@@ -39,14 +39,14 @@ class Sync {
     [[nodiscard]] std::optional<Instant> deadline() const { return source_.deadline(); }
 
     [[nodiscard]] bool active() const {
-        return source_.wanted() == Wanted::blocks || source_.wanted() == Wanted::snapshot;
+        return source_.wanted() == SyncGoal::blocks || source_.wanted() == SyncGoal::snapshot;
     }
     [[nodiscard]] Height target() const { return blocks_.target(); }
     /// There were blocks when it last explored.
     [[nodiscard]] bool found_blocks() const { return found_; }
 
   private:
-    using Wanted = SyncSource::Wanted;
+    using SyncGoal = SyncSource::SyncGoal;
 
     [[nodiscard]] bool learn_news(NodeId from, const BlocksReply& reply);
     [[nodiscard]] bool prefers_snapshot(NodeId from, Height its_head);

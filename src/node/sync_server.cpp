@@ -142,7 +142,7 @@ void SyncServer::on_blocks_request(NodeId from, const BlocksRequest& request) {
 
 // The blocks after it must be here. Otherwise a peer that has the snapshot would request it again
 // and again.
-bool SyncServer::still_of_use(const Held& held) const {
+bool SyncServer::still_of_use(const PinnedSnapshot& held) const {
     return !held.is_sent &&
            lowest_served(context_.reader()) <= held.offer.block->header.number.next();
 }
@@ -157,7 +157,7 @@ void SyncServer::on_snapshot_request(NodeId from) {
     }
     if (jobs_ >= jobs_max) return;
     ++jobs_;
-    auto held = std::make_shared<Held>();
+    auto held = std::make_shared<PinnedSnapshot>();
     context_.ports.lanes.run(
         env::Lane::bulk,
         [this, held, genesis = context_.genesis] {

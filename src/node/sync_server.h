@@ -22,13 +22,13 @@ class SyncServer {
 
   private:
     /// The offer to one peer, and the view from which it is served.
-    struct Held {
+    struct PinnedSnapshot {
         SnapshotOffer offer;
         std::shared_ptr<const ledger::LedgerView> reader;
         Instant expires;
         bool is_sent = false;  ///< it stays until it expires, since the last chunk may be lost
     };
-    [[nodiscard]] bool still_of_use(const Held& held) const;
+    [[nodiscard]] bool still_of_use(const PinnedSnapshot& held) const;
     /// Sends the result of `read`, which runs on the bulk lane. If too much waits there, the peer
     /// gets no answer.
     void respond(NodeId from, std::function<Buffer()> read);
@@ -36,7 +36,7 @@ class SyncServer {
     static constexpr size_t jobs_max = 64;
 
     const Context& context_;
-    std::map<NodeId, Held> held_;
+    std::map<NodeId, PinnedSnapshot> held_;
     size_t jobs_ = 0;  ///< on the bulk lane
 };
 

@@ -36,7 +36,7 @@ void SyncSource::next() {
 void SyncSource::give_up(std::string_view why) {
     context_.log().warn("sync", "node {} is of no use for catching up: {}; trying another", id_,
                         why);
-    if (wanted_ == Wanted::snapshot) wanted_ = Wanted::blocks;
+    if (wanted_ == SyncGoal::snapshot) wanted_ = SyncGoal::blocks;
     retry_later();  // and then the next one
 }
 

@@ -9,7 +9,7 @@ namespace holdfast::node {
 
 class SyncSource {
   public:
-    enum class Wanted : uint8_t {
+    enum class SyncGoal : uint8_t {
         nothing,
         news,    ///< whether the peer has blocks that follow the head
         blocks,  ///< they are fetched and executed
@@ -19,14 +19,14 @@ class SyncSource {
     explicit SyncSource(const Context& context) : context_(context) {}
 
     [[nodiscard]] NodeId id() const { return id_; }
-    [[nodiscard]] Wanted wanted() const { return wanted_; }
-    void want(Wanted wanted) { wanted_ = wanted; }
+    [[nodiscard]] SyncGoal wanted() const { return wanted_; }
+    void want(SyncGoal wanted) { wanted_ = wanted; }
     /// Whether such an answer of this peer is still of interest.
     [[nodiscard]] bool expects_blocks(NodeId from) const {
-        return (wanted_ == Wanted::news || wanted_ == Wanted::blocks) && is_source(from);
+        return (wanted_ == SyncGoal::news || wanted_ == SyncGoal::blocks) && is_source(from);
     }
     [[nodiscard]] bool expects_snapshot(NodeId from) const {
-        return wanted_ == Wanted::snapshot && is_source(from);
+        return wanted_ == SyncGoal::snapshot && is_source(from);
     }
 
     /// This peer has the blocks; if the id is null, the next one may.
@@ -59,7 +59,7 @@ class SyncSource {
 
     const Context& context_;
     NodeId id_;
-    Wanted wanted_ = Wanted::nothing;
+    SyncGoal wanted_ = SyncGoal::nothing;
     std::optional<Instant> next_request_at_;
     Retry retry_{{.first = retry_interval, .cap = 4 * retry_interval}, 0};
     bool is_aside_ = false;  ///< the source is a follower, or a member that this node does not hear

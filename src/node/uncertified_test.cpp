@@ -39,7 +39,7 @@ class UncertifiedPeersTest : public ::testing::Test {
         }
         blocks_[index].certificate = certificate;
     }
-    [[nodiscard]] Examined examined(uint64_t upto = 100) const {
+    [[nodiscard]] ReplyCheck examined(uint64_t upto = 100) const {
         return examine(blocks_, Height(11), Height(upto), members_, genesis);
     }
     chain::MemberSet members_;
@@ -48,7 +48,7 @@ class UncertifiedPeersTest : public ::testing::Test {
 
 TEST_F(UncertifiedPeersTest, ACertificateVouchesForWhatIsBelowIt) {
     certify(2, {1, 2, 4});
-    const Examined found = examined();
+    const ReplyCheck found = examined();
     EXPECT_EQ(found.error, "");
     EXPECT_EQ(found.certified, 3U);
     EXPECT_EQ(found.hashes.size(), 4U);
@@ -57,7 +57,7 @@ TEST_F(UncertifiedPeersTest, ACertificateVouchesForWhatIsBelowIt) {
 TEST_F(UncertifiedPeersTest, WhatIsBeyondTheKnownMembersIsLeft) {
     certify(1, {1, 2, 3});
     certify(3, {1, 2});
-    const Examined found = examined(12);
+    const ReplyCheck found = examined(12);
     EXPECT_EQ(found.error, "");
     EXPECT_EQ(found.certified, 2U);
     EXPECT_EQ(found.hashes.size(), 2U);
@@ -65,7 +65,8 @@ TEST_F(UncertifiedPeersTest, WhatIsBeyondTheKnownMembersIsLeft) {
 
 // The certificate of an epoch's last block may be lost with the quorum.
 TEST_F(UncertifiedPeersTest, TheBlockOfARecoveryVouchesAcrossEpochs) {
-    Context::Awaited named{.height = Height(13), .block = chain::header_hash(blocks_[2].header)};
+    Context::RecoveryPoint named{.height = Height(13),
+                                 .block = chain::header_hash(blocks_[2].header)};
     const auto examined_upto_11 = [&] {
         return examine(blocks_, Height(11), Height(11), members_, genesis, named);
     };

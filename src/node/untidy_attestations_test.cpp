@@ -91,7 +91,7 @@ class Meeting : public NodeTest {
         if (std::ranges::find(all, signed_by(from, right_)) != all.end())
             valid_senders_[to].insert(from);
         const Message message = all.size() == 1 && random_.chance(1, 2)
-                                    ? Message(AttestationAgain{all[0]})
+                                    ? Message(AttestationRetry{all[0]})
                                     : Message(Attestations{all});
         machine(to).node->on_message(NodeId(from), encode_message(message));
     }

@@ -61,7 +61,7 @@ HttpsCaller::HttpsCaller()
     SSL_CTX_set_options(context_, SSL_OP_IGNORE_UNEXPECTED_EOF);
     SSL_CTX_set_app_data(context_, trust_.get());
     SSL_CTX_set_verify(context_, SSL_VERIFY_PEER, Trust::check);
-    const storage::Authorities system = storage::system_authorities();
+    const storage::CaLocations system = storage::system_ca_locations();
     SSL_CTX_load_verify_file(context_, system.file.c_str());
     SSL_CTX_load_verify_dir(context_, system.folder.c_str());
     X509_STORE_set_flags(SSL_CTX_get_cert_store(context_), X509_V_FLAG_PARTIAL_CHAIN);

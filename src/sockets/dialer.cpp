@@ -33,7 +33,7 @@ Addresses in_turns(Addresses addresses) {
 
 class Call : public std::enable_shared_from_this<Call> {
   public:
-    Call(asio::io_context& io, Endpoint endpoint, Dialing how, Dialer::Done done)
+    Call(asio::io_context& io, Endpoint endpoint, DialOptions how, Dialer::Done done)
         : endpoint_(std::move(endpoint)),
           how_(how),
           done_(std::move(done)),
@@ -110,7 +110,7 @@ class Call : public std::enable_shared_from_this<Call> {
     }
 
     Endpoint endpoint_;
-    Dialing how_;
+    DialOptions how_;
     Dialer::Done done_;  ///< null: it was called
     asio::steady_timer deadline_, pause_;
     Addresses addresses_;
@@ -181,7 +181,7 @@ Dialer::~Dialer() {
     calls_->forget_io();
 }
 
-void Dialer::dial(Endpoint endpoint, Dialing how, Done done) {
+void Dialer::dial(Endpoint endpoint, DialOptions how, Done done) {
     auto call = std::make_shared<Call>(io_, std::move(endpoint), how, std::move(done));
     asio::post(io_, [calls = calls_, call = std::move(call)] { calls->start(call); });
 }
@@ -190,7 +190,7 @@ void Dialer::cancel() {
     asio::post(io_, [calls = calls_] { calls->cancel(); });
 }
 
-Result<tcp::socket> dial_now(asio::io_context& io, const Endpoint& endpoint, Dialing how) {
+Result<tcp::socket> dial_now(asio::io_context& io, const Endpoint& endpoint, DialOptions how) {
     std::optional<Result<tcp::socket>> result;
     Dialer dialer(io);
     dialer.dial(endpoint, how, [&](Result<tcp::socket> got) { result.emplace(std::move(got)); });

@@ -12,7 +12,7 @@
 
 namespace holdfast::sockets {
 
-struct Dialing {
+struct DialOptions {
     Duration lookup_timeout;
     Duration connect_timeout;  ///< for all addresses together
     /// So many addresses move to the end of the order. An address can accept connections and still
@@ -33,7 +33,7 @@ class Dialer {
 
     /// Calls `done` once, later, on the only thread that runs `io`. Calls for one name share a
     /// lookup, and an answer that comes too late for all of them serves the next.
-    void dial(Endpoint endpoint, Dialing how, Done done);
+    void dial(Endpoint endpoint, DialOptions how, Done done);
     /// The pending calls fail.
     void cancel();
 
@@ -44,6 +44,7 @@ class Dialer {
 };
 
 /// Blocks, and runs `io`, which must have no other work.
-Result<tcp::socket> dial_now(boost::asio::io_context& io, const Endpoint& endpoint, Dialing how);
+Result<tcp::socket> dial_now(boost::asio::io_context& io, const Endpoint& endpoint,
+                             DialOptions how);
 
 }  // namespace holdfast::sockets

@@ -58,8 +58,8 @@ boost::system::error_code open(tcp::acceptor& acceptor, const tcp::endpoint& add
 }
 
 /// Leaves out the addresses that this machine does not have.
-Result<Listening> open_all(boost::asio::io_context& io, const Addresses& addresses) {
-    Listening listening{.acceptors = {}, .port = addresses.front().port(), .meaning = {}};
+Result<BoundSockets> open_all(boost::asio::io_context& io, const Addresses& addresses) {
+    BoundSockets listening{.acceptors = {}, .port = addresses.front().port(), .meaning = {}};
     boost::system::error_code error;
     for (const tcp::endpoint& one : addresses) {
         tcp::acceptor acceptor(io);
@@ -77,19 +77,20 @@ Result<Listening> open_all(boost::asio::io_context& io, const Addresses& address
 
 }  // namespace
 
-Result<Listening> listen_at(boost::asio::io_context& io, const Endpoint& endpoint, OwnName own_name,
-                            const Names& names) {
+Result<BoundSockets> listen_at(boost::asio::io_context& io, const Endpoint& endpoint,
+                               HostnameBinding own_name, const Names& names) {
     const tcp::endpoint any(tcp::v4(), endpoint.port);
     if (const auto address = endpoint.host.empty() ? any : as_address(endpoint)) {
-        Listening listening = TRY(open_all(io, {*address}));
+        BoundSockets listening = TRY(open_all(io, {*address}));
         listening.meaning.clear();
         return listening;
     }
     const auto found = look_up(names.resolve, endpoint);
     if (!found) return fail(errc::cannot_listen, found.error().detail);
     const std::string first = found->front().address().to_string();
-    if (own_name == OwnName::everywhere && is_own_name_on_loopback(endpoint.host, *found, names)) {
-        Listening listening = TRY(open_all(io, {any, {tcp::v6(), endpoint.port}}));
+    if (own_name == HostnameBinding::everywhere &&
+        is_own_name_on_loopback(endpoint.host, *found, names)) {
+        BoundSockets listening = TRY(open_all(io, {any, {tcp::v6(), endpoint.port}}));
         listening.is_own_name_everywhere = true;
         listening.meaning = fmt::format(
             "all addresses, because this machine knows its own name only as the loopback address "

@@ -12,12 +12,12 @@ namespace holdfast::sockets {
 
 /// Debian's installer gives the machine's own name the address 127.0.1.1, and other systems give it
 /// 127.0.0.1. Other machines know another address for that name, which this one cannot look up.
-enum class OwnName : uint8_t {
+enum class HostnameBinding : uint8_t {
     everywhere,  ///< such a name stands for all addresses of this machine
     as_found,    ///< it stands for the loopback address
 };
 
-struct Listening {
+struct BoundSockets {
     std::vector<tcp::acceptor> acceptors;  ///< at least one
     uint16_t port = 0;                     ///< of all
     /// For the operator: the addresses that a name stands for. Empty: the host is an address.
@@ -32,7 +32,7 @@ struct Names {
 
 /// An empty host is 0.0.0.0. Errors: errc::address_in_use, errc::cannot_listen; their details do
 /// not repeat the endpoint.
-Result<Listening> listen_at(boost::asio::io_context& io, const Endpoint& endpoint, OwnName own_name,
-                            const Names& names = {});
+Result<BoundSockets> listen_at(boost::asio::io_context& io, const Endpoint& endpoint,
+                               HostnameBinding own_name, const Names& names = {});
 
 }  // namespace holdfast::sockets

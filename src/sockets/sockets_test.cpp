@@ -43,13 +43,13 @@ struct SilentNames {
 class Dialers : public testing::Test {
   protected:
     /// The address that answered, or the error.
-    void start(Dialer& dialer, const std::string& host, Dialing how) {
+    void start(Dialer& dialer, const std::string& host, DialOptions how) {
         dialer.dial({host, open.port}, how, [this](const Result<tcp::socket>& socket) {
             results.push_back(socket ? socket->remote_endpoint().address().to_string()
                                      : socket.error().detail);
         });
     }
-    std::string dial(const std::vector<std::string>& addresses, Dialing how = {never, never}) {
+    std::string dial(const std::vector<std::string>& addresses, DialOptions how = {never, never}) {
         Dialer dialer(io, known(addresses));
         start(dialer, "bank.example", how);
         run();
@@ -69,7 +69,7 @@ class Dialers : public testing::Test {
     }
 
     asio::io_context io;
-    Listening open = listen_at(io, {"127.0.0.1", 0}, OwnName::as_found).value();
+    BoundSockets open = listen_at(io, {"127.0.0.1", 0}, HostnameBinding::as_found).value();
     std::vector<tcp::acceptor> silent;
     std::vector<tcp::socket> waiting;
     std::vector<std::string> results;
@@ -88,7 +88,7 @@ TEST_F(Dialers, NameEachAddressThatFailed) {
 }
 
 TEST_F(Dialers, BeginWithAnotherAddressWhenAsked) {
-    const auto second = listen_at(io, {"127.0.0.2", open.port}, OwnName::as_found);
+    const auto second = listen_at(io, {"127.0.0.2", open.port}, HostnameBinding::as_found);
     ASSERT_TRUE(second);
     EXPECT_EQ(dial({"127.0.0.1", "127.0.0.2"}, {never, never, 1}), "127.0.0.2");
     EXPECT_EQ(dial({"127.0.0.1", "127.0.0.2"}, {never, never, 2}), "127.0.0.1");
@@ -121,7 +121,7 @@ TEST_F(Dialers, DoNotWaitForTheLookupOfAnotherName) {
 }
 
 std::string listened(const std::string& host, const std::vector<std::string>& addresses,
-                     OwnName own_name = OwnName::everywhere) {
+                     HostnameBinding own_name = HostnameBinding::everywhere) {
     asio::io_context io;
     const auto open = listen_at(io, {host, 0}, own_name, {known(addresses), "Bank1.example"});
     if (!open) return describe(open.error());
@@ -143,7 +143,7 @@ TEST(Listeners, TakeEachAddressOfANameThatThisMachineHas) {
 TEST(Listeners, TakeAllAddressesOnlyForTheMachinesOwnNameOnLoopback) {
     EXPECT_EQ(listened("alias", {"127.0.1.1"}), "everywhere");
     EXPECT_EQ(listened("bank1.example", {"127.0.0.1"}), "everywhere");
-    EXPECT_EQ(listened("bank1", {"127.0.1.1"}, OwnName::as_found), "127.0.1.1");
+    EXPECT_EQ(listened("bank1", {"127.0.1.1"}, HostnameBinding::as_found), "127.0.1.1");
     EXPECT_EQ(listened("bank1", {"127.0.0.1"}), "everywhere");
     EXPECT_EQ(listened("bank1.test", {"127.0.0.1"}), "127.0.0.1");
     EXPECT_EQ(listened("LocalHost", {"127.0.1.1"}), "127.0.1.1");
@@ -153,8 +153,8 @@ TEST(Listeners, TakeAllAddressesOnlyForTheMachinesOwnNameOnLoopback) {
 
 TEST(Listeners, FailIfAnyAddressIsInUse) {
     asio::io_context io;
-    const auto first = listen_at(io, {"127.0.0.3", 0}, OwnName::as_found).value();
-    const auto second = listen_at(io, {"a.example", first.port}, OwnName::as_found,
+    const auto first = listen_at(io, {"127.0.0.3", 0}, HostnameBinding::as_found).value();
+    const auto second = listen_at(io, {"a.example", first.port}, HostnameBinding::as_found,
                                   {known({"127.0.0.2", "127.0.0.3"}), {}});
     ASSERT_FALSE(second);
     EXPECT_EQ(second.error().code, errc::address_in_use);

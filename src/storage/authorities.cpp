@@ -5,7 +5,7 @@
 
 namespace holdfast::storage {
 
-Authorities system_authorities() {
+CaLocations system_ca_locations() {
     constexpr const char* usual[] = {
         "/etc/ssl/certs/ca-certificates.crt",                 // Debian, Ubuntu, Arch, Gentoo, NixOS
         "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",  // RHEL, Fedora, Amazon Linux

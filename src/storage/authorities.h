@@ -6,11 +6,11 @@
 
 namespace holdfast::storage {
 
-struct Authorities {
+struct CaLocations {
     std::string file;    ///< with many certificates in PEM; empty: there is none
     std::string folder;  ///< with one file for each, named by its hash
 };
 /// SSL_CERT_FILE and SSL_CERT_DIR name other ones, as for all programs with OpenSSL.
-Authorities system_authorities();
+CaLocations system_ca_locations();
 
 }  // namespace holdfast::storage

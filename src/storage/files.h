@@ -17,12 +17,12 @@ inline constexpr Errc cannot_read{"storage.cannot_read"};
 inline constexpr Errc damaged{"storage.damaged"};  ///< synced data is lost
 }  // namespace errc
 
-enum class Use : uint8_t { write, read };
+enum class LockMode : uint8_t { write, read };
 
 /// Files `NNNNNNNN.journal` and the superblock `mark` in `folder`, which must exist. For reading,
 /// it may be on a read-only file system.
 Result<std::unique_ptr<env::ByteDevice>> open_journal_folder(const std::filesystem::path& folder,
-                                                             Use use = Use::write);
+                                                             LockMode use = LockMode::write);
 
 /// Holds an exclusive lock on `folder/LOCK` during its lifetime: two processes never share a
 /// folder.

@@ -74,7 +74,7 @@ HttpClient::HttpClient(HttpSettings settings)
 Status HttpClient::set_up_tls() {
     CURL* curl = curl_.get();
     if (authorities_.empty()) {
-        const Authorities system = system_authorities();
+        const CaLocations system = system_ca_locations();
         authorities_ = TRY(read_authorities(system.file, settings_.ca_variables));
         authorities_folder_ = system.folder;
     }

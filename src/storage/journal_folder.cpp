@@ -246,7 +246,7 @@ class JournalFolder final : public env::ByteDevice {
 }  // namespace
 
 Result<std::unique_ptr<env::ByteDevice>> open_journal_folder(const std::filesystem::path& folder,
-                                                             Use use) {
+                                                             LockMode use) {
     TRY(finish_move(folder));
     const FileHandle handle(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
     if (!handle)
@@ -255,10 +255,10 @@ Result<std::unique_ptr<env::ByteDevice>> open_journal_folder(const std::filesyst
             fmt::format("journal folder {}: {}; `holdfast init` makes it, or, if its disk was "
                         "lost, `holdfast init --rejoin`",
                         folder.native(), errno_text()));
-    if (::access(folder.c_str(), R_OK | X_OK | (use == Use::write ? W_OK : 0)) != 0)
+    if (::access(folder.c_str(), R_OK | X_OK | (use == LockMode::write ? W_OK : 0)) != 0)
         return fail(errc::cannot_open,
                     fmt::format("journal folder {}: {}", folder.native(), errno_text()));
-    if (use == Use::read) return std::make_unique<JournalFolder>(folder);
+    if (use == LockMode::read) return std::make_unique<JournalFolder>(folder);
     // The process that created or renamed these folders may not have synced them. A journal in use
     // must not vanish with its folder, and no older one may reappear.
     if (!sync_folders_up(folder))

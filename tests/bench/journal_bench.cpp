@@ -84,7 +84,7 @@ void groups(benchmark::State& state) {
     const auto device = storage::open_journal_folder(folder.path());
     CHECK(device, "the folder opens");
     const journal::Identity identity{.genesis = {}, .node = NodeId(1)};
-    CHECK(journal::Journal::create(**device, identity, journal::Birth::newborn, 1),
+    CHECK(journal::Journal::create(**device, identity, journal::JoinMode::newborn, 1),
           "a new journal");
     journal::Journal journal(**device);
     CHECK(journal.open(identity, 2), "a new journal opens");

@@ -56,7 +56,7 @@ void open_raw(ByteReader in) {
 
 void open_harmed(ByteReader in) {
     MemoryDevice device;
-    CHECK(Journal::create(device, identity(), journal::Birth::newborn, 7), "an empty device");
+    CHECK(Journal::create(device, identity(), journal::JoinMode::newborn, 7), "an empty device");
     {
         Journal good(device, rotate_bytes);
         CHECK(good.open(identity(), 8), "a good journal opens");

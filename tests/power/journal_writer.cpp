@@ -65,7 +65,7 @@ int run(const std::filesystem::path& folder, uint64_t acknowledged) {
     }
     // Power may have gone during the birth: then there is one, or there is not yet.
     if (acknowledged == 0)
-        std::ignore = journal::Journal::create(**device, identity, journal::Birth::newborn, 7);
+        std::ignore = journal::Journal::create(**device, identity, journal::JoinMode::newborn, 7);
     journal::Journal journal(**device, rotate_bytes);
     const auto found = journal.open(identity, 8);
     const std::string reason = found ? missing(*found, acknowledged) : describe(found.error());

@@ -114,9 +114,9 @@ class RealServer final : public Server {
         const bool is_for_others = trust == Trust::anyone &&
                                    !service_->config().config_file.empty() && !genesis.dev &&
                                    !genesis.traits().is_private;
-        auto open = sockets::listen_at(
-            loop_->context(), *endpoint,
-            is_for_others ? sockets::OwnName::everywhere : sockets::OwnName::as_found);
+        auto open = sockets::listen_at(loop_->context(), *endpoint,
+                                       is_for_others ? sockets::HostnameBinding::everywhere
+                                                     : sockets::HostnameBinding::as_found);
         if (!open)
             return fail(errc::cannot_listen, fmt::format("{}: {}", where, open.error().detail));
         if (open->is_own_name_everywhere)

@@ -20,24 +20,25 @@ void write_in_each_language(JsonOut& out,
 }
 
 void write_member_view(JsonOut& out, const console::MemberView& member, bool is_watching) {
-    const auto& vitals = member.vitals;
+    const auto& machine_report = member.machine_report;
     out.object().key("id").number(member.id.value).key("state");
-    out.text(member.away_since != 0             ? "away"
-             : !is_watching && !member.is_here  ? "unknown"
-             : vitals && vitals->is_catching_up ? "catching_up"
-                                                : "in_touch");
+    out.text(member.away_since != 0                             ? "away"
+             : !is_watching && !member.is_here                  ? "unknown"
+             : machine_report && machine_report->is_catching_up ? "catching_up"
+                                                                : "in_touch");
     if (member.away_since != 0) {
         out.key("sinceMs").number(member.away_since);
         out.key("cause").text(name_of(member.cause));
         out.key("announced").boolean(member.is_announced);
     }
     if (!member.endpoint.empty()) out.key("endpoint").text(member.endpoint);
-    if (vitals) {
-        out.key("head").number(vitals->head.value);
-        if (vitals->disk_free_bytes) out.key("diskFreeBytes").number(*vitals->disk_free_bytes);
-        out.key("diskLow").boolean(vitals->is_disk_low);
-        out.key("clockAheadMs").raw(std::to_string(vitals->clock_ahead_ms));
-        if (!vitals->api.empty()) out.key("api").text(vitals->api);
+    if (machine_report) {
+        out.key("head").number(machine_report->head.value);
+        if (machine_report->disk_free_bytes)
+            out.key("diskFreeBytes").number(*machine_report->disk_free_bytes);
+        out.key("diskLow").boolean(machine_report->is_disk_low);
+        out.key("clockAheadMs").raw(std::to_string(machine_report->clock_ahead_ms));
+        if (!machine_report->api.empty()) out.key("api").text(machine_report->api);
     }
     out.end_object();
 }

@@ -40,10 +40,12 @@ console::Event Telemetry::add(console::Event event) {
     return event;
 }
 
-void Telemetry::record_vitals(NodeId from, node::Vitals vitals, WallMillis now_ms) {
+void Telemetry::record_machine_report(NodeId from, node::MachineReport machine_report,
+                                      WallMillis now_ms) {
     const MutexLock lock(mutex_);
     if (contacts_.size() < peers_max || contacts_.contains(from))
-        contacts_[from] = {.id = from, .vitals = std::move(vitals), .received_ms = now_ms};
+        contacts_[from] = {
+            .id = from, .machine_report = std::move(machine_report), .received_ms = now_ms};
 }
 
 void Telemetry::forget_peers(const std::function<bool(NodeId)>& is_gone) {

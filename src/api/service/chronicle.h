@@ -28,7 +28,7 @@ class Telemetry {
     [[nodiscard]] WallMillis closed_until() const;
     /// Gives it the next number, unless it has one, and returns it.
     console::Event add(console::Event event);
-    void record_vitals(NodeId from, node::Vitals vitals, WallMillis now_ms);
+    void record_machine_report(NodeId from, node::MachineReport machine_report, WallMillis now_ms);
     void forget_peers(const std::function<bool(NodeId)>& is_gone);
     void set_lies(std::map<NodeId, uint64_t> lies);
 

@@ -231,7 +231,7 @@ TEST_F(OldBlocks, OfAStoppedNodeAreWithTheOthers) {
     auto whole = origin();
     ASSERT_TRUE(write_backup(folder / "node", whole, [](uint64_t) {}));
     const Config config = read_config(folder / "node/config.toml").value();
-    ASSERT_TRUE(create_journal(folder / "node/data", {}, journal::Birth::rejoin));
+    ASSERT_TRUE(create_journal(folder / "node/data", {}, journal::JoinMode::rejoin));
     {
         const auto store = storage::open_rocks_store(folder / "node/data/store", {}).value();
         ledger::Ledger::open(*store, chain.genesis()).value()->prune(Height(10));

@@ -78,12 +78,13 @@ Result<Verified> verify_data(const Config& config) {
 
     result.has_journal = storage::has_content(journal_folder(data));
     if (!result.has_journal) return result;
-    const auto device = TRY(storage::open_journal_folder(journal_folder(data), storage::Use::read));
+    const auto device =
+        TRY(storage::open_journal_folder(journal_folder(data), storage::LockMode::read));
     const journal::Scan scan = journal::scan(
         *device,
         {.genesis = ledger::newest_instance(reader.view(), chain::genesis_hash(genesis)),
          .node = NodeId(config.id)},
-        node::known_ending(reader));
+        node::known_sync_point(reader));
     result.journal = scan.finding;
     result.journal_note = scan.note;
     result.journal_records = scan.records.size();

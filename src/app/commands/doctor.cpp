@@ -329,7 +329,7 @@ void Examination::look_at_disk() {
 
 void Examination::check_listeners() {
     boost::asio::io_context io;
-    std::list<Result<sockets::Listening>> open;  // until the end: two may have one address
+    std::list<Result<sockets::BoundSockets>> open;  // until the end: two may have one address
     const std::pair<std::string_view, std::string> listeners[] = {
         {"listen.peers", config_.listen.peers},
         {"listen.api", config_.listen.api},
@@ -342,9 +342,10 @@ void Examination::check_listeners() {
         const bool is_for_others =
             name == "listen.peers" ||
             (name != "listen.operator" && !is_private_ledger() && genesis_ && !genesis_->dev);
-        const auto& found = open.emplace_back(sockets::listen_at(
-            io, *endpoint,
-            is_for_others ? sockets::OwnName::everywhere : sockets::OwnName::as_found));
+        const auto& found = open.emplace_back(
+            sockets::listen_at(io, *endpoint,
+                               is_for_others ? sockets::HostnameBinding::everywhere
+                                             : sockets::HostnameBinding::as_found));
         const bool is_in_use = !found && found.error().code == sockets::errc::address_in_use;
         if (found)
             good(name,

@@ -125,9 +125,9 @@ class Running {
 };
 
 /// Applies the recovery before the node starts again.
-Status take_turn(const Config& config, const RunningNode::Turn& turn) {
+Status take_turn(const Config& config, const RunningNode::PendingRestart& turn) {
     if (turn.recovery.recoveries.empty()) return {};
-    return apply_recovery(config, turn.recovery, turn.birth);
+    return apply_recovery(config, turn.recovery, turn.join_mode);
 }
 
 }  // namespace

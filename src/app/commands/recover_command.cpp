@@ -54,7 +54,7 @@ struct MemberJournal {
 
 /// Reads the journal of any member of this ledger. Warns on standard error if it is damaged.
 Result<MemberJournal> read_journal(const std::filesystem::path& folder, const Hash32& instance) {
-    const auto device = TRY(storage::open_journal_folder(folder, storage::Use::read));
+    const auto device = TRY(storage::open_journal_folder(folder, storage::LockMode::read));
     journal::Identity identity{.genesis = instance, .node = {}};
     identity.node = journal::scan(*device, identity).newest_header.identity.node;
     journal::Scan found = journal::scan(*device, identity);
@@ -244,7 +244,7 @@ Result<ExitCode> apply(const RecoverArguments& options) {
     }
     const auto config = TRY(read_config(options.config));
     const bool has_journal = storage::has_content(journal_folder(config.path(config.data)));
-    const auto done = apply_recovery(config, file.recovery, node::birth_after(has_journal));
+    const auto done = apply_recovery(config, file.recovery, node::join_mode_after(has_journal));
     restore_owner(config);
     if (!done) return report_for(config, options.config, done.error());
     if (options.json) return print_json(to_json(file.recovery, options.file));

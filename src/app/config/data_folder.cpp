@@ -21,10 +21,10 @@ namespace {
 namespace fs = std::filesystem;
 
 Status create_journal_in(const fs::path& folder, const journal::Identity& identity,
-                         journal::Birth birth) {
+                         journal::JoinMode join_mode) {
     TRY(make_folder(folder));
     auto device = TRY(storage::open_journal_folder(folder));
-    return journal::Journal::create(*device, identity, birth, random_number());
+    return journal::Journal::create(*device, identity, join_mode, random_number());
 }
 
 /// The journal for after a recovery, until the store has followed it.
@@ -33,7 +33,7 @@ fs::path next_journal(const fs::path& data) {
 }
 
 bool is_journal_of(const fs::path& folder, const Hash32& instance) {
-    const auto device = storage::open_journal_folder(folder, storage::Use::read);
+    const auto device = storage::open_journal_folder(folder, storage::LockMode::read);
     return device && journal::scan(**device, {.genesis = instance, .node = {}}).finding ==
                          journal::Finding::wrong_node;  // right ledger; the node does not matter
 }
@@ -100,9 +100,9 @@ Status check_data(const Config& config, const chain::Genesis& genesis) {
 }
 
 Status create_journal(const fs::path& data, const journal::Identity& identity,
-                      journal::Birth birth) {
+                      journal::JoinMode join_mode) {
     return create_whole(journal_folder(data), [&](const fs::path& folder) {
-        return create_journal_in(folder, identity, birth);
+        return create_journal_in(folder, identity, join_mode);
     });
 }
 
@@ -122,7 +122,7 @@ Hash32 instance_of(const fs::path& data, const chain::Genesis& genesis) {
 Status prepare_restart(const fs::path& data, const journal::Identity& identity,
                        const Hash32& instance) {
     TRY(storage::set_aside(journal_folder(data)));
-    TRY(create_journal(data, identity, journal::Birth::rejoin));
+    TRY(create_journal(data, identity, journal::JoinMode::rejoin));
     return storage::write_file(restart_note(data), view_of(to_hex0x(instance.view())), 0644);
 }
 
@@ -138,7 +138,7 @@ std::optional<Hash32> prepared_restart(const fs::path& data) {
 }
 
 Status apply_recovery(const Config& config, const node::RecoveryPlan& recovery,
-                      std::optional<journal::Birth> birth) {
+                      std::optional<journal::JoinMode> join_mode) {
     const chain::Genesis genesis =
         chain::without_accounts(TRY(read_genesis(config.path(config.genesis))));
     const fs::path data = config.path(config.data);
@@ -147,12 +147,12 @@ Status apply_recovery(const Config& config, const node::RecoveryPlan& recovery,
     const Hash32 instance = recovery.newest().name();
     // It was done before: since then, the journal may have votes.
     if (TRY(stored_instance(data, genesis)) == instance) return finish_recovery(data, instance);
-    if (birth && prepared_restart(data) == instance) birth = journal::Birth::newborn;
+    if (join_mode && prepared_restart(data) == instance) join_mode = journal::JoinMode::newborn;
     std::error_code ignored;
     fs::remove_all(next_journal(data), ignored);
-    if (birth)
+    if (join_mode)
         TRY(create_journal_in(next_journal(data), {.genesis = instance, .node = NodeId(config.id)},
-                              *birth));
+                              *join_mode));
     {
         const auto store = TRY(storage::open_rocks_store(store_folder(data), {}));
         if (auto ok = node::apply_recovery(*store, genesis, recovery); !ok) {

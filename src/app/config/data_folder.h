@@ -32,17 +32,17 @@ Status check_data(const Config& config, const chain::Genesis& genesis);
 
 /// A new journal in `data`.
 Status create_journal(const std::filesystem::path& data, const journal::Identity& identity,
-                      journal::Birth birth);
+                      journal::JoinMode join_mode);
 /// For a private ledger that gets another store: sets aside what followed from the old one.
 Status set_aside_all_but_store(const std::filesystem::path& data);
 
 /// The name of the newest recovery in this folder's store. If there is none, the hash of genesis.
 Hash32 instance_of(const std::filesystem::path& data, const chain::Genesis& genesis);
 
-/// Applies a recovery to a stopped node (node/members/recovery.h). Without `birth`, the node gets
-/// no journal, so it has no vote. Errors: those of node::apply_recovery, genesis and files.
+/// Applies a recovery to a stopped node (node/members/recovery.h). Without `join_mode`, the node
+/// gets no journal, so it has no vote. Errors: those of node::apply_recovery, genesis and files.
 Status apply_recovery(const Config& config, const node::RecoveryPlan& recovery,
-                      std::optional<journal::Birth> birth);
+                      std::optional<journal::JoinMode> join_mode);
 /// For a ledger that lost all disks: prepares this node to restart as `instance`. Until enough
 /// operators have approved that, its journal has no vote. Once other members report the restart,
 /// the node takes part in it as a newborn.

@@ -62,7 +62,7 @@ void Lines::wait_until_relayed(const std::vector<Way>& ways) const {
 void Lines::send_detours(uint64_t member) {
     const Process* process = cluster_.process(member);
     if (process == nullptr) return;
-    net::Detours detours;
+    net::DialOverrides detours;
     for (const auto& [way, port] : detours_)
         if (way.first == member) detours[NodeId(way.second)] = port;
     // Only a member that is paused for hundreds of changes misses one. It gets the detours when it

@@ -47,9 +47,9 @@ Monitor::Monitor(const Config& config, api::Telemetry& telemetry, const env::Clo
 }
 
 bool Monitor::take_message(NodeId from, ByteView message) {
-    auto vitals = node::decode_vitals(message);
-    if (!vitals) return false;
-    telemetry_.record_vitals(from, std::move(*vitals), clock_.wall_millis());
+    auto machine_report = node::decode_machine_report(message);
+    if (!machine_report) return false;
+    telemetry_.record_machine_report(from, std::move(*machine_report), clock_.wall_millis());
     return true;
 }
 
@@ -75,7 +75,7 @@ void Monitor::on_tick() {
     telemetry_.forget_peers([&](NodeId id) {
         return status.members.find(id) == nullptr && !parts_->connected.contains(id);
     });
-    report(status, is_halted ? node::Leaving::failed : node::Leaving::no);
+    report(status, is_halted ? node::StopReason::failed : node::StopReason::no);
     const auto contacts = telemetry_.contacts();
     for (const console::Event& event : finder_.look(status, contacts, telemetry_.lies()))
         note(event);
@@ -86,19 +86,19 @@ void Monitor::on_tick() {
     if (is_over || !unwritten_.events.empty()) write_later(is_over);
 }
 
-void Monitor::leave(node::Leaving why) {
+void Monitor::leave(node::StopReason why) {
     const node::NodeStatus status = parts_->status();
     measure(status, telemetry_.contacts());
     close_sample(status.clock_ms);
-    if (why == node::Leaving::no) return;
+    if (why == node::StopReason::no) return;
     // It had stopped itself before, so the others must not advise a plain start.
-    if (why == node::Leaving::requested && status.state == node::NodeState::stopped)
-        why = node::Leaving::failed;
+    if (why == node::StopReason::requested && status.state == node::NodeState::stopped)
+        why = node::StopReason::failed;
     report(status, why);
     note({.time_ms = status.clock_ms,
-          .what = why == node::Leaving::requested   ? console::Happening::node_stopped
-                  : why == node::Leaving::disk_full ? console::Happening::node_disk_full
-                                                    : console::Happening::node_failed,
+          .what = why == node::StopReason::requested   ? console::Happening::node_stopped
+                  : why == node::StopReason::disk_full ? console::Happening::node_disk_full
+                                                       : console::Happening::node_failed,
           .args = {status.head.value}});
 }
 
@@ -115,20 +115,20 @@ std::string Monitor::api_url(const node::NodeStatus& status) const {
                        sockets::endpoint_text(place->host, parts_->api_port));
 }
 
-void Monitor::report(const node::NodeStatus& status, node::Leaving leaving) {
-    node::Vitals vitals{
+void Monitor::report(const node::NodeStatus& status, node::StopReason leaving) {
+    node::MachineReport machine_report{
         .head = status.head,
         .is_catching_up = status.state == node::NodeState::syncing,
         .disk_free_bytes = status.space ? std::optional(status.space->free_bytes) : std::nullopt,
-        .is_disk_low = is_disk_low_ || leaving == node::Leaving::disk_full,
+        .is_disk_low = is_disk_low_ || leaving == node::StopReason::disk_full,
         .disk_lacking_bytes = disk_lacking_bytes_,
         .clock_ahead_ms = status.clock_ahead_ms,
         .leaving = leaving,
         .api = api_url(status),
         .config = config_.api.console ? config_file_ : "",
         .data = config_.api.console ? data_folder_ : ""};
-    const Buffer message = node::encode_vitals(vitals);
-    telemetry_.record_vitals(status.self, std::move(vitals), status.clock_ms);
+    const Buffer message = node::encode_machine_report(machine_report);
+    telemetry_.record_machine_report(status.self, std::move(machine_report), status.clock_ms);
     // With proof of work any node may connect, and a private ledger has no connections.
     if (!parts_->backend.genesis().traits().members_vote) return;
 
@@ -149,7 +149,8 @@ void Monitor::measure(const node::NodeStatus& status, std::span<const console::C
     uint64_t least_bytes = free_bytes;
     for (const console::Contact& peer : contacts)
         if (parts_->connected.contains(peer.id) && status.members.find(peer.id) != nullptr)
-            least_bytes = std::min(least_bytes, peer.vitals->disk_free_bytes.value_or(least_bytes));
+            least_bytes =
+                std::min(least_bytes, peer.machine_report->disk_free_bytes.value_or(least_bytes));
     const Instant before = std::exchange(looked_at_, clock_.now());
     const uint64_t executed = status.counters.transactions_executed;
     const bool is_any_away = status.phase != node::Phase::starting && !status.missing.empty();

@@ -40,8 +40,8 @@ class Monitor {
     void start(Parts parts);
     void on_tick();
     [[nodiscard]] Instant deadline() const { return look_at_; }
-    /// Reports to the peers why the node ends. `Leaving::no`: it starts again at once.
-    void leave(node::Leaving why);
+    /// Reports to the peers why the node ends. `StopReason::no`: it starts again at once.
+    void leave(node::StopReason why);
     /// Call it after the lanes have stopped.
     void write_rest();
 
@@ -50,7 +50,7 @@ class Monitor {
         std::vector<Bytes> samples, events;
     };
     [[nodiscard]] std::string api_url(const node::NodeStatus& status) const;
-    void report(const node::NodeStatus& status, node::Leaving leaving);
+    void report(const node::NodeStatus& status, node::StopReason leaving);
     void measure(const node::NodeStatus& status, std::span<const console::Contact> contacts);
     void close_sample(WallMillis next_ms);
     void note(const console::Event& event);

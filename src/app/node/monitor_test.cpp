@@ -100,23 +100,26 @@ TEST(Telemetry, KeepsTheNewestEvents) {
     EXPECT_EQ(telemetry.events_after(console::events_max + 5).size(), 2U);
 }
 
-TEST(Vitals, AreNoMessageOfTheNodeAndMayGrow) {
-    const node::Vitals vitals{.head = Height(7),
-                              .disk_free_bytes = 9,
-                              .disk_lacking_bytes = 4,
-                              .clock_ahead_ms = -3,
-                              .leaving = node::Leaving::disk_full,
-                              .api = "http://a:1",
-                              .config = "/a",
-                              .data = "/b"};
-    Bytes message = *node::encode_vitals(vitals);
+TEST(MachineReport, AreNoMessageOfTheNodeAndMayGrow) {
+    const node::MachineReport machine_report{.head = Height(7),
+                                             .disk_free_bytes = 9,
+                                             .disk_lacking_bytes = 4,
+                                             .clock_ahead_ms = -3,
+                                             .leaving = node::StopReason::disk_full,
+                                             .api = "http://a:1",
+                                             .config = "/a",
+                                             .data = "/b"};
+    Bytes message = *node::encode_machine_report(machine_report);
     EXPECT_FALSE(node::decode_message(message));
     for (size_t size = 0; size < message.size(); ++size)
-        EXPECT_FALSE(node::decode_vitals(ByteView(message).first(size)));
+        EXPECT_FALSE(node::decode_machine_report(ByteView(message).first(size)));
     message.push_back(1);
-    EXPECT_EQ(node::decode_vitals(message), vitals);
-    EXPECT_FALSE(node::decode_vitals(*node::encode_message(node::SnapshotRequest{})));
-    EXPECT_EQ(node::decode_vitals(*node::encode_vitals({.data = std::string(999, 'x')}))->data, "");
+    EXPECT_EQ(node::decode_machine_report(message), machine_report);
+    EXPECT_FALSE(node::decode_machine_report(*node::encode_message(node::SnapshotRequest{})));
+    EXPECT_EQ(
+        node::decode_machine_report(*node::encode_machine_report({.data = std::string(999, 'x')}))
+            ->data,
+        "");
 }
 
 }  // namespace

@@ -68,8 +68,8 @@ class NodeAdapter final : public api::Backend, public node::Events {
     void on_parameters(const chain::Genesis& genesis) override;
     void on_peers(const node::PeerSet& peers) override;
     void on_stopped(const Error& reason) override;
-    void on_turn(const chain::Recoveries& all, journal::Birth birth) override {
-        on_turn_(all, birth);
+    void on_turn(const chain::Recoveries& all, journal::JoinMode join_mode) override {
+        on_turn_(all, join_mode);
     }
     void on_own_keys(const chain::Member& self) override {
         if (on_own_keys_) on_own_keys_(self);
@@ -78,7 +78,7 @@ class NodeAdapter final : public api::Backend, public node::Events {
     void set_on_own_keys(std::function<void(const chain::Member& self)> hook) {
         on_own_keys_ = std::move(hook);
     }
-    using OnTurn = std::function<void(const chain::Recoveries& all, journal::Birth birth)>;
+    using OnTurn = std::function<void(const chain::Recoveries& all, journal::JoinMode join_mode)>;
     /// Before the loop runs.
     void set_on_turn(OnTurn hook) { on_turn_ = std::move(hook); }
 

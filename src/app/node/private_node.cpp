@@ -31,8 +31,8 @@ Status RunningNode::open_private_network(std::function<void(NodeId, Buffer)> rec
                      "store.block_bytes_kept to 0");
     const auto restart = [this](chain::Recoveries all) {
         core_->post(Source::inner, [this, all = std::move(all)] {
-            turn_ = Turn{.recovery = {.recoveries = all, .tail_from = {}, .tail = {}},
-                         .birth = std::nullopt};
+            turn_ = PendingRestart{.recovery = {.recoveries = all, .tail_from = {}, .tail = {}},
+                                   .join_mode = std::nullopt};
             core_->stop();
         });
     };

@@ -56,7 +56,7 @@ Result<Observer> make_observer(Config& config, const chain::Genesis& genesis) {
 std::unique_ptr<env::ByteDevice> journal_in_memory(const journal::Identity& identity) {
     auto device = std::make_unique<env::MemoryDevice>();
     const auto made =
-        journal::Journal::create(*device, identity, journal::Birth::newborn, random_number());
+        journal::Journal::create(*device, identity, journal::JoinMode::newborn, random_number());
     CHECK(made.has_value(), "an empty journal can be begun");
     return device;
 }

@@ -196,10 +196,10 @@ Status RunningNode::open_storage() {
     adapter_ = std::make_unique<NodeAdapter>(genesis_, config_, *store_, *core_,
                                              telemetry_->receipts(), logger_);
     adapter_->backups().set_folder(store_folder(data));
-    adapter_->set_on_turn([this](const chain::Recoveries& all, journal::Birth birth) {
+    adapter_->set_on_turn([this](const chain::Recoveries& all, journal::JoinMode join_mode) {
         if (turn_) return;
-        turn_ = Turn{.recovery = {.recoveries = all, .tail_from = {}, .tail = {}},
-                     .birth = is_observer_ ? std::nullopt : std::optional(birth)};
+        turn_ = PendingRestart{.recovery = {.recoveries = all, .tail_from = {}, .tail = {}},
+                               .join_mode = is_observer_ ? std::nullopt : std::optional(join_mode)};
         core_->stop();
     });
     adapter_->set_on_own_keys([this](const chain::Member& self) { take_keys(self); });
@@ -226,7 +226,7 @@ void RunningNode::use_keys(const Result<NodeKeys>& keys, const chain::Member& se
                              describe(keys.error()));
     if (keys->named_by(&self).fit(self)) {
         logger_.info("app", "member {} has new keys: the node restarts with them", self.id);
-        turn_ = Turn{};
+        turn_ = PendingRestart{};
         core_->stop();
         return;
     }
@@ -455,9 +455,9 @@ std::optional<Error> RunningNode::run() {
                      },
                  .flush = [this] { network_->flush(); }});
     watch.reset();
-    monitor_->leave(!reason_ ? (turn_ ? node::Leaving::no : node::Leaving::requested)
-                    : reason_->code == storage::errc::no_space ? node::Leaving::disk_full
-                                                               : node::Leaving::failed);
+    monitor_->leave(!reason_ ? (turn_ ? node::StopReason::no : node::StopReason::requested)
+                    : reason_->code == storage::errc::no_space ? node::StopReason::disk_full
+                                                               : node::StopReason::failed);
     network_->flush();
     gateway_.reset();
     server_->stop();
@@ -466,7 +466,7 @@ std::optional<Error> RunningNode::run() {
     network_->stop();
     if (miner_) miner_->stop();
     core_->stop_lanes();
-    node::note_ending(*store_, node_->journal_ending());
+    node::record_sync_point(*store_, node_->journal_ending());
     // A clean end makes the next start quick: nothing has to be executed again.
     store_->flush();
     monitor_->write_rest();

@@ -62,11 +62,11 @@ class RunningNode {
 
     /// Set after `run` if the node must start again, and first apply a recovery of its ledger if
     /// there is one.
-    struct Turn {
+    struct PendingRestart {
         node::RecoveryPlan recovery;  ///< without recoveries: only start again
-        std::optional<journal::Birth> birth;
+        std::optional<journal::JoinMode> join_mode;
     };
-    [[nodiscard]] const std::optional<Turn>& turn() const { return turn_; }
+    [[nodiscard]] const std::optional<PendingRestart>& turn() const { return turn_; }
 
     [[nodiscard]] uint16_t api_port() const { return server_->port(); }
 
@@ -109,7 +109,7 @@ class RunningNode {
     Shares shares_;
     SystemClock clock_;
     std::optional<Error> reason_;
-    std::optional<Turn> turn_;
+    std::optional<PendingRestart> turn_;
     NodeId self_;               ///< the id that the node itself uses
     bool is_observer_ = false;  ///< started from a backup: app/node/restored.h
     /// A private ledger has lost blocks. Until it restarts, the node gets no key to sign others.

@@ -53,7 +53,7 @@ Status write_node(const fs::path& folder, const std::string& genesis_path, const
     if (genesis.traits().has_operators) config.report_key = operator_key_file;
     TRY(create_store(folder / config.data, genesis, start.state));
     const journal::Identity identity{.genesis = chain::genesis_hash(genesis), .node = node.id};
-    TRY(create_journal(folder / config.data, identity, journal::Birth::newborn));
+    TRY(create_journal(folder / config.data, identity, journal::JoinMode::newborn));
     return write_config(folder, config);
 }
 
@@ -206,10 +206,12 @@ std::unexpected<Error> fail_founded(const fs::path& data) {
 /// Creates a newborn's journal, unless an interrupted founding already did.
 Status begin_journal(const fs::path& data, const journal::Identity& identity) {
     journal::Scan found;
-    if (const auto device = storage::open_journal_folder(journal_folder(data), storage::Use::read))
+    if (const auto device =
+            storage::open_journal_folder(journal_folder(data), storage::LockMode::read))
         found = journal::scan(**device, identity);
     if (found.finding == journal::Finding::intact && found.records.empty() &&
-        found.newest_header.birth == journal::Birth::newborn && found.last == consensus::Token{})
+        found.newest_header.join_mode == journal::JoinMode::newborn &&
+        found.last == consensus::Token{})
         return {};
     // An empty folder may be a disk that is not mounted. Only a node that has run has a history.
     std::error_code error;
@@ -218,7 +220,7 @@ Status begin_journal(const fs::path& data, const journal::Identity& identity) {
     if (found.finding != journal::Finding::missing || storage::has_content(store_folder(data)) ||
         has_run)
         return fail_founded(data);
-    return create_journal(data, identity, journal::Birth::newborn);
+    return create_journal(data, identity, journal::JoinMode::newborn);
 }
 
 /// Copies the founders' common file to where the configuration expects it.
@@ -302,7 +304,7 @@ Result<std::string> init_rejoin(const Config& config, Discard discard, const fs:
     if (!has_store) TRY(storage::set_aside(store_folder(data)));
     TRY(storage::set_aside(journal_folder(data)));
     if (!has_store) TRY(create_store(data, genesis, state));
-    TRY(create_journal(data, identity, journal::Birth::rejoin));
+    TRY(create_journal(data, identity, journal::JoinMode::rejoin));
     forget_restart(data);
     remove_manifest(data);
     return std::string(has_store ? "the journal is marked as lost; the store stays"

@@ -144,7 +144,7 @@ Status approve(RecoveryFile& plan, const Config& config, const std::string& key)
 Result<Refounded> refound_miner(const fs::path& data, const journal::Identity& identity,
                                 Height head) {
     TRY(storage::set_aside(journal_folder(data)));
-    TRY(create_journal(data, identity, journal::Birth::newborn));
+    TRY(create_journal(data, identity, journal::JoinMode::newborn));
     remove_manifest(data);
     return Refounded{.head = head, .file = {}, .endpoint = {}, .missing = {}};
 }
@@ -257,7 +257,7 @@ Result<Refounded> refound(const Config& config, const RefoundOptions& options) {
         TRY(prepare_restart(data, identity, plan.decision().name()));
     } else {
         lock.reset();
-        TRY(apply_recovery(config, plan.recovery, journal::Birth::newborn));
+        TRY(apply_recovery(config, plan.recovery, journal::JoinMode::newborn));
     }
     remove_manifest(data);
     return describe_restart(file, plan, identity.node, std::move(planned.missing));

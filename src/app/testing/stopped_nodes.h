@@ -85,7 +85,7 @@ class StoppedNodes : public ::testing::Test {
     /// The journal of node 1, as the node would find it with its store.
     [[nodiscard]] journal::Scan journal() const {
         const auto device =
-            storage::open_journal_folder(journal_folder(data()), storage::Use::read);
+            storage::open_journal_folder(journal_folder(data()), storage::LockMode::read);
         if (!device) return {};
         return journal::scan(**device,
                              {.genesis = instance_of(data(), genesis()), .node = NodeId(1)});
@@ -94,7 +94,7 @@ class StoppedNodes : public ::testing::Test {
     [[nodiscard]] bool has_vote() const {
         const journal::Scan found = journal();
         return found.finding == journal::Finding::intact &&
-               found.newest_header.birth == journal::Birth::newborn;
+               found.newest_header.join_mode == journal::JoinMode::newborn;
     }
 
     static void expect_sound(const Config& node, Height head, bool has_journal = true) {

@@ -45,7 +45,7 @@ inline std::vector<uint64_t> upto(uint64_t last) {
 /// Creates a journal of incarnation 7 with one group for each token.
 inline void filled(MemoryDevice& device, const std::vector<uint64_t>& tokens,
                    size_t rotate_bytes = segment_bytes) {
-    CHECK(Journal::create(device, me(), Birth::newborn, 7), "an empty device");
+    CHECK(Journal::create(device, me(), JoinMode::newborn, 7), "an empty device");
     Journal journal(device, rotate_bytes);
     CHECK(journal.open(me(), 8), "a new journal opens");
     for (const uint64_t token : tokens) journal.append_group(numbered({token}));

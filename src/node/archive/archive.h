@@ -16,7 +16,7 @@ class Archive {
 
     void start();
     void on_message(NodeId from, const SealVote& vote) { sealer_.on_message(from, vote); }
-    void on_kept(NodeId from, Kept& inventory) { keeper_.on_kept(from, inventory); }
+    void on_kept(NodeId from, PieceInventory& inventory) { keeper_.on_kept(from, inventory); }
     void on_request(NodeId from, const PieceRequest& it) { keeper_.on_request(from, it); }
     void on_reply(NodeId from, PieceReply& reply) { fetch_.on_reply(from, reply); }
     void on_challenge(NodeId from, const PieceChallenge& it) { keeper_.on_challenge(from, it); }

@@ -59,7 +59,7 @@ void PieceKeeper::lost(const Hash32& name) {
     HF_SOMETIMES("node.damaged_piece_found");
     context_.log().warn("archive", "a piece of the archive is damaged, and is fetched anew");
     const auto file = files_.extract(name);
-    if (!file.empty() && file.mapped() < have_.size()) have_[file.mapped()] = Have::unknown;
+    if (!file.empty() && file.mapped() < have_.size()) have_[file.mapped()] = PieceState::unknown;
 }
 
 // The last piece stays in memory, since the peer will request its next part.

@@ -52,9 +52,9 @@ void PieceKeeper::see_where_blocks_begin(const ledger::LedgerView& reader) {
     if (lowest_ >= leaving_) leaving_ = {};
 }
 
-std::vector<PieceKeeper::Own> PieceKeeper::own_pieces(uint64_t range) const {
+std::vector<PieceKeeper::AssignedPiece> PieceKeeper::own_pieces(uint64_t range) const {
     const auto& keepers = map_.ranges().at(range).keepers;
-    std::vector<Own> own;
+    std::vector<AssignedPiece> own;
     if (std::ranges::find(keepers, context_.config.self) == keepers.end()) return own;
     const auto manifest = map_.manifest(range);
     for (size_t i = 0; manifest && i < keepers.size(); ++i)
@@ -72,9 +72,9 @@ void PieceKeeper::examine() {
     }
     have_.resize(map_.ranges().size());
     size_t steps = examined_in_a_look;
-    for (; reset_ < have_.size() && steps > 0; --steps) have_[reset_++] = Have::unknown;
+    for (; reset_ < have_.size() && steps > 0; --steps) have_[reset_++] = PieceState::unknown;
     for (size_t range = 0; range < reset_ && steps > 0; ++range) {
-        if (have_[range] != Have::unknown || map_.ranges()[range].bytes == 0) continue;
+        if (have_[range] != PieceState::unknown || map_.ranges()[range].bytes == 0) continue;
         --steps;
         examine(range);
     }
@@ -83,18 +83,18 @@ void PieceKeeper::examine() {
 
 void PieceKeeper::examine(uint64_t range) {
     const auto own = own_pieces(range);
-    const auto is_there = [this](const Own& one) { return files_.contains(one.name); };
-    have_[range] = own.empty()                          ? Have::nothing
-                   : std::ranges::all_of(own, is_there) ? Have::all
-                                                        : Have::lacking;
-    std::erase_if(others_, [range](const Own& one) { return one.id.range == range; });
+    const auto is_there = [this](const AssignedPiece& one) { return files_.contains(one.name); };
+    have_[range] = own.empty()                          ? PieceState::nothing
+                   : std::ranges::all_of(own, is_there) ? PieceState::all
+                                                        : PieceState::lacking;
+    std::erase_if(others_, [range](const AssignedPiece& one) { return one.id.range == range; });
     const auto manifest = map_.manifest(range);
     for (size_t i = 0; manifest && i < manifest->pieces.size(); ++i) {
         const Hash32& name = manifest->pieces[i];
         const auto file = files_.find(name);
         if (file == files_.end()) continue;
         file->second = range;
-        if (std::ranges::find(own, name, &Own::name) == own.end())
+        if (std::ranges::find(own, name, &AssignedPiece::name) == own.end())
             others_.push_back(
                 {.id = {.range = range, .piece = static_cast<uint8_t>(i)}, .name = name});
     }
@@ -135,10 +135,10 @@ void PieceKeeper::work_out_manifest(const ArchiveMap::Range& range) {
 // counts as a keeper. Otherwise a node without them could not know that the range can still be
 // read.
 bool PieceKeeper::keeps(uint64_t range) const {
-    if (range >= have_.size() || have_[range] == Have::unknown) return false;
-    if (have_[range] == Have::all) return true;
+    if (range >= have_.size() || have_[range] == PieceState::unknown) return false;
+    if (have_[range] == PieceState::all) return true;
     const ArchiveMap::Range& it = map_.ranges()[range];
-    if (have_[range] == Have::nothing && !it.keepers.empty()) return false;
+    if (have_[range] == PieceState::nothing && !it.keepers.empty()) return false;
     return is_here(it) && it.sealed.from >= leaving_ && it.sealed.upto <= flushed_;
 }
 
@@ -158,7 +158,7 @@ void PieceKeeper::flush_what_is_claimed() {
 
 void PieceKeeper::announce() {
     if (have_.empty() || !is_examined_) return;
-    Kept inventory{.placement = placement_, .ranges = Bytes((have_.size() + 7) / 8)};
+    PieceInventory inventory{.placement = placement_, .ranges = Bytes((have_.size() + 7) / 8)};
     for (size_t range = 0; range < have_.size(); ++range)
         if (keeps(range)) inventory.ranges[range / 8] |= static_cast<uint8_t>(1U << (range % 8));
     const bool is_new = inventory.ranges != announced_;
@@ -203,22 +203,22 @@ void PieceKeeper::repair() {
     if (is_repairing_ || (next_repair_ && context_.now() < *next_repair_)) return;
     next_repair_.reset();
     const auto is_lacking = [this](uint64_t range) {
-        return have_[range] == Have::lacking && !is_here(map_.ranges()[range]);
+        return have_[range] == PieceState::lacking && !is_here(map_.ranges()[range]);
     };
     uint64_t range = repair_from_;
     for (size_t i = 0; i < have_.size() && !(range < have_.size() && is_lacking(range)); ++i)
         range = range + 1 < have_.size() ? range + 1 : 0;
     if (range >= have_.size() || !is_lacking(range)) return;
     repair_from_ = range + 1;
-    std::vector<Own> lacking = own_pieces(range);
-    std::erase_if(lacking, [this](const Own& one) { return files_.contains(one.name); });
+    std::vector<AssignedPiece> lacking = own_pieces(range);
+    std::erase_if(lacking, [this](const AssignedPiece& one) { return files_.contains(one.name); });
     if (lacking.empty()) {
-        have_[range] = Have::unknown;
+        have_[range] = PieceState::unknown;
         return;
     }
     is_repairing_ = true;
     repair_began_ = context_.now();
-    const Own first = lacking.front();
+    const AssignedPiece first = lacking.front();
     fetch_.begin(first.id, first.name, gather_.sources(first.id),
                  [this, range, first, lacking](const Buffer& piece) {
                      if (piece != nullptr) return write_missing(range, {first}, piece);
@@ -233,7 +233,7 @@ void PieceKeeper::on_tick() {
     if (next_repair_ && context_.now() >= *next_repair_) repair();
 }
 
-void PieceKeeper::write_missing(uint64_t range, const std::vector<Own>& lacking,
+void PieceKeeper::write_missing(uint64_t range, const std::vector<AssignedPiece>& lacking,
                                 const Buffer& from) {
     struct Written {
         std::vector<Hash32> names;
@@ -254,7 +254,7 @@ void PieceKeeper::write_missing(uint64_t range, const std::vector<Own>& lacking,
             if (crypto::sha256(*from) == lacking.front().name)
                 return put(lacking.front().name, *from);
             const auto pieces = archive::cut(*from, manifest->code());
-            for (const Own& one : lacking) put(one.name, pieces.at(one.id.piece));
+            for (const AssignedPiece& one : lacking) put(one.name, pieces.at(one.id.piece));
         },
         [this, written, range] {
             is_repairing_ = false;
@@ -269,11 +269,13 @@ void PieceKeeper::write_missing(uint64_t range, const std::vector<Own>& lacking,
 // Its present keeper has confirmed it, for the same placement.
 void PieceKeeper::let_go() {
     if (!is_examined_) return;
-    const auto is_due = [this](const Own& one) { return may_let_go(map_.ranges()[one.id.range]); };
+    const auto is_due = [this](const AssignedPiece& one) {
+        return may_let_go(map_.ranges()[one.id.range]);
+    };
     const auto place = std::ranges::find_if(others_, is_due);
     if (place == others_.end()) return;
     const Hash32 name = place->name;
-    std::erase_if(others_, [&name](const Own& one) { return one.name == name; });
+    std::erase_if(others_, [&name](const AssignedPiece& one) { return one.name == name; });
     files_.erase(name);
     HF_SOMETIMES("node.piece_let_go");
     context_.ports.lanes.run(
@@ -283,7 +285,7 @@ void PieceKeeper::let_go() {
 // Blocks may be deleted before the first look, such as on a node that starts far behind. So this
 // function does not rely on the last look.
 PieceKeeper::Saving PieceKeeper::saving(Height below) {
-    std::vector<Own> lacking;
+    std::vector<AssignedPiece> lacking;
     std::vector<ArchiveMap::Range> unnamed;
     std::map<uint64_t, std::vector<NodeId>> keepers;
     const ledger::LedgerView reader = context_.reader();
@@ -293,9 +295,10 @@ PieceKeeper::Saving PieceKeeper::saving(Height below) {
     for (const ArchiveMap::Range& range : map_.ranges()) {
         const uint64_t number = range.sealed.number;
         if (range.sealed.from >= below) break;
-        if (!is_here(range) || (number < have_.size() && have_[number] == Have::all)) continue;
+        if (!is_here(range) || (number < have_.size() && have_[number] == PieceState::all))
+            continue;
         if (range.bytes == 0) unnamed.push_back(range);
-        for (const Own& one : own_pieces(number))
+        for (const AssignedPiece& one : own_pieces(number))
             if (!files_.contains(one.name)) lacking.push_back(one);
         keepers.emplace(number, range.keepers);
     }
@@ -315,7 +318,7 @@ PieceKeeper::Saving PieceKeeper::saving(Height below) {
             for (size_t i = 0; all && i < all->pieces.size(); ++i)
                 write(all->manifest.pieces[i], all->pieces[i]);
         }
-        for (const Own& one : lacking) {
+        for (const AssignedPiece& one : lacking) {
             if (!cut || cut->manifest.number != one.id.range) {
                 const auto manifest = map_.manifest(one.id.range);
                 const auto whole =
@@ -396,8 +399,8 @@ void PieceKeeper::forget_blocks() {
                 leave({});
                 return;
             }
-            for (const Own& one : pieces) files_.emplace(one.name, one.id.range);
-            for (const Own& one : pieces) examine(one.id.range);
+            for (const AssignedPiece& one : pieces) files_.emplace(one.name, one.id.range);
+            for (const AssignedPiece& one : pieces) examine(one.id.range);
             context_.ports.lanes.run(
                 env::Lane::execute, [this, keep_from] { forget_(keep_from); },
                 [this] { is_forgetting_ = false; });
@@ -416,7 +419,7 @@ void PieceKeeper::count_losses() {
         counted_.bytes += range.bytes;
         if (range.bytes == 0) continue;
         const bool here = is_here(range);
-        if (!here && have_[range.sealed.number] == Have::lacking) ++counted_.lacking;
+        if (!here && have_[range.sealed.number] == PieceState::lacking) ++counted_.lacking;
         if (range.sealed.number >= known) continue;
         std::vector<NodeId> holders = holders_of(range);
         if (range.keepers.empty())

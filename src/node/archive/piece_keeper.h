@@ -33,7 +33,7 @@ class PieceKeeper {
 
     /// Call it again when files or blocks may have been added or deleted.
     void start();
-    void on_kept(NodeId from, Kept& inventory) {
+    void on_kept(NodeId from, PieceInventory& inventory) {
         inventories_.insert_or_assign(from, std::move(inventory));
     }
     void on_request(NodeId from, const PieceRequest& request);
@@ -41,7 +41,7 @@ class PieceKeeper {
     /// The map is up to date.
     void on_look();
 
-    struct Own {
+    struct AssignedPiece {
         PieceId id;
         Hash32 name;
     };
@@ -49,7 +49,7 @@ class PieceKeeper {
     /// The work for a lane before the blocks below are deleted: it writes this node's pieces of
     /// them.
     struct Saving {
-        std::vector<Own> pieces;
+        std::vector<AssignedPiece> pieces;
         bool is_needed = false;  ///< there are pieces to write
         std::function<Saved()> run;
     };
@@ -66,7 +66,7 @@ class PieceKeeper {
     void describe(ArchiveStatus& status) const;
 
   private:
-    enum class Have : uint8_t {
+    enum class PieceState : uint8_t {
         unknown,
         nothing,
         all,
@@ -82,7 +82,8 @@ class PieceKeeper {
     void flush_what_is_claimed();
     void announce();
     void repair();
-    void write_missing(uint64_t range, const std::vector<Own>& lacking, const Buffer& from);
+    void write_missing(uint64_t range, const std::vector<AssignedPiece>& lacking,
+                       const Buffer& from);
     void let_go();
     void forget_blocks();
     void look_at_files();
@@ -92,7 +93,7 @@ class PieceKeeper {
     /// `fill` gets the piece, on the bulk lane. Without a piece, the reply is sent as it is.
     template <class Reply, class Fill>
     void serve(NodeId to, const Reply& reply, Fill fill);
-    [[nodiscard]] std::vector<Own> own_pieces(uint64_t range) const;
+    [[nodiscard]] std::vector<AssignedPiece> own_pieces(uint64_t range) const;
     [[nodiscard]] bool is_here(const ArchiveMap::Range& range) const {
         return range.sealed.from >= lowest_ && range.sealed.upto <= context_.head.number;
     }
@@ -115,13 +116,13 @@ class PieceKeeper {
     Height leaving_;  ///< blocks below are being deleted; 0: none are
     Height flushed_;  ///< blocks up to here are on disk
     bool is_flushing_ = false;
-    std::map<Hash32, uint64_t> files_;  ///< with the range of each, if it is known
-    std::vector<Have> have_;            ///< by range
-    uint64_t placement_ = 0;            ///< the one of `have_`
-    size_t reset_ = 0;                  ///< so many ranges since that changed
-    bool is_examined_ = false;          ///< all ranges are examined
-    std::vector<Own> others_;           ///< files that belong to other members by now
-    std::map<NodeId, Kept> inventories_;
+    std::map<Hash32, uint64_t> files_;   ///< with the range of each, if it is known
+    std::vector<PieceState> have_;       ///< by range
+    uint64_t placement_ = 0;             ///< the one of `have_`
+    size_t reset_ = 0;                   ///< so many ranges since that changed
+    bool is_examined_ = false;           ///< all ranges are examined
+    std::vector<AssignedPiece> others_;  ///< files that belong to other members by now
+    std::map<NodeId, PieceInventory> inventories_;
     Bytes announced_;
     Instant announce_at_;
     Instant repair_began_;

@@ -11,7 +11,7 @@ namespace {
 bool shows_participation(const Message& message) {
     return std::holds_alternative<EngineMessage>(message) ||
            std::holds_alternative<Attestations>(message) ||
-           std::holds_alternative<AttestationAgain>(message);
+           std::holds_alternative<AttestationRetry>(message);
 }
 
 }  // namespace
@@ -21,14 +21,14 @@ std::string changes_text(uint64_t changes) {
     return fmt::format(" ({} changes since the last line)", changes);
 }
 
-Contact::Contact(const Context& context, Connectivity& connectivity, OnSilent silent)
+PeerMonitor::PeerMonitor(const Context& context, Connectivity& connectivity, OnSilent silent)
     : context_(context),
       connectivity_(connectivity),
       silent_(std::move(silent)),
       detector_(context.config.self, context.ports.clock.wall_millis(), context.now()),
       progress_at_(context.now()) {}
 
-void Contact::watch_members() {
+void PeerMonitor::watch_members() {
     const auto epoch =
         context_.meets_members() ? std::optional(context_.members.epoch) : std::nullopt;
     if (epoch == watched_epoch_) return;
@@ -48,7 +48,7 @@ void Contact::watch_members() {
     });
 }
 
-void Contact::on_tick() {
+void PeerMonitor::on_tick() {
     watch_members();
     if (!watched_epoch_ || context_.now() < detector_.deadline()) return;
     for (auto& beat : detector_.tick(context_.now(), context_.last_sent_at)) {
@@ -70,12 +70,12 @@ void Contact::on_tick() {
     silent_(reported_silent_);
 }
 
-std::optional<Instant> Contact::deadline() const {
+std::optional<Instant> PeerMonitor::deadline() const {
     if (!watched_epoch_) return std::nullopt;
     return detector_.deadline();
 }
 
-Contact::Peer& Contact::peer(NodeId id) {
+PeerMonitor::Peer& PeerMonitor::peer(NodeId id) {
     const auto at = peers_.find(id);
     if (at != peers_.end()) return at->second;
     const Peer fresh{.last_seen = context_.now(),
@@ -86,7 +86,7 @@ Contact::Peer& Contact::peer(NodeId id) {
     return peers_.emplace(id, fresh).first->second;
 }
 
-void Contact::on_neighbours(std::vector<NodeId> reachable) {
+void PeerMonitor::on_neighbours(std::vector<NodeId> reachable) {
     std::ranges::sort(reachable);
     detector_.on_links(context_.now(), reachable);
     const auto before = std::exchange(reachable_, std::move(reachable));
@@ -103,7 +103,7 @@ void Contact::on_neighbours(std::vector<NodeId> reachable) {
     look();
 }
 
-void Contact::on_message(NodeId from, const Message& message) {
+void PeerMonitor::on_message(NodeId from, const Message& message) {
     detector_.on_message(context_.now(), from);
     if (const auto* heartbeat = std::get_if<health::Heartbeat>(&message)) {
         detector_.on_heartbeat(context_.now(), from, *heartbeat);
@@ -116,33 +116,33 @@ void Contact::on_message(NodeId from, const Message& message) {
     if (const auto* claimed = std::get_if<BlocksReply>(&message)) peer(from).height = claimed->head;
 }
 
-void Contact::Peer::note_clock(int64_t clock_ms) {
+void PeerMonitor::Peer::note_clock(int64_t clock_ms) {
     constexpr size_t clocks_max = 8;
     clocks_ms.push_back(clock_ms);
     if (clocks_ms.size() > clocks_max) clocks_ms.pop_front();
 }
 
-bool Contact::is_reachable(NodeId id) const {
+bool PeerMonitor::is_reachable(NodeId id) const {
     if (!reachable_ || std::ranges::binary_search(*reachable_, id)) return true;
     const auto at = peers_.find(id);
     return at != peers_.end() && at->second.lost_at &&
            context_.now() < *at->second.lost_at + health::Limits::relink;
 }
 
-bool Contact::is_silent(const Peer& peer) const {
+bool PeerMonitor::is_silent(const Peer& peer) const {
     const std::chrono::milliseconds interval(context_.genesis.parameters.empty_interval_ms);
     const auto timeout =
         std::max<Duration>(health::Limits::idle, health::Limits::idle_intervals * interval);
     return progress_at_ > peer.last_seen + timeout;
 }
 
-bool Contact::is_here(NodeId id) const {
+bool PeerMonitor::is_here(NodeId id) const {
     if (!is_reachable(id) || detector_.liveness(id) != health::Liveness::alive) return false;
     const auto at = peers_.find(id);
     return at == peers_.end() || !is_silent(at->second);
 }
 
-void Contact::look() {
+void PeerMonitor::look() {
     compare_clocks();
     const Instant now = context_.now();
     for (const chain::Member& member : context_.members.members) {
@@ -163,7 +163,7 @@ void Contact::look() {
     });
 }
 
-void Contact::log_change(NodeId id, const Peer& peer, uint64_t changes) const {
+void PeerMonitor::log_change(NodeId id, const Peer& peer, uint64_t changes) const {
     const std::string text = count_text() + changes_text(changes);
     if (peer.is_here) return context_.log().info("node", "member {} is in touch: {}", id, text);
     // All members close the connection to a node that lost its seat: there is nothing to repair.
@@ -174,7 +174,7 @@ void Contact::log_change(NodeId id, const Peer& peer, uint64_t changes) const {
                                     : "too few to decide anything: start those that are down");
 }
 
-Contact::Count Contact::count() const {
+PeerMonitor::Count PeerMonitor::count() const {
     Count count;
     for (const chain::Member& member : context_.members.members) {
         ++count.members;
@@ -186,12 +186,12 @@ Contact::Count Contact::count() const {
     return count;
 }
 
-bool Contact::is_quorum() const {
+bool PeerMonitor::is_quorum() const {
     const Count counted = count();
     return chain::is_quorum(counted.weight_here, counted.weight, context_.genesis.quorum_rule());
 }
 
-std::string Contact::count_text() const {
+std::string PeerMonitor::count_text() const {
     const Count counted = count();
     std::string text =
         fmt::format("{} of {} members in touch", counted.members_here, counted.members);
@@ -200,7 +200,7 @@ std::string Contact::count_text() const {
     return text;
 }
 
-std::vector<MissingMember> Contact::missing() const {
+std::vector<MissingMember> PeerMonitor::missing() const {
     std::vector<MissingMember> missing;
     if (!context_.meets_members()) return missing;
     const ledger::LedgerView reader = context_.reader();
@@ -220,13 +220,13 @@ std::vector<MissingMember> Contact::missing() const {
     return missing;
 }
 
-bool Contact::reaches_a_member() const {
+bool PeerMonitor::reaches_a_member() const {
     return std::ranges::any_of(context_.members.members, [this](const chain::Member& member) {
         return member.id != context_.config.self && is_reachable(member.id);
     });
 }
 
-bool Contact::knows_others() const {
+bool PeerMonitor::knows_others() const {
     return had_company_ ||
            std::ranges::any_of(context_.members.members, [this](const chain::Member& member) {
                return member.id != context_.config.self;
@@ -234,7 +234,7 @@ bool Contact::knows_others() const {
 }
 
 // If members may lie, members with a third of the weight must have this block.
-Height Contact::others_at() const {
+Height PeerMonitor::others_at() const {
     std::vector<std::pair<Height, uint64_t>> claimed;
     for (const chain::Member& member : context_.members.members)
         if (const auto at = peers_.find(member.id); at != peers_.end())
@@ -253,7 +253,7 @@ Height Contact::others_at() const {
 // The median of all clocks, this one included: one dishonest member cannot move it. Of two clocks
 // that differ, the earlier one: if a ledger's time is ahead, it stays ahead until the clocks reach
 // it.
-void Contact::compare_clocks() {
+void PeerMonitor::compare_clocks() {
     std::vector<int64_t> clocks;
     for (const chain::Member& member : context_.members.members)
         if (const auto at = peers_.find(member.id);

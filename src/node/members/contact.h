@@ -11,12 +11,12 @@
 
 namespace holdfast::node {
 
-class Contact {
+class PeerMonitor {
   public:
     /// Gets the members that no node hears, after each change.
     using OnSilent = std::function<void(const std::vector<NodeId>&)>;
 
-    Contact(const Context& context, Connectivity& connectivity, OnSilent silent);
+    PeerMonitor(const Context& context, Connectivity& connectivity, OnSilent silent);
 
     /// All peers that this node can reach. Until the first call, all count as reachable.
     void on_neighbours(std::vector<NodeId> reachable);

@@ -19,11 +19,11 @@ Duration timeout_for(Duration configured, Duration round_trip) {
     return std::max(configured, round_trip + configured / 2);
 }
 
-std::optional<Instant> Distances::deadline() const {
+std::optional<Instant> LatencyTracker::deadline() const {
     return context_.meets_members() ? std::optional(next_) : std::nullopt;
 }
 
-void Distances::on_tick() {
+void LatencyTracker::on_tick() {
     const Instant now = context_.now();
     if (now < next_ || !context_.meets_members()) return;
     next_ = now + echo_tick;
@@ -38,7 +38,7 @@ void Distances::on_tick() {
     follow();
 }
 
-void Distances::send_request(NodeId to, Peer& peer) {
+void LatencyTracker::send_request(NodeId to, Peer& peer) {
     peer.awaited = ++echoes_;
     peer.sent_at = context_.now();
     send(to, Echo{.number = peer.awaited, .is_reply = false});
@@ -46,11 +46,11 @@ void Distances::send_request(NodeId to, Peer& peer) {
 
 // Not by Context::send, which would postpone the next heartbeat: for an older release, an echo is
 // no sign of life.
-void Distances::send(NodeId to, const Echo& echo) const {
+void LatencyTracker::send(NodeId to, const Echo& echo) const {
     context_.ports.transport.send(to, env::Priority::consensus, encode_message(echo));
 }
 
-void Distances::on_echo(NodeId from, const Echo& echo) {
+void LatencyTracker::on_echo(NodeId from, const Echo& echo) {
     if (context_.stopped()) return;  // it is part of no quorum
     if (!echo.is_reply) return send(from, Echo{.number = echo.number, .is_reply = true});
     const auto at = peers_.find(from);
@@ -67,7 +67,7 @@ void Distances::on_echo(NodeId from, const Echo& echo) {
 
 // The nearest members that are heard and make a quorum. So members that answer late, on purpose or
 // not, count only while the ledger cannot do without them.
-std::optional<Duration> Distances::to_a_quorum() const {
+std::optional<Duration> LatencyTracker::to_a_quorum() const {
     std::vector<std::pair<Duration, uint64_t>> weights;
     for (const chain::Member& member : context_.members.members) {
         if (context_.is_unreachable(member.id)) continue;
@@ -86,7 +86,7 @@ std::optional<Duration> Distances::to_a_quorum() const {
 }
 
 // Small differences change nothing: they are normal, and half of a time-out is left for them.
-void Distances::follow() {
+void LatencyTracker::follow() {
     constexpr Duration difference_min = 10ms;
     const auto measured = to_a_quorum();
     const Duration tolerated = std::max(difference_min, connectivity_.round_trip / 8);

@@ -14,10 +14,11 @@ namespace holdfast::node {
 /// At least `configured`, and long enough that half of it remains after a round trip.
 Duration timeout_for(Duration configured, Duration round_trip);
 
-class Distances {
+class LatencyTracker {
   public:
     /// `changed` is called when `connectivity` has another round trip.
-    Distances(const Context& context, Connectivity& connectivity, std::function<void()> changed)
+    LatencyTracker(const Context& context, Connectivity& connectivity,
+                   std::function<void()> changed)
         : context_(context), connectivity_(connectivity), changed_(std::move(changed)) {}
 
     void on_echo(NodeId from, const Echo& echo);

@@ -43,7 +43,8 @@ void FaultReports::on_tick() {
 void FaultReports::look_at(const chain::Member& member, bool is_missing,
                            const ledger::LedgerView& reader) {
     const auto condition = is_missing ? chain::Reachability::silent : chain::Reachability::back;
-    Seen& seen = seen_.try_emplace(member.id, Seen{condition, context_.now()}).first->second;
+    ObservedState& seen =
+        seen_.try_emplace(member.id, ObservedState{condition, context_.now()}).first->second;
     if (seen.condition != condition) seen = {condition, context_.now()};
     const ledger::MemberFaults known = ledger::faults_of(reader, member.id);
     std::erase_if(votes_, [&](const auto& entry) {

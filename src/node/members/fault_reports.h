@@ -22,7 +22,7 @@ class FaultReports {
     [[nodiscard]] std::optional<Instant> deadline() const { return look_at_; }
 
   private:
-    struct Seen {
+    struct ObservedState {
         chain::Reachability condition = chain::Reachability::back;
         Instant since;
     };
@@ -33,7 +33,7 @@ class FaultReports {
     const Context& context_;
     Payer& payer_;
     std::function<std::vector<MissingMember>()> missing_;
-    std::map<NodeId, Seen> seen_;
+    std::map<NodeId, ObservedState> seen_;
     std::map<chain::FaultReport, Signatures> votes_;
     std::map<chain::FaultReport, Instant> bring_at_;  ///< if a quorum agrees
     Instant look_at_;

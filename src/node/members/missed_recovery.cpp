@@ -16,7 +16,7 @@ constexpr size_t stories_max = 16;
 
 }  // namespace
 
-Status Turns::check(NodeId from, const chain::Recoveries& all, size_t next) {
+Status MissedRecovery::check(NodeId from, const chain::Recoveries& all, size_t next) {
     const auto rule = context_.genesis.quorum_rule();
     const ledger::LedgerView reader = context_.reader();
     // This ledger has the blocks up to the recovery, and the members there.
@@ -43,7 +43,7 @@ Status Turns::check(NodeId from, const chain::Recoveries& all, size_t next) {
     return approved;
 }
 
-void Turns::warn(NodeId from, const chain::Recovery& next, const Error& why) {
+void MissedRecovery::warn(NodeId from, const chain::Recovery& next, const Error& why) {
     if (!gate_.pass(context_.now())) return;
     context_.log().warn(
         "node",
@@ -53,7 +53,7 @@ void Turns::warn(NodeId from, const chain::Recovery& next, const Error& why) {
         from, next.height, describe(why));
 }
 
-void Turns::on_announced(NodeId from, ByteView recoveries) {
+void MissedRecovery::on_announced(NodeId from, ByteView recoveries) {
     if (context_.stopped() || !context_.traits.members_vote) return;
     auto all = chain::decode_recoveries(recoveries);
     if (!all) {
@@ -80,7 +80,7 @@ void Turns::on_announced(NodeId from, ByteView recoveries) {
         chain::is_restart(all->back()) ? "from a backup" : "without members that are gone");
     // A node that votes now has not voted in the new instance. One that lost its journal may have.
     const bool is_newborn = hooks_.can_vote() || hooks_.never_could_vote();
-    context_.ports.events.on_turn(*all, node::birth_after(is_newborn));
+    context_.ports.events.on_turn(*all, node::join_mode_after(is_newborn));
 }
 
 }  // namespace holdfast::node

@@ -9,14 +9,15 @@
 
 namespace holdfast::node {
 
-class Turns {
+class MissedRecovery {
   public:
     struct Hooks {
         std::function<bool()> can_vote;          ///< this node votes
         std::function<bool()> never_could_vote;  ///< not even before its journal was lost
         std::function<void(const Error&)> stop;
     };
-    Turns(const Context& context, Hooks hooks) : context_(context), hooks_(std::move(hooks)) {}
+    MissedRecovery(const Context& context, Hooks hooks)
+        : context_(context), hooks_(std::move(hooks)) {}
 
     /// A peer greeted with another instance, and sent these: chain::encode_recoveries.
     void on_announced(NodeId from, ByteView recoveries);

@@ -31,20 +31,20 @@ Status Payer::pay(PaidCall call) {
         pay_by_device();
         return {};
     }
-    Waiting waiting = TRY(begin(std::move(call)));
+    SubmittedCall waiting = TRY(begin(std::move(call)));
     const Status sent = send(waiting);
     if (sent) waiting_.emplace(name, std::move(waiting));
     return sent;
 }
 
-Result<Payer::Waiting> Payer::begin(PaidCall call) const {
+Result<Payer::SubmittedCall> Payer::begin(PaidCall call) const {
     const auto key = TRY(context_.config.report_key->public_key());
-    return Waiting{.call = std::move(call),
-                   .transaction = {},
-                   .nonce = pool_.next_nonce(crypto::address_of(key)),
-                   .base_fee = {},
-                   .tip = {},
-                   .check_at = {}};
+    return SubmittedCall{.call = std::move(call),
+                         .transaction = {},
+                         .nonce = pool_.next_nonce(crypto::address_of(key)),
+                         .base_fee = {},
+                         .tip = {},
+                         .check_at = {}};
 }
 
 void Payer::pay_by_device() {
@@ -53,11 +53,11 @@ void Payer::pay_by_device() {
     if (auto waiting = begin(std::move(next.mapped()))) sign_in_device(next.key(), *waiting);
 }
 
-void Payer::sign_in_device(const Hash32& name, Waiting waiting) {
+void Payer::sign_in_device(const Hash32& name, SubmittedCall waiting) {
     struct Job {
         crypto::AccountKey key;
         chain::Transaction transaction;
-        Waiting waiting;
+        SubmittedCall waiting;
         Status done;
     };
     signing_ = name;
@@ -91,7 +91,7 @@ void Payer::try_pay(PaidCall call, std::string_view what) {
         context_.log().warn("node", "{} was refused: {}", what, describe(paid.error()));
 }
 
-chain::Transaction Payer::transaction_for(Waiting& waiting) const {
+chain::Transaction Payer::transaction_for(SubmittedCall& waiting) const {
     const U256& base_fee = context_.next_base_fee;
     chain::Transaction transaction;
     transaction.chain_id = context_.genesis.chain_id;
@@ -109,8 +109,8 @@ chain::Transaction Payer::transaction_for(Waiting& waiting) const {
     return transaction;
 }
 
-Status Payer::send(Waiting& waiting) const {
-    Waiting next = waiting;
+Status Payer::send(SubmittedCall& waiting) const {
+    SubmittedCall next = waiting;
     chain::Transaction transaction = transaction_for(next);
     transaction.signature = TRY(context_.config.report_key->sign(chain::signing_hash(transaction)));
     TRY(submit(transaction, next));
@@ -118,7 +118,7 @@ Status Payer::send(Waiting& waiting) const {
     return {};
 }
 
-Status Payer::submit(const chain::Transaction& transaction, Waiting& waiting) const {
+Status Payer::submit(const chain::Transaction& transaction, SubmittedCall& waiting) const {
     auto signed_one = TRY(chain::recover_transaction(chain::encode_transaction(transaction),
                                                      context_.genesis.tx_rules()));
     const auto ready = std::make_shared<const chain::RecoveredTransaction>(std::move(signed_one));

@@ -33,29 +33,29 @@ class Payer {
     void try_pay(PaidCall call, std::string_view what);
 
   private:
-    struct Waiting {
+    struct SubmittedCall {
         PaidCall call;
         Hash32 transaction;
         uint64_t nonce = 0;
         U256 base_fee, tip;  ///< when it was signed
         Instant check_at;
     };
-    [[nodiscard]] chain::Transaction transaction_for(Waiting& waiting) const;
-    Status submit(const chain::Transaction& transaction, Waiting& waiting) const;
-    Status send(Waiting& waiting) const;
-    [[nodiscard]] Result<Waiting> begin(PaidCall call) const;
+    [[nodiscard]] chain::Transaction transaction_for(SubmittedCall& waiting) const;
+    Status submit(const chain::Transaction& transaction, SubmittedCall& waiting) const;
+    Status send(SubmittedCall& waiting) const;
+    [[nodiscard]] Result<SubmittedCall> begin(PaidCall call) const;
     /// If a device has the key: one call after the other, since each needs the next nonce.
     void pay_by_device();
-    void sign_in_device(const Hash32& name, Waiting waiting);
+    void sign_in_device(const Hash32& name, SubmittedCall waiting);
     /// A transaction that became too cheap would hold up all that follow it.
     void raise_prices();
 
     const Context& context_;
     Pool pool_;
-    std::map<Hash32, Waiting> waiting_;    ///< by the hash of what they call
-    std::map<Hash32, PaidCall> unsigned_;  ///< by the same, for a device
-    std::optional<Hash32> signing_;        ///< what the device has now
-    Instant look_at_;                      ///< when to look at all of them again
+    std::map<Hash32, SubmittedCall> waiting_;  ///< by the hash of what they call
+    std::map<Hash32, PaidCall> unsigned_;      ///< by the same, for a device
+    std::optional<Hash32> signing_;            ///< what the device has now
+    Instant look_at_;                          ///< when to look at all of them again
 };
 
 }  // namespace holdfast::node

@@ -132,7 +132,7 @@ void Peers::look_for_followers() {
 }
 
 bool Peers::follower_may_send(const Message& message) {
-    return is_any_of<Transactions, AttestationAgain, CertificatesRequest, BlocksRequest,
+    return is_any_of<Transactions, AttestationRetry, CertificatesRequest, BlocksRequest,
                      BlocksReply, SnapshotRequest, HistoryRequest, ChunkRequest, RulesKnown,
                      ArrivalNotice, PieceRequest, PieceReply, EarlierRequest, EarlierReply>(
         message);

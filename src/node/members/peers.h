@@ -11,7 +11,7 @@ namespace holdfast::node {
 class Peers {
   public:
     /// `counted` returns the members that the engine counts.
-    Peers(const Context& context, Outsiders& outsiders,
+    Peers(const Context& context, NonMembers& outsiders,
           std::function<std::vector<NodeId>()> counted)
         : context_(context), outsiders_(outsiders), counted_(std::move(counted)) {}
 
@@ -38,7 +38,7 @@ class Peers {
     void look_for_followers();
 
     const Context& context_;
-    Outsiders& outsiders_;
+    NonMembers& outsiders_;
     std::function<std::vector<NodeId>()> counted_;
     /// A former member is still a peer.
     bool former_members_stay_ = false;

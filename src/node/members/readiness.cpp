@@ -26,7 +26,7 @@ constexpr Duration work_least = 30s;
 }  // namespace
 
 Readiness::Readiness(const Context& context, Connectivity& connectivity,
-                     std::function<Facts()> facts, Contact::OnSilent silent)
+                     std::function<Facts()> facts, PeerMonitor::OnSilent silent)
     : context_(context),
       facts_(std::move(facts)),
       contact_(context, connectivity, std::move(silent)),

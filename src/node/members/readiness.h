@@ -22,7 +22,7 @@ class Readiness {
     };
 
     Readiness(const Context& context, Connectivity& connectivity, std::function<Facts()> facts,
-              Contact::OnSilent silent);
+              PeerMonitor::OnSilent silent);
 
     void on_neighbours(std::vector<NodeId> reachable);
     void on_message(NodeId from, const Message& message);
@@ -75,22 +75,22 @@ class Readiness {
     void look_at_ledger_time();
     [[nodiscard]] std::string time_ahead_text() const;
 
-    struct Moment {
+    struct ClockReading {
         Instant at;
         WallMillis wall_ms = 0;
     };
-    [[nodiscard]] Moment moment() const {
+    [[nodiscard]] ClockReading moment() const {
         return {.at = context_.now(), .wall_ms = context_.ports.clock.wall_millis()};
     }
 
     const Context& context_;
     std::function<Facts()> facts_;
-    Contact contact_;
+    PeerMonitor contact_;
     Instant look_at_;
-    Moment started_, progress_;
+    ClockReading started_, progress_;
     bool has_moved_ = false;  ///< the head, since the start
-    Moment led_;              ///< when a leader was known last
-    Moment lacking_;          ///< since when too few members are in contact
+    ClockReading led_;        ///< when a leader was known last
+    ClockReading lacking_;    ///< since when too few members are in contact
     bool lacks_ = false;
     /// The ledger's newest block at that time. Until the head has reached it, this node is behind.
     Height target_;

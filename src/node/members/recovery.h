@@ -42,8 +42,8 @@ Status apply_recovery(env::StateStore& store, const chain::Genesis& genesis,
 
 /// A node that never voted in the new instance starts there as a newborn. One that lost its journal
 /// may have voted.
-inline journal::Birth birth_after(bool has_journal) {
-    return has_journal ? journal::Birth::newborn : journal::Birth::rejoin;
+inline journal::JoinMode join_mode_after(bool has_journal) {
+    return has_journal ? journal::JoinMode::newborn : journal::JoinMode::rejoin;
 }
 
 Bytes encode(const RecoveryPlan& plan);

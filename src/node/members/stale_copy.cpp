@@ -13,7 +13,7 @@ constexpr size_t earlier_max = 8, journals_max = 8;
 
 }  // namespace
 
-void OldCopies::start(const journal::Recovered& recovered) {
+void StaleCopyDetector::start(const journal::Recovered& recovered) {
     // Without votes, a journal has no promises.
     if (!context_.traits.members_vote) return;
     mine_.incarnation = recovered.incarnation;
@@ -33,13 +33,13 @@ void OldCopies::start(const journal::Recovered& recovered) {
     });
 }
 
-JournalBoot OldCopies::now() const {
+JournalBoot StaleCopyDetector::now() const {
     JournalBoot boot = mine_;
     boot.last = std::max(mine_.begun, hooks_.synced());
     return boot;
 }
 
-journal::Ending OldCopies::journal_ending() const {
+journal::SyncPoint StaleCopyDetector::journal_ending() const {
     if (mine_.incarnation == 0) return {};
     return {.incarnation = mine_.incarnation, .last = now().last};
 }
@@ -48,7 +48,7 @@ journal::Ending OldCopies::journal_ending() const {
 // more than this journal has does not accept a wrong vote. Some engines send messages before their
 // first promise. Then the report is repeated before that promise, since a later boot must not start
 // without it.
-void OldCopies::before_engine_send() {
+void StaleCopyDetector::before_engine_send() {
     if (has_announced_promises_ || is_idle()) return;
     has_announced_promises_ = hooks_.synced() != consensus::Token{};
     if (greeted_ && !has_announced_promises_) return;
@@ -56,13 +56,13 @@ void OldCopies::before_engine_send() {
     announce_to_all();
 }
 
-void OldCopies::announce_to_all() {
+void StaleCopyDetector::announce_to_all() {
     next_ = context_.now() + journal_announce_interval;
     for (const chain::Member& member : context_.members.members)
         if (member.id != context_.config.self) announce_to(member.id);
 }
 
-void OldCopies::announce_to(NodeId to) {
+void StaleCopyDetector::announce_to(NodeId to) {
     const auto history = histories_.find(to);
     context_.send(to, env::Priority::consensus,
                   JournalNotice{.mine = now(),
@@ -70,7 +70,7 @@ void OldCopies::announce_to(NodeId to) {
                                                                      : history->second.reminder});
 }
 
-void OldCopies::on_message(NodeId from, const JournalNotice& notice) {
+void StaleCopyDetector::on_message(NodeId from, const JournalNotice& notice) {
     if (is_idle() || context_.members.find(from) == nullptr) return;
     record_notice(from, notice);
     judge(from, notice.yours);
@@ -79,11 +79,11 @@ void OldCopies::on_message(NodeId from, const JournalNotice& notice) {
 // A peer repeats the last report of this node. If that is newer than the moment when this node
 // learned of the peer's newest boot, the peer sent its message after that moment. There is no other
 // way to tell a new journal from a late message of an older one, since incarnations are random.
-bool OldCopies::is_newest(const PeerHistory& history, const JournalBoot& responded) const {
+bool StaleCopyDetector::is_newest(const PeerHistory& history, const JournalBoot& responded) const {
     return responded.boot == mine_.boot && (!history.since || responded.last > *history.since);
 }
 
-void OldCopies::record_notice(NodeId from, const JournalNotice& notice) {
+void StaleCopyDetector::record_notice(NodeId from, const JournalNotice& notice) {
     const JournalBoot& reported = notice.mine;
     if (reported.incarnation == 0) return;
     PeerHistory& history = histories_[from];
@@ -115,7 +115,7 @@ void OldCopies::record_notice(NodeId from, const JournalNotice& notice) {
     announce_to(from);
 }
 
-void OldCopies::accept(NodeId from, const JournalBoot& reported) {
+void StaleCopyDetector::accept(NodeId from, const JournalBoot& reported) {
     PeerHistory& history = histories_.at(from);
     auto& all = history.journals;
     if (!all.empty()) {
@@ -136,7 +136,7 @@ void OldCopies::accept(NodeId from, const JournalBoot& reported) {
 
 // The start of a boot, and its first promise, are written to disk at once: this node may restart,
 // too, before the peer needs the answer.
-void OldCopies::keep(NodeId of, bool durably) const {
+void StaleCopyDetector::keep(NodeId of, bool durably) const {
     ByteWriter out;
     out.list(histories_.at(of).journals, journals_max);
     context_.ports.lanes.run(
@@ -148,13 +148,13 @@ void OldCopies::keep(NodeId of, bool durably) const {
         [] {});
 }
 
-bool OldCopies::has_forgotten(NodeId peer) const {
+bool StaleCopyDetector::has_forgotten(NodeId peer) const {
     if (context_.genesis.quorum_rule() != chain::QuorumRule::majority) return false;
     const auto history = histories_.find(peer);
     return history != histories_.end() && history->second.has_forgotten;
 }
 
-void OldCopies::judge(NodeId from, const JournalBoot& remembered) {
+void StaleCopyDetector::judge(NodeId from, const JournalBoot& remembered) {
     const bool knows_more = remembered.incarnation == mine_.incarnation &&
                             remembered.boot != mine_.boot && remembered.last > mine_.begun;
     if (!knows_more) return;
@@ -168,7 +168,7 @@ void OldCopies::judge(NodeId from, const JournalBoot& remembered) {
 }
 
 // As after damage to the journal: the next boot treats it as damaged.
-void OldCopies::begin_anew() {
+void StaleCopyDetector::begin_anew() {
     HF_SOMETIMES("node.older_copy_found");
     is_ending_ = true;
     hooks_.silence();
@@ -180,8 +180,8 @@ void OldCopies::begin_anew() {
     context_.ports.lanes.run(
         env::Lane::bulk,
         [this] {
-            note_ending(context_.ports.store,
-                        {.incarnation = mine_.incarnation, .last = journal::beyond_any});
+            record_sync_point(context_.ports.store,
+                              {.incarnation = mine_.incarnation, .last = journal::beyond_any});
             context_.ports.store.flush();
         },
         [this] { context_.ports.events.on_turn({}, {}); });
@@ -189,7 +189,7 @@ void OldCopies::begin_anew() {
 
 // Most copies are made of a stopped node, or long before they are needed. So the note of a new boot
 // is flushed soon, and does not wait for the next flush.
-void OldCopies::on_tick() {
+void StaleCopyDetector::on_tick() {
     if (is_idle()) return;
     if (!is_noted_ && hooks_.synced() != consensus::Token{}) {
         is_noted_ = true;

@@ -11,7 +11,7 @@
 
 namespace holdfast::node {
 
-class OldCopies {
+class StaleCopyDetector {
   public:
     struct Hooks {
         /// The last token written since the start; 0: none yet.
@@ -19,12 +19,13 @@ class OldCopies {
         /// Stops the engine's messages.
         std::function<void()> silence;
     };
-    OldCopies(const Context& context, Hooks hooks) : context_(context), hooks_(std::move(hooks)) {}
+    StaleCopyDetector(const Context& context, Hooks hooks)
+        : context_(context), hooks_(std::move(hooks)) {}
 
     /// Before the engine runs.
     void start(const journal::Recovered& recovered);
     /// How far the journal is synced; of no incarnation if it holds no promises.
-    [[nodiscard]] journal::Ending journal_ending() const;
+    [[nodiscard]] journal::SyncPoint journal_ending() const;
     /// The engine is about to send a message.
     void before_engine_send();
     void on_message(NodeId from, const JournalNotice& notice);

@@ -72,7 +72,7 @@ TEST_F(OldCopiesTest, TheJournalThatWasHereIsWhole) {
     make(3);
     start_all();
     execute_each(0, 3);
-    EXPECT_GT(known_ending(ledger::LedgerView(machine(1).store.snapshot())).last,
+    EXPECT_GT(known_sync_point(ledger::LedgerView(machine(1).store.snapshot())).last,
               consensus::Token(0));
     machine(1).crash();
     machine(1).start();
@@ -82,14 +82,14 @@ TEST_F(OldCopiesTest, TheJournalThatWasHereIsWhole) {
 TEST_F(OldCopiesTest, TheNoteNeverGoesBackWithinOneJournal) {
     make(2);
     env::MemoryStore& store = machine(1).store;
-    const auto known = [&] { return known_ending(ledger::LedgerView(store.snapshot())); };
-    EXPECT_EQ(known(), journal::Ending{}) << "as in every store of an older program";
-    const journal::Ending far{.incarnation = 7, .last = consensus::Token(5)};
-    note_ending(store, far);
-    note_ending(store, {.incarnation = 7, .last = consensus::Token(4)});
+    const auto known = [&] { return known_sync_point(ledger::LedgerView(store.snapshot())); };
+    EXPECT_EQ(known(), journal::SyncPoint{}) << "as in every store of an older program";
+    const journal::SyncPoint far{.incarnation = 7, .last = consensus::Token(5)};
+    record_sync_point(store, far);
+    record_sync_point(store, {.incarnation = 7, .last = consensus::Token(4)});
     EXPECT_EQ(known(), far);
-    const journal::Ending anew{.incarnation = 8, .last = consensus::Token(1)};
-    note_ending(store, anew);
+    const journal::SyncPoint anew{.incarnation = 8, .last = consensus::Token(1)};
+    record_sync_point(store, anew);
     EXPECT_EQ(known(), anew);
 }
 

@@ -109,7 +109,7 @@ class Events {
     /// The ledger has recovered as another instance (chain/continuation.h). Close the node, adopt
     /// the new entries of `all` (node/members/recovery.h), and open the node again. If there are
     /// new ones, it starts with a journal of this kind.
-    virtual void on_turn(const chain::Recoveries& /*all*/, journal::Birth /*birth*/) {}
+    virtual void on_turn(const chain::Recoveries& /*all*/, journal::JoinMode /*birth*/) {}
     /// The members have changed parameters. The genesis has those of the next block.
     virtual void on_parameters(const chain::Genesis& /*genesis*/) {}
     /// The peers from now on.

@@ -30,12 +30,12 @@ struct Context {
     chain::EngineTraits traits = {};
     Hash32 instance;  ///< all signatures name it: chain/continuation.h
     /// The last block of the old members, if this store has not reached it.
-    struct Awaited {
+    struct RecoveryPoint {
         Height height;
         Hash32 block;
         Hash32 members;  ///< hash of the set that follows
     };
-    std::optional<Awaited> awaited = {};
+    std::optional<RecoveryPoint> awaited = {};
     std::unique_ptr<Signing> signing;
 
     // Changes with the head. Written by finality.
@@ -47,14 +47,14 @@ struct Context {
     chain::Genesis genesis;  ///< with the parameters of the next block; other lanes take a copy
     U256 next_base_fee;
 
-    Outsiders outsiders = {};
+    NonMembers outsiders = {};
     Connectivity connectivity = {};
 
     // Written by the node.
     std::vector<NodeId> neighbours = {};  ///< peers that this node can reach, if any node may join
     bool has_run = false;                 ///< this node, before it was started
     /// How far the journal is synced now; of no incarnation if it holds no promises.
-    std::function<journal::Ending()> journal_ending = [] { return journal::Ending{}; };
+    std::function<journal::SyncPoint()> journal_ending = [] { return journal::SyncPoint{}; };
     std::string problem = {};  ///< why the node stopped; empty while it runs
 
     // Written by all parts, as they work.
@@ -127,7 +127,7 @@ struct Context {
         ports.lanes.run(
             env::Lane::bulk,
             [this, ending = journal_ending()] {
-                note_ending(ports.store, ending);
+                record_sync_point(ports.store, ending);
                 ports.store.flush();
             },
             std::move(then));

@@ -7,27 +7,27 @@ namespace holdfast::node {
 
 namespace {
 
-journal::Ending noted_ending(const env::StateView& store) {
+journal::SyncPoint recorded_sync_point(const env::StateView& store) {
     const auto record = store.get(env::Column::meta, view_of(ledger::keys::journal_ending));
     if (!record) return {};
     ByteReader in(*record);
-    journal::Ending ending;
+    journal::SyncPoint ending;
     in(ending.incarnation, ending.last);
-    return in.finish() ? ending : journal::Ending{};
+    return in.finish() ? ending : journal::SyncPoint{};
 }
 
 }  // namespace
 
-journal::Ending known_ending(const ledger::LedgerView& reader) {
+journal::SyncPoint known_sync_point(const ledger::LedgerView& reader) {
     const auto members = reader.members(reader.head());
     const bool is_alone = members && members->members.size() == 1;
-    return is_alone ? journal::Ending{} : noted_ending(reader.view());
+    return is_alone ? journal::SyncPoint{} : recorded_sync_point(reader.view());
 }
 
-void note_ending(env::StateStore& store, const journal::Ending& ending) {
+void record_sync_point(env::StateStore& store, const journal::SyncPoint& ending) {
     // Nothing was written yet, which no journal can fall behind.
     if (ending.last == consensus::Token{}) return;
-    const journal::Ending noted = noted_ending(store);
+    const journal::SyncPoint noted = recorded_sync_point(store);
     if (noted.incarnation == ending.incarnation && noted.last >= ending.last) return;
     ByteWriter out;
     out(ending.incarnation, ending.last);

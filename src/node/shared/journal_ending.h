@@ -12,9 +12,9 @@ namespace holdfast::node {
 /// The journal must reach this token at least. Of no incarnation if there is no note, as from older
 /// programs, and for a single member: it has promised nothing to other members, and no other member
 /// could restore it.
-journal::Ending known_ending(const ledger::LedgerView& reader);
+journal::SyncPoint known_sync_point(const ledger::LedgerView& reader);
 /// Notes that the journal is synced up to `ending`. The note never goes back within an incarnation.
-void note_ending(env::StateStore& store, const journal::Ending& ending);
+void record_sync_point(env::StateStore& store, const journal::SyncPoint& ending);
 
 /// What a member reports about its journal while it runs.
 struct JournalBoot {

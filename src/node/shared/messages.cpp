@@ -48,7 +48,7 @@ void fields(auto& codec, Like<ChunkReply> auto& it) {
     codec.bytes(it.next, cursor_bytes_max);
     codec.bytes(it.chunk, 4 * chunk_bytes);
 }
-void fields(auto& codec, Like<AttestationAgain> auto& it) {
+void fields(auto& codec, Like<AttestationRetry> auto& it) {
     codec(it.attestation);
 }
 void fields(auto& codec, Like<CertificatesRequest> auto& it) {
@@ -76,7 +76,7 @@ void fields(auto& codec, Like<ArrivalNotice> auto& it) {
 void fields(auto& codec, Like<SealVote> auto& it) {
     codec(it.range, it.member_signature);
 }
-void fields(auto& codec, Like<Kept> auto& it) {
+void fields(auto& codec, Like<PieceInventory> auto& it) {
     codec(it.placement);
     codec.bytes(it.ranges, kept_bytes_max);
 }
@@ -155,7 +155,7 @@ bool can_be_missed(ByteView message) {
 
 bool is_worth_a_post(ByteView message) {
     return !message.empty() &&
-           is_any_of<Attestations, chain::Certificate, AttestationAgain, CertificatesRequest,
+           is_any_of<Attestations, chain::Certificate, AttestationRetry, CertificatesRequest,
                      Certificates, RulesKnown>(message.front());
 }
 

@@ -71,7 +71,7 @@ struct ChunkReply {
     Bytes chunk;
 };
 /// The sender still has no certificate for this block. A node that has it sends it.
-struct AttestationAgain {
+struct AttestationRetry {
     chain::Attestation attestation;
 };
 /// For a node with many blocks without certificates, such as one that has just joined.
@@ -112,7 +112,7 @@ struct SealVote {
     chain::MemberSignature member_signature;
 };
 /// The ranges of which the sender has all its pieces: see node/archive/piece_keeper.h.
-struct Kept {
+struct PieceInventory {
     uint64_t placement = 0;  ///< the one that names its pieces
     Bytes ranges;            ///< a bit for each, the lowest first
     [[nodiscard]] bool has(uint64_t range) const {
@@ -172,8 +172,8 @@ struct Echo {
 using Message =
     std::variant<EngineMessage, Transactions, Attestations, chain::Certificate, BlocksRequest,
                  BlocksReply, SnapshotRequest, SnapshotOffer, ChunkRequest, ChunkReply,
-                 AttestationAgain, CertificatesRequest, Certificates, HistoryRequest, HistoryReply,
-                 RulesKnown, health::Heartbeat, FaultVote, ArrivalNotice, SealVote, Kept,
+                 AttestationRetry, CertificatesRequest, Certificates, HistoryRequest, HistoryReply,
+                 RulesKnown, health::Heartbeat, FaultVote, ArrivalNotice, SealVote, PieceInventory,
                  PieceRequest, PieceReply, PieceChallenge, ChallengeReply, EarlierRequest,
                  EarlierReply, JournalNotice, Echo>;
 

@@ -12,7 +12,7 @@
 namespace holdfast::node {
 
 /// Peers without a seat. Written by Peers.
-struct Outsiders {
+struct NonMembers {
     std::vector<NodeId> former_members;    ///< they stay peers for a while
     std::vector<chain::Member> followers;  ///< as the ledger names them: ledger/queries/followers.h
     std::string barred;                    ///< why this node gets no seat; empty: nothing bars it
@@ -22,7 +22,7 @@ struct Outsiders {
     }
 };
 
-/// What the other members send, or fail to send. Written by Contact and Distances.
+/// What the other members send, or fail to send. Written by PeerMonitor and LatencyTracker.
 struct Connectivity {
     std::vector<NodeId> unreachable;  ///< members that this node does not hear, by ascending id
     /// What most members' clocks show, less this machine's monotonic one; null: not known.

@@ -12,7 +12,7 @@ constexpr std::string_view no_votes =
 
 }  // namespace
 
-void Signing::sign(const crypto::VotingKey& key, Bytes message, Then then) {
+void Signing::sign(const crypto::VotingKey& key, Bytes message, OnSigned then) {
     if (const auto signature = key.sign_at_once(message)) return then(*signature);
     const auto is_same = [&](const Request& one) { return one.message == message; };
     if ((current_ && is_same(*current_)) || std::ranges::any_of(waiting_, is_same)) return;
@@ -20,7 +20,7 @@ void Signing::sign(const crypto::VotingKey& key, Bytes message, Then then) {
     call_device();
 }
 
-void Signing::sign(const crypto::VotingKey& key, const consensus::Sign& statement, Then then) {
+void Signing::sign(const crypto::VotingKey& key, const consensus::Sign& statement, OnSigned then) {
     const auto place = std::ranges::find(waiting_, consensus::RequestId{}, &Request::request_id);
     waiting_.insert(place, {key, statement.message, std::move(then), statement.request_id});
     call_device();

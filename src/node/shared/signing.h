@@ -12,16 +12,16 @@ namespace holdfast::node {
 
 class Signing {
   public:
-    using Then = std::function<void(const crypto::NodeSignature&)>;
+    using OnSigned = std::function<void(const crypto::NodeSignature&)>;
 
     Signing(env::Lanes& lanes, env::Clock& clock, Logger logger)
         : lanes_(lanes), clock_(clock), logger_(std::move(logger)) {}
 
     /// Calls `then` within this call if the key is in memory. If a device already has the same
     /// message to sign, nothing happens.
-    void sign(const crypto::VotingKey& key, Bytes message, Then then);
+    void sign(const crypto::VotingKey& key, Bytes message, OnSigned then);
     /// For the engine, whose statements go first.
-    void sign(const crypto::VotingKey& key, const consensus::Sign& statement, Then then);
+    void sign(const crypto::VotingKey& key, const consensus::Sign& statement, OnSigned then);
     void cancel(consensus::RequestId statement);
 
     void on_tick();
@@ -33,7 +33,7 @@ class Signing {
     struct Request {
         crypto::VotingKey key;
         Bytes message;
-        Then then;
+        OnSigned then;
         consensus::RequestId request_id;  ///< null: not of the engine
         bool is_needed = true;
     };

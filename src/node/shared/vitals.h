@@ -12,14 +12,14 @@
 namespace holdfast::node {
 
 /// Why a node no longer takes part.
-enum class Leaving : uint8_t {
+enum class StopReason : uint8_t {
     no,
     requested,  ///< by its operator
     disk_full,
     failed,  ///< for any other reason
 };
 
-struct Vitals {
+struct MachineReport {
     static constexpr size_t text_bytes_max = 256;
 
     Height head;
@@ -28,18 +28,18 @@ struct Vitals {
     bool is_disk_low = false;
     uint64_t disk_lacking_bytes = 0;  ///< to free, until the node runs and no longer warns
     int64_t clock_ahead_ms = 0;       ///< of most members' clocks
-    Leaving leaving = Leaving::no;
+    StopReason leaving = StopReason::no;
     // The sender chooses these texts, so check them before they become a link or a command.
     std::string api;     ///< "https://host:port"; empty: it has no console
     std::string config;  ///< the file with its settings
     std::string data;    ///< its data folder
 
-    bool operator==(const Vitals&) const = default;
+    bool operator==(const MachineReport&) const = default;
 };
 
 /// A text that is too long is left out.
-Buffer encode_vitals(Vitals vitals);
+Buffer encode_machine_report(MachineReport machine_report);
 /// Null: another message, or a malformed one. Later programs may add fields at the end.
-std::optional<Vitals> decode_vitals(ByteView message);
+std::optional<MachineReport> decode_machine_report(ByteView message);
 
 }  // namespace holdfast::node

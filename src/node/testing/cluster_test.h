@@ -74,7 +74,7 @@ class NodeTest : public ::testing::Test {
     static bool is_about_certificates(const Buffer& bytes) {
         const auto message = decode_message(*bytes);
         return message && (std::holds_alternative<Attestations>(*message) ||
-                           std::holds_alternative<AttestationAgain>(*message) ||
+                           std::holds_alternative<AttestationRetry>(*message) ||
                            std::holds_alternative<chain::Certificate>(*message) ||
                            std::holds_alternative<Certificates>(*message));
     }

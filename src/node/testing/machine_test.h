@@ -15,7 +15,7 @@ struct Machine final : Events {
         EXPECT_TRUE(ledger::Ledger::create(store, genesis));
         EXPECT_TRUE(journal::Journal::create(
             device, {.genesis = chain::genesis_hash(genesis), .node = NodeId(id)},
-            journal::Birth::newborn, id));
+            journal::JoinMode::newborn, id));
     }
     void start(uint64_t blocks_kept = 0, Bootstrap bootstrap = {}) {
         lanes.clear();
@@ -64,7 +64,7 @@ struct Machine final : Events {
         membership = peers.members;
         followers = peers.followers;
     }
-    void on_turn(const chain::Recoveries& /*all*/, journal::Birth /*birth*/) override {
+    void on_turn(const chain::Recoveries& /*all*/, journal::JoinMode /*birth*/) override {
         is_to_start_again = true;
     }
     void on_stopped(const Error& reason) override { stopped = reason; }

@@ -118,7 +118,7 @@ void PrivateGroup::start_client(Machine& machine, Member& member) {
             script_.note(fmt::format("private node {} restarts after block {}", machine.id(),
                                      all.back().height));
             const Status done =
-                machine.apply_recovery({.recoveries = all}, journal::Birth::newborn);
+                machine.apply_recovery({.recoveries = all}, journal::JoinMode::newborn);
             if (!done) script_.violate("restart", "private: " + describe(done.error()));
         });
     };

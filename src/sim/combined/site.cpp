@@ -250,7 +250,7 @@ void Site::restart_from(const Backup& backup) {
         Machine& it = machine(ids.emplace_back(member.id));
         it.pieces_disk().clear();
         it.store_disk().restore(env::copy_of(*backup));
-        if (const Status done = it.apply_recovery(*restart, journal::Birth::newborn); !done)
+        if (const Status done = it.apply_recovery(*restart, journal::JoinMode::newborn); !done)
             return script_.violate("restart", describe(done.error()));
     }
     must_stay_ = {};

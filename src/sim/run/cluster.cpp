@@ -163,7 +163,7 @@ void Cluster::restart_from_backup() {
         const journal::Identity identity{
             .genesis = ledger::newest_instance(machine.store_disk(), this->id()), .node = id};
         const auto made = journal::Journal::create(machine.journal_disk(), identity,
-                                                   journal::Birth::newborn, random_.next() | 1);
+                                                   journal::JoinMode::newborn, random_.next() | 1);
         CHECK(made.has_value(), "sim: an empty folder takes a journal");
         start_later(id);
     }
@@ -227,7 +227,8 @@ Status Cluster::recover(std::vector<NodeId> left, const std::vector<NodeId>& los
     std::ranges::sort(left);
     members_ = left;
     for (const NodeId id : left)
-        if (auto done = machines_.at(id)->apply_recovery(recovery, journal::Birth::newborn); !done)
+        if (auto done = machines_.at(id)->apply_recovery(recovery, journal::JoinMode::newborn);
+            !done)
             watch_.violation("recovery",
                              fmt::format("node {} cannot recover: {}", id, describe(done.error())));
     return {};

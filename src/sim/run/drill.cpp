@@ -332,7 +332,8 @@ void Drill::lose_a_quorum() {
     for (const NodeId id : consulted) {
         if (id == consulted.front() || random_.chance(1, 2)) {
             ++recovered_count;
-            if (auto done = machine(id).apply_recovery(*recovery, journal::Birth::newborn); !done)
+            if (auto done = machine(id).apply_recovery(*recovery, journal::JoinMode::newborn);
+                !done)
                 violated(fmt::format("node {} cannot go on: {}", id, describe(done.error())));
         }
         come_back(id);

@@ -69,7 +69,7 @@ void ByzantineNode::add_versions(NodeId to, const Buffer& message, std::vector<B
         if (!other) return;
         if (auto* all = std::get_if<node::Attestations>(&*other))
             for (chain::Attestation& one : all->attestations) attest_another(one, version);
-        else if (auto* again = std::get_if<node::AttestationAgain>(&*other))
+        else if (auto* again = std::get_if<node::AttestationRetry>(&*other))
             attest_another(again->attestation, version);
         else if (!forge(*other, to))
             continue;
@@ -89,7 +89,7 @@ bool ByzantineNode::forge_node_message(node::Message& message) {
                        for (chain::Attestation& one : it.attestations)
                            if (random_.chance(1, 2)) forge(one);
                    },
-                   [&](node::AttestationAgain& it) { forge(it.attestation); },
+                   [&](node::AttestationRetry& it) { forge(it.attestation); },
                    [&](chain::Certificate& it) { forge(it); },
                    [&](node::Certificates& it) {
                        for (chain::Certificate& one : it.certificates)
@@ -117,7 +117,7 @@ bool ByzantineNode::forge_node_message(node::Message& message) {
                            key_.sign(chain::bytes_to_sign(it.range, genesis_));
                    },
                    // Claims to have every range, and then sends something else, or nothing.
-                   [&](node::Kept& it) { it.ranges.assign(it.ranges.size() + 1, 0xff); },
+                   [&](node::PieceInventory& it) { it.ranges.assign(it.ranges.size() + 1, 0xff); },
                    [&](node::PieceReply& it) {
                        if (it.bytes.empty() || random_.chance(1, 3)) return it.bytes.clear();
                        it.bytes[random_.below(it.bytes.size())] ^= 1;

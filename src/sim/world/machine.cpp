@@ -65,7 +65,7 @@ void Machine::install() {
     const bool made =
         ledger::Ledger::create(store_disk_, context_.genesis).has_value() &&
         journal::Journal::create(journal_disk_, {.genesis = context_.genesis_hash, .node = id_},
-                                 journal::Birth::newborn, random("birth").next() | 1)
+                                 journal::JoinMode::newborn, random("birth").next() | 1)
             .has_value();
     CHECK(made, "sim: an empty disk takes a ledger and a journal");
     store_disk_.flush();
@@ -83,7 +83,7 @@ void Machine::rejoin(bool with_store) {
     journal_disk_.clear();
     const auto made =
         journal::Journal::create(journal_disk_, {.genesis = context_.genesis_hash, .node = id_},
-                                 journal::Birth::rejoin, random("rejoin").next() | 1);
+                                 journal::JoinMode::rejoin, random("rejoin").next() | 1);
     CHECK(made.has_value(), "sim: an empty folder takes a journal");
     note_journal_lost();
 }
@@ -94,7 +94,7 @@ void Machine::renew_journal() {
     const Hash32 instance = ledger::newest_instance(store_disk_, context_.genesis_hash);
     const auto made =
         journal::Journal::create(journal_disk_, {.genesis = instance, .node = id_},
-                                 journal::Birth::newborn, random("journal").next() | 1);
+                                 journal::JoinMode::newborn, random("journal").next() | 1);
     CHECK(made.has_value(), "sim: an empty journal can be created");
 }
 
@@ -111,14 +111,14 @@ void Machine::lose_journal(bool with_store) {
     rejoin(with_store);
 }
 
-Status Machine::apply_recovery(const node::RecoveryPlan& recovery, journal::Birth birth) {
+Status Machine::apply_recovery(const node::RecoveryPlan& recovery, journal::JoinMode join_mode) {
     CHECK(!up(), "sim: a node is down while it recovers");
     TRY(node::apply_recovery(store_disk_, context_.genesis, recovery));
     store_disk_.flush();
     journal_disk_.clear();
     const auto made =
         journal::Journal::create(journal_disk_, {.genesis = recovery.newest().name(), .node = id_},
-                                 birth, random("turn").next() | 1);
+                                 join_mode, random("turn").next() | 1);
     CHECK(made.has_value(), "sim: an empty folder takes a journal");
     note_journal_lost();
     return {};

@@ -71,7 +71,7 @@ class Machine final : public Socket {
 
     /// Its operator or its program carries out a recovery of its ledger (node/members/recovery.h).
     /// The machine must be down.
-    Status apply_recovery(const node::RecoveryPlan& recovery, journal::Birth birth);
+    Status apply_recovery(const node::RecoveryPlan& recovery, journal::JoinMode join_mode);
 
     /// Creates keys, which it has from now on. The returned call reports them to the ledger.
     [[nodiscard]] Bytes create_keys();

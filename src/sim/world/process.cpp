@@ -307,16 +307,16 @@ void Process::on_peers(const node::PeerSet& peers) {
 }
 
 // As in production: closes the node, and opens it again.
-void Process::on_turn(const chain::Recoveries& all, journal::Birth birth) {
+void Process::on_turn(const chain::Recoveries& all, journal::JoinMode join_mode) {
     if (!kill_switch_.allow_effect()) return;
     const node::RecoveryPlan recovery{.recoveries = all, .tail_from = {}, .tail = {}};
     context_.schedule.at(context_.schedule.now(), machine_.random("turn").next(),
-                         [&machine = machine_, boot = boot_, recovery, birth] {
+                         [&machine = machine_, boot = boot_, recovery, join_mode] {
                              if (!machine.up() || machine.boots() != boot) return;
                              machine.die(Death::killed);
                              Status done;
                              if (!recovery.recoveries.empty())
-                                 done = machine.apply_recovery(recovery, birth);
+                                 done = machine.apply_recovery(recovery, join_mode);
                              if (!done)
                                  machine.context_.watch.stopped(machine.id(), done.error());
                              else if (!machine.up())
@@ -326,7 +326,7 @@ void Process::on_turn(const chain::Recoveries& all, journal::Birth birth) {
 
 // A node reads its keys when it is opened.
 void Process::on_own_keys(const chain::Member& /*self*/) {
-    if (named_key() != key_) on_turn({}, journal::Birth::newborn);
+    if (named_key() != key_) on_turn({}, journal::JoinMode::newborn);
 }
 
 void Process::on_stopped(const Error& reason) {

@@ -49,7 +49,7 @@ class Process final : public env::Transport, public env::Lanes, public node::Eve
     void on_rolled_back(const std::shared_ptr<const ledger::RolledBack>& taken) override;
     void on_peers(const node::PeerSet& peers) override;
     void on_stopped(const Error& reason) override;
-    void on_turn(const chain::Recoveries& all, journal::Birth birth) override;
+    void on_turn(const chain::Recoveries& all, journal::JoinMode join_mode) override;
     void on_own_keys(const chain::Member& self) override;
 
   private:
