@@ -259,8 +259,8 @@ TEST_F(Console, FindsEachChangeOnce) {
 }
 
 TEST(Events, HaveWordsAndSurviveAFile) {
-    for (uint8_t what = 0; what <= static_cast<uint8_t>(Happening::recurring); ++what) {
-        const Event event{.number = 9, .time_ms = 8, .what = Happening{what}, .args = {1, 2, 3}};
+    for (uint8_t what = 0; what <= static_cast<uint8_t>(EventType::recurring); ++what) {
+        const Event event{.number = 9, .time_ms = 8, .what = EventType{what}, .args = {1, 2, 3}};
         EXPECT_EQ(decoded<Event>(encoded(event)).value(), event);
         for (const std::string_view language : {"en", "zh"})
             EXPECT_FALSE(sentence_of(event, Texts::in(language)).contains('{'));

@@ -9,9 +9,9 @@
 
 namespace holdfast::console {
 
-const HappeningName& name_of(Happening what) {
+const EventTypeName& name_of(EventType what) {
     constexpr std::array<std::string_view, 3> count{"member", "inTouch", "members"};
-    static constexpr auto names = std::to_array<HappeningName>({
+    static constexpr auto names = std::to_array<EventTypeName>({
         {"node.started", {"block"}},
         {"node.stopped", {"block"}},
         {"node.disk_full", {"block"}, Level::stopped},
@@ -38,12 +38,12 @@ const HappeningName& name_of(Happening what) {
         {"archive.safe", {}},
         {"events.recurring", {}, Level::attention},
     });
-    static_assert(names.size() == static_cast<size_t>(Happening::recurring) + 1);
+    static_assert(names.size() == static_cast<size_t>(EventType::recurring) + 1);
     return names[static_cast<size_t>(what)];
 }
 
 std::string sentence_of(const Event& event, const Texts& texts) {
-    const HappeningName& name = name_of(event.what);
+    const EventTypeName& name = name_of(event.what);
     std::vector<std::string> values(name.args.size());
     for (size_t i = 0; i < values.size(); ++i)
         values[i] =
@@ -65,10 +65,10 @@ void EventFinder::follow(const Key& key, uint64_t value, Event event) {
     if (event.time_ms == 0) event.time_ms = subject.changed_ms;
     found_.push_back(event);
     if (is_spent() && !std::exchange(subject.is_recurring, true))
-        found_.push_back({.time_ms = now_ms_, .what = Happening::recurring});
+        found_.push_back({.time_ms = now_ms_, .what = EventType::recurring});
 }
 
-void EventFinder::follow(bool is_so, Happening begins, Happening ends, uint64_t arg) {
+void EventFinder::follow(bool is_so, EventType begins, EventType ends, uint64_t arg) {
     follow({begins, {}}, is_so ? 1 : 0, {.what = is_so ? begins : ends, .args = {arg}});
 }
 
@@ -81,31 +81,31 @@ void EventFinder::look_at_members(const node::NodeStatus& status,
                                   std::span<const Contact> contacts) {
     std::erase_if(subjects_, [&](const auto& one) {
         const NodeId id = one.first.second;
-        return id != NodeId{} && one.first.first != Happening::lie_proven &&
+        return id != NodeId{} && one.first.first != EventType::lie_proven &&
                status.members.find(id) == nullptr;
     });
     const uint64_t members = status.members.members.size();
     for (const chain::Member& member : status.members.members) {
         const NodeId id = member.id;
-        Event event{.what = Happening::member_back,
+        Event event{.what = EventType::member_back,
                     .args = {id.value, status.members_in_touch, members}};
         const auto missing = std::ranges::find(status.missing, id, &node::MissingMember::id);
         const bool is_away = missing != status.missing.end();
         if (is_away) {
             const Cause cause = cause_of(*missing, contacts);
             event.time_ms = missing->since_ms;
-            event.what = cause == Cause::disk_full ? Happening::member_disk_full
-                         : cause == Cause::stopped ? Happening::member_stopped
-                                                   : Happening::member_away;
+            event.what = cause == Cause::disk_full ? EventType::member_disk_full
+                         : cause == Cause::stopped ? EventType::member_stopped
+                                                   : EventType::member_away;
         }
-        follow({Happening::member_away, id}, is_away ? 1 : 0, event);
+        follow({EventType::member_away, id}, is_away ? 1 : 0, event);
     }
     for (const Contact& one : contacts) {
         if (!one.machine_report || status.members.find(one.id) == nullptr) continue;
         const bool is_low = one.machine_report->is_disk_low;
         follow(
-            {Happening::disk_low, one.id}, is_low ? 1 : 0,
-            {.what = is_low ? Happening::disk_low : Happening::disk_freed, .args = {one.id.value}});
+            {EventType::disk_low, one.id}, is_low ? 1 : 0,
+            {.what = is_low ? EventType::disk_low : EventType::disk_freed, .args = {one.id.value}});
     }
 }
 
@@ -114,21 +114,21 @@ void EventFinder::look_at_ledger(const node::NodeStatus& status,
     // With bft, the leader changes with each block.
     const bool is_elected = status.engine == "raft" || status.engine == "paxos";
     if (const auto leader = status.agreement.leader; is_elected && leader)
-        follow({Happening::leader, {}}, leader->value,
-               {.what = Happening::leader, .args = {leader->value}});
-    follow_changes({Happening::members_changed, {}}, status.members.epoch,
-                   {.what = Happening::members_changed, .args = {status.members.members.size()}});
-    follow_changes({Happening::rules_changed, {}}, status.rules.number,
-                   {.what = Happening::rules_changed, .args = {status.rules.number}});
+        follow({EventType::leader, {}}, leader->value,
+               {.what = EventType::leader, .args = {leader->value}});
+    follow_changes({EventType::members_changed, {}}, status.members.epoch,
+                   {.what = EventType::members_changed, .args = {status.members.members.size()}});
+    follow_changes({EventType::rules_changed, {}}, status.rules.number,
+                   {.what = EventType::rules_changed, .args = {status.rules.number}});
     std::erase_if(subjects_, [&](const auto& one) {
-        return one.first.first == Happening::lie_proven && !lies.contains(one.first.second);
+        return one.first.first == EventType::lie_proven && !lies.contains(one.first.second);
     });
     for (const auto& [id, count] : lies) {
-        const Key key{Happening::lie_proven, id};
+        const Key key{EventType::lie_proven, id};
         // The ledger may forget old lies.
         if (const auto known = subjects_.find(key); known != subjects_.end())
             known->second.noted = std::min(known->second.noted, count);
-        follow_changes(key, count, {.what = Happening::lie_proven, .args = {id.value}});
+        follow_changes(key, count, {.what = EventType::lie_proven, .args = {id.value}});
     }
 }
 
@@ -141,15 +141,15 @@ std::vector<Event> EventFinder::look(const node::NodeStatus& status,
     now_ms_ = status.clock_ms;
     look_at_members(status, contacts);
     const uint64_t head = status.head.value;
-    follow(!status.has_quorum, Happening::quorum_lost, Happening::quorum_back, head);
+    follow(!status.has_quorum, EventType::quorum_lost, EventType::quorum_back, head);
     look_at_ledger(status, lies);
-    follow(status.state == node::NodeState::syncing, Happening::catching_up, Happening::caught_up,
+    follow(status.state == node::NodeState::syncing, EventType::catching_up, EventType::caught_up,
            head);
-    follow(is_clock_wrong(status.clock_ahead_ms), Happening::clock_off, Happening::clock_right,
+    follow(is_clock_wrong(status.clock_ahead_ms), EventType::clock_off, EventType::clock_right,
            static_cast<uint64_t>(std::abs(status.clock_ahead_ms)));
-    follow(!status.sheds.empty(), Happening::overloaded, Happening::relieved);
-    follow(status.archive.at_risk + status.archive.out_of_reach != 0, Happening::archive_at_risk,
-           Happening::archive_safe);
+    follow(!status.sheds.empty(), EventType::overloaded, EventType::relieved);
+    follow(status.archive.at_risk + status.archive.out_of_reach != 0, EventType::archive_at_risk,
+           EventType::archive_safe);
     return std::exchange(found_, {});
 }
 

@@ -14,7 +14,7 @@ namespace holdfast::console {
 inline constexpr size_t events_max = 500;
 
 /// Files contain these numbers, so new ones come last.
-enum class Happening : uint8_t {
+enum class EventType : uint8_t {
     node_started,
     node_stopped,
     node_disk_full,
@@ -45,21 +45,21 @@ enum class Happening : uint8_t {
 struct Event {
     uint64_t number = 0;  ///< counts the events of this node, from 1
     WallMillis time_ms = 0;
-    Happening what = Happening::node_started;
+    EventType what = EventType::node_started;
     std::array<uint64_t, 3> args{};
     bool operator==(const Event&) const = default;
 };
 void fields(auto& codec, Like<Event> auto& it) {
     codec(it.number, it.time_ms, it.args[0], it.args[1], it.args[2]);
-    codec.one_of(it.what, Happening::node_started, Happening::recurring);
+    codec.one_of(it.what, EventType::node_started, EventType::recurring);
 }
 
-struct HappeningName {
+struct EventTypeName {
     std::string_view code;
     std::array<std::string_view, 3> args;  ///< empty: not used
     Level level = Level::well;
 };
-const HappeningName& name_of(Happening what);
+const EventTypeName& name_of(EventType what);
 std::string sentence_of(const Event& event, const Texts& texts);
 
 /// Finds events by comparing each status of a node with the one before. One subject, such as a
@@ -82,13 +82,13 @@ class EventFinder {
         bool is_recurring = false;
     };
     /// The event that begins a state, and the member that it is about, if any.
-    using Key = std::pair<Happening, NodeId>;
+    using Key = std::pair<EventType, NodeId>;
 
     void look_at_members(const node::NodeStatus& status, std::span<const Contact> contacts);
     void look_at_ledger(const node::NodeStatus& status, const std::map<NodeId, uint64_t>& lies);
     /// Notes `event` if `value` is not the noted one, and the subject may have another event.
     void follow(const Key& key, uint64_t value, Event event);
-    void follow(bool is_so, Happening begins, Happening ends, uint64_t arg = 0);
+    void follow(bool is_so, EventType begins, EventType ends, uint64_t arg = 0);
     /// The same, but the first value is no event.
     void follow_changes(const Key& key, uint64_t value, const Event& event);
 

@@ -30,7 +30,7 @@ void Sample::add(const Sample& other) {
     lacked_quorum = lacked_quorum || other.lacked_quorum;
 }
 
-std::vector<Sample> in_steps(const std::deque<Sample>& all, const Steps& steps) {
+std::vector<Sample> in_steps(const std::deque<Sample>& all, const TimeBuckets& steps) {
     std::vector<Sample> joined(steps.count);
     for (size_t i = 0; i < steps.count; ++i) joined[i].time_ms = steps.from_ms + i * steps.step_ms;
     for (const Sample& one : all)

@@ -44,12 +44,12 @@ void fields(auto& codec, Like<Sample> auto& it) {
 }
 
 /// Consecutive times of equal length.
-struct Steps {
+struct TimeBuckets {
     WallMillis from_ms = 0;
     uint64_t step_ms = sample_ms;
     size_t count = 0;
 };
 /// One sample for each step. `all` may have any order, since clocks can be set back.
-std::vector<Sample> in_steps(const std::deque<Sample>& all, const Steps& steps);
+std::vector<Sample> in_steps(const std::deque<Sample>& all, const TimeBuckets& steps);
 
 }  // namespace holdfast::console

@@ -12,7 +12,7 @@
 namespace holdfast::console {
 
 /// What a node has kept of its past.
-struct Past {
+struct NodeHistory {
     WallMillis until_ms = 0;    ///< where the newest sample ends
     std::vector<Sample> steps;  ///< of the range that the query names (plots.h)
     std::vector<Event> events;  ///< the oldest first
@@ -29,14 +29,14 @@ struct PageFacts {
     std::string api;      ///< "host:port" where the browser has reached this node
     std::vector<Contact> contacts;
     bool is_for_reader = true;  ///< false: no addresses, no names of files, and no past
-    std::optional<Past> past = {};
+    std::optional<NodeHistory> past = {};
 };
 struct HealthPage {
     std::string html;    ///< a whole document
     std::string policy;  ///< plain_policy, but the page may ask the other nodes if they are there
 };
 HealthPage health_page(const PageFacts& facts, const Texts& texts, const Links& links);
-/// Only those parts of a query that change the page. `until_ms`: as in Past.
+/// Only those parts of a query that change the page. `until_ms`: as in NodeHistory.
 std::string health_query(const Links& links, bool keeps_pass, WallMillis until_ms);
 
 /// For a browser at the operator's listener that has not shown the console's key.

@@ -199,7 +199,7 @@ class Plot {
 
 }  // namespace
 
-Steps PlotRange::steps(WallMillis until_ms) const {
+TimeBuckets PlotRange::steps(WallMillis until_ms) const {
     const uint64_t end = std::max<uint64_t>((until_ms + step_ms - 1) / step_ms, count);
     return {.from_ms = (end - count) * step_ms, .step_ms = step_ms, .count = count};
 }

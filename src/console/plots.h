@@ -16,7 +16,7 @@ struct PlotRange {
     size_t count = 0;
 
     /// Those that end with the step in which the samples before `until_ms` are.
-    [[nodiscard]] Steps steps(WallMillis until_ms) const;
+    [[nodiscard]] TimeBuckets steps(WallMillis until_ms) const;
 };
 inline constexpr std::array plot_ranges{
     PlotRange{"minutes", sample_ms, 60}, PlotRange{"hour", 60'000, 60},

@@ -54,7 +54,7 @@ RpcResult reset(const Request& request) {
     if (field == nullptr && wish != nullptr && wish->is_object() &&
         (wish->get_object().contains("jsonRpcUrl") || wish->get_object().contains("blockNumber")))
         field = wish;
-    fork::Forking* forking = request.context.forking;
+    fork::ForkContext* forking = request.context.forking;
     fork::RemotePtr remote;
     if (field != nullptr && field->is_object()) {
         fork::Options options = forking != nullptr ? forking->options : fork::Options{};

@@ -13,8 +13,8 @@ namespace holdfast::dev {
 struct DevContext {
     Network& network;
     Wallet wallet;
-    Hash32 instance;                   ///< random; changes with each start and reset
-    fork::Forking* forking = nullptr;  ///< null: it cannot continue from another network
+    Hash32 instance;                       ///< random; changes with each start and reset
+    fork::ForkContext* forking = nullptr;  ///< null: it cannot continue from another network
 };
 
 struct Request {

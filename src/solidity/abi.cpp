@@ -99,14 +99,14 @@ void complete(Entry& entry) {
     entry.id = crypto::keccak256(view_of(entry.signature()));
 }
 
-std::optional<Sort> sort_named(std::string_view name) {
-    if (name == "function") return Sort::function;
-    if (name == "event") return Sort::event;
-    if (name == "error") return Sort::error;
+std::optional<AbiEntryKind> sort_named(std::string_view name) {
+    if (name == "function") return AbiEntryKind::function;
+    if (name == "event") return AbiEntryKind::event;
+    if (name == "error") return AbiEntryKind::error;
     return std::nullopt;
 }
 
-std::optional<Entry> read_entry(Sort sort, const json::value& value) {
+std::optional<Entry> read_entry(AbiEntryKind sort, const json::value& value) {
     Entry entry;
     entry.sort = sort;
     entry.name = text_at(value, "name");

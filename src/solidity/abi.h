@@ -39,10 +39,10 @@ struct Type {
     size_t head_bytes = word_bytes;
 };
 
-enum class Sort : uint8_t { function, event, error };
+enum class AbiEntryKind : uint8_t { function, event, error };
 
 struct Entry {
-    Sort sort = Sort::function;
+    AbiEntryKind sort = AbiEntryKind::function;
     std::string name;
     std::vector<Type> types;  ///< the first one is the tuple of all parameters
     Hash32 id;                ///< the hash of the signature
@@ -84,7 +84,7 @@ class Abi {
     [[nodiscard]] const std::vector<Entry>& entries() const { return entries_; }
 
   private:
-    [[nodiscard]] std::optional<Decoded> selected(Sort sort, ByteView data) const;
+    [[nodiscard]] std::optional<Decoded> selected(AbiEntryKind sort, ByteView data) const;
 
     std::vector<Entry> entries_;
 };

@@ -132,7 +132,7 @@ class Decoder {
 
 }  // namespace
 
-std::optional<Decoded> Abi::selected(Sort sort, ByteView data) const {
+std::optional<Decoded> Abi::selected(AbiEntryKind sort, ByteView data) const {
     if (data.size() < selector_bytes) return std::nullopt;
     for (const Entry& entry : entries_)
         if (entry.sort == sort &&
@@ -142,18 +142,18 @@ std::optional<Decoded> Abi::selected(Sort sort, ByteView data) const {
 }
 
 std::optional<Decoded> Abi::call(ByteView data) const {
-    return selected(Sort::function, data);
+    return selected(AbiEntryKind::function, data);
 }
 
 std::optional<Decoded> Abi::error(ByteView data) const {
-    return selected(Sort::error, data);
+    return selected(AbiEntryKind::error, data);
 }
 
 // Two events can have one signature, and differ in what is indexed.
 std::optional<Decoded> Abi::event(std::span<const Hash32> topics, ByteView data) const {
     if (topics.empty()) return std::nullopt;
     for (const Entry& entry : entries_) {
-        if (entry.sort != Sort::event || entry.id != topics.front()) continue;
+        if (entry.sort != AbiEntryKind::event || entry.id != topics.front()) continue;
         if (auto decoded = Decoder(entry).run(topics.subspan(1), data)) return decoded;
     }
     return std::nullopt;

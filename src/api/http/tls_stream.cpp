@@ -35,7 +35,7 @@ class TlsPipe : public std::enable_shared_from_this<TlsPipe> {
         SSL_set_bio(ssl.get(), in, out);
     }
 
-    void handshake(const TlsStream::Pace& pace, Done done);
+    void handshake(const TlsStream::StepScheduler& pace, Done done);
     void read(asio::mutable_buffer into, Done done, bool is_in_handler);
     void write(std::string_view plain, Done done);
     void end() {
@@ -88,7 +88,7 @@ std::string failure_of(const SSL* ssl) {
 // Not a recursion: each step but the first runs in the handler of a read.
 // NOLINTBEGIN(misc-no-recursion)
 
-void TlsPipe::handshake(const TlsStream::Pace& pace, Done done) {
+void TlsPipe::handshake(const TlsStream::StepScheduler& pace, Done done) {
     ERR_clear_error();
     const int result = SSL_do_handshake(ssl.get());
     if (result != 1 && SSL_get_error(ssl.get(), result) != SSL_ERROR_WANT_READ)
@@ -229,7 +229,7 @@ std::string TlsStream::failure() const {
     return pipe_ == nullptr ? "" : pipe_->failure;
 }
 
-void TlsStream::handshake(TlsSession session, const Pace& pace, Done done) {
+void TlsStream::handshake(TlsSession session, const StepScheduler& pace, Done done) {
     pipe_ = std::make_shared<TlsPipe>(std::move(tcp_), std::move(session));
     pipe_->handshake(pace, std::move(done));
 }

@@ -48,7 +48,7 @@ class TlsStream {
     using Done = std::move_only_function<void(Error, size_t)>;
     using Step = std::move_only_function<void()>;
     /// Runs a step of a handshake, now or later.
-    using Pace = std::function<void(Step)>;
+    using StepScheduler = std::function<void(Step)>;
 
     explicit TlsStream(boost::asio::ip::tcp::socket socket) : tcp_(std::move(socket)) {}
     explicit TlsStream(boost::asio::io_context& io) : tcp_(io) {}
@@ -60,7 +60,7 @@ class TlsStream {
     /// Whether the other side is on this machine. No packet from elsewhere can have such a sender.
     [[nodiscard]] bool is_local() const;
     /// Call it once, on a connected stream without pending operations. `done` has no size.
-    void handshake(TlsSession session, const Pace& pace, Done done);
+    void handshake(TlsSession session, const StepScheduler& pace, Done done);
     /// Null: this connection has no TLS.
     [[nodiscard]] SSL* tls() const;
     /// Why the handshake failed.

@@ -7,7 +7,7 @@
 namespace holdfast::api {
 
 /// What the client has chosen. `transaction` has all that needs no default.
-struct ToFill {
+struct TransactionArgs {
     std::optional<Address> from;
     chain::Transaction transaction;
     std::optional<uint64_t> nonce, type;
@@ -16,9 +16,9 @@ struct ToFill {
 };
 
 /// Reads parameter 0.
-std::expected<ToFill, RpcError> read_to_fill(const Params& params, uint64_t chain_id);
+std::expected<TransactionArgs, RpcError> read_to_fill(const Params& params, uint64_t chain_id);
 /// Sets type and fees. Twice the base fee leaves room for several full blocks. [geth
 /// internal/ethapi]
-void fill_fees(ToFill& fill, const U256& base_fee, const U256& usual_tip);
+void fill_fees(TransactionArgs& fill, const U256& base_fee, const U256& usual_tip);
 
 }  // namespace holdfast::api

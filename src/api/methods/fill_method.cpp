@@ -16,16 +16,16 @@ namespace {
 
 using chain::TxType;
 
-bool names_type(const ToFill& fill, TxType type) {
+bool names_type(const TransactionArgs& fill, TxType type) {
     return fill.type == static_cast<uint64_t>(type);
 }
 
-bool has_one_price(const ToFill& fill) {
+bool has_one_price(const TransactionArgs& fill) {
     return names_type(fill, TxType::legacy) || names_type(fill, TxType::access_list) ||
            (!fill.type && fill.price);
 }
 
-std::string refusal_of_type(const ToFill& fill, const ledger::Call& call) {
+std::string refusal_of_type(const TransactionArgs& fill, const ledger::Call& call) {
     if (names_type(fill, TxType::blob) || fill.type > static_cast<uint64_t>(TxType::set_code))
         return fmt::format("type: {} is not supported", *fill.type);
     if (call.authorizations.empty() || !has_one_price(fill)) return {};
@@ -35,12 +35,12 @@ std::string refusal_of_type(const ToFill& fill, const ledger::Call& call) {
 
 }  // namespace
 
-std::expected<ToFill, RpcError> read_to_fill(const Params& params, uint64_t chain_id) {
+std::expected<TransactionArgs, RpcError> read_to_fill(const Params& params, uint64_t chain_id) {
     auto request = params.call(0, chain_id);
     if (!request) return std::unexpected(request.error());
     const boost::json::object& object = params.at(0)->get_object();
     const ledger::Call& requested = request->call;
-    ToFill fill;
+    TransactionArgs fill;
     if (request->has_from) fill.from = requested.from;
     std::string problem;
     const auto read = scalar::field_reader(object, problem);
@@ -67,7 +67,7 @@ std::expected<ToFill, RpcError> read_to_fill(const Params& params, uint64_t chai
     return fill;
 }
 
-void fill_fees(ToFill& fill, const U256& base_fee, const U256& usual_tip) {
+void fill_fees(TransactionArgs& fill, const U256& base_fee, const U256& usual_tip) {
     chain::Transaction& transaction = fill.transaction;
     if (has_one_price(fill)) {
         const bool has_list =
@@ -107,7 +107,7 @@ Bytes encode_unsigned(const chain::Transaction& transaction) {
 }
 
 RpcResult filled(Service& service, const Call& call, const ledger::LedgerView& reader,
-                 ToFill fill) {
+                 TransactionArgs fill) {
     fill_fees(fill, upcoming_base_fee(service, reader, reader.head()).value_or(U256{}),
               suggested_tip(service.backend().genesis()));
     if (fill.transaction.gas_limit == 0) {

@@ -65,7 +65,7 @@ RpcResult subscribe(Service& service, const Call& call) {
         return rpc_fail(
             rpc_code::invalid_params,
             fmt::format("no \"{}\" subscription in eth namespace", topic->substr(0, 32)));
-    Subject subject{.topic = known->topic, .logs = {}, .transactions = {}};
+    SubscriptionSpec subject{.topic = known->topic, .logs = {}, .transactions = {}};
     if (known->topic == Topic::logs) {
         auto wanted = call.params().log_filter(1);
         if (!wanted) return std::unexpected(wanted.error());

@@ -13,7 +13,7 @@ constexpr uint64_t otterscan_level = 8;  ///< of the supported methods
 constexpr uint64_t page_transactions_max = 255;
 constexpr size_t selector_bytes = 4;
 
-using CalledList = std::vector<CallTracer::Seen>;
+using CalledList = std::vector<CallTracer::CallFrame>;
 
 /// All calls in the transaction that parameter 0 names.
 std::expected<CalledList, RpcError> calls_within(Service& service, const Call& call,
@@ -29,12 +29,12 @@ std::expected<CalledList, RpcError> calls_within(Service& service, const Call& c
     return tracer.finish();
 }
 
-bool runs_natively(const CallTracer::Seen& call) {
+bool runs_natively(const CallTracer::CallFrame& call) {
     return call.to && evm::find_precompile(*call.to, evm::Revision::osaka) != nullptr;
 }
 
 /// Otterscan's number for the operation; null if the call moves no money.
-std::optional<uint64_t> operation_of(const CallTracer::Seen& call) {
+std::optional<uint64_t> operation_of(const CallTracer::CallFrame& call) {
     if (call.type == "SELFDESTRUCT") return 1;
     if (call.type == "CREATE") return 2;
     if (call.type == "CREATE2") return 3;
@@ -104,7 +104,7 @@ RpcResult internal_operations(Service& service, const Call& call,
     if (!calls) return std::unexpected(calls.error());
     JsonOut out;
     out.array();
-    for (const CallTracer::Seen& one : *calls) {
+    for (const CallTracer::CallFrame& one : *calls) {
         const auto operation = operation_of(one);
         // Reverted operations are left out.
         if (one.depth == 0 || one.is_undone || !operation) continue;
@@ -128,7 +128,7 @@ RpcResult trace_calls(Service& service, const Call& call, const ledger::LedgerVi
     if (!calls) return std::unexpected(calls.error());
     JsonOut out;
     out.array();
-    for (const CallTracer::Seen& one : *calls) {
+    for (const CallTracer::CallFrame& one : *calls) {
         if (runs_natively(one)) continue;
         out.object().key("type").text(one.type).key("depth").number(uint64_t{one.depth});
         out.key("from").data(one.from).key("to").data(one.to.value_or(Address{})).key("value");

@@ -135,7 +135,7 @@ RpcResult creator_within(Service& service, const ledger::LedgerView& reader, Hei
     for (const auto& transaction : (*replay)->block().transactions) {
         CallTracer tracer({});
         (*replay)->next(&tracer);
-        for (const CallTracer::Seen& call : tracer.finish())
+        for (const CallTracer::CallFrame& call : tracer.finish())
             if (call.type.starts_with("CREATE") && call.to == contract && !call.is_undone)
                 return hash_and_creator(transaction->hash, call.from);
     }

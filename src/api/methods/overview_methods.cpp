@@ -128,7 +128,7 @@ RpcResult method::history(Service& service, const Call& call,
     if (!step) return std::unexpected(step.error());
     if (*step == 0 || *step % console::sample_ms != 0 || *step > step_max_ms)
         return bad_param(1, "the step is a multiple of 10000 milliseconds, and at most a day");
-    const console::Steps steps{
+    const console::TimeBuckets steps{
         .from_ms = *from - *from % *step, .step_ms = *step, .count = history_steps_max};
     if (steps.from_ms > UINT64_MAX - history_steps_max * *step)
         return bad_param(0, "a time in milliseconds since 1970");
@@ -149,7 +149,7 @@ RpcResult method::events(Service& service, const Call& call, const ledger::Ledge
     out.object().key("events").array();
     for (const console::Event& event :
          telemetry ? telemetry->events_after(*after) : std::vector<console::Event>{}) {
-        const console::HappeningName& name = name_of(event.what);
+        const console::EventTypeName& name = name_of(event.what);
         out.object().key("number").number(event.number).key("timeMs").number(event.time_ms);
         out.key("code").text(name.code).key("args").object();
         for (size_t i = 0; i < name.args.size() && !name.args[i].empty(); ++i)

@@ -27,7 +27,7 @@ struct CallFilter {
     bool needs_both = false;
     uint64_t after = 0, count = UINT64_MAX;
 
-    [[nodiscard]] bool matches(const CallTracer::Seen& call) const {
+    [[nodiscard]] bool matches(const CallTracer::CallFrame& call) const {
         const bool is_from = senders.contains(call.from);
         const bool is_to = call.to && receivers.contains(*call.to);
         if (senders.empty()) return receivers.empty() || is_to;
@@ -54,7 +54,7 @@ std::string read_addresses(const json::object& object, std::string_view name,
 std::string read_filter(const json::object& object, CallFilter& filter) {
     std::string problem = scalar::check_names(
         object, {"fromBlock", "toBlock", "fromAddress", "toAddress", "after", "count", "mode"},
-        scalar::Others::refused);
+        scalar::UnknownFields::refused);
     const auto read = scalar::field_reader(object, problem);
     read("fromBlock", &scalar::block, filter.from);
     read("toBlock", &scalar::block, filter.to);

@@ -7,7 +7,7 @@
 namespace holdfast::api {
 
 struct TracedCalls {
-    const std::vector<CallTracer::Seen>& calls;
+    const std::vector<CallTracer::CallFrame>& calls;
     const TracedTransaction& where;
 };
 

@@ -233,7 +233,7 @@ void Exchange::read(const Call& call, ReadMethod method, const Method& row) {
         if (self->is_full()) return rpc_fail(rpc_code::server_error, too_large);
         return method(*self->service_, call, reader);
     };
-    Service::Reading reading = [call,
+    Service::ReadJob reading = [call,
                                 run](const ledger::LedgerView& reader) -> Service::Completion {
         if (call.is_over()) return [call] { call.reply(rpc_fail(abandoned_error())); };
         return [call, rpc_result = run(reader)] { call.reply(rpc_result); };

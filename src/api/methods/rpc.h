@@ -155,7 +155,7 @@ class Exchange final : public PendingRequests, public std::enable_shared_from_th
     std::atomic<size_t> remaining_{0};
     std::atomic<size_t> response_bytes_{0};
     Instant started_;
-    Service::Live::iterator place_;
+    Service::ActiveExchanges::iterator place_;
 };
 
 }  // namespace holdfast::api

@@ -116,7 +116,7 @@ std::expected<ledger::BlockToSimulate, RpcError> read_simulated_block(const json
     if (!value.is_object()) return bad_param(0, "blockStateCalls: expected objects");
     const json::object& object = value.get_object();
     if (const std::string problem = scalar::check_names(
-            object, {"blockOverrides", "stateOverrides", "calls"}, scalar::Others::refused);
+            object, {"blockOverrides", "stateOverrides", "calls"}, scalar::UnknownFields::refused);
         !problem.empty())
         return bad_param(0, "blockStateCalls: " + problem);
     ledger::BlockToSimulate result;
@@ -154,7 +154,7 @@ std::expected<SimulationRequest, RpcError> read_simulation_of_blocks(const Call&
     bool is_whole = false;
     std::string problem = scalar::check_names(
         object, {"blockStateCalls", "traceTransfers", "validation", "returnFullTransactions"},
-        scalar::Others::refused);
+        scalar::UnknownFields::refused);
     for (const auto& [name, flag] : {std::pair{"traceTransfers", &requested.rules.logs_payments},
                                      {"validation", &requested.rules.validates},
                                      {"returnFullTransactions", &is_whole}})

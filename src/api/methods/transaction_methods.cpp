@@ -24,7 +24,7 @@ void send_raw_transaction_sync(Service& service, const Call& call) {
     if (const auto wanted = call.params().quantity(1); wanted && *wanted > 0)
         timeout_ms = std::min(timeout_ms, *wanted);
     send_and_wait(service, std::move(*raw), service.now() + std::chrono::milliseconds(timeout_ms),
-                  [call, weak = service.weak_from_this()](const Awaited& awaited) {
+                  [call, weak = service.weak_from_this()](const ReceiptWait& awaited) {
                       const auto self = weak.lock();
                       if (!awaited.receipt || !call.caller().refusal || self == nullptr)
                           return call.reply(awaited.receipt);

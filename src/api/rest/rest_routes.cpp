@@ -225,7 +225,7 @@ RestResponse pending_response(const Hash32& hash) {
     return {.status = 202, .body = out.end_object().take()};
 }
 
-RestResponse response_after_wait(Service& service, const Awaited& awaited, bool may_read) {
+RestResponse response_after_wait(Service& service, const ReceiptWait& awaited, bool may_read) {
     if (awaited.receipt) {
         const auto placed =
             service.blocks().load_transaction(service.backend().reader(), awaited.hash);
@@ -250,7 +250,7 @@ void post_transaction(Service& service, const RestRequest& request, std::string_
     const auto until = std::chrono::milliseconds(service.config().request_timeout_ms);
     send_and_wait(service, std::move(body->raw), service.now() + until,
                   [weak = service.weak_from_this(), reply,
-                   may_read = !request.caller.refusal](const Awaited& awaited) {
+                   may_read = !request.caller.refusal](const ReceiptWait& awaited) {
                       if (const auto self = weak.lock())
                           reply(response_after_wait(*self, awaited, may_read));
                   });

@@ -58,7 +58,7 @@ void Telemetry::set_lies(std::map<NodeId, uint64_t> lies) {
     lies_ = std::move(lies);
 }
 
-std::vector<console::Sample> Telemetry::history(const console::Steps& steps) const {
+std::vector<console::Sample> Telemetry::history(const console::TimeBuckets& steps) const {
     const MutexLock lock(samples_mutex_);
     take_fresh();
     return console::in_steps(samples_, steps);
@@ -82,7 +82,7 @@ std::map<NodeId, uint64_t> Telemetry::lies() const {
     return lies_;
 }
 
-console::Past Telemetry::past(const console::PlotRange& range) {
+console::NodeHistory Telemetry::past(const console::PlotRange& range) {
     UniqueLock lock(mutex_);
     const WallMillis until_ms = until_ms_;
     std::vector<console::Sample> steps = steps_[range.name];

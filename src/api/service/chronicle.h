@@ -19,8 +19,8 @@ class Telemetry {
 
     [[nodiscard]] ReceiptTimes& receipts() { return receipts_; }
     /// On the loop's thread only.
-    [[nodiscard]] Recent<console::HealthPage>& pages() { return pages_; }
-    [[nodiscard]] Recent<std::string>& overviews() { return overviews_; }
+    [[nodiscard]] ResponseCache<console::HealthPage>& pages() { return pages_; }
+    [[nodiscard]] ResponseCache<std::string>& overviews() { return overviews_; }
 
     void add(const console::Sample& sample);
     /// No sample before this time will follow.
@@ -32,21 +32,21 @@ class Telemetry {
     void forget_peers(const std::function<bool(NodeId)>& is_gone);
     void set_lies(std::map<NodeId, uint64_t> lies);
 
-    [[nodiscard]] std::vector<console::Sample> history(const console::Steps& steps) const;
+    [[nodiscard]] std::vector<console::Sample> history(const console::TimeBuckets& steps) const;
     /// Those with a higher number, the oldest first.
     [[nodiscard]] std::vector<console::Event> events_after(uint64_t number) const;
     /// By ascending id, and without the errors of connections.
     [[nodiscard]] std::vector<console::Contact> contacts() const;
     [[nodiscard]] std::map<NodeId, uint64_t> lies() const;
-    [[nodiscard]] console::Past past(const console::PlotRange& range);
+    [[nodiscard]] console::NodeHistory past(const console::PlotRange& range);
 
   private:
     /// Moves the fresh samples to the others.
     void take_fresh() const REQUIRES(samples_mutex_);
 
     ReceiptTimes receipts_;
-    Recent<console::HealthPage> pages_;
-    Recent<std::string> overviews_;
+    ResponseCache<console::HealthPage> pages_;
+    ResponseCache<std::string> overviews_;
     /// Clients hold it while they read a week, so the node's own threads never wait for it.
     mutable Mutex samples_mutex_;
     mutable std::deque<console::Sample> samples_ GUARDED_BY(samples_mutex_);

@@ -15,7 +15,7 @@ constexpr Duration filter_sweep_interval = 1s;
 /// For all connections together: comparing a block with so many takes about a millisecond.
 constexpr size_t filter_terms_max = 100'000;
 
-size_t terms_in(const Subject& subject) {
+size_t terms_in(const SubscriptionSpec& subject) {
     size_t terms = subject.logs.addresses.size() + subject.transactions.size();
     for (const auto& any_of : subject.logs.topics) terms += any_of.size();
     return terms;
@@ -67,10 +67,10 @@ void Hub::notify_waiters(const Hash32& hash, const RpcResult& response) {
     for (const ReceiptWaiter& waiter : notified) waiter(response);
 }
 
-RpcResult Hub::subscribe(Subject subject, const std::shared_ptr<Subscriber>& subscriber) {
+RpcResult Hub::subscribe(SubscriptionSpec subject, const std::shared_ptr<Subscriber>& subscriber) {
     if (subscriber->held >= held_max_) return too_many("subscriptions", held_max_);
     // They are the largest notices, and the same for each subscription.
-    const auto wants_all_receipts = [](const Subject& one) {
+    const auto wants_all_receipts = [](const SubscriptionSpec& one) {
         return one.topic == Topic::receipts && one.transactions.empty();
     };
     if (wants_all_receipts(subject) && std::ranges::any_of(subscriptions_, [&](const auto& entry) {

@@ -36,7 +36,7 @@ class Subscriber {
 enum class Topic : uint8_t { new_heads, logs, pending_transactions, receipts, syncing };
 
 /// What a subscription is about.
-struct Subject {
+struct SubscriptionSpec {
     Topic topic = Topic::new_heads;
     LogFilter logs;
     std::set<Hash32> transactions;  ///< those with wanted receipts; empty: all
@@ -72,7 +72,7 @@ class Hub {
     void stop_waiting(const Hash32& hash, uint64_t number);
 
     /// Returns the subscription's id. Errors: too many.
-    RpcResult subscribe(Subject subject, const std::shared_ptr<Subscriber>& subscriber);
+    RpcResult subscribe(SubscriptionSpec subject, const std::shared_ptr<Subscriber>& subscriber);
     bool unsubscribe(const std::string& id, const Subscriber& subscriber);
     /// Removes everything of a closed connection.
     void drop(const Subscriber& subscriber);
@@ -116,7 +116,7 @@ class Hub {
         std::multimap<Instant, Hash32>::iterator deadline;
     };
     struct Subscription {
-        Subject subject;
+        SubscriptionSpec subject;
         BloomQuery blooms;  ///< of its logs
         std::weak_ptr<Subscriber> subscriber;
         const Subscriber* key;

@@ -21,7 +21,7 @@ Error no_pass(std::string_view why) {
 
 // Each change of rights has a log. If a block does not follow the last one, blocks were rolled back
 // or skipped by a snapshot, and their changes are unknown.
-void Readers::on_block(const chain::Header& header) {
+void ReaderAuth::on_block(const chain::Header& header) {
     static const BloomQuery rights({.addresses = {ledger::rights_address()},
                                     .topics = {},
                                     .block_hash = {},
@@ -33,7 +33,7 @@ void Readers::on_block(const chain::Header& header) {
     if (!follows || rights.may_match(header.logs_bloom)) ++changes_;
 }
 
-void Readers::look() {
+void ReaderAuth::look() {
     // Set first, so that later changes cause another look-up.
     seen_ = changes_;
     const ledger::LedgerView reader = backend_.reader();
@@ -42,7 +42,7 @@ void Readers::look() {
     are_required_ = (demanded & ledger::reader_role) != 0;
 }
 
-Readers::Account* Readers::account_of(std::string_view token) {
+ReaderAuth::Account* ReaderAuth::account_of(std::string_view token) {
     if (const auto known = accounts_.find(token); known != accounts_.end()) return &known->second;
     const auto pass = pass_from(token);
     const auto signer = pass ? signer_of(*pass, backend_.genesis_hash()) : std::nullopt;
@@ -52,7 +52,7 @@ Readers::Account* Readers::account_of(std::string_view token) {
                 .first->second;
 }
 
-std::optional<Error> Readers::refuse(std::string_view token) {
+std::optional<Error> ReaderAuth::refuse(std::string_view token) {
     if (!are_required()) return std::nullopt;
     if (token.empty()) return no_pass("none was shown");
     if (is_own(token)) return std::nullopt;
@@ -62,16 +62,16 @@ std::optional<Error> Readers::refuse(std::string_view token) {
     return refuse(*account);
 }
 
-bool Readers::is_own(std::string_view token) const {
+bool ReaderAuth::is_own(std::string_view token) const {
     return !own_token_.empty() && is_same_secret(token, own_token_);
 }
 
-std::optional<Error> Readers::refuse(const Address& reader) {
+std::optional<Error> ReaderAuth::refuse(const Address& reader) {
     if (!are_required()) return std::nullopt;
     return refuse(by_certificate_.try_emplace(reader, Account{.address = reader}).first->second);
 }
 
-std::optional<Error> Readers::refuse(Account& account) {
+std::optional<Error> ReaderAuth::refuse(Account& account) {
     if (account.seen != seen_) {
         const ledger::LedgerView reader = backend_.reader();
         account.may_read = ledger::read_rights(ledger::rights_view(reader).rights, account.address)

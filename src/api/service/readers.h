@@ -10,13 +10,13 @@
 
 namespace holdfast::api {
 
-class Readers {
+class ReaderAuth {
   public:
     /// The number of passes whose signers are remembered.
     static constexpr size_t passes_max = 10'000;
 
     /// `own_token`: see ServerConfig.
-    Readers(Backend& backend, std::string own_token)
+    ReaderAuth(Backend& backend, std::string own_token)
         : backend_(backend), own_token_(std::move(own_token)) {}
 
     /// Call it for each executed block, in order. On any thread.

@@ -10,7 +10,7 @@ namespace holdfast::api {
 
 /// Only for one thread. `variant`: all that the answer depends on in a request.
 template <class Value>
-class Recent {
+class ResponseCache {
   public:
     [[nodiscard]] std::optional<Value> find(const std::string& variant) const {
         const auto found = kept_.find(variant);
@@ -25,15 +25,15 @@ class Recent {
 
   private:
     using Clock = std::chrono::steady_clock;
-    using Kept = std::map<std::string, std::pair<Clock::time_point, Value>>;
+    using CacheEntries = std::map<std::string, std::pair<Clock::time_point, Value>>;
     static constexpr std::chrono::milliseconds age_max{500};
     static constexpr size_t variants_max = 32;
 
-    static bool is_old(const Kept::value_type& one) {
+    static bool is_old(const CacheEntries::value_type& one) {
         return Clock::now() - one.second.first > age_max;
     }
 
-    Kept kept_;
+    CacheEntries kept_;
 };
 
 }  // namespace holdfast::api

@@ -43,7 +43,7 @@ RpcError to_sync_error(const Error& error, const Hash32& hash) {
 /// and both end with the server.
 class Waiting : public std::enable_shared_from_this<Waiting> {
   public:
-    Waiting(Service& service, Instant deadline, std::function<void(const Awaited&)> on_outcome)
+    Waiting(Service& service, Instant deadline, std::function<void(const ReceiptWait&)> on_outcome)
         : service_(service.weak_from_this()),
           deadline_(deadline),
           gap_until_(std::min(deadline, service.now() + gap_timeout)),
@@ -203,7 +203,7 @@ class Waiting : public std::enable_shared_from_this<Waiting> {
     std::weak_ptr<Service> service_;
     Instant deadline_, gap_until_;
     Duration gap_pause_ = gap_pause, drop_pause_ = drop_pause;
-    std::function<void(const Awaited&)> on_outcome_;
+    std::function<void(const ReceiptWait&)> on_outcome_;
     ledger::TransactionPtr transaction_;
     std::optional<uint64_t> waiter_;  // this and the next: only on the loop's thread
     std::optional<Error> gap_;
@@ -229,7 +229,7 @@ void send(Service& service, Bytes raw, const std::function<void(const Result<Has
 }
 
 void send_and_wait(Service& service, Bytes raw, Instant deadline,
-                   std::function<void(const Awaited&)> on_outcome) {
+                   std::function<void(const ReceiptWait&)> on_outcome) {
     std::make_shared<Waiting>(service, deadline, std::move(on_outcome))
         ->start(service, std::move(raw));
 }

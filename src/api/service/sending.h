@@ -20,7 +20,7 @@ inline constexpr Duration gap_timeout = 1s;
 /// Call it on the loop's thread. `done` comes on any thread, with the hash once the pool has it.
 void send(Service& service, Bytes raw, const std::function<void(const Result<Hash32>&)>& done);
 
-struct Awaited {
+struct ReceiptWait {
     Hash32 hash;            ///< zero if the transaction was invalid
     RpcResult receipt;      ///< or an error of EIP-7966 or the pool
     bool admitted = false;  ///< it entered the pool, and is still there after a timeout
@@ -28,7 +28,7 @@ struct Awaited {
 /// The same, but `on_outcome` comes with the receipt, or at `deadline`. A transaction that cannot
 /// be executed next is refused and not kept.
 void send_and_wait(Service& service, Bytes raw, Instant deadline,
-                   std::function<void(const Awaited&)> on_outcome);
+                   std::function<void(const ReceiptWait&)> on_outcome);
 
 /// What a client without the right to read gets about its transaction: the block, and whether it
 /// succeeded. A receipt has logs, and a contract can log all that it reads.

@@ -32,7 +32,7 @@ bool ServerTls::knows_operators() const {
 }
 
 ClientProof ServerTls::proof_of(const SSL* ssl) const {
-    const ShownCertificate shown = shown_certificate(ssl);
+    const PeerCertificate shown = peer_certificate(ssl);
     if (shown.names.empty()) return {};
     const auto named = std::ranges::find_if_not(shown.names, &std::string::empty);
     ClientProof proof{.name = named == shown.names.end() ? "without a name" : *named,

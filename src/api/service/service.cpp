@@ -91,7 +91,7 @@ void Service::close_websockets() {
 
 void Service::abandon() {
     // Moved out first: the destructors may use the lists.
-    const Live abandoned = std::move(live_);
+    const ActiveExchanges abandoned = std::move(live_);
     live_.clear();
     for (const auto& [deadline, exchange] : abandoned) exchange->abandon();
     senders_->abandon();
@@ -133,7 +133,7 @@ bool Service::run(Work kind, std::function<void()> work) const {
     return loop != nullptr && loop->run(kind, std::move(work));
 }
 
-void Service::read(Reading work, const Refuse& refuse, Work length) {
+void Service::read(ReadJob work, const Refuse& refuse, Work length) {
     if (config_.is_for_one) return read_once(work, refuse, 0);
     const bool accepted = run(length, [self = shared_from_this(), work = std::move(work), refuse] {
         self->read_once(work, refuse, 0);
@@ -141,14 +141,14 @@ void Service::read(Reading work, const Refuse& refuse, Work length) {
     if (!accepted) refuse({errc::overloaded, "reads"});
 }
 
-void Service::read_briefly(Reading work, const Refuse& refuse) {
+void Service::read_briefly(ReadJob work, const Refuse& refuse) {
     if (brief_left_ <= Duration{}) return read(std::move(work), refuse);
     const Instant began = now();
     read_once(work, refuse, 0);
     brief_left_ -= now() - began;
 }
 
-void Service::read_once(const Reading& work, const Refuse& refuse, size_t fetched) {
+void Service::read_once(const ReadJob& work, const Refuse& refuse, size_t fetched) {
     const auto view = std::make_shared<WithOldBlocks>(backend_.reader(), old_blocks_);
     const Completion completion = work(ledger::LedgerView(view));
     if (const auto failure = backend_.take_read_failure()) return refuse(*failure);

@@ -58,13 +58,13 @@ class Service : public std::enable_shared_from_this<Service> {
     /// needed archived blocks, it is called again after they were fetched, and the first result is
     /// dropped. On an error, `refuse` is called, on any thread.
     using Completion = std::function<void()>;
-    using Reading = std::function<Completion(const ledger::LedgerView& reader)>;
+    using ReadJob = std::function<Completion(const ledger::LedgerView& reader)>;
     using Refuse = std::function<void(const Error& error)>;
-    void read(Reading work, const Refuse& refuse, Work length = Work::read);
+    void read(ReadJob work, const Refuse& refuse, Work length = Work::read);
     /// The same at once, for a few records, since waking a worker takes longer. If such reads take
     /// too much of the loop's time, as with a slow disk, workers do them instead. Call it on the
     /// loop's thread.
-    void read_briefly(Reading work, const Refuse& refuse);
+    void read_briefly(ReadJob work, const Refuse& refuse);
     /// Runs `work` on the loop's thread, after `pause` and up to one tick more. Call it there too.
     /// False: too much is waiting, and `work` will not run.
     [[nodiscard]] bool later(Duration pause, std::function<void()> work);
@@ -81,8 +81,8 @@ class Service : public std::enable_shared_from_this<Service> {
     [[nodiscard]] Backend& backend() const { return backend_; }
     [[nodiscard]] BlockCache& blocks() { return blocks_; }
     [[nodiscard]] const RolledBackBlocks& rolled_back() const { return rolled_back_; }
-    [[nodiscard]] Hub& hub() { return hub_; }              ///< on the loop's thread only
-    [[nodiscard]] Readers& readers() { return readers_; }  ///< likewise
+    [[nodiscard]] Hub& hub() { return hub_; }                 ///< on the loop's thread only
+    [[nodiscard]] ReaderAuth& readers() { return readers_; }  ///< likewise
     /// Like SenderRecovery, together with transactions that arrive on other sockets at the same
     /// moment. Call it on the loop's thread.
     void recover(Bytes raw, SenderRecovery::Done done);
@@ -102,14 +102,14 @@ class Service : public std::enable_shared_from_this<Service> {
     void close_websockets();
 
     /// Exchanges in flight, oldest first. Only on the loop's thread.
-    using Live = std::list<std::pair<Instant, std::shared_ptr<PendingRequests>>>;
-    [[nodiscard]] Live& live() { return live_; }
+    using ActiveExchanges = std::list<std::pair<Instant, std::shared_ptr<PendingRequests>>>;
+    [[nodiscard]] ActiveExchanges& live() { return live_; }
 
   private:
     void next_turn();
     void recover_arrived(size_t seen);
     void on_sync_state(const std::string& state);
-    void read_once(const Reading& work, const Refuse& refuse, size_t fetched);
+    void read_once(const ReadJob& work, const Refuse& refuse, size_t fetched);
 
     ServerConfig config_;
     Backend& backend_;
@@ -119,13 +119,13 @@ class Service : public std::enable_shared_from_this<Service> {
     OldBlocks old_blocks_;
     RolledBackBlocks rolled_back_;
     Hub hub_;
-    Readers readers_;
+    ReaderAuth readers_;
     Metrics metrics_;
     std::shared_ptr<SenderRecovery> senders_;
     std::vector<SenderRecovery::Item> arrived_;  ///< not yet given to `senders_`
     std::string client_version_;
     std::atomic<WallMillis> head_time_ms_;
-    Live live_;
+    ActiveExchanges live_;
     std::vector<std::weak_ptr<Subscriber>> websockets_;
     std::deque<std::move_only_function<void()>> turns_;
     std::multimap<Instant, std::function<void()>> delayed_;

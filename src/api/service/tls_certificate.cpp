@@ -285,8 +285,8 @@ bool TlsCertificate::names(std::string_view host) const {
                                             host.size(), 0, nullptr) == 1;
 }
 
-ShownCertificate shown_certificate(const SSL* ssl) {
-    ShownCertificate shown;
+PeerCertificate peer_certificate(const SSL* ssl) {
+    PeerCertificate shown;
     X509* certificate = SSL_get0_peer_certificate(ssl);
     if (certificate == nullptr) return shown;
     shown.until = end_of(certificate);

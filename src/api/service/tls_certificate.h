@@ -34,7 +34,7 @@ struct TlsFiles {
 };
 
 /// The certificate that a client showed.
-struct ShownCertificate {
+struct PeerCertificate {
     std::vector<std::string> names;  ///< the common name first, then the alternative names
     std::string refusal;             ///< why it does not count; empty: it does
     std::time_t until = 0;
@@ -81,6 +81,6 @@ class TlsCertificate {
 std::string cause_of_end(const std::optional<std::string>& issuer);
 
 /// After a handshake. The names are empty if the client showed none.
-ShownCertificate shown_certificate(const SSL* ssl);
+PeerCertificate peer_certificate(const SSL* ssl);
 
 }  // namespace holdfast::api

@@ -27,7 +27,7 @@ std::string_view type_of(evm::CallKind kind) {
     return "";
 }
 
-void write_log(JsonOut& out, const CallTracer::SeenLog& seen) {
+void write_log(JsonOut& out, const CallTracer::CallLog& seen) {
     out.object().key("address").data(seen.log.address).key("topics").array();
     for (const Hash32& topic : seen.log.topics) out.data(topic);
     out.end_array().key("data").data(seen.log.data).key("index").quantity(seen.index);
@@ -37,18 +37,18 @@ void write_log(JsonOut& out, const CallTracer::SeenLog& seen) {
 }  // namespace
 
 /// Null if the call is not recorded.
-CallTracer::Seen* CallTracer::add(size_t bytes) {
+CallTracer::CallFrame* CallTracer::add(size_t bytes) {
     if (options_.only_top_call && depth_ > 0) return nullptr;
     bytes_ += call_bytes + 2 * bytes;
     if (is_full()) return nullptr;
     if (!open_.empty()) all_[open_.back()].calls.push_back(all_.size());
-    Seen& call = all_.emplace_back();
+    CallFrame& call = all_.emplace_back();
     call.depth = depth_;
     return &call;
 }
 
 void CallTracer::begin_call(const evm::Message& message) {
-    Seen* const call = add(message.input.size());
+    CallFrame* const call = add(message.input.size());
     ++depth_;
     if (call == nullptr) return;
     call->type = type_of(message.kind);
@@ -66,7 +66,7 @@ void CallTracer::end_call(const evm::Result& result) {
     --depth_;
     // Calls that are not recorded are the deepest ones.
     if (open_.size() <= depth_) return;
-    Seen& call = all_[open_.back()];
+    CallFrame& call = all_[open_.back()];
     open_.pop_back();
     call.exit = result.exit;
     call.gas_used = call.gas - std::min(call.gas, static_cast<uint64_t>(result.gas_left));
@@ -79,7 +79,7 @@ void CallTracer::emit(const chain::Log& log) {
     if (!options_.with_log || open_.size() != depth_) return;
     bytes_ += call_bytes + 2 * log.data.size();
     if (is_full()) return;
-    Seen& call = all_[open_.back()];
+    CallFrame& call = all_[open_.back()];
     call.logs.push_back({.log = log, .position = call.calls.size(), .index = logs_++});
 }
 
@@ -88,7 +88,7 @@ std::optional<size_t> CallTracer::present() const {
 }
 
 void CallTracer::destroy(const Address& address, const Address& heir, const U256& balance) {
-    if (Seen* const call = add(0)) {
+    if (CallFrame* const call = add(0)) {
         call->type = "SELFDESTRUCT";
         call->from = address;
         call->to = heir;
@@ -96,7 +96,7 @@ void CallTracer::destroy(const Address& address, const Address& heir, const U256
     }
 }
 
-void CallTracer::write_fields(JsonOut& out, const Seen& call) {
+void CallTracer::write_fields(JsonOut& out, const CallFrame& call) {
     out.key("from").data(call.from);
     out.key("gas").quantity(call.gas).key("gasUsed").quantity(call.gas_used);
     if (call.to) out.key("to").data(*call.to);
@@ -109,16 +109,16 @@ void CallTracer::write_fields(JsonOut& out, const Seen& call) {
             out.key("revertReason").text(reason);
     if (!call.logs.empty() && !call.is_undone) {
         out.key("logs").array();
-        for (const SeenLog& log : call.logs) write_log(out, log);
+        for (const CallLog& log : call.logs) write_log(out, log);
         out.end_array();
     }
     if (call.value) out.key("value").quantity(*call.value);
     out.key("type").text(call.type);
 }
 
-const std::vector<CallTracer::Seen>& CallTracer::finish() {
+const std::vector<CallTracer::CallFrame>& CallTracer::finish() {
     // Callers come before the calls that they make.
-    for (Seen& call : all_) {
+    for (CallFrame& call : all_) {
         call.is_undone = call.is_undone || !evm::error_text(call.exit).empty();
         for (const size_t other : call.calls) all_[other].is_undone = call.is_undone;
     }
@@ -128,13 +128,13 @@ const std::vector<CallTracer::Seen>& CallTracer::finish() {
 /// Native contracts log as well, which no tracer sees. So each log is found among those that the
 /// transaction left.
 void CallTracer::number_logs(const TracedTransaction& transaction) {
-    std::vector<SeenLog*> kept;
-    for (Seen& call : all_)
+    std::vector<CallLog*> kept;
+    for (CallFrame& call : all_)
         if (!call.is_undone)
-            for (SeenLog& log : call.logs) kept.push_back(&log);
-    std::ranges::sort(kept, {}, &SeenLog::index);
+            for (CallLog& log : call.logs) kept.push_back(&log);
+    std::ranges::sort(kept, {}, &CallLog::index);
     auto at = transaction.logs.begin();
-    for (SeenLog* const log : kept) {
+    for (CallLog* const log : kept) {
         at = std::find(at, transaction.logs.end(), log->log);
         log->index = transaction.logs_before + static_cast<size_t>(at - transaction.logs.begin());
         if (at != transaction.logs.end()) ++at;
@@ -167,7 +167,7 @@ void CallTracer::write_nested(JsonOut& out, const TracedTransaction& transaction
         {0, 0}};  // a call, and the number of its calls written so far
     while (!path.empty()) {
         auto& [index, done] = path.back();
-        const Seen& call = all_[index];
+        const CallFrame& call = all_[index];
         if (done == 0) write_fields(out.object(), call);
         if (done == 0 && write_more) write_more(out, index);
         if (done == 0 && !call.calls.empty()) out.key("calls").array();

@@ -9,12 +9,12 @@ namespace holdfast::api {
 
 class CallTracer final : public evm::Tracer {
   public:
-    struct SeenLog {
+    struct CallLog {
         chain::Log log;
         size_t position = 0;  ///< the number of earlier calls
         size_t index = 0;     ///< among all logs of the transaction, at the end of its block
     };
-    struct Seen {
+    struct CallFrame {
         std::string_view type;
         size_t depth = 0;
         Address from;
@@ -24,7 +24,7 @@ class CallTracer final : public evm::Tracer {
         Bytes input, output;
         evm::Exit exit = evm::Exit::stop;
         std::vector<size_t> calls;
-        std::vector<SeenLog> logs;
+        std::vector<CallLog> logs;
         bool is_undone = false;  ///< or its caller is
     };
 
@@ -40,7 +40,7 @@ class CallTracer final : public evm::Tracer {
     /// The call that runs, as an index into the calls. Null: it is not recorded.
     [[nodiscard]] std::optional<size_t> present() const;
     /// Each call comes after its caller.
-    const std::vector<Seen>& finish();
+    const std::vector<CallFrame>& finish();
     void write(JsonOut& out, const TracedTransaction& transaction);
     /// Nested, with the fields that `write_more` adds to each call.
     using WriteMore = std::function<void(JsonOut& out, size_t index)>;
@@ -48,12 +48,12 @@ class CallTracer final : public evm::Tracer {
                       const WriteMore& write_more);
 
   private:
-    Seen* add(size_t bytes);
+    CallFrame* add(size_t bytes);
     void number_logs(const TracedTransaction& transaction);
-    static void write_fields(JsonOut& out, const Seen& call);
+    static void write_fields(JsonOut& out, const CallFrame& call);
 
     CallTracerOptions options_;
-    std::vector<Seen> all_;
+    std::vector<CallFrame> all_;
     std::vector<size_t> open_;
     size_t depth_ = 0;  ///< includes calls that are not recorded
     size_t bytes_ = 0;

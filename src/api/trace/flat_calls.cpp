@@ -6,11 +6,11 @@
 namespace holdfast::api {
 namespace {
 
-bool is_creation(const CallTracer::Seen& call) {
+bool is_creation(const CallTracer::CallFrame& call) {
     return call.type.starts_with("CREATE");
 }
 
-bool is_hidden(const CallTracer::Seen& call, const CallTracerOptions& options) {
+bool is_hidden(const CallTracer::CallFrame& call, const CallTracerOptions& options) {
     // An override may have replaced the contract by code, which calls others.
     if (call.depth == 0 || options.with_precompiles || !call.to || !call.calls.empty() ||
         is_creation(call) || call.type == "SELFDESTRUCT")
@@ -63,7 +63,7 @@ std::string_view parity_error_text(evm::Exit exit) {
     return evm::error_text(exit);
 }
 
-void write_action(JsonOut& out, const CallTracer::Seen& call) {
+void write_action(JsonOut& out, const CallTracer::CallFrame& call) {
     out.key("action").object();
     if (call.type == "SELFDESTRUCT") {
         out.key("address").data(call.from).key("balance").quantity(call.value.value_or(U256{}));
@@ -82,7 +82,7 @@ void write_action(JsonOut& out, const CallTracer::Seen& call) {
 }
 
 /// Only success and a revert have an output.
-void write_result(JsonOut& out, const CallTracer::Seen& call) {
+void write_result(JsonOut& out, const CallTracer::CallFrame& call) {
     const bool has_failed = !evm::error_text(call.exit).empty();
     out.key("result");
     if (call.type == "SELFDESTRUCT" || (has_failed && call.exit != evm::Exit::revert)) {
@@ -109,10 +109,11 @@ void write_place(JsonOut& out, const TracedTransaction& where) {
 
 }  // namespace
 
-void visit_flat_calls(const std::vector<CallTracer::Seen>& calls, const CallTracerOptions& options,
+void visit_flat_calls(const std::vector<CallTracer::CallFrame>& calls,
+                      const CallTracerOptions& options,
                       const std::function<bool(const FlatCall&)>& visit) {
     std::vector<size_t> place;
-    for (const CallTracer::Seen& call : calls) {
+    for (const CallTracer::CallFrame& call : calls) {
         if (is_hidden(call, options)) continue;
         // A call is at most one level deeper than the one before it.
         if (place.size() < call.depth) {
@@ -129,7 +130,7 @@ void visit_flat_calls(const std::vector<CallTracer::Seen>& calls, const CallTrac
 
 void write_flat_call(JsonOut& out, const FlatCall& flat, bool has_parity_errors,
                      const TracedTransaction* where) {
-    const CallTracer::Seen& call = flat.call;
+    const CallTracer::CallFrame& call = flat.call;
     write_action(out.object(), call);
     const std::string_view error =
         has_parity_errors ? parity_error_text(call.exit) : evm::error_text(call.exit);
@@ -143,7 +144,7 @@ void write_flat_call(JsonOut& out, const FlatCall& flat, bool has_parity_errors,
     out.end_object();
 }
 
-bool write_flat_calls(JsonOut& out, const std::vector<CallTracer::Seen>& calls,
+bool write_flat_calls(JsonOut& out, const std::vector<CallTracer::CallFrame>& calls,
                       const CallTracerOptions& options, const TracedTransaction& where) {
     visit_flat_calls(calls, options, [&](const FlatCall& flat) {
         write_flat_call(out, flat, options.has_parity_errors, &where);

@@ -27,8 +27,8 @@ class PrestateTracer::View {
     View(const ledger::JournaledState& state, ledger::StateSource& source)
         : state_(state), source_(source) {}
 
-    Seen look_at(const Address& address, const std::set<Hash32>& keys) {
-        Seen seen;
+    AccountDiff look_at(const Address& address, const std::set<Hash32>& keys) {
+        AccountDiff seen;
         const auto found = state_.accounts().find(address);
         if (found == state_.accounts().end()) {
             source_.prepare_account(address);
@@ -114,11 +114,11 @@ void PrestateTracer::finish(const ledger::JournaledState& state, ledger::StateSo
     };
     if (first_called_) touch_delegate(view.look_at(*first_called_, {}).before.code_hash);
     for (const Address& address : called_) {
-        const Seen seen = view.look_at(address, {});
+        const AccountDiff seen = view.look_at(address, {});
         touch_delegate(seen.before.code_hash);
         touch_delegate(seen.now.code_hash);
     }
-    std::map<Address, Seen> all;
+    std::map<Address, AccountDiff> all;
     for (const auto& [address, keys] : touched_) all[address] = view.look_at(address, keys);
     JsonOut out;
     if (options_.only_changes) {
@@ -136,7 +136,7 @@ void PrestateTracer::finish(const ledger::JournaledState& state, ledger::StateSo
     json_ = out.take();
 }
 
-void PrestateTracer::write_difference(JsonOut& out, std::map<Address, Seen>& all,
+void PrestateTracer::write_difference(JsonOut& out, std::map<Address, AccountDiff>& all,
                                       View& view) const {
     // Created and destroyed in the same transaction: all that it had before is shown.
     const auto is_gone = [&](const auto& item) {
@@ -147,7 +147,7 @@ void PrestateTracer::write_difference(JsonOut& out, std::map<Address, Seen>& all
             std::erase_if(item.second.slots,
                           [](const auto& slot) { return slot.second.first == slot.second.second; });
     std::erase_if(all, [&](const auto& item) {
-        const Seen& seen = item.second;
+        const AccountDiff& seen = item.second;
         return !is_gone(item) && seen.before == seen.now && seen.slots.empty();
     });
     out.object().key("post").object();
@@ -168,7 +168,7 @@ void PrestateTracer::write_difference(JsonOut& out, std::map<Address, Seen>& all
     out.end_object().end_object();
 }
 
-void PrestateTracer::write_before(JsonOut& out, const Seen& seen, View& view) const {
+void PrestateTracer::write_before(JsonOut& out, const AccountDiff& seen, View& view) const {
     const chain::Account& account = seen.before;
     out.object().key("balance").quantity(account.balance);
     if (account.code_hash != chain::new_account().code_hash) {
@@ -185,7 +185,7 @@ void PrestateTracer::write_before(JsonOut& out, const Seen& seen, View& view) co
     out.end_object();
 }
 
-void PrestateTracer::write_now(JsonOut& out, const Seen& seen, View& view) const {
+void PrestateTracer::write_now(JsonOut& out, const AccountDiff& seen, View& view) const {
     out.object();
     if (seen.now.balance != seen.before.balance) out.key("balance").quantity(seen.now.balance);
     if (seen.now.code_hash != seen.before.code_hash) {

@@ -32,7 +32,7 @@ class PrestateTracer final : public evm::Tracer {
 
   private:
     using Slots = std::map<Hash32, std::pair<U256, U256>>;  ///< before, now
-    struct Seen {
+    struct AccountDiff {
         chain::Account before, now;
         Slots slots;
     };
@@ -42,9 +42,9 @@ class PrestateTracer final : public evm::Tracer {
     };
     class View;
     void add_changed(const View& view);
-    void write_before(JsonOut& out, const Seen& seen, View& view) const;
-    void write_now(JsonOut& out, const Seen& seen, View& view) const;
-    void write_difference(JsonOut& out, std::map<Address, Seen>& all, View& view) const;
+    void write_before(JsonOut& out, const AccountDiff& seen, View& view) const;
+    void write_now(JsonOut& out, const AccountDiff& seen, View& view) const;
+    void write_difference(JsonOut& out, std::map<Address, AccountDiff>& all, View& view) const;
 
     PrestateOptions options_;
     std::map<Address, std::set<Hash32>> touched_;

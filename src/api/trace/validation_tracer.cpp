@@ -46,11 +46,11 @@ ValidationTracer::ValidationTracer(const ValidationOptions& options)
     : ignored_(options.ignored ? *options.ignored : harmless_opcodes()),
       calls_({.with_log = options.with_log}) {}
 
-ValidationTracer::Used* ValidationTracer::present() {
+ValidationTracer::FrameAccesses* ValidationTracer::present() {
     const auto index = calls_.present();
     if (!index || is_full()) return nullptr;
     if (used_.size() <= *index) {
-        add_bytes((*index + 1 - used_.size()) * sizeof(Used));
+        add_bytes((*index + 1 - used_.size()) * sizeof(FrameAccesses));
         used_.resize(*index + 1);
     }
     return &used_[*index];
@@ -61,7 +61,8 @@ void ValidationTracer::begin_call(const evm::Message& message) {
 }
 
 void ValidationTracer::end_call(const evm::Result& result) {
-    if (Used* const used = present()) used->is_out_of_gas = result.exit == evm::Exit::out_of_gas;
+    if (FrameAccesses* const used = present())
+        used->is_out_of_gas = result.exit == evm::Exit::out_of_gas;
     calls_.end_call(result);
 }
 
@@ -76,12 +77,12 @@ void ValidationTracer::begin_step(const evm::Frame& frame) {
     first_ = height > 0 ? top[0] : U256{};
     second_ = height > 1 ? top[-1] : U256{};
     if (op == code_of(Opcode::revert) || op == code_of(Opcode::return_output)) last_.reset();
-    if (Used* const used = present(); used != nullptr && height >= evm::traits[op].in)
+    if (FrameAccesses* const used = present(); used != nullptr && height >= evm::traits[op].in)
         count(*used, frame, op);
     last_ = {.op = op, .named = reads_code(op) ? std::optional(address_in(first_)) : std::nullopt};
 }
 
-void ValidationTracer::count(Used& used, const evm::Frame& frame, uint8_t op) {
+void ValidationTracer::count(FrameAccesses& used, const evm::Frame& frame, uint8_t op) {
     constexpr uint8_t gas = code_of(Opcode::gas);
     if (last_ && last_->named) {
         // To check that there is code at all is allowed. [EIP-7562]
@@ -125,7 +126,7 @@ void ValidationTracer::end_step(const evm::Frame& frame, evm::Exit exit) {
         add_bytes(item_bytes + 2 * hashed.size());
 }
 
-void ValidationTracer::write_used(JsonOut& out, const Used& used) {
+void ValidationTracer::write_used(JsonOut& out, const FrameAccesses& used) {
     const auto write_counts = [&](std::string_view name, const Counts& counts) {
         out.key(name).object();
         for (const auto& [slot, count] : counts) out.key(to_hex0x(slot.view())).number(count);
@@ -153,7 +154,7 @@ void ValidationTracer::write_used(JsonOut& out, const Used& used) {
 
 void ValidationTracer::write(JsonOut& out, const TracedTransaction& transaction) {
     calls_.write_nested(out, transaction, [this](JsonOut& into, size_t index) {
-        write_used(into, index < used_.size() ? used_[index] : Used{});
+        write_used(into, index < used_.size() ? used_[index] : FrameAccesses{});
         if (index > 0 || hashed_.empty()) return;
         into.key("keccak").array();
         for (const Bytes& hashed : hashed_) into.data(hashed);

@@ -25,30 +25,30 @@ class ValidationTracer final : public evm::Tracer {
 
   private:
     using Counts = std::map<Hash32, uint64_t>;  ///< by slot
-    struct Sized {
+    struct ContractSize {
         size_t code_bytes = 0;
         uint8_t op = 0;  ///< the first that named the contract
     };
-    struct Used {
+    struct FrameAccesses {
         std::map<Hash32, U256> reads;  ///< values from before this call wrote there
         Counts writes, transient_reads, transient_writes;
         std::vector<Address> code_reads;  ///< for more than whether there is code
         std::map<uint8_t, uint64_t> opcodes;
-        std::map<Address, Sized> sizes;
+        std::map<Address, ContractSize> sizes;
         bool is_out_of_gas = false;
     };
     struct Step {
         uint8_t op = 0;
         std::optional<Address> named;  ///< the account whose code it reads
     };
-    Used* present();
+    FrameAccesses* present();
     void add_bytes(size_t bytes) { bytes_ += bytes; }
-    void count(Used& used, const evm::Frame& frame, uint8_t op);
-    static void write_used(JsonOut& out, const Used& used);
+    void count(FrameAccesses& used, const evm::Frame& frame, uint8_t op);
+    static void write_used(JsonOut& out, const FrameAccesses& used);
 
     std::set<uint8_t> ignored_;
     CallTracer calls_;
-    std::vector<Used> used_;  ///< by each call
+    std::vector<FrameAccesses> used_;  ///< by each call
     std::set<Bytes> hashed_;
     ledger::Host* host_ = nullptr;  ///< until the transaction ends
     std::optional<Step> last_;      ///< null after the end of a call

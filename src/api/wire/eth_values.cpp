@@ -214,7 +214,7 @@ void write_log(JsonOut& out, const chain::Log& log, const chain::Block& block,
 }
 
 void write_receipt_fields(JsonOut& out, const ledger::Executed& executed, size_t index,
-                          size_t log_index, Logs logs, const ReceiptRest& rest) {
+                          size_t log_index, Logs logs, const ReceiptExtras& rest) {
     const chain::Block& block = executed.block;
     const chain::Receipt& receipt = executed.receipts[index];
     const chain::RecoveredTransaction& recovered = *block.transactions[index];
@@ -254,7 +254,7 @@ void write_receipt_fields(JsonOut& out, const ledger::Executed& executed, size_t
 }
 
 void write_receipt(JsonOut& out, const ledger::Executed& executed, size_t index, size_t log_index,
-                   Logs logs, const ReceiptRest& rest) {
+                   Logs logs, const ReceiptExtras& rest) {
     write_receipt_fields(out.object(), executed, index, log_index, logs, rest);
     out.end_object();
 }

@@ -24,15 +24,16 @@ void write_block_fields(JsonOut& out, const chain::Block& block, Transactions tr
 void write_transaction(JsonOut& out, const chain::RecoveredTransaction& transaction,
                        const chain::Block* block, size_t index);
 /// Fields that only receipts of Ethereum have.
-struct ReceiptRest {
+struct ReceiptExtras {
     std::optional<Hash32> root;  ///< of the state after it, instead of its success [EIP-658]
     U256 blob_gas_price = 1;
 };
 /// `log_index`: of the receipt's first log within the block. Fields as for a block.
 void write_receipt_fields(JsonOut& out, const ledger::Executed& executed, size_t index,
-                          size_t log_index, Logs logs = Logs::whole, const ReceiptRest& rest = {});
+                          size_t log_index, Logs logs = Logs::whole,
+                          const ReceiptExtras& rest = {});
 void write_receipt(JsonOut& out, const ledger::Executed& executed, size_t index, size_t log_index,
-                   Logs logs = Logs::whole, const ReceiptRest& rest = {});
+                   Logs logs = Logs::whole, const ReceiptExtras& rest = {});
 void write_log(JsonOut& out, const chain::Log& log, const chain::Block& block,
                size_t transaction_index, size_t log_index, bool removed = false);
 

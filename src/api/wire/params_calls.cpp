@@ -107,7 +107,7 @@ std::string read_call(const json::object& object, CallRequest& request) {
         object,
         {"from", "to", "gas", "value", "input", "data", "gasPrice", "maxFeePerGas",
          "maxPriorityFeePerGas", "accessList", "authorizationList"},
-        scalar::Others::ignored);
+        scalar::UnknownFields::ignored);
     if (problem.empty()) problem = read_field(object, "from", &scalar::fixed<Address>, call.from);
     if (problem.empty()) problem = read_field(object, "to", &scalar::fixed<Address>, call.to);
     if (problem.empty()) problem = read_field(object, "gas", &scalar::quantity, call.gas_limit);
@@ -153,7 +153,7 @@ std::expected<ledger::AccountOverride, RpcError> read_override(size_t index, std
     const json::object& object = value.get_object();
     std::string problem = scalar::check_names(
         object, {"balance", "nonce", "code", "state", "stateDiff", "movePrecompileToAddress"},
-        scalar::Others::refused);
+        scalar::UnknownFields::refused);
     ledger::AccountOverride result{.address = *address};
     if (problem.empty()) problem = read_field(object, "balance", &scalar::amount, result.balance);
     if (problem.empty()) problem = read_field(object, "nonce", &scalar::quantity, result.nonce);
@@ -199,7 +199,7 @@ std::expected<ledger::BlockOverride, RpcError> read_block_override(size_t index,
         object,
         {"number", "time", "gasLimit", "feeRecipient", "coinbase", "prevRandao", "random",
          "baseFeePerGas", "baseFee", "blobBaseFee", "difficulty", "withdrawals", "beaconRoot"},
-        scalar::Others::refused);
+        scalar::UnknownFields::refused);
     const auto read = scalar::field_reader(object, problem);
     read("number", &scalar::quantity, block.number);
     read("time", &scalar::quantity, block.timestamp);

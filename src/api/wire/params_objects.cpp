@@ -74,7 +74,7 @@ std::string read_log_filter(const json::object& object, LogFilter& filter) {
     // If a misspelt name were ignored, the filter would match any address, topic or block.
     std::string problem =
         scalar::check_names(object, {"address", "topics", "fromBlock", "toBlock", "blockHash"},
-                            scalar::Others::refused);
+                            scalar::UnknownFields::refused);
     if (!problem.empty()) return problem;
     const bool has_range =
         field(object, "fromBlock") != nullptr || field(object, "toBlock") != nullptr;
@@ -112,7 +112,7 @@ std::expected<std::set<Hash32>, RpcError> Params::transaction_hashes(size_t inde
     if (!value->is_object()) return bad_param(index, "expected a filter object");
     const json::object& object = value->get_object();
     const std::string problem =
-        scalar::check_names(object, {"transactionHashes"}, scalar::Others::refused);
+        scalar::check_names(object, {"transactionHashes"}, scalar::UnknownFields::refused);
     if (!problem.empty()) return bad_param(index, problem);
     const json::value* list = field(object, "transactionHashes");
     if (list == nullptr) return hashes;

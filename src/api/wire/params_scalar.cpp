@@ -53,13 +53,13 @@ const json::value* field(const json::object& object, std::string_view name) {
 }
 
 std::string check_names(const json::object& object, std::initializer_list<std::string_view> names,
-                        Others others) {
+                        UnknownFields others) {
     for (const std::string_view name : names) {
         const auto is_it = [&](const auto& member) { return same_name(name_of(member), name); };
         if (std::ranges::count_if(object, is_it) > 1)
             return fmt::format("\"{}\" is there twice", name);
     }
-    if (others == Others::ignored) return {};
+    if (others == UnknownFields::ignored) return {};
     for (const auto& member : object) {
         const auto is_it = [&](std::string_view name) { return same_name(name_of(member), name); };
         if (std::ranges::none_of(names, is_it))
@@ -151,8 +151,8 @@ namespace {
 
 // [EIP-1898]
 Read<BlockRef> block_object(const json::object& object) {  // NOLINT(misc-no-recursion)
-    std::string problem =
-        check_names(object, {"blockNumber", "blockHash", "requireCanonical"}, Others::refused);
+    std::string problem = check_names(object, {"blockNumber", "blockHash", "requireCanonical"},
+                                      UnknownFields::refused);
     if (!problem.empty()) return std::unexpected(std::move(problem));
     const json::value* number = field(object, "blockNumber");
     const json::value* hash = field(object, "blockHash");

@@ -24,11 +24,11 @@ Read<BlockRef> block(const boost::json::value& value);
 /// The member `name`. Upper and lower case are equal, as with Go's clients and nodes: "blockhash"
 /// means "blockHash". Null: absent, or null.
 const boost::json::value* field(const boost::json::object& object, std::string_view name);
-enum class Others : uint8_t { refused, ignored };
+enum class UnknownFields : uint8_t { refused, ignored };
 /// The problem with the names in `object`: one of `names` is there twice, or in `refused` mode,
 /// there is an unknown one. Empty: none.
 std::string check_names(const boost::json::object& object,
-                        std::initializer_list<std::string_view> names, Others others);
+                        std::initializer_list<std::string_view> names, UnknownFields others);
 
 template <class Fixed>
 Read<Fixed> fixed(const boost::json::value& value) {

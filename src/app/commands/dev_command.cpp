@@ -78,7 +78,7 @@ ExitCode run_dev(DevArguments options) {
     (*network)->mine_each(std::chrono::duration_cast<Duration>(
         std::chrono::duration<double>(options.no_mining ? 0 : options.block_time_s)));
 
-    dev::fork::Forking forking{.store = *ledger->store, .options = options.ledger.fork};
+    dev::fork::ForkContext forking{.store = *ledger->store, .options = options.ledger.fork};
     dev::DevContext context{.network = **network,
                             .wallet = dev::Wallet(wallet_accounts(*ledger)),
                             .instance = {},

@@ -58,7 +58,7 @@ void Monitor::start(Parts parts) {
     looked_at_ = clock_.now();
     look_at_ = looked_at_ + first_look_after;
     note({.time_ms = clock_.wall_millis(),
-          .what = console::Happening::node_started,
+          .what = console::EventType::node_started,
           .args = {parts_->backend.reader().head().value}});
     write_later(true);
 }
@@ -70,7 +70,7 @@ void Monitor::on_tick() {
     const bool is_halted = status.state == node::NodeState::stopped;
     if (is_halted && !std::exchange(has_failed_, true))
         note({.time_ms = status.clock_ms,
-              .what = console::Happening::node_failed,
+              .what = console::EventType::node_failed,
               .args = {status.head.value}});
     telemetry_.forget_peers([&](NodeId id) {
         return status.members.find(id) == nullptr && !parts_->connected.contains(id);
@@ -96,9 +96,9 @@ void Monitor::leave(node::StopReason why) {
         why = node::StopReason::failed;
     report(status, why);
     note({.time_ms = status.clock_ms,
-          .what = why == node::StopReason::requested   ? console::Happening::node_stopped
-                  : why == node::StopReason::disk_full ? console::Happening::node_disk_full
-                                                       : console::Happening::node_failed,
+          .what = why == node::StopReason::requested   ? console::EventType::node_stopped
+                  : why == node::StopReason::disk_full ? console::EventType::node_disk_full
+                                                       : console::EventType::node_failed,
           .args = {status.head.value}});
 }
 

@@ -87,9 +87,10 @@ Page block_page(const Context& context, Height height) {
                   amount_text(header.base_fee_per_gas, gwei_decimals) + " gwei");
     if (height < context.here_from && height > Height{})
         facts += names.row("explorer.stored", names.translate("explorer.stored.archive"));
-    const std::string steps = step(names, Reached::yes, names.translate("explorer.step.executed"),
-                                   time_text(header.timestamp) + " UTC") +
-                              last_steps(context, height);
+    const std::string steps =
+        step(names, StepStatus::yes, names.translate("explorer.step.executed"),
+             time_text(header.timestamp) + " UTC") +
+        last_steps(context, height);
     const bool replaces = context.was_replaced && context.was_replaced(height);
     return page_of(
         title,

@@ -33,7 +33,7 @@ std::string source_panel(const Html& html, const solidity::Verified& source) {
 }
 
 std::string interface_panel(const Html& html, const solidity::Abi& abi) {
-    const auto group = [&](std::string_view key, solidity::Sort sort, bool only_reads) {
+    const auto group = [&](std::string_view key, solidity::AbiEntryKind sort, bool only_reads) {
         std::string items;
         size_t count = 0;
         for (const solidity::Entry& entry : abi.entries())
@@ -46,10 +46,10 @@ std::string interface_panel(const Html& html, const solidity::Abi& abi) {
         return count == 0 ? "" : html.row(key, R"(<ul class="lines">)" + items + "</ul>");
     };
     return html.panel("explorer.abi",
-                      rows(group("explorer.abi.writes", solidity::Sort::function, false) +
-                           group("explorer.abi.reads", solidity::Sort::function, true) +
-                           group("explorer.events", solidity::Sort::event, false) +
-                           group("explorer.abi.errors", solidity::Sort::error, false)));
+                      rows(group("explorer.abi.writes", solidity::AbiEntryKind::function, false) +
+                           group("explorer.abi.reads", solidity::AbiEntryKind::function, true) +
+                           group("explorer.events", solidity::AbiEntryKind::event, false) +
+                           group("explorer.abi.errors", solidity::AbiEntryKind::error, false)));
 }
 
 std::string filled_row(const Html& html, std::string_view key,

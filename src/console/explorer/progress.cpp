@@ -14,41 +14,41 @@ namespace {
 std::string certified_step(const Context& context, std::optional<Height> height) {
     const Html html(context);
     const std::string title = html.translate("explorer.step.certified");
-    if (!height) return step(html, Reached::no, title, "");
+    if (!height) return step(html, StepStatus::no, title, "");
     const auto certificate = context.reader.certificate(*height);
     const auto members = certificate ? context.reader.members(height->previous()) : std::nullopt;
     if (members)
-        return step(html, Reached::yes, title,
+        return step(html, StepStatus::yes, title,
                     html.translate("explorer.step.signed", {grouped(certificate->signatures.size()),
                                                             grouped(members->members.size())}));
     const bool is_covered = *height <= context.reader.certified();
-    return step(html, is_covered ? Reached::yes : Reached::no, title,
+    return step(html, is_covered ? StepStatus::yes : StepStatus::no, title,
                 html.translate(is_covered ? "explorer.step.covered" : "explorer.step.unsigned"));
 }
 
 std::string confirmed_step(const Context& context, std::optional<Height> height) {
     const Html html(context);
     const std::string title = html.translate("explorer.step.confirmed");
-    if (!height) return step(html, Reached::no, title, "");
+    if (!height) return step(html, StepStatus::no, title, "");
     const uint64_t depth = context.genesis.pow.final_depth;
     const uint64_t on_top = std::min(context.reader.head() - *height, depth);
-    return step(html, on_top == depth ? Reached::yes : Reached::no, title,
+    return step(html, on_top == depth ? StepStatus::yes : StepStatus::no, title,
                 html.translate("explorer.step.on_top", {grouped(on_top), grouped(depth)}));
 }
 
 }  // namespace
 
-std::string step(const Html& html, Reached reached, std::string_view title,
+std::string step(const Html& html, StepStatus reached, std::string_view title,
                  std::string_view detail) {
     const std::string bullet =
-        reached == Reached::no
+        reached == StepStatus::no
             ? fmt::format(R"(<span class="ring" role="img" aria-label="{}"></span>)",
                           html.translate("explorer.step.open"))
-            : icon(reached == Reached::yes ? Level::well : Level::stopped);
+            : icon(reached == StepStatus::yes ? Level::well : Level::stopped);
     return fmt::format(R"(<li class="{}">{}<b>{}</b><small>{}</small></li>)",
-                       reached == Reached::yes  ? "reached"
-                       : reached == Reached::no ? "open"
-                                                : "failed",
+                       reached == StepStatus::yes  ? "reached"
+                       : reached == StepStatus::no ? "open"
+                                                   : "failed",
                        bullet, title, detail);
 }
 
@@ -60,8 +60,8 @@ std::string last_steps(const Context& context, std::optional<Height> height) {
     const std::string detail =
         height ? html.translate(is_final ? "explorer.step.stays" : "explorer.step.may_go") : "";
     return (is_pow ? confirmed_step(context, height) : certified_step(context, height)) +
-           step(html, is_final ? Reached::yes : Reached::no, html.translate("explorer.step.final"),
-                detail);
+           step(html, is_final ? StepStatus::yes : StepStatus::no,
+                html.translate("explorer.step.final"), detail);
 }
 
 std::string steps_line(std::string_view steps) {

@@ -5,10 +5,10 @@
 
 namespace holdfast::console::explorer {
 
-enum class Reached : uint8_t { no, yes, failed };
+enum class StepStatus : uint8_t { no, yes, failed };
 
 /// One step of the line at the top of a page.
-std::string step(const Html& html, Reached reached, std::string_view title,
+std::string step(const Html& html, StepStatus reached, std::string_view title,
                  std::string_view detail);
 /// The two last steps, for a transaction in this block. Null: it is in none.
 std::string last_steps(const Context& context, std::optional<Height> height);

@@ -217,10 +217,11 @@ Page executed_page(const Context& context, const chain::Block& block,
                             {height, it.value, it.nonce, receipt.success, recovered.sender, it.to});
     const std::string steps =
         step(
-            names, receipt.success ? Reached::yes : Reached::failed,
+            names, receipt.success ? StepStatus::yes : StepStatus::failed,
             names.translate(receipt.success ? "explorer.step.executed" : "explorer.failed"),
             names.translate(receipt.success ? "explorer.step.succeeded" : "explorer.step.undone")) +
-        step(names, Reached::yes, names.translate("explorer.step.block", {grouped(height.value)}),
+        step(names, StepStatus::yes,
+             names.translate("explorer.step.block", {grouped(height.value)}),
              time_text(block.header.timestamp) + " UTC") +
         last_steps(context, height);
     const std::string moved =
@@ -280,10 +281,10 @@ Page unconfirmed_page(const Context& context, const Hash32& hash, const Unconfir
                         paragraph(why) + rows(names.row("explorer.hash", hex_code(hash.view()))));
     }
     const std::string steps =
-        step(names, is_dropped ? Reached::failed : Reached::no,
+        step(names, is_dropped ? StepStatus::failed : StepStatus::no,
              names.translate(is_dropped ? "explorer.step.dropped" : "explorer.step.executed"),
              first_step) +
-        step(names, Reached::no, names.translate("explorer.step.some_block"), "") +
+        step(names, StepStatus::no, names.translate("explorer.step.some_block"), "") +
         last_steps(context, std::nullopt);
     const std::string moved =
         known.rolled_back

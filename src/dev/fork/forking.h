@@ -21,7 +21,7 @@ struct Options {
 };
 
 /// What a program that forks networks keeps.
-struct Forking {
+struct ForkContext {
     ForkedStore& store;
     Options options;  ///< of the present fork, and the defaults of later ones
 };

@@ -65,7 +65,7 @@ RemoteError RemoteNode::refusal(const std::string& message, const json::value& r
 Result<RemoteNode::RemoteResults> RemoteNode::query_batch(Calls calls) {
     Retry waits({.first = rules_.backoff, .cap = std::max(rules_.backoff, wait_max)}, 0);
     for (uint64_t retries = 0;; ++retries) {
-        Trial trial = try_once(calls);
+        AttemptResult trial = try_once(calls);
         if (trial.problem.empty()) return std::move(trial.responses);
         if (trial.is_batch_refused && (!trial.is_temporary || retries > 0 || rules_.retries == 0))
             return RemoteResults{};
@@ -79,7 +79,7 @@ Result<RemoteNode::RemoteResults> RemoteNode::query_batch(Calls calls) {
     }
 }
 
-RemoteNode::Trial RemoteNode::try_once(Calls calls) {
+RemoteNode::AttemptResult RemoteNode::try_once(Calls calls) {
     std::vector<rpc_client::Request> requests;
     for (const auto& call : calls) requests.push_back({call.method, json::serialize(call.params)});
     // Not all nodes accept batches.
@@ -92,7 +92,7 @@ RemoteNode::Trial RemoteNode::try_once(Calls calls) {
     return read_reply(calls, *reply);
 }
 
-RemoteNode::Trial RemoteNode::read_reply(Calls calls, const HttpReply& reply) const {
+RemoteNode::AttemptResult RemoteNode::read_reply(Calls calls, const HttpReply& reply) const {
     constexpr size_t shown_max = 200;
     if (std::ranges::find(temporary_statuses, reply.status) != temporary_statuses.end())
         return {.problem = fmt::format("HTTP {}", reply.status),
@@ -125,10 +125,10 @@ RemoteNode::Trial RemoteNode::read_reply(Calls calls, const HttpReply& reply) co
     return {.responses = {std::move(*response)}};
 }
 
-RemoteNode::Trial RemoteNode::read_batch(Calls calls, const json::array& items) const {
+RemoteNode::AttemptResult RemoteNode::read_batch(Calls calls, const json::array& items) const {
     const size_t count = calls.size();
     const RemoteError none{{errc::malformed, name() + ": no answer to a call"}, {}};
-    Trial trial{.responses = RemoteResults(count, std::unexpected(none))};
+    AttemptResult trial{.responses = RemoteResults(count, std::unexpected(none))};
     for (const json::value& item : items) {
         const size_t index = rpc_client::id_of(item);
         auto response = rpc_client::decode_response(item);

@@ -70,7 +70,7 @@ class RemoteNode {
 
   private:
     /// One request, without retries.
-    struct Trial {
+    struct AttemptResult {
         RemoteResults responses;
         std::string problem;  ///< empty: none
         Errc code = errc::refused;
@@ -79,11 +79,11 @@ class RemoteNode {
         Duration retry_after{};
     };
     using Calls = std::span<const RemoteCall>;
-    Trial try_once(Calls calls);
-    [[nodiscard]] Trial read_reply(Calls calls, const HttpReply& reply) const;
+    AttemptResult try_once(Calls calls);
+    [[nodiscard]] AttemptResult read_reply(Calls calls, const HttpReply& reply) const;
     [[nodiscard]] RemoteError refusal(const std::string& message,
                                       const boost::json::value& response) const;
-    [[nodiscard]] Trial read_batch(Calls calls, const boost::json::array& items) const;
+    [[nodiscard]] AttemptResult read_batch(Calls calls, const boost::json::array& items) const;
     /// No answers: the node refuses a batch of this size.
     Result<RemoteResults> query_batch(Calls calls);
 

@@ -27,14 +27,14 @@ void Tracer::begin_call(const evm::Message& message) {
                             message.input.first(std::min(message.input.size(), selector_bytes)))});
 }
 
-void Tracer::look_at_callee(Running& call, const Address& callee) {
+void Tracer::look_at_callee(ActiveCall& call, const Address& callee) {
     if (!host_->code(callee).empty()) return;
     call.without_code = callee;
     call.without_code_at = call.at;
 }
 
 void Tracer::begin_step(const evm::Frame& frame) {
-    Running& call = running_.back();
+    ActiveCall& call = running_.back();
     if (!std::exchange(call.has_begun, true)) call.program = program_of(frame);
     if (call.program == nullptr) return;
     const evm::Registers& registers = frame.registers;
@@ -68,7 +68,7 @@ std::shared_ptr<const Program> Tracer::program_of(const evm::Frame& frame) {
 }
 
 void Tracer::end_call(const evm::Result& result) {
-    Running call = std::move(running_.back());
+    ActiveCall call = std::move(running_.back());
     running_.pop_back();
     if (result.success()) return;
     Failure failure = failure_of(call, result);
@@ -81,7 +81,7 @@ void Tracer::end_call(const evm::Result& result) {
     }
 }
 
-Tracer::Failure Tracer::failure_of(Running& call, const evm::Result& result) {
+Tracer::Failure Tracer::failure_of(ActiveCall& call, const evm::Result& result) {
     Failure failure = std::move(call.failure);
     const bool lacked_gas =
         failure.exit == evm::Exit::out_of_gas && result.exit == evm::Exit::out_of_gas;

@@ -33,7 +33,7 @@ class Tracer final : public evm::Tracer {
     [[nodiscard]] const Failure& failure() const { return failure_; }
 
   private:
-    struct Running {
+    struct ActiveCall {
         evm::CallKind kind;
         Address address;
         Bytes selector;
@@ -46,13 +46,13 @@ class Tracer final : public evm::Tracer {
         SourceRange without_code_at = {};
     };
     std::shared_ptr<const Program> program_of(const evm::Frame& frame);
-    void look_at_callee(Running& call, const Address& callee);
-    static Failure failure_of(Running& call, const evm::Result& result);
+    void look_at_callee(ActiveCall& call, const Address& callee);
+    static Failure failure_of(ActiveCall& call, const evm::Result& result);
 
     const Compilations& compilations_;
     ledger::Host* host_ = nullptr;  ///< until the transaction ends
     std::map<evm::CodePointer, std::shared_ptr<const Program>> programs_;
-    std::vector<Running> running_;
+    std::vector<ActiveCall> running_;
     Failure failure_;
 };
 

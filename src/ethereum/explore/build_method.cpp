@@ -20,7 +20,7 @@ std::string read_attributes(const json::object& object, PayloadAttributes& into)
     std::string problem = scalar::check_names(object,
                                               {"timestamp", "prevRandao", "suggestedFeeRecipient",
                                                "withdrawals", "parentBeaconBlockRoot"},
-                                              scalar::Others::refused);
+                                              scalar::UnknownFields::refused);
     for (const std::string_view name : {"timestamp", "prevRandao", "suggestedFeeRecipient"})
         if (problem.empty() && scalar::field(object, name) == nullptr)
             problem = fmt::format("{} is missing", name);

@@ -134,8 +134,8 @@ RpcResult get_raw_block(Service& service, const Call& call, const ledger::Ledger
 
 // ------------------------------------------------------------------------------------ receipts
 
-api::ReceiptRest rest_of(const ImportedBlock& shown, const Forks& forks, size_t index) {
-    api::ReceiptRest rest;
+api::ReceiptExtras rest_of(const ImportedBlock& shown, const Forks& forks, size_t index) {
+    api::ReceiptExtras rest;
     if (index < shown.rest.roots.size()) rest.root = shown.rest.roots[index];
     rest.blob_gas_price =
         blob_base_fee(shown.header().excess_blob_gas, forks.at(shown.header()).blobs);

@@ -105,7 +105,7 @@ TEST_F(ReadersOnly, need_a_pass_for_this_ledger_that_has_not_run_out) {
 }
 
 TEST_F(ReadersOnly, lose_the_role_in_a_block_that_a_snapshot_skips) {
-    Readers readers(backend, "");
+    ReaderAuth readers(backend, "");
     const auto announce_head = [&] {
         readers.on_block(backend.reader().header(backend.reader().head()).value());
     };
