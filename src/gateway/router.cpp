@@ -30,7 +30,7 @@ bool is_known(const RpcResults& responses) {
     return response && *response != "null" && *response != R"({"status":"unknown"})";
 }
 
-std::optional<Sight> sight_in(const Hash32& ledger, const RpcResults& responses) {
+std::optional<AccountReport> account_report_in(const Hash32& ledger, const RpcResults& responses) {
     const api::RpcResult &home = responses[0], &code = responses[1];
     if (!home || !code) return std::nullopt;
     boost::system::error_code error;
@@ -48,15 +48,16 @@ std::optional<Sight> sight_in(const Hash32& ledger, const RpcResults& responses)
     // Older nodes do not report it: there, an account that sent nothing has its part's first nonce.
     const bool has_sent_field = returned.as_object().contains("hasSent");
     const uint64_t part_nonces = uint64_t{1} << chain::Parameters::part_shift;
-    return Sight{.ledger = ledger,
-                 .home = *at_home,
-                 .belongs = belongs.value_or(*at_home),
-                 .is_here = is("isHere"),
-                 .is_chosen = is("isChosen"),
-                 .balance = *balance,
-                 .nonce = nonce->low64(),
-                 .has_sent = has_sent_field ? is("hasSent") : nonce->low64() % part_nonces != 0,
-                 .code = kind_of_code(text_in(*code))};
+    return AccountReport{
+        .ledger = ledger,
+        .home = *at_home,
+        .belongs = belongs.value_or(*at_home),
+        .is_here = is("isHere"),
+        .is_chosen = is("isChosen"),
+        .balance = *balance,
+        .nonce = nonce->low64(),
+        .has_sent = has_sent_field ? is("hasSent") : nonce->low64() % part_nonces != 0,
+        .code = kind_of_code(text_in(*code))};
 }
 
 }  // namespace
@@ -261,11 +262,12 @@ boost::asio::awaitable<GatewayRouter::View> GatewayRouter::look(Address address,
     View view;
     const std::vector<LedgerResult> all = co_await query_all(std::move(upstream_calls), how);
     for (const LedgerResult& ledger_result : all) {
-        const auto sight = ledger_result.responses
-                               ? sight_in(ledger_result.ledger, *ledger_result.responses)
-                               : std::nullopt;
-        if (sight)
-            view.seen.push_back(*sight);
+        const auto account_report =
+            ledger_result.responses
+                ? account_report_in(ledger_result.ledger, *ledger_result.responses)
+                : std::nullopt;
+        if (account_report)
+            view.seen.push_back(*account_report);
         else
             view.silent.push_back(ledger_result.ledger);
     }
@@ -364,13 +366,18 @@ boost::asio::awaitable<api::RpcResult> GatewayRouter::home(RoutedCall routed) {
     if (!address) co_return std::unexpected(address.error());
     const View view = co_await look(*address, is_linearizable(routed));
     const auto home = home_in(view.seen);
-    const auto sight = std::ranges::find(view.seen, home.value_or(Hash32{}), &Sight::ledger);
-    if (sight == view.seen.end())
+    const auto account_report =
+        std::ranges::find(view.seen, home.value_or(Hash32{}), &AccountReport::ledger);
+    if (account_report == view.seen.end())
         co_return std::unexpected(ledgers_.silence_of(home.value_or(ledgers_.own())));
     api::JsonOut out;
-    out.object().key("ledger").data(sight->ledger).key("home").data(sight->ledger);
-    out.key("isHere").boolean(true).key("isChosen").boolean(sight->is_chosen);
-    out.key("balance").quantity(balance_in(view.seen)).key("nonce").quantity(sight->nonce);
+    out.object()
+        .key("ledger")
+        .data(account_report->ledger)
+        .key("home")
+        .data(account_report->ledger);
+    out.key("isHere").boolean(true).key("isChosen").boolean(account_report->is_chosen);
+    out.key("balance").quantity(balance_in(view.seen)).key("nonce").quantity(account_report->nonce);
     co_return out.end_object().take();
 }
 

@@ -85,7 +85,7 @@ class GatewayRouter {
 
     /// What all ledgers report about an address.
     struct View {
-        Sights seen;
+        AccountReports seen;
         std::vector<Hash32> silent;
     };
     Awaitable<View> look(Address address, bool is_linearizable);

@@ -15,16 +15,17 @@ namespace {
 namespace json = boost::json;
 
 /// Those for which `has` is true, or all if there are none.
-std::vector<const Sight*> narrowed(std::vector<const Sight*> some, bool (*has)(const Sight&)) {
-    std::vector<const Sight*> left;
+std::vector<const AccountReport*> narrowed(std::vector<const AccountReport*> some,
+                                           bool (*has)(const AccountReport&)) {
+    std::vector<const AccountReport*> left;
     std::ranges::copy_if(some, std::back_inserter(left),
-                         [&](const Sight* one) { return has(*one); });
+                         [&](const AccountReport* one) { return has(*one); });
     return left.empty() ? some : left;
 }
 
 /// If an account spent everything before it was moved, nothing there belongs to it any more.
-bool is_empty_and_leaving(const Sight& sight) {
-    return sight.balance.is_zero() && sight.belongs != sight.ledger;
+bool is_empty_and_leaving(const AccountReport& account_report) {
+    return account_report.balance.is_zero() && account_report.belongs != account_report.ledger;
 }
 
 /// Null: it is a tag, or absent.
@@ -35,11 +36,11 @@ std::optional<uint64_t> number_of(const json::object& filter, std::string_view n
     return number ? std::optional(*number) : std::nullopt;
 }
 
-CodeLocations places_in(std::span<const Sight> seen, std::span<const Hash32> silent,
+CodeLocations places_in(std::span<const AccountReport> seen, std::span<const Hash32> silent,
                         bool (*counts)(CodeKind)) {
     CodeLocations places;
-    for (const Sight& sight : seen)
-        if (counts(sight.code)) places.ledgers.push_back(sight.ledger);
+    for (const AccountReport& account_report : seen)
+        if (counts(account_report.code)) places.ledgers.push_back(account_report.ledger);
     if (places.ledgers.empty() && !silent.empty() && !is_account_in(seen))
         places.unknown = silent.front();
     return places;
@@ -74,53 +75,59 @@ CodeKind kind_of_code(std::string_view hex) {
 // A ledger claims an account if consistent hashing puts it there, if it has sent from there, or if
 // it chose that ledger: the strongest claim counts, which is the last of these. Two equal claims
 // mean that a move is pending. Then the account's home is where most of its money can be used.
-std::optional<Hash32> home_in(std::span<const Sight> seen) {
-    std::vector<const Sight*> claims;
-    for (const Sight& sight : seen)
-        if (sight.is_here) claims.push_back(&sight);
+std::optional<Hash32> home_in(std::span<const AccountReport> seen) {
+    std::vector<const AccountReport*> claims;
+    for (const AccountReport& account_report : seen)
+        if (account_report.is_here) claims.push_back(&account_report);
     if (!claims.empty()) {
-        claims = narrowed(std::move(claims), [](const Sight& sight) { return sight.is_chosen; });
-        claims = narrowed(std::move(claims),
-                          [](const Sight& sight) { return !is_empty_and_leaving(sight); });
+        claims = narrowed(std::move(claims), [](const AccountReport& account_report) {
+            return account_report.is_chosen;
+        });
+        claims = narrowed(std::move(claims), [](const AccountReport& account_report) {
+            return !is_empty_and_leaving(account_report);
+        });
         // If the ledger where it belongs does not answer, its money may be there.
-        const Sight& first = *claims.front();
+        const AccountReport& first = *claims.front();
         if (is_empty_and_leaving(first) && !first.is_chosen &&
-            std::ranges::find(seen, first.belongs, &Sight::ledger) == seen.end())
+            std::ranges::find(seen, first.belongs, &AccountReport::ledger) == seen.end())
             return first.belongs;
-        claims = narrowed(std::move(claims), [](const Sight& sight) { return sight.has_sent; });
-        return (*std::ranges::max_element(claims, {}, &Sight::balance))->ledger;
+        claims = narrowed(std::move(claims), [](const AccountReport& account_report) {
+            return account_report.has_sent;
+        });
+        return (*std::ranges::max_element(claims, {}, &AccountReport::balance))->ledger;
     }
     std::map<Hash32, size_t> votes;
-    for (const Sight& sight : seen) ++votes[sight.home];
+    for (const AccountReport& account_report : seen) ++votes[account_report.home];
     const auto most =
         std::ranges::max_element(votes, {}, [](const auto& one) { return one.second; });
     return most == votes.end() ? std::nullopt : std::optional(most->first);
 }
 
-bool is_settled(std::span<const Sight> seen) {
-    return std::ranges::all_of(seen, [](const Sight& sight) {
-        return sight.is_chosen || sight.code != CodeKind::none || sight.balance.is_zero() ||
-               sight.belongs == sight.ledger;
+bool is_settled(std::span<const AccountReport> seen) {
+    return std::ranges::all_of(seen, [](const AccountReport& account_report) {
+        return account_report.is_chosen || account_report.code != CodeKind::none ||
+               account_report.balance.is_zero() || account_report.belongs == account_report.ledger;
     });
 }
 
-U256 balance_in(std::span<const Sight> seen) {
+U256 balance_in(std::span<const AccountReport> seen) {
     U256 sum;
-    for (const Sight& sight : seen) sum = sum + sight.balance;
+    for (const AccountReport& account_report : seen) sum = sum + account_report.balance;
     return sum;
 }
 
-bool is_account_in(std::span<const Sight> seen) {
-    return std::ranges::any_of(seen, [](const Sight& sight) {
-        return sight.code == CodeKind::borrowed || (sight.code == CodeKind::none && sight.has_sent);
+bool is_account_in(std::span<const AccountReport> seen) {
+    return std::ranges::any_of(seen, [](const AccountReport& account_report) {
+        return account_report.code == CodeKind::borrowed ||
+               (account_report.code == CodeKind::none && account_report.has_sent);
     });
 }
 
-CodeLocations code_in(std::span<const Sight> seen, std::span<const Hash32> silent) {
+CodeLocations code_in(std::span<const AccountReport> seen, std::span<const Hash32> silent) {
     return places_in(seen, silent, [](CodeKind kind) { return kind != CodeKind::none; });
 }
 
-CodeLocations contracts_in(std::span<const Sight> seen, std::span<const Hash32> silent) {
+CodeLocations contracts_in(std::span<const AccountReport> seen, std::span<const Hash32> silent) {
     return places_in(seen, silent, [](CodeKind kind) { return kind == CodeKind::contract; });
 }
 

@@ -29,7 +29,7 @@ enum class CodeKind : uint8_t {
 CodeKind kind_of_code(std::string_view hex);
 
 /// What one ledger reports about an address.
-struct Sight {
+struct AccountReport {
     Hash32 ledger;
     Hash32 home;     ///< the account's home ledger
     Hash32 belongs;  ///< where it belongs, if that is another ledger: a relayer moves it there
@@ -40,16 +40,16 @@ struct Sight {
     bool has_sent = false;
     CodeKind code = CodeKind::none;
 };
-using Sights = std::vector<Sight>;
+using AccountReports = std::vector<AccountReport>;
 
 /// The account's home ledger. Null: no ledger has answered.
-std::optional<Hash32> home_in(std::span<const Sight> seen);
+std::optional<Hash32> home_in(std::span<const AccountReport> seen);
 /// Money that is on another ledger than the account's home counts too.
-U256 balance_in(std::span<const Sight> seen);
+U256 balance_in(std::span<const AccountReport> seen);
 /// Neither the account nor any of its money is about to move.
-bool is_settled(std::span<const Sight> seen);
+bool is_settled(std::span<const AccountReport> seen);
 /// The account has signed something, so no ledger ever has a contract there.
-bool is_account_in(std::span<const Sight> seen);
+bool is_account_in(std::span<const AccountReport> seen);
 
 /// Where an address has code.
 struct CodeLocations {
@@ -57,9 +57,9 @@ struct CodeLocations {
     std::optional<Hash32> unknown;  ///< none has, but this ledger does not answer
 };
 /// The code that a call finds there.
-CodeLocations code_in(std::span<const Sight> seen, std::span<const Hash32> silent);
+CodeLocations code_in(std::span<const AccountReport> seen, std::span<const Hash32> silent);
 /// Only contracts: a payment to the address may be meant for one.
-CodeLocations contracts_in(std::span<const Sight> seen, std::span<const Hash32> silent);
+CodeLocations contracts_in(std::span<const AccountReport> seen, std::span<const Hash32> silent);
 /// `wished` if it is one of them, otherwise the first; null: there are none.
 std::optional<Hash32> best_of(std::span<const Hash32> places, const Hash32& wished);
 

@@ -19,21 +19,21 @@ const Hash32 first_part = ledger_of_part(0), second_part = ledger_of_part(1),
              third_part = ledger_of_part(2);
 
 /// As a ledger sees an account that belongs to another.
-Sight stranger_at(uint8_t part, const Hash32& home) {
+AccountReport stranger_at(uint8_t part, const Hash32& home) {
     return {.ledger = ledger_of_part(part),
             .home = home,
             .belongs = home,
             .nonce = uint64_t{part} << 40};
 }
-Sight resident_at(uint8_t part, uint64_t balance = 0) {
-    Sight sight = stranger_at(part, ledger_of_part(part));
-    sight.is_here = true;
-    sight.balance = U256(balance);
-    return sight;
+AccountReport resident_at(uint8_t part, uint64_t balance = 0) {
+    AccountReport account_report = stranger_at(part, ledger_of_part(part));
+    account_report.is_here = true;
+    account_report.balance = U256(balance);
+    return account_report;
 }
-Sight with_code(Sight sight, CodeKind kind) {
-    sight.code = kind;
-    return sight;
+AccountReport with_code(AccountReport account_report, CodeKind kind) {
+    account_report.code = kind;
+    return account_report;
 }
 
 TEST(GatewayHome, IsWhereTheLedgersAgree) {
@@ -42,20 +42,20 @@ TEST(GatewayHome, IsWhereTheLedgersAgree) {
 }
 
 TEST(GatewayHome, AChoiceCountsMoreThanWhereItSentFrom) {
-    Sight chosen = resident_at(1), former = resident_at(0, 100);
+    AccountReport chosen = resident_at(1), former = resident_at(0, 100);
     chosen.is_chosen = true;
     former.has_sent = true;
     EXPECT_EQ(home_in(std::array{former, chosen}), second_part);
 }
 
 TEST(GatewayHome, WhereItSentFromCountsMoreThanWhatItWasPaidElsewhere) {
-    Sight used = resident_at(0, 1);
+    AccountReport used = resident_at(0, 1);
     used.has_sent = true;
     EXPECT_EQ(home_in(std::array{used, resident_at(1, 500)}), first_part);
 }
 
 TEST(GatewayHome, IsNotWhereAllWasSpentBeforeItMoved) {
-    Sight spent = resident_at(0);
+    AccountReport spent = resident_at(0);
     spent.has_sent = true;
     spent.belongs = second_part;
     EXPECT_EQ(home_in(std::array{spent, resident_at(1)}), second_part);
@@ -77,7 +77,7 @@ TEST(GatewayHome, IsKnownByTheOthersWhileItDoesNotAnswer) {
 }
 
 TEST(GatewayHome, IsWhereItBelongsIfOnlyThatLedgerIsSilent) {
-    Sight spent = resident_at(0);
+    AccountReport spent = resident_at(0);
     spent.has_sent = true;
     spent.belongs = third_part;
     EXPECT_EQ(home_in(std::array{spent, stranger_at(1, third_part)}), third_part);
@@ -89,7 +89,7 @@ TEST(GatewayHome, IsWhereItBelongsIfOnlyThatLedgerIsSilent) {
 }
 
 TEST(GatewayHome, IsLeftOnlyByWhoHasMoneyToTakeAlong) {
-    Sight leaving = resident_at(0, 5);
+    AccountReport leaving = resident_at(0, 5);
     EXPECT_TRUE(is_settled(std::array{leaving, stranger_at(1, first_part)}));
     leaving.belongs = second_part;
     EXPECT_FALSE(is_settled(std::array{leaving}));
@@ -130,7 +130,7 @@ TEST(GatewayCode, MayBeWhereNobodyAnswers) {
 
 TEST(GatewayCode, IsNeverThatOfSomebodyWhoHasSigned) {
     const std::array silent{third_part};
-    Sight sender = resident_at(1);
+    AccountReport sender = resident_at(1);
     sender.has_sent = true;
     EXPECT_EQ(contracts_in(std::array{sender}, silent).unknown, std::nullopt);
     const std::array borrower{with_code(resident_at(0), CodeKind::borrowed)};

@@ -200,7 +200,7 @@ Status check_empty(const fs::path& given) {
     return {};
 }
 
-void clear_away(const fs::path& folder, bool is_new) {
+void clean_up_folder(const fs::path& folder, bool is_new) {
     std::error_code ignored;
     for (const fs::path& entry : entries_of(folder, ignored)) fs::remove_all(entry, ignored);
     if (is_new) fs::remove(folder, ignored);
@@ -226,7 +226,7 @@ Result<Manifest> write_backup(const fs::path& folder, BackupOrigin& origin,
         written = std::unexpected(space.error());
     else
         written = write_parts(folder, origin, progress);
-    if (!written) clear_away(folder, is_new);
+    if (!written) clean_up_folder(folder, is_new);
     return written;
 }
 

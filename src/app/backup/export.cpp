@@ -102,7 +102,8 @@ Result<boost::json::object> write_export(const ledger::LedgerView& source,
     StateNames names(TRY(storage::open_rocks_store(work / "names", {.create = true})));
     names.note_first_state(genesis);
     if (genesis.imported) TRY(names.note_all_in(options.state));
-    const auto last = TRY(write_history(source, genesis, *noting_store(*copy, names), options));
+    const auto last =
+        TRY(write_history(source, genesis, *name_recording_store(*copy, names), options));
     const uint64_t accounts =
         TRY(write_foreign_genesis(options.out / "genesis.json", genesis, last, *copy, names));
     TRY(storage::write_file(options.out / "holdfast-genesis.json",
@@ -148,7 +149,7 @@ Result<boost::json::object> export_ledger(const Config& config, const ExportOpti
                                : storage::write_file(options.out / "export.json",
                                                      view_of(serialize(*facts) + '\n'), 0644);
     if (done) return facts;
-    clear_away(options.out, is_new);
+    clean_up_folder(options.out, is_new);
     return std::unexpected(done.error());
 }
 

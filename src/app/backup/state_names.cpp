@@ -115,7 +115,7 @@ void StateNames::write() {
     store_->write(std::move(batch));
 }
 
-std::unique_ptr<env::StateStore> noting_store(env::StateStore& store, StateNames& names) {
+std::unique_ptr<env::StateStore> name_recording_store(env::StateStore& store, StateNames& names) {
     return std::make_unique<NotingStore>(store, names);
 }
 

@@ -34,6 +34,6 @@ class StateNames {
 };
 
 /// Passes everything on to `store`, and the names to `names`.
-std::unique_ptr<env::StateStore> noting_store(env::StateStore& store, StateNames& names);
+std::unique_ptr<env::StateStore> name_recording_store(env::StateStore& store, StateNames& names);
 
 }  // namespace holdfast::app

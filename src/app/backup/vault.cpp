@@ -282,7 +282,7 @@ Result<bool> is_encrypted_vault(storage::Objects& vault) {
     return TRY(vault.get(std::string(encrypted_marker))).has_value();
 }
 
-Error of_backup(Error error) {
+Error as_backup_error(Error error) {
     if (error.code != storage::errc::damaged) return error;
     error.code = errc::backup_damaged;
     error.detail = error.detail.substr(0, error.detail.find(storage::resync));

@@ -77,6 +77,6 @@ Result<bool> is_encrypted_vault(storage::Objects& vault);
 
 /// If a copied store is damaged, the backup is at fault. So the error loses the repair that a
 /// node's operator would need.
-Error of_backup(Error error);
+Error as_backup_error(Error error);
 
 }  // namespace holdfast::app

@@ -69,7 +69,7 @@ Result<Verified> verify_data(const Config& config) {
     options.check_tables = true;
     if (result.backup)
         if (const auto whole = storage::open_rocks_store(store_folder(data), options); !whole)
-            return std::unexpected(of_backup(whole.error()));
+            return std::unexpected(as_backup_error(whole.error()));
     const ledger::LedgerView reader((*store)->snapshot());
     result.ledger = ledger::verify(reader, genesis, on_all_cores);
     if (result.backup && reader.block_hash(result.backup->height) != result.backup->hash)

@@ -70,11 +70,12 @@ std::vector<chain::Log> Executed::logs() const {
     return logs;
 }
 
-Result<Executed> execute(RpcClient& client, const crypto::AccountKey& key, const Sending& sending) {
+Result<Executed> execute(RpcClient& client, const crypto::AccountKey& key,
+                         const ContractSend& sending) {
     const auto make = [&] {
         return prepare(client, account_of(key), sending.to, sending.value, sending.data);
     };
-    return executed_of(TRY(send_made(client, key, make, sending.wait_ms)));
+    return executed_of(TRY(build_and_send(client, key, make, sending.wait_ms)));
 }
 
 Result<Executed> executed_of(Sent sent) {

@@ -13,7 +13,7 @@ CallResult<Bytes> query_contract(RpcClient& client, const Address& contract, con
 Result<std::vector<Bytes>> query_contract(RpcClient& client, const Address& contract,
                                           const std::vector<Bytes>& calls);
 
-struct Sending {
+struct ContractSend {
     Address to;
     U256 value;
     Bytes data;
@@ -29,7 +29,8 @@ struct Executed {
 };
 /// Sends a transaction and waits for its receipt. If it would revert, the node refuses to estimate
 /// it, and it costs nothing. errc::reverted: the state has changed since the estimate.
-Result<Executed> execute(RpcClient& client, const crypto::AccountKey& key, const Sending& sending);
+Result<Executed> execute(RpcClient& client, const crypto::AccountKey& key,
+                         const ContractSend& sending);
 /// Errors: errc::reverted.
 Result<Executed> executed_of(Sent sent);
 

@@ -15,12 +15,12 @@ Result<chain::Recoveries> recoveries_in(const boost::json::value& genesis);
 Result<chain::Recoveries> fetch_recoveries(const CallNode& call_node);
 
 struct RecoveryNames {
-    struct One {
+    struct NamedRecovery {
         Hash32 name;
         uint64_t height = 0;
         bool is_restart = false;
     };
-    std::vector<One> all;
+    std::vector<NamedRecovery> all;
     bool is_of_older_node = false;  ///< which had to send its whole genesis for them
 };
 /// A short answer, for callers that ask often. Errors: as fetch_recoveries.

@@ -185,8 +185,9 @@ bool was_outrun(const CallError& refusal) {
            refusal.is(mempool::errc::replacement_underpriced);
 }
 
-Result<Sent> send_made(RpcClient& client, const crypto::AccountKey& key,
-                       const std::function<Result<chain::Transaction>()>& make, uint64_t wait_ms) {
+Result<Sent> build_and_send(RpcClient& client, const crypto::AccountKey& key,
+                            const std::function<Result<chain::Transaction>()>& make,
+                            uint64_t wait_ms) {
     constexpr int tries = 12;
     // Without a random pause, senders that have lost one race would all meet in the next.
     Retry retry({.first = 10ms, .cap = 1s}, random_number());

@@ -48,8 +48,9 @@ struct Sent {
 /// and again, and keep all copies. It can still show transactions that the account signed earlier
 /// and the node kept, each of them once: only another node helps against that. Errors: those of
 /// `make` and of the key, rpc.*, errc::outrun, errc::disputed, errc::no_receipt after `wait_ms`.
-Result<Sent> send_made(RpcClient& client, const crypto::AccountKey& key,
-                       const std::function<Result<chain::Transaction>()>& make, uint64_t wait_ms);
+Result<Sent> build_and_send(RpcClient& client, const crypto::AccountKey& key,
+                            const std::function<Result<chain::Transaction>()>& make,
+                            uint64_t wait_ms);
 
 namespace errc {
 inline constexpr Errc no_receipt{

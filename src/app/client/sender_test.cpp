@@ -98,7 +98,7 @@ class NonceRace : public ::testing::Test {
                 .value();
         RpcClient client(fmt::format("127.0.0.1:{}", server->port()));
         const auto make = [&] { return prepare(client, payer_.address, {}, U256(1), {}); };
-        return send_made(client, payer_.key, make, 60'000);
+        return build_and_send(client, payer_.key, make, 60'000);
     }
 
     const DevelopmentAccount& payer_ = development_accounts()[2];

@@ -151,7 +151,7 @@ Result<ExitCode> back_up_in_child(const BackupArguments& options) {
     constexpr uint64_t next_to_nothing = 1 << 20;
     const std::filesystem::path folder = std::filesystem::absolute(options.folder);
     const auto space = storage::disk_space_at(is_new ? folder.parent_path() : folder);
-    clear_away(options.folder, is_new);
+    clean_up_folder(options.folder, is_new);
     if (space && space->free_bytes < next_to_nothing)
         return fail(storage::errc::no_space,
                     options.folder +

@@ -114,7 +114,7 @@ class Examination {
     void check_listeners();
     void report_port_user(std::string_view listener, const std::string& where, uint16_t port);
     void check_process();
-    void look_at_machine();
+    void probe_system_limits();
     void compare_with(const std::string& rpc);
     void compare_clocks(const boost::json::value& status, int64_t requested_ms);
 
@@ -236,7 +236,7 @@ void Examination::look_at_data() {
     if (fs::exists(data / "LOCK", error)) {  // taking the lock would create the file
         const auto lock = storage::FolderLock::take_to_read(data);
         if (!lock && lock.error().code == storage::errc::in_use)
-            running_ = who_holds(data / "LOCK").value_or(OtherProcess{});
+            running_ = find_lock_holder(data / "LOCK").value_or(OtherProcess{});
     }
     if (running_)
         return good("data", fmt::format("{}: in use by the running process {}", data.string(),
@@ -365,7 +365,7 @@ void Examination::check_listeners() {
 
 void Examination::report_port_user(std::string_view listener, const std::string& where,
                                    uint16_t port) {
-    const auto other = who_listens(port);
+    const auto other = find_port_owner(port);
     if (!other)
         return add(
             listener, Health::bad, where + " is in use",
@@ -381,11 +381,11 @@ void Examination::report_port_user(std::string_view listener, const std::string&
         fmt::format("kill {}", other->pid));
 }
 
-void Examination::look_at_machine() {
+void Examination::probe_system_limits() {
     Config fitted = config_;
     const size_t peers =
         std::max(genesis_ ? genesis_->members.members.size() : 0, config_.bootstrap.members.size());
-    const Machine machine = app::look_at_machine(threads_of(config_));
+    const SystemLimits machine = app::probe_system_limits(threads_of(config_));
     const auto shares = fit_to_machine(machine, peers, fitted);
     if (!shares) return bad("machine", shares.error());
     if (shares->note.empty())
@@ -465,7 +465,7 @@ std::vector<Diagnosis> Examination::run(const std::string& rpc) {
     look_at_seat();
     look_at_disk();
     check_listeners();
-    look_at_machine();
+    probe_system_limits();
     if (is_private_ledger()) look_at_shared_ledger();
     if (running_)
         std::ranges::move(examine_running(config_, file_, *running_), std::back_inserter(all_));

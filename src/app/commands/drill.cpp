@@ -52,9 +52,9 @@ Status share_store(const fs::path& from, const fs::path& to) {
                  : Status();
 }
 
-Result<DrillReport::Lost> count_lost(RpcClient& live, const Manifest& backup, uint64_t head) {
+Result<DrillReport::DataLoss> count_lost(RpcClient& live, const Manifest& backup, uint64_t head) {
     constexpr uint64_t blocks_at_once = 10'000;
-    DrillReport::Lost lost{.blocks = head - std::min(head, backup.height.value)};
+    DrillReport::DataLoss lost{.blocks = head - std::min(head, backup.height.value)};
     for (uint64_t block = backup.height.value + 1; block <= head;) {
         std::vector<boost::json::array> params;
         for (; block <= head && params.size() < blocks_at_once; ++block)

@@ -25,12 +25,12 @@ struct DrillOptions {
 struct DrillReport {
     using Seconds = std::chrono::duration<double>;
     /// What the real ledger has after the backup's last block.
-    struct Lost {
+    struct DataLoss {
         uint64_t blocks = 0, transactions = 0;
     };
     Manifest backup;
     uint64_t age_s = 0;  ///< of its last block, when the drill began
-    std::optional<Lost> lost;
+    std::optional<DataLoss> lost;
     Seconds restore{}, approve{}, start{}, payment{};
 };
 

@@ -25,7 +25,7 @@ namespace json = boost::json;
 
 Result<ExitCode> add(const LinkArguments& options) {
     const auto nodes = TRY(connect_all(options));
-    TRY(let_know(options, nodes));
+    TRY(register_ledgers(options, nodes));
     return ExitCode::ok;
 }
 

@@ -53,7 +53,7 @@ std::optional<int> pid_of(const std::string& name) {
 
 }  // namespace
 
-std::optional<OtherProcess> who_holds(const fs::path& lock_file) {
+std::optional<OtherProcess> find_lock_holder(const fs::path& lock_file) {
     struct stat file{};
     if (::stat(lock_file.c_str(), &file) != 0) return std::nullopt;
     std::ifstream locks("/proc/locks");
@@ -73,7 +73,7 @@ bool is_port_in_use(uint16_t port) {
     return !listening(port).empty();
 }
 
-std::optional<OtherProcess> who_listens(uint16_t port) {
+std::optional<OtherProcess> find_port_owner(uint16_t port) {
     const std::set<std::string> sockets = listening(port);
     if (sockets.empty()) return std::nullopt;
     std::error_code error;

@@ -15,8 +15,8 @@ struct OtherProcess {
 };
 
 /// Null: there is none, or this user may not see it.
-std::optional<OtherProcess> who_holds(const std::filesystem::path& lock_file);
-std::optional<OtherProcess> who_listens(uint16_t port);
+std::optional<OtherProcess> find_lock_holder(const std::filesystem::path& lock_file);
+std::optional<OtherProcess> find_port_owner(uint16_t port);
 /// Also if the process belongs to another user.
 bool is_port_in_use(uint16_t port);
 

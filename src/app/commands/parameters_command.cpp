@@ -103,7 +103,7 @@ Result<chain::Transaction> prepare_vote(RpcClient& client, const Address& from, 
 Result<Executed> send_vote(RpcClient& client, const crypto::AccountKey& key, const Bytes& call,
                            uint64_t wait_ms) {
     const auto make = [&] { return prepare_vote(client, account_of(key), call); };
-    return executed_of(TRY(send_made(client, key, make, wait_ms)));
+    return executed_of(TRY(build_and_send(client, key, make, wait_ms)));
 }
 
 /// Each operator signs an approval, and one of them sends all.

@@ -89,10 +89,10 @@ Status put_in_place(const Config& config, const fs::path& restored) {
 
 Result<ExitCode> restore(const RestoreArguments& options) {
     auto origin = find_backup_origin(options);
-    if (!origin) return std::unexpected(of_backup(origin.error()));
+    if (!origin) return std::unexpected(as_backup_error(origin.error()));
     if (options.config.empty()) {
         const auto made = write_verified(options.out, *origin);
-        if (!made) return std::unexpected(of_backup(made.error()));
+        if (!made) return std::unexpected(as_backup_error(made.error()));
         fmt::print(
             "{} contains the ledger up to block {}, and is sound; {}/README.txt describes how to "
             "use it\n",
@@ -114,7 +114,7 @@ Result<ExitCode> restore(const RestoreArguments& options) {
     const Status placed = made ? put_in_place(config, beside) : std::unexpected(made.error());
     fs::remove_all(beside, error);
     restore_owner(config);
-    if (!placed) return std::unexpected(made ? placed.error() : of_backup(made.error()));
+    if (!placed) return std::unexpected(made ? placed.error() : as_backup_error(made.error()));
     fmt::print(
         "node {} has the ledger up to block {}, and will fetch later blocks from the other "
         "members\n"

@@ -190,7 +190,7 @@ Result<uint64_t> adopt(const RulesArguments& options) {
         return prepare(client, account_of(key), ledger::rules_address(), U256(0),
                        ledger::encode_rules_vote(vote), gas_of_vote(vote));
     };
-    const auto receipt = TRY(send_made(client, key, make, options.wait_ms)).receipt;
+    const auto receipt = TRY(build_and_send(client, key, make, options.wait_ms)).receipt;
     const std::string block(receipt.at("blockNumber").as_string());
     const uint64_t height = U256::parse(block).value_or(U256{}).low64();
     // The members may have changed in the meantime.

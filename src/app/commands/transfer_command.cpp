@@ -31,17 +31,17 @@ struct TransferArguments {
     LoadOptions settings;
 };
 
-Result<ExitCode> transfer_elsewhere(const TransferArguments& options, const FarAccount& to,
+Result<ExitCode> transfer_elsewhere(const TransferArguments& options, const RemoteAddress& to,
                                     const U256& value, const crypto::AccountKey& key) {
-    const auto receipt = TRY(transfer_far({.here = connect_to(options.endpoints)->address(),
-                                           .ledgers = options.ledgers,
-                                           .to = to,
-                                           .amount = value,
-                                           .asset = options.asset,
-                                           .how = {.key = key,
-                                                   .within_s = options.within_s,
-                                                   .wait_ms = options.wait_ms,
-                                                   .is_relayed = options.is_relayed}}));
+    const auto receipt = TRY(transfer_over_link({.here = connect_to(options.endpoints)->address(),
+                                                 .ledgers = options.ledgers,
+                                                 .to = to,
+                                                 .amount = value,
+                                                 .asset = options.asset,
+                                                 .how = {.key = key,
+                                                         .within_s = options.within_s,
+                                                         .wait_ms = options.wait_ms,
+                                                         .is_relayed = options.is_relayed}}));
     const std::string name = to_hex0x(receipt.bundle.view());
     if (options.json)
         print_json(boost::json::object{{"bundle", name},
@@ -67,11 +67,11 @@ Result<ExitCode> transfer_elsewhere(const TransferArguments& options, const FarA
 }
 
 /// Another ledger's money is a token here, which the links contract moves.
-Result<Sending> payment_of(const TransferArguments& options, const Address& to, const U256& value,
-                           const crypto::AccountKey& key) {
-    if (options.asset.empty()) return Sending{.to = to, .value = value, .data = {}};
+Result<ContractSend> payment_of(const TransferArguments& options, const Address& to,
+                                const U256& value, const crypto::AccountKey& key) {
+    if (options.asset.empty()) return ContractSend{.to = to, .value = value, .data = {}};
     const auto money = TRY(money_of(options.ledgers, options.asset, key));
-    return Sending{
+    return ContractSend{
         .to = ledger::links_address(), .value = {}, .data = ledger::encode_send(money, to, value)};
 }
 
@@ -87,7 +87,7 @@ void warn_of_public_key(RpcClient& client, const Address& to) {
 
 Result<ExitCode> transfer_once(const TransferArguments& options) {
     const auto key = TRY(read_account_key(options.key));
-    const auto far = parse_far_account(options.to);
+    const auto far = parse_remote_address(options.to);
     const auto value = parse_amount(options.value);
     if (!value)
         return refuse_option(
@@ -110,7 +110,7 @@ Result<ExitCode> transfer_once(const TransferArguments& options) {
         payment->access_list.push_back(stamp);
         return payment;
     };
-    const auto sent = TRY(send_made(client, key, make, options.wait_ms));
+    const auto sent = TRY(build_and_send(client, key, make, options.wait_ms));
     if (sent.receipt.at("status") != "0x1")
         return fail(errc::reverted, to_hex0x(sent.transaction.hash.view()));
     if (options.json) return print_json(sent.receipt);

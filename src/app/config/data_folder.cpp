@@ -101,7 +101,7 @@ Status check_data(const Config& config, const chain::Genesis& genesis) {
 
 Status create_journal(const fs::path& data, const journal::Identity& identity,
                       journal::JoinMode join_mode) {
-    return create_whole(journal_folder(data), [&](const fs::path& folder) {
+    return create_atomically(journal_folder(data), [&](const fs::path& folder) {
         return create_journal_in(folder, identity, join_mode);
     });
 }

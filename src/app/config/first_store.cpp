@@ -23,7 +23,7 @@ Status make_folder(const fs::path& folder) {
 }
 
 Status create_store(const fs::path& data, const chain::Genesis& genesis, const fs::path& state) {
-    return create_whole(store_folder(data), [&](const fs::path& folder) -> Status {
+    return create_atomically(store_folder(data), [&](const fs::path& folder) -> Status {
         TRY(make_folder(folder));
         std::error_code error, ignored;
         if (fs::is_directory(state, ignored)) fs::copy(state, folder, error);

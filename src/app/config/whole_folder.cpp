@@ -8,7 +8,8 @@ namespace holdfast::app {
 
 namespace fs = std::filesystem;
 
-Status create_whole(const fs::path& folder, const std::function<Status(const fs::path&)>& fill) {
+Status create_atomically(const fs::path& folder,
+                         const std::function<Status(const fs::path&)>& fill) {
     std::error_code ignored;
     TRY(storage::check_link(folder));
     if (storage::has_content(folder)) return fill(folder);

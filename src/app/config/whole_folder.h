@@ -12,7 +12,7 @@ namespace holdfast::app {
 /// `fill` creates the folder that it is given, which is then synced and put in place. If `folder`
 /// already has content, `fill` gets that. Errors: those of `fill`, storage::errc::cannot_write,
 /// storage::errc::no_space.
-Status create_whole(const std::filesystem::path& folder,
-                    const std::function<Status(const std::filesystem::path&)>& fill);
+Status create_atomically(const std::filesystem::path& folder,
+                         const std::function<Status(const std::filesystem::path&)>& fill);
 
 }  // namespace holdfast::app

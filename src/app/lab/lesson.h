@@ -9,9 +9,9 @@
 namespace holdfast::app {
 
 /// What one lesson has beyond faults.
-class Plot {
+class LessonScript {
   public:
-    virtual ~Plot() = default;
+    virtual ~LessonScript() = default;
     /// Errors: errc::lab_bad_command, and those of the nodes.
     virtual Status act(const LabCommand& command) = 0;
 };
@@ -28,7 +28,7 @@ class Lesson {
     Lesson& operator=(const Lesson&) = delete;
 
     [[nodiscard]] World& world() { return *world_; }
-    /// See Plot::act.
+    /// See LessonScript::act.
     Status act(const LabCommand& command);
 
   private:
@@ -43,16 +43,16 @@ class Lesson {
     uint16_t next_port_ = 0;
     std::vector<std::unique_ptr<LocalCluster>> clusters_;
     std::unique_ptr<World> world_;
-    std::unique_ptr<Plot> plot_;  ///< null: none
+    std::unique_ptr<LessonScript> plot_;  ///< null: none
 };
 
 /// Alice has money on the first ledger, which decides, and Bob on the second.
 inline constexpr uint64_t payment_start_ether = 100;
 /// Links the two. Errors: rpc.*, links.*.
-Result<std::unique_ptr<Plot>> payment_plot(World& world, const LocalCluster& deciding,
-                                           const LocalCluster& other);
+Result<std::unique_ptr<LessonScript>> payment_plot(World& world, const LocalCluster& deciding,
+                                                   const LocalCluster& other);
 /// `group`: the node of each member of the private ledger on `shared`.
-std::unique_ptr<Plot> private_plot(World& world, const LocalCluster& shared,
-                                   std::vector<ClusterNode> group);
+std::unique_ptr<LessonScript> private_plot(World& world, const LocalCluster& shared,
+                                           std::vector<ClusterNode> group);
 
 }  // namespace holdfast::app

@@ -38,7 +38,7 @@ Result<links::Report> proven(LinkedNode& node, const Hash32& bundle, chain::Bund
     return fail(errc::lab_failed, fmt::format("ledger {} does not certify its step", node.name()));
 }
 
-class PaymentPlot final : public Plot {
+class PaymentPlot final : public LessonScript {
   public:
     PaymentPlot(World& world, const LocalCluster& deciding, const LocalCluster& other)
         : world_(world), log_(*world.log()), nodes_{deciding.nodes(), other.nodes()} {}
@@ -181,8 +181,8 @@ class PaymentPlot final : public Plot {
 
 }  // namespace
 
-Result<std::unique_ptr<Plot>> payment_plot(World& world, const LocalCluster& deciding,
-                                           const LocalCluster& other) {
+Result<std::unique_ptr<LessonScript>> payment_plot(World& world, const LocalCluster& deciding,
+                                                   const LocalCluster& other) {
     auto plot = std::make_unique<PaymentPlot>(world, deciding, other);
     TRY(plot->link());
     return plot;

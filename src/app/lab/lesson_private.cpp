@@ -50,7 +50,7 @@ std::string input_of(const boost::json::value& transaction) {
     return {bytes.begin(), bytes.end()};
 }
 
-class PrivatePlot final : public Plot {
+class PrivatePlot final : public LessonScript {
   public:
     PrivatePlot(World& world, const LocalCluster& shared, std::vector<ClusterNode> group)
         : log_(*world.log()), shared_(shared.nodes()), group_(std::move(group)) {}
@@ -167,8 +167,8 @@ class PrivatePlot final : public Plot {
 
 }  // namespace
 
-std::unique_ptr<Plot> private_plot(World& world, const LocalCluster& shared,
-                                   std::vector<ClusterNode> group) {
+std::unique_ptr<LessonScript> private_plot(World& world, const LocalCluster& shared,
+                                           std::vector<ClusterNode> group) {
     return std::make_unique<PrivatePlot>(world, shared, std::move(group));
 }
 

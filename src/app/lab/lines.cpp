@@ -12,7 +12,7 @@ constexpr std::chrono::milliseconds reconnect_timeout{1'000}, reconnect_poll{5};
 
 }  // namespace
 
-Status Lines::add_detour(const Way& way) {
+Status NetworkFaults::add_detour(const MemberPair& way) {
     if (!relay_) relay_ = std::make_unique<LineRelay>();
     const auto node = std::ranges::find(cluster_.nodes(), way.second, &ClusterNode::id);
     const auto target = TRY(sockets::parse_endpoint(node->peers));
@@ -21,12 +21,13 @@ Status Lines::add_detour(const Way& way) {
     return {};
 }
 
-Status Lines::set(const std::vector<Way>& ways, LineState state, const std::set<uint64_t>& awake) {
+Status NetworkFaults::set(const std::vector<MemberPair>& ways, LineState state,
+                          const std::set<uint64_t>& awake) {
     const auto before = detours_;
     const auto send_all_detours = [this] {
         for (const ClusterNode& node : cluster_.nodes()) send_detours(node.id);
     };
-    std::vector<Way> moved;
+    std::vector<MemberPair> moved;
     for (const auto& [from, to] : ways) {
         if (state == LineState::open || detours_.contains({from, to})) continue;
         TRY(add_detour({to, from}));
@@ -35,7 +36,7 @@ Status Lines::set(const std::vector<Way>& ways, LineState state, const std::set<
     }
     if (detours_ != before) send_all_detours();
     wait_until_relayed(moved);
-    for (const Way& way : ways) {
+    for (const MemberPair& way : ways) {
         if (state == (states_.contains(way) ? states_.at(way) : LineState::open)) continue;
         relay_->set(way.first, way.second, state);
         changes_[way] = state;
@@ -52,14 +53,14 @@ Status Lines::set(const std::vector<Way>& ways, LineState state, const std::set<
     return {};
 }
 
-void Lines::wait_until_relayed(const std::vector<Way>& ways) const {
+void NetworkFaults::wait_until_relayed(const std::vector<MemberPair>& ways) const {
     const auto end = std::chrono::steady_clock::now() + reconnect_timeout;
     for (const auto& [from, to] : ways)
         while (!relay_->is_relaying(from, to) && std::chrono::steady_clock::now() < end)
             std::this_thread::sleep_for(reconnect_poll);
 }
 
-void Lines::send_detours(uint64_t member) {
+void NetworkFaults::send_detours(uint64_t member) {
     const Process* process = cluster_.process(member);
     if (process == nullptr) return;
     net::DialOverrides detours;

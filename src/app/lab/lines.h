@@ -10,30 +10,31 @@
 
 namespace holdfast::app {
 
-class Lines {
+class NetworkFaults {
   public:
     /// From one member to another.
-    using Way = std::pair<uint64_t, uint64_t>;
+    using MemberPair = std::pair<uint64_t, uint64_t>;
 
-    explicit Lines(LocalCluster& cluster) : cluster_(cluster) {}
+    explicit NetworkFaults(LocalCluster& cluster) : cluster_(cluster) {}
 
     /// `awake`: the members that can connect now. Errors: errc::lab_failed.
-    Status set(const std::vector<Way>& ways, LineState state, const std::set<uint64_t>& awake);
+    Status set(const std::vector<MemberPair>& ways, LineState state,
+               const std::set<uint64_t>& awake);
     /// The directions whose state has changed since the last call.
-    std::map<Way, LineState> take_changes() { return std::exchange(changes_, {}); }
+    std::map<MemberPair, LineState> take_changes() { return std::exchange(changes_, {}); }
     /// Sends a member its detours. Call it after each start.
     void send_detours(uint64_t member);
 
   private:
-    Status add_detour(const Way& way);
+    Status add_detour(const MemberPair& way);
     /// A cut that came during the handshake would cut both directions, and at once.
-    void wait_until_relayed(const std::vector<Way>& ways) const;
+    void wait_until_relayed(const std::vector<MemberPair>& ways) const;
 
     LocalCluster& cluster_;
-    std::unique_ptr<LineRelay> relay_;  ///< null: not needed so far
-    std::map<Way, LineState> states_;   ///< without the open ones
-    std::map<Way, LineState> changes_;
-    std::map<Way, uint16_t> detours_;
+    std::unique_ptr<LineRelay> relay_;        ///< null: not needed so far
+    std::map<MemberPair, LineState> states_;  ///< without the open ones
+    std::map<MemberPair, LineState> changes_;
+    std::map<MemberPair, uint16_t> detours_;
 };
 
 }  // namespace holdfast::app

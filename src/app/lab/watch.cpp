@@ -43,36 +43,36 @@ boost::json::array block_params(uint64_t height) {
 
 }  // namespace
 
-Watch::Watch(RunLog& log, size_t ledger, const std::vector<ClusterNode>& nodes, bool is_pow,
-             Audit* audit)
+MemberPoller::MemberPoller(RunLog& log, size_t ledger, const std::vector<ClusterNode>& nodes,
+                           bool is_pow, Audit* audit)
     : log_(log), ledger_(ledger), is_pow_(is_pow), audit_(audit) {
     for (const ClusterNode& node : nodes) members_[node.id] = {};
     for (const ClusterNode& node : nodes) threads_.emplace_back([this, node] { follow(node); });
 }
 
-void Watch::add(boost::json::object event, const std::string& subject) {
+void MemberPoller::add(boost::json::object event, const std::string& subject) {
     if (ledger_ != 0) event["ledger"] = ledger_;
     log_.add(std::move(event), subject.empty() ? "" : fmt::format("{} {}", ledger_, subject));
 }
 
-void Watch::set(uint64_t member, MemberState state, std::string_view why) {
+void MemberPoller::set(uint64_t member, MemberState state, std::string_view why) {
     const MutexLock lock(mutex_);
     ++members_.at(member).generation;
     put_state(member, state, why);
 }
 
-void Watch::set_damaged(uint64_t member) {
+void MemberPoller::set_damaged(uint64_t member) {
     const MutexLock lock(mutex_);
     members_.at(member).is_damaged = true;
 }
 
-Watch::Known Watch::known(uint64_t member) const {
+MemberPoller::PolledState MemberPoller::known(uint64_t member) const {
     const MutexLock lock(mutex_);
     const Member& one = members_.at(member);
     return {.state = one.state, .is_damaged = one.is_damaged, .is_split = one.is_split};
 }
 
-void Watch::put_state(uint64_t id, MemberState state, std::string_view why) {
+void MemberPoller::put_state(uint64_t id, MemberState state, std::string_view why) {
     Member& member = members_.at(id);
     member.state = state;
     boost::json::object event{{"type", "member"}, {"member", id}, {"state", state_name(state)}};
@@ -85,7 +85,7 @@ void Watch::put_state(uint64_t id, MemberState state, std::string_view why) {
     if (audit_ != nullptr) audit_->recheck(id);
 }
 
-void Watch::follow(const ClusterNode& node) {
+void MemberPoller::follow(const ClusterNode& node) {
     const auto config = read_config(node.config_file);
     const auto journal = config ? journal_folder(config->path(config->data)) : node.folder;
     UniqueLock lock(mutex_);
@@ -121,7 +121,7 @@ void Watch::follow(const ClusterNode& node) {
     }
 }
 
-void Watch::take_status(uint64_t id, const boost::json::value& status, size_t quarantines) {
+void MemberPoller::take_status(uint64_t id, const boost::json::value& status, size_t quarantines) {
     Member& member = members_.at(id);
     const std::string role = text_at(status, "/agreement/role");
     if (std::exchange(member.quarantines, quarantines) < quarantines) {
@@ -139,14 +139,14 @@ void Watch::take_status(uint64_t id, const boost::json::value& status, size_t qu
 }
 
 // A leader that is cut off may not know of its successor, so the newest view counts.
-void Watch::take_leader(uint64_t id, bool leads, uint64_t view) {
+void MemberPoller::take_leader(uint64_t id, bool leads, uint64_t view) {
     if (leads ? view < leader_view_ : id != leader_) return;
     leader_ = leads ? id : 0;
     if (leads) leader_view_ = view;
     add({{"type", "leader"}, {"member", leader_}}, "leader");
 }
 
-void Watch::take_facts(uint64_t id, const boost::json::value& status) {
+void MemberPoller::take_facts(uint64_t id, const boost::json::value& status) {
     Member& member = members_.at(id);
     const auto fact = [&](std::string_view name, const char* key, const boost::json::value& value,
                           bool is_state) {
@@ -167,12 +167,12 @@ void Watch::take_facts(uint64_t id, const boost::json::value& status) {
         fact("split", "note", boost::json::string(note), false);
 }
 
-bool Watch::knows(const std::string& hash) const {
+bool MemberPoller::knows(const std::string& hash) const {
     const MutexLock lock(mutex_);
     return hashes_.contains(hash);
 }
 
-Status Watch::fetch_blocks(RpcClient& client, uint64_t head, const std::string& hash) {
+Status MemberPoller::fetch_blocks(RpcClient& client, uint64_t head, const std::string& hash) {
     UniqueLock lock(mutex_);
     const uint64_t highest = highest_;
     if (hashes_.contains(hash) || (head <= highest && !is_pow_)) return {};
@@ -198,7 +198,7 @@ Status Watch::fetch_blocks(RpcClient& client, uint64_t head, const std::string& 
     return {};
 }
 
-void Watch::add_block(const boost::json::value& block) {
+void MemberPoller::add_block(const boost::json::value& block) {
     chain::Header header;
     header.extra_data = from_hex(text_at(block, "/extraData")).value_or(Bytes{});
     header.extra_preimage = from_hex(text_at(block, "/extraPreimage")).value_or(Bytes{});
@@ -223,7 +223,7 @@ void Watch::add_block(const boost::json::value& block) {
          {"made", log_.time_of(extra.time_ms)}});
 }
 
-Status Watch::check_transfers(RpcClient& client, uint64_t id, uint64_t head) {
+Status MemberPoller::check_transfers(RpcClient& client, uint64_t id, uint64_t head) {
     if (is_pow_) {
         const auto final = TRY(client.call("eth_getBlockByNumber", {"finalized", false}));
         head = quantity_at(final, "/number");

@@ -15,12 +15,12 @@ namespace holdfast::app {
 
 enum class MemberState : uint8_t { starting, up, repairing, paused, down };
 
-class Watch {
+class MemberPoller {
   public:
     /// `audit`: null without a load. The threads do nothing until a page reads `log`. Close `log`
     /// before destroying this.
-    Watch(RunLog& log, size_t ledger, const std::vector<ClusterNode>& nodes, bool is_pow,
-          Audit* audit);
+    MemberPoller(RunLog& log, size_t ledger, const std::vector<ClusterNode>& nodes, bool is_pow,
+                 Audit* audit);
 
     /// Adds the ledger's number. `subject`: see RunLog::add.
     void add(boost::json::object event, const std::string& subject = {});
@@ -29,15 +29,15 @@ class Watch {
     /// Its journal counts as damaged until it has started and votes.
     void set_damaged(uint64_t member);
 
-    struct Known {
+    struct PolledState {
         MemberState state = MemberState::starting;
         bool is_damaged = false;
         bool is_split = false;  ///< it has other final blocks than the heaviest chain
     };
-    [[nodiscard]] Known known(uint64_t member) const;
+    [[nodiscard]] PolledState known(uint64_t member) const;
 
   private:
-    struct Member : Known {
+    struct Member : PolledState {
         uint64_t generation = 0;  ///< grows with each `set`
         size_t quarantines = 0;   ///< damaged journals that it has set aside
         bool is_damage_reported = false;

@@ -89,9 +89,9 @@ World::World(const std::vector<WorldLedger>& ledgers, bool has_load)
             clients_ =
                 std::make_unique<Clients>(*log_, *audit_, given.clusters[0]->endpoints(), is_pow);
         }
-        if (!given.is_private) ledger.lines = std::make_unique<Lines>(*given.clusters[0]);
-        ledger.watch = std::make_unique<Watch>(*log_, ledgers_.size() - 1, nodes, is_pow,
-                                               is_loaded ? audit_.get() : nullptr);
+        if (!given.is_private) ledger.lines = std::make_unique<NetworkFaults>(*given.clusters[0]);
+        ledger.watch = std::make_unique<MemberPoller>(*log_, ledgers_.size() - 1, nodes, is_pow,
+                                                      is_loaded ? audit_.get() : nullptr);
     }
 }
 
@@ -129,7 +129,7 @@ Status World::check(Ledger& ledger, const LabCommand& command) {
         return fail(errc::lab_too_risky,
                     fmt::format("it takes {} members to repair the journal of one", least));
     for (const auto& [id, other] : ledger.members) {
-        const Watch::Known known = ledger.watch->known(id);
+        const MemberPoller::PolledState known = ledger.watch->known(id);
         if (id != command.member && (known.is_damaged || known.state == MemberState::repairing))
             return fail(errc::lab_too_risky,
                         fmt::format("wait until member {} has repaired its journal", id));
@@ -163,7 +163,7 @@ Status World::fault(const LabCommand& command) {
 
 Status World::set_lines(Ledger& ledger, const LabCommand& command, LineState state) {
     const bool is_one_way = command.verb == LabVerb::fault && command.kind == FaultKind::oneway;
-    std::vector<Lines::Way> ways;
+    std::vector<NetworkFaults::MemberPair> ways;
     std::set<uint64_t> awake;
     for (const auto& [id, member] : ledger.members) {
         if (member.process() != nullptr && !member.resumer) awake.insert(id);
@@ -210,7 +210,7 @@ Status World::corrupt(Ledger& ledger, Member& member) {
 }
 
 Status World::revive(Ledger& ledger, Member& member, bool may_discard) {
-    const Watch::Known known = ledger.watch->known(member.node.id);
+    const MemberPoller::PolledState known = ledger.watch->known(member.node.id);
     const Process* process = member.process();
     if (member.resumer && process != nullptr) {
         process->send_signal(SIGCONT);
@@ -242,7 +242,7 @@ Status World::heal(const LabCommand& command) {
     for (Ledger& ledger : ledgers_) {
         // At least one member keeps its blocks.
         const bool may_discard = std::ranges::any_of(ledger.members, [&](const auto& one) {
-            const Watch::Known known = ledger.watch->known(one.first);
+            const MemberPoller::PolledState known = ledger.watch->known(one.first);
             return known.state == MemberState::up && !known.is_split;
         });
         for (auto& [id, member] : ledger.members)

@@ -50,8 +50,8 @@ class World {
     struct Ledger {
         std::string engine;
         std::map<uint64_t, Member> members;
-        std::unique_ptr<Lines> lines;  ///< null: a private ledger has none
-        std::unique_ptr<Watch> watch;
+        std::unique_ptr<NetworkFaults> lines;  ///< null: a private ledger has none
+        std::unique_ptr<MemberPoller> watch;
     };
 
     Result<Ledger*> ledger_of(const LabCommand& command);

@@ -129,7 +129,7 @@ Status check_private_links(const LinkedNodes& nodes) {
 
 }  // namespace
 
-Status let_know(const LinkArguments& options, const LinkedNodes& nodes) {
+Status register_ledgers(const LinkArguments& options, const LinkedNodes& nodes) {
     TRY(check_private_links(nodes));
     const auto key = TRY(read_account_key(options.key));
     const auto allowance = parse_amount(options.allowance);

@@ -29,7 +29,7 @@ Result<LinkedNodes> connect_all(const LinkArguments& options);
 Result<LinkedNodes> connect_some(const LinkArguments& options);
 
 /// Every ledger of them learns of every other; prints it.
-Status let_know(const LinkArguments& options, const LinkedNodes& nodes);
+Status register_ledgers(const LinkArguments& options, const LinkedNodes& nodes);
 /// Operators decide on `options.parts`; prints who has.
 Status decide_parts(const LinkArguments& options, const LinkedNodes& nodes);
 

@@ -45,14 +45,14 @@ Result<Hash32> money_of(const std::vector<std::string>& ledgers, const std::stri
     return home ? (*home)->money() : std::unexpected(home.error());
 }
 
-std::optional<FarAccount> parse_far_account(std::string_view text) {
+std::optional<RemoteAddress> parse_remote_address(std::string_view text) {
     const size_t colon = text.find(':');
     if (colon == std::string_view::npos || colon == 0) return std::nullopt;
-    return FarAccount{.ledger = std::string(text.substr(0, colon)),
-                      .account = std::string(text.substr(colon + 1))};
+    return RemoteAddress{.ledger = std::string(text.substr(0, colon)),
+                         .account = std::string(text.substr(colon + 1))};
 }
 
-Result<FarReceipt> transfer_far(const FarTransfer& transfer) {
+Result<LinkReceipt> transfer_over_link(const LinkTransfer& transfer) {
     const auto to = TRY(crypto::typed_address(transfer.to.account));
     const auto here =
         TRY(LinkedNode::connect({std::string(own_name), transfer.here, transfer.how.key}));
@@ -70,8 +70,8 @@ Result<FarReceipt> transfer_far(const FarTransfer& transfer) {
                       transfer.how);
 }
 
-Result<FarReceipt> run_bundle(LinkedNode& here, LinkedNode& there, std::vector<chain::Move> moves,
-                              const FarSending& how) {
+Result<LinkReceipt> run_bundle(LinkedNode& here, LinkedNode& there, std::vector<chain::Move> moves,
+                               const LinkSendOptions& how) {
     const uint64_t newest = TRY(here.time());
     const uint64_t now =
         newest != 0 ? newest : static_cast<uint64_t>(std::time(nullptr));  // block 0
@@ -87,10 +87,10 @@ Result<FarReceipt> run_bundle(LinkedNode& here, LinkedNode& there, std::vector<c
                  .data = ledger::encode_begin(bundle),
                  .wait_ms = how.wait_ms}));
 
-    FarReceipt receipt{.bundle = bundle.name(),
-                       .here = chain::BundleStatus::preparing,
-                       .waits_for = {},
-                       .within_s = within_s};
+    LinkReceipt receipt{.bundle = bundle.name(),
+                        .here = chain::BundleStatus::preparing,
+                        .waits_for = {},
+                        .within_s = within_s};
     if (how.is_relayed) return receipt;
     links::Ledgers ledgers(rpc_connectors({{here.name(), here.client().address(), how.key},
                                            {there.name(), there.client().address(), how.key}}));

@@ -6,32 +6,32 @@
 namespace holdfast::app {
 
 /// "NAME:0x..." of a ledger that has a name; null: an account of this ledger, or nothing known.
-struct FarAccount {
+struct RemoteAddress {
     std::string ledger;
     std::string account;
 };
-std::optional<FarAccount> parse_far_account(std::string_view text);
+std::optional<RemoteAddress> parse_remote_address(std::string_view text);
 
 /// What the links contract calls the money of the ledger with that name. `ledgers`:
 /// NAME=HOST:PORT. Errors: rpc.*, links.*.
 Result<Hash32> money_of(const std::vector<std::string>& ledgers, const std::string& name,
                         const crypto::AccountKey& reader);
 
-struct FarSending {
+struct LinkSendOptions {
     crypto::AccountKey key;  ///< of the account that begins it, and carries it
     uint64_t within_s = 0, wait_ms = 0;
     bool is_relayed = false;  ///< by others: it is only begun
 };
-struct FarTransfer {
+struct LinkTransfer {
     std::string here;                  ///< host:port of the payer's ledger
     std::vector<std::string> ledgers;  ///< NAME=HOST:PORT
-    FarAccount to;
+    RemoteAddress to;
     U256 amount;
     std::string asset;  ///< name of the ledger whose money it is; empty: the payer's own
-    FarSending how;
+    LinkSendOptions how;
 };
 /// Of what happened.
-struct FarReceipt {
+struct LinkReceipt {
     Hash32 bundle;
     chain::BundleStatus here = chain::BundleStatus::unknown;  ///< the decision
     chain::BundleStatus there =
@@ -41,10 +41,10 @@ struct FarReceipt {
 };
 /// Begins it, and carries its proofs until it is over or `wait_ms` have passed. Errors: rpc.*,
 /// links.*.
-Result<FarReceipt> transfer_far(const FarTransfer& transfer);
+Result<LinkReceipt> transfer_over_link(const LinkTransfer& transfer);
 /// The same of any moves that take from one account here, and perhaps move it there. It may all be
 /// on one ledger.
-Result<FarReceipt> run_bundle(LinkedNode& here, LinkedNode& there, std::vector<chain::Move> moves,
-                              const FarSending& how);
+Result<LinkReceipt> run_bundle(LinkedNode& here, LinkedNode& there, std::vector<chain::Move> moves,
+                               const LinkSendOptions& how);
 
 }  // namespace holdfast::app

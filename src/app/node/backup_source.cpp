@@ -29,7 +29,7 @@ Result<std::shared_ptr<const env::StateView>> BackupSource::begin(uint64_t& copy
                     "wait until they end, or two minutes if they were interrupted");
     // Hard to guess, so that one client does not end the copy of another.
     while (copy == 0 || moments_.contains(copy)) copy = random_number() >> 11;
-    const Moment moment{.view = store_.snapshot(), .used = clock_.now()};
+    const PinnedView moment{.view = store_.snapshot(), .used = clock_.now()};
     moments_.emplace(copy, moment);
     return moment.view;
 }
@@ -122,7 +122,7 @@ void BackupSource::old_blocks(Height height, uint64_t at, PartDone done) {
 
 // On the lane, not here: it may take a while to release a snapshot.
 void BackupSource::on_block() {
-    std::vector<Moment> old;
+    std::vector<PinnedView> old;
     {
         const MutexLock lock(mutex_);
         std::erase_if(ranges_,

@@ -40,7 +40,7 @@ class BackupSource {
     void on_block();
 
   private:
-    struct Moment {
+    struct PinnedView {
         std::shared_ptr<const env::StateView> view;
         Instant used;
     };
@@ -64,7 +64,7 @@ class BackupSource {
     FetchRange fetch_range_;
     std::filesystem::path folder_;
     Mutex mutex_;
-    std::map<uint64_t, Moment> moments_ GUARDED_BY(mutex_);
+    std::map<uint64_t, PinnedView> moments_ GUARDED_BY(mutex_);
     std::map<Height, Range> ranges_ GUARDED_BY(mutex_);  ///< by their first block
 };
 

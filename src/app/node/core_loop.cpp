@@ -24,7 +24,7 @@ constexpr Instant never = Instant::max();
 /// On a busy machine a fifth of the usual share, but never nothing.
 constexpr int background_niceness = 7;
 
-size_t place_of(Source source, Worth worth) {
+size_t place_of(Source source, EventPriority worth) {
     return 2 * static_cast<size_t>(source) + static_cast<size_t>(worth);
 }
 
@@ -108,10 +108,10 @@ CoreLoop::CoreLoop(const env::Clock& clock, const Limits& limits)
           Urgency::can_wait),
       sign_([this](auto done) { post(Source::inner, std::move(done)); }) {}
 
-bool CoreLoop::post(Source source, std::function<void()> event, Worth worth) {
+bool CoreLoop::post(Source source, std::function<void()> event, EventPriority worth) {
     const auto index = static_cast<size_t>(source);
     UniqueLock lock(mutex_);
-    const size_t limit = worth == Worth::less ? limits_[index] / 2 : limits_[index];
+    const size_t limit = worth == EventPriority::less ? limits_[index] / 2 : limits_[index];
     if (stopping_ || waiting_[index].load(std::memory_order_relaxed) >= limit) {
         dropped_[index].fetch_add(1, std::memory_order_relaxed);
         if (!stopping_) shed_at_[place_of(source, worth)].store(clock_.now());
@@ -146,14 +146,14 @@ void CoreLoop::run(env::Lane lane, std::function<void()> work, std::function<voi
     CHECK(false, "a lane that does not exist");
 }
 
-void CoreLoop::finish_round(const Driven& driven) const {
+void CoreLoop::finish_round(const LoopCallbacks& driven) const {
     const auto deadline = driven.deadline();
     if (deadline && *deadline <= clock_.now()) driven.on_tick();
     driven.flush();
 }
 
 void CoreLoop::handle(UniqueLock& lock, size_t events_max) {
-    const Driven& driven = *driven_;
+    const LoopCallbacks& driven = *driven_;
     handling_ = true;
     for (size_t handled = 0; !stopping_ && handled < events_max;) {
         batch_.swap(events_);
@@ -193,7 +193,7 @@ void CoreLoop::wait(UniqueLock& lock) {
     }
 }
 
-void CoreLoop::loop(const Driven& driven) {
+void CoreLoop::loop(const LoopCallbacks& driven) {
     UniqueLock lock(mutex_);
     driven_ = &driven;
     deadline_ = clock_.now();
@@ -221,13 +221,14 @@ void CoreLoop::stop_lanes() {
 std::vector<std::string_view> CoreLoop::sheds() const {
     struct Work {
         Source source;
-        Worth worth;
+        EventPriority worth;
         std::string_view name;
     };
-    constexpr std::array all{Work{Source::message, Worth::less, "peers' requests and gossip"},
-                             Work{Source::call, Worth::less, "clients' reads"},
-                             Work{Source::call, Worth::usual, "transactions"},
-                             Work{Source::message, Worth::usual, "peers' votes"}};
+    constexpr std::array all{
+        Work{Source::message, EventPriority::less, "peers' requests and gossip"},
+        Work{Source::call, EventPriority::less, "clients' reads"},
+        Work{Source::call, EventPriority::usual, "transactions"},
+        Work{Source::message, EventPriority::usual, "peers' votes"}};
     std::vector<std::string_view> names;
     for (const Work& work : all) {
         const Instant at = shed_at_[place_of(work.source, work.worth)].load();

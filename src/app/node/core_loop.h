@@ -42,7 +42,7 @@ inline constexpr size_t source_count = 3;
 
 /// Under load, events that can be repeated later or elsewhere are refused first: as soon as the
 /// queue is half full. The other half is for those that cannot.
-enum class Worth : uint8_t { less, usual };
+enum class EventPriority : uint8_t { less, usual };
 
 /// Whether work can wait if the processors are busy.
 enum class Urgency : uint8_t { usual, can_wait };
@@ -86,7 +86,7 @@ class CoreLoop final : public env::Lanes {
         size_t verify_threads = 1;
     };
     /// What the loop drives. `deadline` is asked after every round.
-    struct Driven {
+    struct LoopCallbacks {
         std::function<void()> on_tick;
         std::function<void()> on_idle;
         std::function<std::optional<Instant>()> deadline;
@@ -100,11 +100,12 @@ class CoreLoop final : public env::Lanes {
     /// Thread-safe. It may handle the event and a few others before it returns, so the caller must
     /// hold no lock that an event takes. False if the queue of this source is full, or if the loop
     /// has ended: then the event is dropped and counted.
-    bool post(Source source, std::function<void()> event, Worth worth = Worth::usual);
+    bool post(Source source, std::function<void()> event,
+              EventPriority worth = EventPriority::usual);
     void run(env::Lane lane, std::function<void()> work, std::function<void()> done) override;
 
     /// Handles events, on the calling thread if no other does, until `stop`.
-    void loop(const Driven& driven);
+    void loop(const LoopCallbacks& driven);
     /// Thread-safe. An event may call it too.
     void stop();
     /// Call it after the loop has ended: the lanes finish their work, and its results are dropped.
@@ -128,7 +129,7 @@ class CoreLoop final : public env::Lanes {
     void handle(UniqueLock& lock, size_t events_max) REQUIRES(mutex_);
     /// Waits for work that no other thread is doing.
     void wait(UniqueLock& lock) REQUIRES(mutex_);
-    void finish_round(const Driven& driven) const;
+    void finish_round(const LoopCallbacks& driven) const;
 
     const env::Clock& clock_;
     std::array<size_t, source_count> limits_;
@@ -136,7 +137,7 @@ class CoreLoop final : public env::Lanes {
     std::condition_variable wake_;  ///< of the loop's thread
     std::vector<Event> events_ GUARDED_BY(mutex_);
     std::vector<Event> batch_;  ///< being handled; owned by the thread that set `handling_`
-    const Driven* driven_ GUARDED_BY(mutex_) = nullptr;  ///< while the loop runs
+    const LoopCallbacks* driven_ GUARDED_BY(mutex_) = nullptr;  ///< while the loop runs
     bool handling_ GUARDED_BY(mutex_) = false;  ///< a thread is handling events, and owns the state
     std::optional<Instant> deadline_ GUARDED_BY(mutex_);
     std::optional<Instant> asleep_until_

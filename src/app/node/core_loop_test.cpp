@@ -11,7 +11,7 @@
 namespace holdfast::app {
 namespace {
 
-CoreLoop::Driven idle() {
+CoreLoop::LoopCallbacks idle() {
     return {.on_tick = [] {}, .on_idle = [] {}, .deadline = [] { return std::nullopt; }};
 }
 
@@ -43,8 +43,8 @@ TEST(CoreLoop, WhatMattersLessIsRefusedFirst) {
     const SystemClock clock;
     CoreLoop core(clock, {.messages_max = 4, .calls_max = 4});
     EXPECT_TRUE(core.sheds().empty());
-    for (int i = 0; i < 2; ++i) EXPECT_TRUE(core.post(Source::message, [] {}, Worth::less));
-    EXPECT_FALSE(core.post(Source::message, [] {}, Worth::less));
+    for (int i = 0; i < 2; ++i) EXPECT_TRUE(core.post(Source::message, [] {}, EventPriority::less));
+    EXPECT_FALSE(core.post(Source::message, [] {}, EventPriority::less));
     EXPECT_EQ(core.sheds(), std::vector<std::string_view>{"peers' requests and gossip"});
     for (int i = 0; i < 2; ++i) EXPECT_TRUE(core.post(Source::message, [] {}));
     EXPECT_FALSE(core.post(Source::message, [] {}));

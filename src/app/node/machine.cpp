@@ -64,7 +64,8 @@ std::string mebibytes(uint64_t bytes) {
 }
 
 /// Returns a note if it had to lower something.
-Result<std::string> fit_files(uint64_t files, size_t peers, Config& config, Shares& shares) {
+Result<std::string> fit_files(uint64_t files, size_t peers, Config& config,
+                              ResourceBudget& shares) {
     shares.store_files = std::clamp(files / 4, store_files_min, store_files_max);
     shares.handshake_files = std::clamp(files / 16, handshake_files_min, handshake_files_max);
     // A peer has one connection for votes and one for blocks, and each of two peers may call the
@@ -122,7 +123,7 @@ std::string fit_memory(uint64_t memory, Config& config) {
 
 }  // namespace
 
-Machine look_at_machine(uint64_t threads_wanted) {
+SystemLimits probe_system_limits(uint64_t threads_wanted) {
     return {.open_files = raise_open_files(),
             .memory_bytes = memory_limit(),
             .threads = count_threads(threads_wanted)};
@@ -160,8 +161,8 @@ uint64_t threads_of(const Config& config) {
     return own_threads + count(config.threads.verify) + count(config.mining.threads);
 }
 
-Result<Shares> fit_to_machine(const Machine& machine, size_t peers, Config& config) {
-    Shares shares;
+Result<ResourceBudget> fit_to_machine(const SystemLimits& machine, size_t peers, Config& config) {
+    ResourceBudget shares;
     auto files = TRY(fit_files(machine.open_files, peers, config, shares));
     auto threads = TRY(fit_threads(machine.threads, config));
     for (const std::string& note : {files, threads, fit_memory(machine.memory_bytes, config)})

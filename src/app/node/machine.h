@@ -13,7 +13,7 @@ inline constexpr Errc machine_files{"machine.files"};      ///< too few open fil
 inline constexpr Errc machine_threads{"machine.threads"};  ///< too few threads are allowed
 }  // namespace errc
 
-struct Machine {
+struct SystemLimits {
     uint64_t open_files = UINT64_MAX;
     uint64_t memory_bytes = UINT64_MAX;  ///< of the machine, or the limit of a control group
     uint64_t threads = UINT64_MAX;       ///< that may run in addition to this one
@@ -21,13 +21,13 @@ struct Machine {
 
 /// Raises the limit of open files as far as this process may, then reads the limits. For a moment,
 /// it starts up to `threads_wanted` threads: only that reveals all limits for them.
-Machine look_at_machine(uint64_t threads_wanted);
+SystemLimits probe_system_limits(uint64_t threads_wanted);
 /// The lowest limit of the machine and of each control group that this process is in. `root`: where
 /// the system's files are.
 uint64_t memory_limit(const std::filesystem::path& root = "/");
 
 /// Limits that are not settings.
-struct Shares {
+struct ResourceBudget {
     uint64_t store_files = 512;
     uint64_t handshake_files = 64;  ///< for peers that have not yet proven who they are
     std::string note;               ///< for the log: what is less than configured; or empty
@@ -36,6 +36,6 @@ struct Shares {
 uint64_t threads_of(const Config& config);
 /// Lowers the limits for clients, caches and helpers, so that store, journal and `peers` always
 /// have enough. Errors: errc::machine_*, if a node cannot work at all.
-Result<Shares> fit_to_machine(const Machine& machine, size_t peers, Config& config);
+Result<ResourceBudget> fit_to_machine(const SystemLimits& machine, size_t peers, Config& config);
 
 }  // namespace holdfast::app

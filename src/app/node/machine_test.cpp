@@ -10,7 +10,7 @@
 namespace holdfast::app {
 namespace {
 
-TEST(Machine, ALargeOneChangesNothing) {
+TEST(SystemLimits, ALargeOneChangesNothing) {
     Config config;
     const auto shares = fit_to_machine({}, 100, config);
     ASSERT_TRUE(shares);
@@ -21,7 +21,7 @@ TEST(Machine, ALargeOneChangesNothing) {
     EXPECT_GT(config.threads.verify, 0U) << "as many as there are processors";
 }
 
-TEST(Machine, ClientsGetTheFilesThatNobodyElseNeeds) {
+TEST(SystemLimits, ClientsGetTheFilesThatNobodyElseNeeds) {
     for (const uint64_t files : {128U, 256U, 1024U, 4096U, 20'000U}) {
         SCOPED_TRACE(files);
         Config config;
@@ -35,7 +35,7 @@ TEST(Machine, ClientsGetTheFilesThatNobodyElseNeeds) {
     }
 }
 
-TEST(Machine, AGatewayNeedsFilesForItsClientsToo) {
+TEST(SystemLimits, AGatewayNeedsFilesForItsClientsToo) {
     Config alone, gateway;
     gateway.listen.gateway = "127.0.0.1:8600";
     ASSERT_TRUE(fit_to_machine({.open_files = 1024}, 4, alone));
@@ -44,7 +44,7 @@ TEST(Machine, AGatewayNeedsFilesForItsClientsToo) {
     EXPECT_GE(gateway.api.connections_max, 8U);
 }
 
-TEST(Machine, TooFewFilesOrThreadsAreRefusedWithTheRepair) {
+TEST(SystemLimits, TooFewFilesOrThreadsAreRefusedWithTheRepair) {
     Config config;
     const auto files = fit_to_machine({.open_files = 64}, 4, config);
     ASSERT_FALSE(files);
@@ -56,7 +56,7 @@ TEST(Machine, TooFewFilesOrThreadsAreRefusedWithTheRepair) {
     EXPECT_NE(threads.error().detail.find("TasksMax"), std::string::npos);
 }
 
-TEST(Machine, HelpersGetTheThreadsThatAreLeft) {
+TEST(SystemLimits, HelpersGetTheThreadsThatAreLeft) {
     Config config;
     config.threads.verify = 64;
     config.mining.threads = 64;
@@ -69,7 +69,7 @@ TEST(Machine, HelpersGetTheThreadsThatAreLeft) {
     EXPECT_NE(shares->note, "");
 }
 
-TEST(Machine, TheCacheGivesWayToWhatMustFit) {
+TEST(SystemLimits, TheCacheGivesWayToWhatMustFit) {
     Config config;
     const auto shares = fit_to_machine({.memory_bytes = 224 << 20}, 4, config);
     ASSERT_TRUE(shares);
@@ -83,7 +83,7 @@ void write_text(const std::filesystem::path& file, std::string_view text) {
     std::ofstream(file) << text;
 }
 
-TEST(Machine, MemoryIsWhatTheTightestGroupLeaves) {
+TEST(SystemLimits, MemoryIsWhatTheTightestGroupLeaves) {
     const uint64_t all = memory_limit("/nowhere");
     EXPECT_GT(all, 1U << 20);
     const TestFolder today, older, contained;
@@ -100,8 +100,8 @@ TEST(Machine, MemoryIsWhatTheTightestGroupLeaves) {
     EXPECT_EQ(memory_limit(contained / ""), 3'000'000U);
 }
 
-TEST(Machine, IsLookedAt) {
-    const Machine machine = look_at_machine(3);
+TEST(SystemLimits, IsLookedAt) {
+    const SystemLimits machine = probe_system_limits(3);
     EXPECT_EQ(machine.threads, 3U);
     EXPECT_GT(machine.open_files, 0U);
 }

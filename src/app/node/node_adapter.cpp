@@ -102,7 +102,7 @@ void NodeAdapter::together(const std::function<void()>& calls) {
 void NodeAdapter::next_nonce(const Address& account, std::function<void(Result<uint64_t>)> done) {
     const bool posted = core_.post(
         Source::call, [this, account, done] { done(node_->pool().next_nonce(account)); },
-        Worth::less);
+        EventPriority::less);
     if (!posted) done(std::unexpected(overloaded()));
 }
 
@@ -114,14 +114,15 @@ void NodeAdapter::find_pending(const Hash32& hash,
             done(api::PendingTransaction{.transaction = node_->pool().find(hash),
                                          .dropped_because = node_->pool().dropped_because(hash)});
         },
-        Worth::less);
+        EventPriority::less);
     if (!posted) done(std::unexpected(overloaded()));
 }
 
 void NodeAdapter::pooled_of(
     const Address& sender, std::function<void(Result<mempool::Mempool::SenderTransactions>)> done) {
     const bool posted = core_.post(
-        Source::call, [this, sender, done] { done(node_->pool().of(sender)); }, Worth::less);
+        Source::call, [this, sender, done] { done(node_->pool().of(sender)); },
+        EventPriority::less);
     if (!posted) done(std::unexpected(overloaded()));
 }
 
@@ -138,7 +139,7 @@ void NodeAdapter::pooled(std::function<void(Result<mempool::BySender>)> done) {
         if (!is_small) pool_read_at_ = now;
         done(mempool::by_sender(node_->pool()));
     };
-    if (!core_.post(Source::call, read, Worth::less)) done(std::unexpected(overloaded()));
+    if (!core_.post(Source::call, read, EventPriority::less)) done(std::unexpected(overloaded()));
 }
 
 std::optional<std::vector<links::Difference>> NodeAdapter::link_differences() const {
@@ -176,7 +177,7 @@ OwnLedger NodeAdapter::own_ledger() {
                             sending.push_back(node_->pool().of(account).ready != 0);
                         done(std::move(sending));
                     },
-                    Worth::less);
+                    EventPriority::less);
                 if (!posted) done(std::vector<bool>(count, true));
             },
         .show =
@@ -187,13 +188,15 @@ OwnLedger NodeAdapter::own_ledger() {
 }
 
 void NodeAdapter::linearizable(std::function<void(Result<Height>)> done) {
-    const bool posted = core_.post(Source::call, [this, done] { node_->read(done); }, Worth::less);
+    const bool posted =
+        core_.post(Source::call, [this, done] { node_->read(done); }, EventPriority::less);
     if (!posted) done(std::unexpected(overloaded()));
 }
 
 void NodeAdapter::fetch_range(Height height, std::function<void(Result<Buffer>)> done) {
     const bool posted = core_.post(
-        Source::call, [this, height, done] { node_->fetch_range(height, done); }, Worth::less);
+        Source::call, [this, height, done] { node_->fetch_range(height, done); },
+        EventPriority::less);
     if (!posted) done(std::unexpected(overloaded()));
 }
 

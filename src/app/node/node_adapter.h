@@ -119,7 +119,7 @@ class NodeAdapter final : public api::Backend, public node::Events {
     mutable Mutex differences_mutex_;
     std::optional<std::vector<links::Difference>> differences_ GUARDED_BY(differences_mutex_);
     /// Between two readings of the miner's counter, on the core thread.
-    struct Pace {
+    struct HashRateSample {
         Instant at;
         uint64_t hashes = 0;
         uint64_t per_second = 0;

@@ -50,7 +50,7 @@ Status SpaceWatch::look() {
     // A store grows and shrinks, so it takes a quarter more to end the warning.
     const auto to_end = [](uint64_t limit) { return limit + limit / 4; };
     node::FreeSpace least{.free_bytes = UINT64_MAX, .full_in_seconds = {}};
-    Need need;
+    SpaceShortage need;
     Status has_capacity;
     for (Disk& disk : disks_) {
         const auto space = storage::disk_space_at(disk.folder);

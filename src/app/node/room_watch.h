@@ -22,14 +22,15 @@ class SpaceWatch {
     /// storage::errc::no_space.
     static Status check(const std::filesystem::path& data, uint64_t bytes);
 
-    struct Need {
+    struct SpaceShortage {
         bool is_low = false;                ///< an operator should free space now
         uint64_t lacking_bytes = 0;         ///< so much, for the node to run and the warning to end
         std::filesystem::path fills_first;  ///< a folder on the disk with that forecast
     };
     struct Hooks {
-        std::function<void(const Error&)> full;                          ///< once
-        std::function<void(const node::FreeSpace&, const Need&)> space;  ///< the worst of all
+        std::function<void(const Error&)> full;  ///< once
+        std::function<void(const node::FreeSpace&, const SpaceShortage&)>
+            space;  ///< the worst of all
     };
     /// Checks now, and then every second on a thread of its own.
     SpaceWatch(const std::filesystem::path& data, uint64_t bytes, Hooks hooks);

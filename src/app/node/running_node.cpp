@@ -155,7 +155,7 @@ Status RunningNode::fit() {
     const size_t peers =
         std::max(genesis_.members.members.size(), config_.bootstrap.members.size()) +
         (genesis_.traits().is_open ? strangers_max : 0);
-    shares_ = TRY(fit_to_machine(look_at_machine(threads_of(config_)), peers, config_));
+    shares_ = TRY(fit_to_machine(probe_system_limits(threads_of(config_)), peers, config_));
     if (!shares_.note.empty()) logger_.warn("app", "less than configured: {}", shares_.note);
     return SpaceWatch::check(config_.path(config_.data), space_needed_bytes());
 }
@@ -254,7 +254,8 @@ Status RunningNode::open_network() {
     if (is_open && members.find(self) == nullptr) TRY(check_id_of_miner(self, keys_));
     const auto received = [this](NodeId from, Buffer message) {
         if (monitor_->take_message(from, *message)) return;
-        const Worth worth = node::can_be_missed(*message) ? Worth::less : Worth::usual;
+        const EventPriority worth =
+            node::can_be_missed(*message) ? EventPriority::less : EventPriority::usual;
         core_->post(
             Source::message,
             [this, from, message = std::move(message)] { node_->on_message(from, message); },
@@ -316,7 +317,8 @@ void RunningNode::on_link_changed(NodeId peer, bool connected) {
 }
 
 // On the thread that watches the disk.
-void RunningNode::on_free_space(const node::FreeSpace& space, const SpaceWatch::Need& need) {
+void RunningNode::on_free_space(const node::FreeSpace& space,
+                                const SpaceWatch::SpaceShortage& need) {
     adapter_->set_free_space(space);
     monitor_->set_disk(need.is_low, need.lacking_bytes);
     if (!space.full_in_seconds || *space.full_in_seconds >= disk_soon_full_seconds ||

@@ -92,7 +92,7 @@ class RunningNode {
         return 2 * config_.store.write_buffer_bytes;
     }
     void on_link_changed(NodeId peer, bool connected);
-    void on_free_space(const node::FreeSpace& space, const SpaceWatch::Need& need);
+    void on_free_space(const node::FreeSpace& space, const SpaceWatch::SpaceShortage& need);
     /// The ledger has other keys for this node.
     void take_keys(const chain::Member& self);
     void use_keys(const Result<NodeKeys>& keys, const chain::Member& self);
@@ -106,7 +106,7 @@ class RunningNode {
     chain::Genesis genesis_;
     NodeKeys keys_;
     storage::FolderLock lock_;
-    Shares shares_;
+    ResourceBudget shares_;
     SystemClock clock_;
     std::optional<Error> reason_;
     std::optional<PendingRestart> turn_;

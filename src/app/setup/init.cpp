@@ -293,11 +293,11 @@ Result<std::string> init_rejoin(const Config& config, Discard discard, const fs:
     const auto lock = TRY(storage::FolderLock::take(data));
 
     TRY(storage::finish_move(store_folder(data)));
-    const bool has_store = store_is_there(data) && discard == Discard::nothing;
+    const bool has_store = store_exists(data) && discard == Discard::nothing;
     const journal::Identity identity{
         .genesis = has_store ? instance_of(data, genesis) : chain::genesis_hash(genesis),
         .node = NodeId(config.id)};
-    if (has_store && TRY(journal_is_whole(data, identity)))
+    if (has_store && TRY(is_journal_intact(data, identity)))
         return fail(journal::errc::exists, "neither journal nor store is missing");
     // A journal is useless without its store, because its older records are deleted. So both start
     // again, and the node does not vote until it is safely past its promises.

@@ -202,12 +202,12 @@ Result<Planned> plan_here(const Config& config, const chain::Genesis& genesis, c
 
 }  // namespace
 
-bool store_is_there(const fs::path& data) {
+bool store_exists(const fs::path& data) {
     std::error_code error;
     return fs::exists(store_folder(data) / "CURRENT", error);
 }
 
-Result<bool> journal_is_whole(const fs::path& data, const journal::Identity& identity) {
+Result<bool> is_journal_intact(const fs::path& data, const journal::Identity& identity) {
     if (!storage::has_content(journal_folder(data))) return false;
     auto device = TRY(storage::open_journal_folder(journal_folder(data)));
     journal::Journal journal(*device);
@@ -233,14 +233,14 @@ Result<Refounded> refound(const Config& config, const RefoundOptions& options) {
     else
         return std::unexpected(taken.error());
     TRY(storage::finish_move(store_folder(data)));
-    if (!store_is_there(data)) return fail(ledger::errc::no_ledger, store_folder(data).string());
+    if (!store_exists(data)) return fail(ledger::errc::no_ledger, store_folder(data).string());
     const journal::Identity identity{.genesis = instance_of(data, genesis),
                                      .node = NodeId(config.id)};
     const fs::path file = genesis_file.parent_path() / restart_file_name;
     const auto turn = lock_genesis(genesis_file);
     if (auto done = is_done(file, identity, data); done) return std::move(*done);
     if (options.discard == Discard::nothing && !prepared_restart(data)) {
-        const auto whole = TRY(journal_is_whole(data, identity));
+        const auto whole = TRY(is_journal_intact(data, identity));
         if (whole)
             return fail(journal::errc::exists,
                         "it may have blocks after the store's last one: start the node, or set the "

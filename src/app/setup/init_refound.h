@@ -26,9 +26,10 @@ struct Refounded {
 Result<Refounded> refound(const Config& config, const RefoundOptions& options);
 
 // What `init` finds in a data folder.
-bool store_is_there(const std::filesystem::path& data);
+bool store_exists(const std::filesystem::path& data);
 /// Whether this node's journal still has its promises.
-Result<bool> journal_is_whole(const std::filesystem::path& data, const journal::Identity& identity);
+Result<bool> is_journal_intact(const std::filesystem::path& data,
+                               const journal::Identity& identity);
 /// Deletes the description of the backup: with a journal, the store is a node's again.
 void remove_manifest(const std::filesystem::path& data);
 

@@ -81,7 +81,7 @@ Status use_next_data(const fs::path& data) {
     TRY(set_aside_all_but_store(data));
     std::error_code error;
     if (fs::exists(records_folder(next), error))
-        TRY(create_whole(records_folder(data), [&](const fs::path& folder) -> Status {
+        TRY(create_atomically(records_folder(data), [&](const fs::path& folder) -> Status {
             fs::copy(records_folder(next), folder, error);
             if (!error) return {};
             return fail(storage::errc::cannot_write, folder.string() + ": " + error.message());

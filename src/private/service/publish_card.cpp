@@ -58,7 +58,7 @@ Result<boost::json::object> create_contract(RpcClient& shared, const crypto::Acc
             gas_of_the_code;
         return transaction;
     };
-    auto sent = send_made(shared, key, make, receipt_wait_ms);
+    auto sent = build_and_send(shared, key, make, receipt_wait_ms);
     // The operator gave no such key, and may not know which account this is.
     if (!sent && sent.error().code == errc::rpc_refused)
         return fail(errc::rpc_refused, fmt::format("{}, for a contract of {}", sent.error().detail,
