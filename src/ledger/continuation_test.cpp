@@ -318,7 +318,7 @@ class RestartTest : public ProofsAfterRecovery {
     }
     /// Restarts from the backup, and executes other blocks than before.
     void restart(uint8_t number) {
-        survivor_.begin_again_from(env::copy_of(*backup_));
+        survivor_.restart_from_copy(env::copy_of(*backup_));
         chain::Recovery next = after(survivor_, {}, {});
         next.between.push_back(Hash32{{number}});
         for (const uint64_t id : {1U, 2U, 3U})
@@ -369,7 +369,7 @@ TEST_F(RestartTest, TwoFromOneBackupDiffer) {
 }
 
 TEST_F(RestartTest, WantsItsNumberAndItsOperators) {
-    survivor_.begin_again_from(backup_);
+    survivor_.restart_from_copy(backup_);
     chain::Recovery next = after(survivor_, {}, {1, 2, 3});
     EXPECT_EQ(survivor_.ledger().adopt({next}).error().code, chain::errc::recovery_invalid);
     next.between.push_back(Hash32{{1}});

@@ -427,7 +427,7 @@ TEST_F(Restarts, OperatorsReopenALinkIfALostChangeOfMembersWasOvertaken) {
     const auto backup = branch.back_up();
     change_members_of_branch();
     relay_all();
-    branch.chain.begin_again_from(env::copy_of(*backup));
+    branch.chain.restart_from_copy(env::copy_of(*backup));
     while (branch.chain.reader().head() <= bank.link(branch.id)->height) branch.execute({});
     branch.restart_from(branch.back_up());
     EXPECT_EQ(reopen_links(), 2U);

@@ -153,7 +153,7 @@ TEST_F(LogIndexTest, BlocksOfAnotherPastAreNotFound) {
     LogIndex before(folder_.path(), small);
     ASSERT_TRUE(before.open(chain_.reader()));
     follow(before);
-    chain_.begin_again_from(backup);
+    chain_.restart_from_copy(backup);
     nonce_ = 0;
     grow(30, 2);
     LogIndex index(folder_.path(), small);

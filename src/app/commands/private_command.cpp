@@ -196,7 +196,7 @@ Result<ExitCode> send_lost(const PrivateArguments& options, const std::filesyste
     if (const Status card = restore_card(options); !card)
         fmt::print(stderr, "holdfast: {}; run `holdfast private on`\n", describe(card.error()));
     const auto usual_key = folder / "keys" / "operator.key";
-    const auto sent = TRY(send_again(
+    const auto sent = TRY(resend_lost(
         {.config = config.path(config.file_name),
          .operator_key = options.again_key.empty() ? usual_key.string() : options.again_key,
          .is_alone = options.is_alone}));
@@ -236,10 +236,10 @@ Result<ExitCode> start_again(const PrivateArguments& options) {
     const auto inbox = typed_inbox(wants_new ? "" : options.inbox);
     if (!inbox) return refuse_option(inbox.error().detail);
     const auto publish = [&options] { return restore_card(options); };
-    const auto begun = begin_again(
+    const auto begun = restart_private(
         config, {.inbox = *inbox, .wants_new_inbox = wants_new, .publish_card = publish});
     restore_owner(config);
-    const BeganAgain again = TRY(begun);
+    const RestartResult again = TRY(begun);
     if (again.moved_to)
         fmt::print("its inbox is now {}. The other members find it with `private again`\n",
                    crypto::with_checksum(*again.moved_to));

@@ -51,7 +51,7 @@ class World {
         is_remembering_ = true;
     }
     /// Restarts it from the backup.
-    void lose_the_end() { loser_->chain.begin_again_from(std::move(backup_)); }
+    void lose_the_end() { loser_->chain.restart_from_copy(std::move(backup_)); }
     /// It has its payments since the backup again. That harms only itself and owners of its money,
     /// so the `expect_` functions check all others.
     void leave_out_loser() { is_loser_out_ = true; }

@@ -161,7 +161,7 @@ TEST(LinkSources, ADecisionThatIsLostMakesNoMoney) {
     const auto backup = env::copy_of(*three.judge.chain.store);
     three.vote(bundle);
     EXPECT_EQ(three.finish(three.shop, bundle, three.judge), "");
-    three.judge.chain.begin_again_from(backup);
+    three.judge.chain.restart_from_copy(backup);
     EXPECT_EQ(three.judge.call(ann, encode_cancel(bundle)), "");
     EXPECT_EQ(three.finish(three.bank, bundle, three.judge), "");
     EXPECT_EQ(three.bank.status(bundle.name()), BundleStatus::aborted) << "she has her money back";
@@ -190,7 +190,7 @@ TEST(LinkSources, ALostDecisionTakesNothingFromAReserve) {
         EXPECT_EQ(three.finish(three.shop, bundle, three.judge), "");
         EXPECT_EQ(three.shop.balance(account_address(ben)), U256{});
         if (is_lost) {
-            three.judge.chain.begin_again_from(backup);
+            three.judge.chain.restart_from_copy(backup);
             EXPECT_EQ(three.judge.call(ann, encode_cancel(bundle)), "");
         }
         three.relay_bundle(bundle);
@@ -269,7 +269,7 @@ TEST(LinkSources, AConsentIsForWhatWasReallyPaid) {
         EXPECT_EQ(status_of(), U256(static_cast<uint64_t>(BundleStatus::held)));
         EXPECT_EQ(claim(), BundleStatus::unknown);
         if (!is_paid) {
-            three.judge.chain.begin_again_from(backup);
+            three.judge.chain.restart_from_copy(backup);
             EXPECT_EQ(three.judge.call(ann, encode_cancel(bundle)), "");
         }
         EXPECT_EQ(three.finish(three.bank, bundle, three.judge), "");
@@ -350,7 +350,7 @@ TEST(LinkSources, AJudgeThatHasLostItsDecisionIsPaidAllTheSame) {
         if (remembers != Backup::older) backup = env::copy_of(*three.judge.chain.store);
         three.vote(bundle);
         EXPECT_EQ(three.finish(three.bank, bundle, three.judge), "");
-        three.judge.chain.begin_again_from(backup);
+        three.judge.chain.restart_from_copy(backup);
         if (remembers == Backup::cancelled) {
             EXPECT_EQ(three.judge.call(ann, encode_cancel(bundle)), "");
         }

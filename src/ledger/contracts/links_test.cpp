@@ -318,7 +318,7 @@ TEST_F(LinksTest, WhatItHadHeldAndLostArrivesNevertheless) {
         ASSERT_EQ(first.call(alice, encode_begin(bundle)), "");
         ASSERT_EQ(second.call(relayer, encode_prepare(bundle, first.proof(name))), "");
         ASSERT_EQ(first.call(relayer, encode_vote(second.id, bundle, second.proof(name))), "");
-        second.chain.begin_again_from(backup);
+        second.chain.restart_from_copy(backup);
         second.pass(later);
         const chain::StorageProof decided = first.proof(name);
         for (int times = 0; times < 2; ++times) {
@@ -342,7 +342,7 @@ TEST_F(LinksTest, WhatWasLostTakesNothingAfterItsDeadline) {
     ASSERT_EQ(first.call(alice, encode_begin(bundle)), "");
     ASSERT_EQ(second.call(bob, encode_prepare(bundle, first.proof(name))), "");
     ASSERT_EQ(first.call(relayer, encode_vote(second.id, bundle, second.proof(name))), "");
-    second.chain.begin_again_from(backup);
+    second.chain.restart_from_copy(backup);
     const U256 before = second.balance(account_address(bob));
     const chain::StorageProof decided = first.proof(name);
     EXPECT_EQ(second.call(relayer, encode_finish(bundle, decided)), "somebody does not agree");
@@ -359,7 +359,7 @@ TEST_F(LinksTest, AHoldEndsThoughWhoDecidesHasLostIt) {
     const Hash32 name = bundle.name();
     ASSERT_EQ(first.call(alice, encode_begin(bundle)), "");
     ASSERT_EQ(second.call(relayer, encode_prepare(bundle, first.proof(name))), "");
-    first.chain.begin_again_from(backup);
+    first.chain.restart_from_copy(backup);
     EXPECT_EQ(first.balance(account_address(alice)), before);
     first.pass(soon);
     EXPECT_EQ(second.call(relayer, encode_finish(bundle, first.proof(name))), "it is not decided");
@@ -397,7 +397,7 @@ TEST_F(LinksTest, ARestartIsFollowedFromRulesSixOn) {
     const Bundle discarded = payment(ether);
     ASSERT_EQ(first.call(alice, encode_begin(discarded)), "");
     chain::StorageProof old_arrival = first.proof(discarded.name());
-    first.chain.begin_again_from(backup);
+    first.chain.restart_from_copy(backup);
     first.chain.certify_all();
     const LedgerView before = first.chain.reader();
     const chain::MemberSet members = first.chain.ledger().members();

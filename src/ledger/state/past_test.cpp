@@ -134,7 +134,7 @@ TEST_F(AllStates, BeginAnewWithASnapshot) {
     grow(20);
     ASSERT_TRUE(take_snapshot(behind.ledger(), chain));
     EXPECT_EQ(behind.reader().oldest_state(), Height(20));
-    chain.begin_again_from(behind.store);
+    chain.restart_from_copy(behind.store);
     grow(history_blocks + 10);
     expect_all_from(Height(20));
 }

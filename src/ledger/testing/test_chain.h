@@ -32,7 +32,7 @@ class TestChain {
         CHECK(opened.has_value(), "the test ledger opens");
         ledger_ = std::move(*opened);
     }
-    void begin_again_from(std::shared_ptr<env::MemoryStore> backup) {
+    void restart_from_copy(std::shared_ptr<env::MemoryStore> backup) {
         ledger_.reset();
         store = std::move(backup);
         reopen();

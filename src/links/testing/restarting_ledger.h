@@ -12,7 +12,7 @@ namespace holdfast::links::testing {
 /// `number` makes it differ from other restarts.
 inline void restart_from(ledger::testing::TestChain& chain,
                          const std::shared_ptr<env::MemoryStore>& backup, uint8_t number) {
-    chain.begin_again_from(env::copy_of(*backup));
+    chain.restart_from_copy(env::copy_of(*backup));
     const ledger::LedgerView reader = chain.reader();
     chain::Recoveries all = ledger::recoveries(reader.view());
     chain::Recovery next{.instance = chain.ledger().instance(),

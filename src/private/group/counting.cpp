@@ -10,7 +10,7 @@
 
 namespace holdfast::group {
 
-void Counting::begin() {
+void PostValidator::begin() {
     key_.reset();
     key_place_ = {};
     height_ = key_height_ = {};
@@ -19,7 +19,7 @@ void Counting::begin() {
 
 // The post counted when it came, so it is not judged again: only its key and its members are
 // needed.
-Status Counting::resume(const Checkpoint& checkpoint, Height height, const Post& key_post) {
+Status PostValidator::resume(const Checkpoint& checkpoint, Height height, const Post& key_post) {
     const auto layout = TRY(sealing::read_key_post(key_post.data));
     auto opened = sealing::open_key(key_post.data, setup_.sealing_keys);
     const auto known = std::ranges::find_if(known_, [&](const sealing::KnownKey& one) {
@@ -47,7 +47,7 @@ Status Counting::resume(const Checkpoint& checkpoint, Height height, const Post&
 }
 
 // The first key that was made for this node came after the block that made it a member.
-std::optional<Height> Counting::joined(Height height) const {
+std::optional<Height> PostValidator::joined(Height height) const {
     const auto has_own_key = [this](const sealing::GroupMember& member) {
         const auto& own = setup_.sealing_keys;
         return member.id == setup_.self &&
@@ -63,25 +63,25 @@ std::optional<Height> Counting::joined(Height height) const {
     return std::nullopt;
 }
 
-sealing::OwnKeys Counting::own_keys() const {
+sealing::OwnKeys PostValidator::own_keys() const {
     return {.member = setup_.self, .sealing = setup_.sealing_keys, .known = known_};
 }
 
-Counting::Outcome Counting::take(const Post& post) {
+PostValidator::Outcome PostValidator::take(const Post& post) {
     const auto kind = sealing::kind_of(post.data);
     if (!kind) return Skipped{{.code = sealing::errc::malformed, .detail = "not a post"}};
     if (!key_) return take_first_key(post);
     return *kind == sealing::PostKind::key ? take_key(post) : take_payload(post);
 }
 
-void Counting::use(sealing::KeyInForce key, const Post& post) {
+void PostValidator::use(sealing::KeyInForce key, const Post& post) {
     if (!sealing::open_key(post.data, setup_.sealing_keys)) unconfirmed_from_ = height_;
     key_ = std::move(key);
     key_place_ = post.place();
     key_height_ = height_;
 }
 
-Counting::Outcome Counting::take_first_key(const Post& post) {
+PostValidator::Outcome PostValidator::take_first_key(const Post& post) {
     const auto layout = sealing::read_key_post(post.data);
     if (!layout || layout->facts.previous != setup_.genesis)
         return Skipped{{.code = sealing::errc::other_key, .detail = "before the first group key"}};
@@ -97,7 +97,7 @@ Counting::Outcome Counting::take_first_key(const Post& post) {
         verdict);
 }
 
-Counting::Outcome Counting::take_key(const Post& post) {
+PostValidator::Outcome PostValidator::take_key(const Post& post) {
     const auto group = setup_.group_after(height_);
     if (!group) return Later{};
     auto verdict = sealing::judge_key_post(post.data, post.block.time_s, *key_, *group, own_keys());
@@ -120,8 +120,8 @@ Counting::Outcome Counting::take_key(const Post& post) {
         verdict);
 }
 
-std::optional<sealing::SenderNonce> Counting::sealed_for(const sealing::SenderNonce& transaction,
-                                                         uint64_t block) {
+std::optional<sealing::SenderNonce> PostValidator::sealed_for(
+    const sealing::SenderNonce& transaction, uint64_t block) {
     const SharedRecovery* recovery = nullptr;
     for (const SharedRecovery& one : recoveries_)
         if (one.height < block) recovery = &one;
@@ -140,7 +140,7 @@ std::optional<sealing::SenderNonce> Counting::sealed_for(const sealing::SenderNo
                                 .nonce = transaction.nonce};
 }
 
-Counting::Outcome Counting::take_payload(const Post& post) {
+PostValidator::Outcome PostValidator::take_payload(const Post& post) {
     const auto place = sealed_for({.sender = post.sender, .nonce = post.nonce}, post.block.number);
     if (!place) return Later{};
     auto content = sealing::open_payload_post(post.data, *key_, *place);

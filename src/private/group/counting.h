@@ -13,7 +13,7 @@
 
 namespace holdfast::group {
 
-class Counting {
+class PostValidator {
   public:
     struct Setup {
         Hash32 genesis;  ///< hash of the private ledger's genesis
@@ -58,7 +58,7 @@ class Counting {
     };
     using Outcome = std::variant<Payload, Messages, Approval, NewKey, Skipped, Later, NoKey, Stop>;
 
-    explicit Counting(Setup setup) : setup_(std::move(setup)) {}
+    explicit PostValidator(Setup setup) : setup_(std::move(setup)) {}
 
     /// From the first post on.
     void begin();

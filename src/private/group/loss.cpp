@@ -57,9 +57,10 @@ bool Loss::is_settled_by(const chain::Recoveries& restarts) const {
     });
 }
 
-Result<Damage> find_damage(const ledger::LedgerView& reader, NodeId self, const Records& records,
-                           Host& shared, std::span<const SharedRecovery> recoveries) {
-    Damage damage;
+Result<LossReport> find_damage(const ledger::LedgerView& reader, NodeId self,
+                               const Records& records, Host& shared,
+                               std::span<const SharedRecovery> recoveries) {
+    LossReport damage;
     const auto kept = TRY(newest_kept(reader, shared));
     damage.kept = kept.value_or(Height{});
     damage.may_lack_transactions = !kept;

@@ -33,7 +33,7 @@ void fields(auto& codec, Like<Loss> auto& it) {
     codec(it.was_linked);
 }
 
-struct Damage {
+struct LossReport {
     Height kept;              ///< the newest private block that the shared ledger still has
     bool is_auditor = false;  ///< which signs and sends nothing
     /// Null: no member can have lost a block, or this one is an auditor. Without `was_linked`.
@@ -44,8 +44,9 @@ struct Damage {
     bool needs_new_store = false;  ///< see copy_kept_blocks
 };
 /// For a node that has stopped. `recoveries`: all of the shared ledger. Errors: those of `shared`.
-Result<Damage> find_damage(const ledger::LedgerView& reader, NodeId self, const Records& records,
-                           Host& shared, std::span<const SharedRecovery> recoveries);
+Result<LossReport> find_damage(const ledger::LedgerView& reader, NodeId self,
+                               const Records& records, Host& shared,
+                               std::span<const SharedRecovery> recoveries);
 
 /// Executes the kept blocks again, since the shared ledger may have pruned their posts. `store` has
 /// only block 0. Returns a block whose hash is now another one; null: all are the same.

@@ -49,7 +49,7 @@ TEST(loss, is_found_in_a_pruned_store_or_named_as_unknown) {
     EXPECT_EQ(after_restart_from(20).value().kept, Height(20));
     EXPECT_EQ(after_restart_from(15).value().kept, Height(15));
     EXPECT_FALSE(after_restart_from(15).value().may_lack_transactions);
-    const Damage beyond = after_restart_from(14).value();
+    const LossReport beyond = after_restart_from(14).value();
     EXPECT_TRUE(beyond.may_lack_transactions && beyond.needs_new_store && beyond.loss);
     EXPECT_EQ(beyond.kept, Height{});
 }

@@ -46,7 +46,7 @@ Status GroupClient::find_place(Instant now) {
                                 first ? to_hex0x(first->hash.view()) : "unknown",
                                 to_hex0x(setup_.shared_ledger.view())));
     if (follow_->checkpoint.empty()) {
-        counting_.begin();
+        post_validator_.begin();
         at_ = {};
         last_ = {.place = {}, .block = *first};
     } else {
@@ -59,10 +59,10 @@ Status GroupClient::find_place(Instant now) {
                 {.number = checkpoint.place.block, .hash = checkpoint.block_hash}));
         if (is_behind) return {};  // that node has yet to come there
         const Post key_post = TRY(key_post_at(checkpoint.key));
-        auto resumed = counting_.resume(checkpoint, follow_->height, key_post);
+        auto resumed = post_validator_.resume(checkpoint, follow_->height, key_post);
         if (!resumed) {
             TRY(learn_keys(now));
-            resumed = counting_.resume(checkpoint, follow_->height, key_post);
+            resumed = post_validator_.resume(checkpoint, follow_->height, key_post);
         }
         TRY(resumed);
         at_ = checkpoint.place;
@@ -114,7 +114,7 @@ Status GroupClient::check_recoveries(const SharedBlock& last) {
         for (const SharedRecovery& one : all) accepted_->insert(one.name);
     }
     shared_restart_ = newest_restart(all);
-    counting_.set_recoveries(all);
+    post_validator_.set_recoveries(all);
     recoveries_known_ = all.size();
     checked_at_ = newest_.hash;
     return {};
@@ -137,7 +137,8 @@ Result<bool> GroupClient::is_history_the_same() {
 }
 
 bool GroupClient::is_unconfirmed() const {
-    return counting_.unconfirmed_from() && !setup_.is_confirmed(*counting_.unconfirmed_from());
+    return post_validator_.unconfirmed_from() &&
+           !setup_.is_confirmed(*post_validator_.unconfirmed_from());
 }
 
 Status GroupClient::read(Instant now, Round& round) {
@@ -166,7 +167,7 @@ Status GroupClient::read(Instant now, Round& round) {
             }
             pending_.assign(posts.begin(), posts.end());
         }
-        if (counting_.height() - setup_.executed() > ahead_max) return {};
+        if (post_validator_.height() - setup_.executed() > ahead_max) return {};
         if (!TRY(take(now, pending_.front(), round))) return {};
         at_ = pending_.front().place();
         last_ = {.place = at_, .block = pending_.front().block};
@@ -174,13 +175,13 @@ Status GroupClient::read(Instant now, Round& round) {
     }
     seen_ = newest_;
     // At first, clients must not take the old state for the present one.
-    has_caught_up_ = has_caught_up_ || setup_.executed() == counting_.height();
-    is_all_read_ = has_caught_up_ && counting_.key().has_value() && !is_unconfirmed();
+    has_caught_up_ = has_caught_up_ || setup_.executed() == post_validator_.height();
+    is_all_read_ = has_caught_up_ && post_validator_.key().has_value() && !is_unconfirmed();
     return {};
 }
 
 // A later key may open this one, whether it was made for this node or for a key that it lost.
-Result<Counting::Outcome> GroupClient::judge(Instant now, const Post& post) {
+Result<PostValidator::Outcome> GroupClient::judge(Instant now, const Post& post) {
     const auto no_key = [] {
         return fail(sealing::errc::no_key,
                     "no group key was made for this node yet: another member's node makes one as "
@@ -189,13 +190,13 @@ Result<Counting::Outcome> GroupClient::judge(Instant now, const Post& post) {
     // To try all boxes takes long, and only a new key post helps.
     if (post.place() == closed_at_ && now < *searched_at_ + search_again_after) return no_key();
     closed_at_.reset();
-    auto outcome = counting_.take(post);
-    const auto* stop = std::get_if<Counting::Stop>(&outcome);
-    const bool lacks_key = std::holds_alternative<Counting::NoKey>(outcome) ||
+    auto outcome = post_validator_.take(post);
+    const auto* stop = std::get_if<PostValidator::Stop>(&outcome);
+    const bool lacks_key = std::holds_alternative<PostValidator::NoKey>(outcome) ||
                            (stop != nullptr && stop->why.code == sealing::errc::no_key);
     if (!lacks_key) return outcome;
     if (post.place() > keys_known_) TRY(learn_keys(now));
-    if (post.place() <= keys_known_) return counting_.take(post);
+    if (post.place() <= keys_known_) return post_validator_.take(post);
     if (stop != nullptr) return outcome;
     closed_at_ = post.place();
     return no_key();
@@ -203,64 +204,65 @@ Result<Counting::Outcome> GroupClient::judge(Instant now, const Post& post) {
 
 Result<bool> GroupClient::take(Instant now, const Post& post, Round& round) {
     auto outcome = TRY(judge(now, post));
-    const bool counts = std::holds_alternative<Counting::Payload>(outcome) ||
-                        std::holds_alternative<Counting::Messages>(outcome) ||
-                        std::holds_alternative<Counting::Approval>(outcome) ||
-                        std::holds_alternative<Counting::NewKey>(outcome);
+    const bool counts = std::holds_alternative<PostValidator::Payload>(outcome) ||
+                        std::holds_alternative<PostValidator::Messages>(outcome) ||
+                        std::holds_alternative<PostValidator::Approval>(outcome) ||
+                        std::holds_alternative<PostValidator::NewKey>(outcome);
     if (!carry_out(std::move(outcome), post, round)) return false;
     note_landed(post, counts);
     return true;
 }
 
-bool GroupClient::carry_out(Counting::Outcome outcome, const Post& post, Round& round) {
-    return std::visit(Overload{
-                          [&](Counting::Payload& it) {
-                              Bytes checkpoint = encoded(it.checkpoint);
-                              round.to_engine.emplace_back(private_engine::Ordered{
-                                  .after = std::exchange(checkpoint_, checkpoint),
-                                  .checkpoint = std::move(checkpoint),
-                                  .proposer = it.proposer,
-                                  .payload = with_time(std::move(it.bytes), post.block.time_s)});
-                              return true;
-                          },
-                          [&](const Counting::Messages& it) {
-                              const auto messages = Outbox::read(it.bytes);
-                              // A node that has lost its data needs its own signatures too.
-                              const bool is_own = it.from == setup_.counting.self;
-                              if (messages && (!is_own || !has_caught_up_))
-                                  for (const Buffer& message : *messages)
-                                      round.messages.emplace_back(it.from, message);
-                              return true;
-                          },
-                          [&](const Counting::Approval& it) { return take_approval(it, round); },
-                          [&](const Counting::NewKey&) {
-                              HF_SOMETIMES("group.new_key");
-                              key_differs_since_.reset();
-                              const Status kept = setup_.records.keep_key_post(post);
-                              if (!kept) round.stop = kept.error();
-                              return kept.has_value();
-                          },
-                          [&](const Counting::Skipped& it) {
-                              if (it.why.code != sealing::errc::wrong_boxes) return true;
-                              HF_SOMETIMES("group.wrong_boxes");
-                              round.warnings.push_back(it.why);
-                              return true;
-                          },
-                          [](const Counting::NoKey&) { return true; },  // it did not count
-                          [](const Counting::Later&) { return false; },
-                          [&](Counting::Stop& it) {
-                              round.stop = std::move(it.why);
-                              return false;
-                          },
-                      },
-                      outcome);
+bool GroupClient::carry_out(PostValidator::Outcome outcome, const Post& post, Round& round) {
+    return std::visit(
+        Overload{
+            [&](PostValidator::Payload& it) {
+                Bytes checkpoint = encoded(it.checkpoint);
+                round.to_engine.emplace_back(private_engine::Ordered{
+                    .after = std::exchange(checkpoint_, checkpoint),
+                    .checkpoint = std::move(checkpoint),
+                    .proposer = it.proposer,
+                    .payload = with_time(std::move(it.bytes), post.block.time_s)});
+                return true;
+            },
+            [&](const PostValidator::Messages& it) {
+                const auto messages = Outbox::read(it.bytes);
+                // A node that has lost its data needs its own signatures too.
+                const bool is_own = it.from == setup_.post_validator.self;
+                if (messages && (!is_own || !has_caught_up_))
+                    for (const Buffer& message : *messages)
+                        round.messages.emplace_back(it.from, message);
+                return true;
+            },
+            [&](const PostValidator::Approval& it) { return take_approval(it, round); },
+            [&](const PostValidator::NewKey&) {
+                HF_SOMETIMES("group.new_key");
+                key_differs_since_.reset();
+                const Status kept = setup_.records.keep_key_post(post);
+                if (!kept) round.stop = kept.error();
+                return kept.has_value();
+            },
+            [&](const PostValidator::Skipped& it) {
+                if (it.why.code != sealing::errc::wrong_boxes) return true;
+                HF_SOMETIMES("group.wrong_boxes");
+                round.warnings.push_back(it.why);
+                return true;
+            },
+            [](const PostValidator::NoKey&) { return true; },  // it did not count
+            [](const PostValidator::Later&) { return false; },
+            [&](PostValidator::Stop& it) {
+                round.stop = std::move(it.why);
+                return false;
+            },
+        },
+        outcome);
 }
 
-bool GroupClient::take_approval(const Counting::Approval& approval, Round& round) {
+bool GroupClient::take_approval(const PostValidator::Approval& approval, Round& round) {
     const Height executed = setup_.executed();
-    if (executed < counting_.height()) return false;
+    if (executed < post_validator_.height()) return false;
     // With a later block, the post is read for the second time.
-    if (!setup_.approvals || executed > counting_.height()) return true;
+    if (!setup_.approvals || executed > post_validator_.height()) return true;
     round.restarts = setup_.approvals->take(approval.from, approval.bytes);
     has_restarted_ = round.restarts.has_value();
     return !has_restarted_;
@@ -277,9 +279,9 @@ Status GroupClient::learn_keys(Instant now) {
         key_posts_.push_back(std::move(post.data));
     }
     for (const sealing::KeyChain& key_chain : key_search_.find(key_posts_))
-        if (key_chain.genesis == setup_.counting.genesis) {
+        if (key_chain.genesis == setup_.post_validator.genesis) {
             HF_SOMETIMES("group.learnt_keys");
-            counting_.learn(key_chain.keys);
+            post_validator_.learn(key_chain.keys);
             keys_known_ = key_places_[key_chain.newest];
         }
     return {};

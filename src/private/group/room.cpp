@@ -23,9 +23,9 @@ constexpr Duration report_interval = 1s;
 GroupClient::GroupClient(Setup setup, Host& host)
     : setup_(std::move(setup)),
       host_(host),
-      counting_(setup_.counting),
+      post_validator_(setup_.post_validator),
       accepted_(setup_.records.recoveries()),
-      key_search_(setup_.counting.sealing_keys) {}
+      key_search_(setup_.post_validator.sealing_keys) {}
 
 void GroupClient::on_engine(private_engine::ToShared message) {
     std::visit(Overload{
@@ -57,8 +57,8 @@ GroupClient::Round GroupClient::work(Instant now, uint64_t clock_s) {
         for (const consensus::ReadId read : std::exchange(reads_, {}))
             round.to_engine.emplace_back(
                 private_engine::Reached{.read = read, .checkpoint = checkpoint_});
-    if (is_all_read_ && counting_.key()->record.post != reported_key_) {
-        round.key = counting_.key()->record;
+    if (is_all_read_ && post_validator_.key()->record.post != reported_key_) {
+        round.key = post_validator_.key()->record;
         reported_key_ = round.key->post;
     }
     if (std::exchange(reports_too_large_, false)) round.to_engine.emplace_back(*too_large_);
@@ -113,8 +113,9 @@ void GroupClient::report_condition(Instant now, const Status& done, Round& round
                 : fmt::format("catching up: at block {} of {} of the shared ledger",
                               std::min(at_.block, newest_.number), newest_.number);
     }
-    condition.wants_no_empty = setup_.awaits_operator ||
-                               (setup_.approvals && setup_.approvals->are_open(counting_.height()));
+    condition.wants_no_empty =
+        setup_.awaits_operator ||
+        (setup_.approvals && setup_.approvals->are_open(post_validator_.height()));
     const bool is_news = condition.state != reported_.state || condition.note != reported_.note ||
                          condition.wants_no_empty != reported_.wants_no_empty;
     if (!is_news && reported_at_ && now < *reported_at_ + report_interval) return;

@@ -17,7 +17,7 @@ class GroupClient {
   public:
     struct Setup {
         Hash32 shared_ledger;  ///< hash of its block 0
-        Counting::Setup counting;
+        PostValidator::Setup post_validator;
         /// Also former ones: after a change, posts need the old one until there is a new group key.
         std::vector<crypto::VotingKey> voting_keys;
         std::function<Height()> executed;  ///< the newest private block that is
@@ -91,9 +91,9 @@ class GroupClient {
     Status read(Instant now, Round& round);
     /// False: this post has to be offered again.
     Result<bool> take(Instant now, const Post& post, Round& round);
-    Result<Counting::Outcome> judge(Instant now, const Post& post);
-    bool carry_out(Counting::Outcome outcome, const Post& post, Round& round);
-    bool take_approval(const Counting::Approval& approval, Round& round);
+    Result<PostValidator::Outcome> judge(Instant now, const Post& post);
+    bool carry_out(PostValidator::Outcome outcome, const Post& post, Round& round);
+    bool take_approval(const PostValidator::Approval& approval, Round& round);
     Status learn_keys(Instant now);
     [[nodiscard]] bool is_unconfirmed() const;
 
@@ -118,7 +118,7 @@ class GroupClient {
 
     Setup setup_;
     Host& host_;
-    Counting counting_;
+    PostValidator post_validator_;
     Outbox outbox_;
 
     std::optional<private_engine::Follow> follow_;  ///< where to begin, until that place is found

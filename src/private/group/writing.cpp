@@ -45,7 +45,8 @@ void GroupClient::give_back() {
 
 // Not an auditor, nor a new member before there is a key for it.
 bool GroupClient::may_write() const {
-    const auto* self = find_member(counting_.key()->record.members, setup_.counting.self);
+    const auto* self =
+        find_member(post_validator_.key()->record.members, setup_.post_validator.self);
     return self != nullptr && self->has_vote;
 }
 
@@ -54,8 +55,8 @@ bool GroupClient::has_to_write(Instant now) const {
     if (refused_) return true;
     if (sent_) return now >= sent_->at + send_again_after;
     if (!waiting_.empty() || outbox_.are_due(now)) return true;
-    const auto group = setup_.counting.group_after(counting_.height());
-    const sealing::KeyRecord& key = counting_.key()->record;
+    const auto group = setup_.post_validator.group_after(post_validator_.height());
+    const sealing::KeyRecord& key = post_validator_.key()->record;
     return group && (key.is_shown || group->members != key.members);
 }
 
@@ -67,8 +68,8 @@ Result<bool> GroupClient::is_newest_old(uint64_t clock_s) {
 Status GroupClient::write(Instant now) {
     if (refused_ && now < refused_->until) return std::unexpected(refused_->why);
     refused_.reset();
-    const auto& key = *counting_.key();
-    const auto group = setup_.counting.group_after(counting_.height());
+    const auto& key = *post_validator_.key();
+    const auto group = setup_.post_validator.group_after(post_validator_.height());
     if (!group || !may_write()) return {};
     // Until there is another key, nothing else is sealed: a member that has left could read it. A
     // member that only changed its keys may have to wait for that.
@@ -89,7 +90,7 @@ Status GroupClient::write(Instant now) {
 
 Result<crypto::NodeSignature> GroupClient::sign(const std::vector<sealing::GroupMember>& members,
                                                 ByteView message) const {
-    const auto* self = find_member(members, setup_.counting.self);
+    const auto* self = find_member(members, setup_.post_validator.self);
     for (const crypto::VotingKey& key : setup_.voting_keys)
         if (self != nullptr && key.public_key() == self->voting_key) return key.sign(message);
     return fail(sealing::errc::no_key, "the private ledger names another voting key for this node");
@@ -97,8 +98,8 @@ Result<crypto::NodeSignature> GroupClient::sign(const std::vector<sealing::Group
 
 Status GroupClient::write_key(Instant now, const sealing::Group& group) {
     if (!key_differs_since_) key_differs_since_ = now;
-    const auto& key = *counting_.key();
-    const auto* self = find_member(group.members, setup_.counting.self);
+    const auto& key = *post_validator_.key();
+    const auto* self = find_member(group.members, setup_.post_validator.self);
     if (self == nullptr) return {};
     // Those that have the former key take turns.
     const auto place = std::ranges::count_if(group.members, [&](const sealing::GroupMember& one) {
@@ -106,7 +107,7 @@ Status GroupClient::write_key(Instant now, const sealing::Group& group) {
                find_member(key.record.members, one.id) != nullptr;
     });
     if (now < *key_differs_since_ + place * key_turn) return {};
-    const auto& own = setup_.counting.sealing_keys;
+    const auto& own = setup_.post_validator.sealing_keys;
     const auto sealing_key =
         std::ranges::find(own, self->sealing_key, &sealing::SealingKey::listed);
     if (sealing_key == own.end())
@@ -115,9 +116,10 @@ Status GroupClient::write_key(Instant now, const sealing::Group& group) {
                                 "is not here",
                                 to_hex(self->sealing_key.view())));
     // No readers: auditors are members without a vote, so that the others decide about them.
-    auto draft = TRY(sealing::draft_key_post(
-        key, group, {},
-        {.signer = setup_.counting.self, .sealing_key = *sealing_key, .random = setup_.random()}));
+    auto draft = TRY(sealing::draft_key_post(key, group, {},
+                                             {.signer = setup_.post_validator.self,
+                                              .sealing_key = *sealing_key,
+                                              .random = setup_.random()}));
     const auto signature = TRY(sign(group.members, draft.message));
     const uint64_t nonce = TRY(host_.next_nonce());
     TRY(send(now, std::nullopt, nonce, sealing::finish_key_post(std::move(draft), signature)));
@@ -128,12 +130,12 @@ Status GroupClient::write_key(Instant now, const sealing::Group& group) {
 Status GroupClient::write_next(Instant now) {
     const Item& item = waiting_.front();
     const uint64_t nonce = TRY(host_.next_nonce());
-    const auto place = counting_.sealed_for({.sender = host_.payer(), .nonce = nonce});
+    const auto place = post_validator_.sealed_for({.sender = host_.payer(), .nonce = nonce});
     if (!place) return {};
     const auto draft = TRY(sealing::draft_payload_post(
-        *counting_.key(), *place,
-        {.member = setup_.counting.self, .type = item.type, .bytes = item.content}));
-    const auto signature = TRY(sign(counting_.key()->record.members, draft.message));
+        *post_validator_.key(), *place,
+        {.member = setup_.post_validator.self, .type = item.type, .bytes = item.content}));
+    const auto signature = TRY(sign(post_validator_.key()->record.members, draft.message));
     Bytes post = sealing::finish_payload_post(draft, signature);
     const size_t post_bytes = post.size();
     if (Status done = send(now, item, nonce, std::move(post)); !done)
@@ -174,7 +176,7 @@ Status GroupClient::send(Instant now, std::optional<Item> item, uint64_t nonce, 
     sent_ = Sent{.item = std::move(item),
                  .nonce = nonce,
                  .data = std::move(data),
-                 .key = counting_.key()->record.post,
+                 .key = post_validator_.key()->record.post,
                  .at = now};
     return {};
 }
@@ -189,7 +191,7 @@ Status GroupClient::send_again(Instant now, const sealing::Group& group, bool wa
     if (now < sent_->at + send_again_after) return {};
     // It may never have left this node. Then a member that has left must not get it now.
     const bool is_for_others = sent_->item ? wants_key : sent_->members != group.members;
-    if (is_for_others || sent_->key != counting_.key()->record.post) {
+    if (is_for_others || sent_->key != post_validator_.key()->record.post) {
         HF_SOMETIMES("group.not_sent_again");
         give_back();
         return {};

@@ -39,7 +39,7 @@ Result<KeyPost> read_key_post(ByteView post) {
 std::optional<KeyPostInside> open_inside(const KeyPost& post, const GroupKey& key) {
     auto text = key.open(post.head, post.sealed);
     if (!text) return std::nullopt;
-    const WipedAtEnd wiped(*text);
+    const WipeGuard wiped(*text);
     ByteReader in(*text);
     KeyPostInside inside;
     Hash32 former = in.fixed<Hash32>();
@@ -71,7 +71,7 @@ Bytes write_key_post(const KeyPostFacts& facts, std::span<const ReceiverKey> rec
     for (const ReceiverKey& reader : inside.readers) out.fixed(reader);
     out.raw(inside.genesis);
     Bytes text = out.take();
-    const WipedAtEnd wiped(text);
+    const WipeGuard wiped(text);
     append(post, key.seal(post, text));
     return post;
 }

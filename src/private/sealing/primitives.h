@@ -19,12 +19,12 @@ inline Hash32 blake2b_256(std::initializer_list<ByteView> parts, ByteView key = 
 void wipe(std::span<uint8_t> secret);
 
 /// Wipes these bytes at the end of a scope, however it is left.
-class WipedAtEnd {
+class WipeGuard {
   public:
-    explicit WipedAtEnd(Bytes& bytes) : bytes_(bytes) {}
-    WipedAtEnd(const WipedAtEnd&) = delete;
-    WipedAtEnd& operator=(const WipedAtEnd&) = delete;
-    ~WipedAtEnd() { wipe(bytes_); }
+    explicit WipeGuard(Bytes& bytes) : bytes_(bytes) {}
+    WipeGuard(const WipeGuard&) = delete;
+    WipeGuard& operator=(const WipeGuard&) = delete;
+    ~WipeGuard() { wipe(bytes_); }
 
   private:
     Bytes& bytes_;

@@ -34,7 +34,7 @@ bool knows_shared_ledger(const ledger::LedgerView& reader, const Hash32& shared)
 }
 
 Status note_loss(const Config& config, const ledger::LedgerView& reader,
-                 const group::Damage& damage, SharedNode& shared) {
+                 const group::LossReport& damage, SharedNode& shared) {
     std::string lines;
     for (const auto& transaction : damage.transactions) lines += to_hex0x(transaction->raw) + "\n";
     const auto before = TRY(read_loss(config));
@@ -109,7 +109,7 @@ Result<group::SharedBlock> fetch_whole_ledger(SharedNode& shared, const chain::G
 
 }  // namespace
 
-Result<BeganAgain> begin_again(const Config& config, const AgainOptions& options) {
+Result<RestartResult> restart_private(const Config& config, const PrivateRestartOptions& options) {
     const auto genesis = TRY(read_genesis(config.path(config.genesis)));
     const auto payer = TRY(read_account_key(config.key_source(config.shared.key)));
     const Address inbox = inbox_of(config, genesis);
@@ -121,7 +121,7 @@ Result<BeganAgain> begin_again(const Config& config, const AgainOptions& options
     std::ignore = storage::rename_durably(displaced_data(data), data);  // only if `data` is missing
     const auto lock = TRY(storage::FolderLock::take(data));
     TRY(use_next_data(data));
-    BeganAgain result;
+    RestartResult result;
     bool is_replaced = false;
     {
         const auto store = TRY(storage::open_rocks_store(store_folder(data), {.read_only = true}));
@@ -134,7 +134,7 @@ Result<BeganAgain> begin_again(const Config& config, const AgainOptions& options
                   .may_lack_transactions = damage.may_lack_transactions};
         if (result.kept == Height{}) {
             const auto found =
-                TRY(found_again(config, genesis, shared.address(), recoveries, options));
+                TRY(recreate_ledger(config, genesis, shared.address(), recoveries, options));
             result.is_founded = found.is_new;
             if (found.inbox != inbox) result.moved_to = found.inbox;
         } else if (options.inbox && *options.inbox != inbox) {

@@ -20,29 +20,29 @@ namespace errc {
 inline constexpr Errc private_unapproved{"private.unapproved"};
 }  // namespace errc
 
-struct AgainOptions {
+struct PrivateRestartOptions {
     std::optional<Address> inbox;          ///< see choose_inbox
     bool wants_new_inbox = false;          ///< unless the ledger is in one already
     std::function<Status()> publish_card;  ///< is called before the ledger is founded again
 };
-struct BeganAgain {
+struct RestartResult {
     Height kept;              ///< the newest private block that the shared ledger still has
     size_t lost = 0;          ///< transactions in later blocks
     bool is_founded = false;  ///< the shared ledger had lost all of it
     bool is_auditor = false;  ///< which signs and sends nothing
-    bool may_lack_transactions = false;    ///< see group::Damage
+    bool may_lack_transactions = false;    ///< see group::LossReport
     std::optional<Address> moved_to = {};  ///< the inbox, if it is another one than before
 };
 /// `config`: of a private ledger whose node has stopped. Data with lost blocks is set aside.
 /// Errors: errc::private_no_inbox, errc::private_pruned, with no file changed.
-Result<BeganAgain> begin_again(const Config& config, const AgainOptions& options);
+Result<RestartResult> restart_private(const Config& config, const PrivateRestartOptions& options);
 
 struct SendOptions {
     std::filesystem::path config;  ///< of the private ledger
     std::string operator_key;
     bool is_alone = false;  ///< without the restart: the node still signs no block
 };
-struct SentAgain {
+struct ResendResult {
     bool has_restarted = false;
     bool were_clients_waiting = false;
     size_t executed = 0;
@@ -52,6 +52,6 @@ struct SentAgain {
 };
 /// With the running node. After its next start, clients are let in again. Errors:
 /// errc::private_unapproved, with nothing sent.
-Result<SentAgain> send_again(const SendOptions& options);
+Result<ResendResult> resend_lost(const SendOptions& options);
 
 }  // namespace holdfast::app

@@ -10,7 +10,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr size_t again_file_bytes_max = size_t{4} << 20;
+constexpr size_t restart_file_bytes_max = size_t{4} << 20;
 
 fs::path loss_file(const Config& config) {
     return config.path("lost-blocks");
@@ -59,7 +59,7 @@ Result<std::optional<group::Loss>> read_loss(const Config& config) {
     std::error_code error;
     if (!fs::exists(loss_file(config), error) && !error) return std::nullopt;
     auto loss =
-        decoded<group::Loss>(TRY(storage::read_file(loss_file(config), again_file_bytes_max)));
+        decoded<group::Loss>(TRY(storage::read_file(loss_file(config), restart_file_bytes_max)));
     if (!loss) return fail(storage::errc::damaged, loss_file(config).string());
     return std::move(*loss);
 }
@@ -79,7 +79,7 @@ fs::path restart_plan_file(const Config& config) {
 }
 
 std::optional<chain::Recovery> read_restart_plan(const Config& config) {
-    const auto bytes = storage::read_file(restart_plan_file(config), again_file_bytes_max);
+    const auto bytes = storage::read_file(restart_plan_file(config), restart_file_bytes_max);
     if (!bytes) return std::nullopt;
     auto plan = decoded<chain::Recovery>(*bytes);
     return plan ? std::optional(std::move(*plan)) : std::nullopt;
@@ -96,7 +96,7 @@ fs::path records_folder(const fs::path& data) {
 group::Records records_in(const fs::path& data) {
     const fs::path folder = records_folder(data);
     const auto read = [folder](const std::string& name) -> std::optional<Bytes> {
-        auto record = storage::read_file(folder / name, again_file_bytes_max);
+        auto record = storage::read_file(folder / name, restart_file_bytes_max);
         return record ? std::optional(std::move(*record)) : std::nullopt;
     };
     const auto write = [folder](const std::string& name, ByteView record) -> Status {

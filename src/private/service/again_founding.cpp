@@ -42,7 +42,7 @@ class Refounding {
         const chain::Genesis& genesis;
         const std::string& shared_node;
         std::span<const group::SharedRecovery> recoveries;
-        const AgainOptions& options;
+        const PrivateRestartOptions& options;
         NodeKeys keys;  ///< those of genesis in force, if they are here
         crypto::AccountKey payer;
     };
@@ -53,7 +53,7 @@ class Refounding {
           shared_(setup_.shared_node) {
         shared_.read_as(setup_.payer);
     }
-    Result<FoundedAgain> run();
+    Result<RecreatedLedger> run();
 
   private:
     [[nodiscard]] bool can_sign() const {
@@ -80,7 +80,7 @@ class Refounding {
     bool has_posted_key_ = false;
 };
 
-Result<FoundedAgain> Refounding::run() {
+Result<RecreatedLedger> Refounding::run() {
     auto inbox = TRY(claimed_inbox());
     if (!inbox) inbox = TRY(claim());
     const bool has_key = has_posted_key_ || TRY(has_first_key_post(*inbox));
@@ -89,7 +89,7 @@ Result<FoundedAgain> Refounding::run() {
     if (*inbox != setup_.genesis.hosted.inbox && can_sign() &&
         !has_moved_to(claims_, self_, *inbox))
         TRY(post_move(*inbox));
-    return FoundedAgain{.inbox = *inbox, .is_new = has_posted_key_};
+    return RecreatedLedger{.inbox = *inbox, .is_new = has_posted_key_};
 }
 
 Status Refounding::check_founder() const {
@@ -237,10 +237,10 @@ Status Refounding::post(const Address& inbox, Bytes data) {
 
 }  // namespace
 
-Result<FoundedAgain> found_again(const Config& config, const chain::Genesis& genesis,
-                                 const std::string& shared_node,
-                                 std::span<const group::SharedRecovery> recoveries,
-                                 const AgainOptions& options) {
+Result<RecreatedLedger> recreate_ledger(const Config& config, const chain::Genesis& genesis,
+                                        const std::string& shared_node,
+                                        std::span<const group::SharedRecovery> recoveries,
+                                        const PrivateRestartOptions& options) {
     const NodeKeys keys = TRY(read_keys(config, genesis));
     const auto payer = TRY(read_account_key(config.key_source(config.shared.key)));
     return Refounding({.config = config,

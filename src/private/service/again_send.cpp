@@ -33,17 +33,17 @@ namespace {
 namespace fs = std::filesystem;
 
 /// Together a minute.
-constexpr auto again_pause = std::chrono::milliseconds(200);
-constexpr int again_tries = 300;
+constexpr auto resend_pause = std::chrono::milliseconds(200);
+constexpr int resend_tries = 300;
 
 /// Before, the node does not know whether it may post.
 Status wait_until_ready(RpcClient& node) {
     boost::json::value status;
-    for (int i = 0; i < again_tries; ++i) {
+    for (int i = 0; i < resend_tries; ++i) {
         status = TRY(node.call("holdfast_status"));
         const auto* ready = status.as_object().if_contains("ready");
         if (ready != nullptr && *ready == true) return {};
-        std::this_thread::sleep_for(again_pause);
+        std::this_thread::sleep_for(resend_pause);
     }
     return fail(errc::rpc_refused, "the node is not ready: " + text_at(status, "/trouble"));
 }
@@ -62,7 +62,7 @@ Status approve_restart(const Config& config, const std::string& key_source, RpcC
     if (TRY(fetch_number(node, "eth_blockNumber")) == 0)
         TRY(send_as_stranger(node, account_of(key), {}));  // a restart needs a block before it
     Hash32 approved;
-    for (int i = 0; i < again_tries; ++i, std::this_thread::sleep_for(again_pause)) {
+    for (int i = 0; i < resend_tries; ++i, std::this_thread::sleep_for(resend_pause)) {
         const auto restarts = fetch_recoveries(calls_of(node));  // fails while the node restarts
         if (restarts && is_done(*restarts)) return wait_until_ready(node);
         const auto plan = read_restart_plan(config);
@@ -100,7 +100,7 @@ Status follow_shared_ledger(const Config& config, const chain::Genesis& genesis,
         LinkedNode::connect({.name = "shared", .endpoint = nodes.address(), .key = payer});
     if (!reached && reached.error().code == errc::links_unknown) return {};
     const auto shared = TRY(std::move(reached));
-    for (int waited = 0; waited < again_tries;) {
+    for (int waited = 0; waited < resend_tries;) {
         const auto link = TRY(own->link(shared->ledger()));
         if (!link && !was_linked) return {};
         if (!link) {
@@ -124,7 +124,7 @@ Status follow_shared_ledger(const Config& config, const chain::Genesis& genesis,
                                  ledger::encode_follow(shared->ledger(), step)));
         if (!steps.empty()) continue;
         ++waited;
-        std::this_thread::sleep_for(again_pause);
+        std::this_thread::sleep_for(resend_pause);
     }
     return fail(errc::rpc_refused,
                 "the shared ledger does not prove its present members, so nothing was sent: repeat "
@@ -154,12 +154,12 @@ Result<std::vector<chain::RecoveredTransaction>> transactions_in(const fs::path&
 /// A removal has to wait for the signatures of the change before it, which came long before it at
 /// first. If it reverted, the member would read all that is sent after it.
 Status wait_for_signing_time(RpcClient& node, const chain::RecoveredTransaction& one) {
-    constexpr int tries = 4 * again_tries;  // the time of an idle ledger moves in steps
+    constexpr int tries = 4 * resend_tries;  // the time of an idle ledger moves in steps
     if (one.transaction.to != ledger::validators_address()) return {};
     const boost::json::object call{{"from", to_hex0x(one.sender.view())},
                                    {"to", to_hex0x(one.transaction.to->view())},
                                    {"data", to_hex0x(one.transaction.data)}};
-    for (int i = 0; i < tries; ++i, std::this_thread::sleep_for(again_pause)) {
+    for (int i = 0; i < tries; ++i, std::this_thread::sleep_for(resend_pause)) {
         const auto tried = node.call("eth_call", {call, "latest"});
         if (tried || tried.error().detail != ledger::still_signing) return {};
     }
@@ -177,7 +177,7 @@ Result<bool> waits_for_its_post(RpcClient& node, const chain::RecoveredTransacti
 
 /// Returns the lines of those that the node has refused.
 Result<std::string> send_transactions(const fs::path& file, const chain::Genesis& genesis,
-                                      RpcClient& node, SentAgain& sent) {
+                                      RpcClient& node, ResendResult& sent) {
     std::string refused;
     for (const chain::RecoveredTransaction& one : TRY(transactions_in(file, genesis))) {
         TRY(wait_for_signing_time(node, one));
@@ -206,7 +206,7 @@ Result<std::string> send_transactions(const fs::path& file, const chain::Genesis
 }
 
 Status send_lost_transactions(const Config& config, const chain::Genesis& genesis, RpcClient& node,
-                              SentAgain& sent) {
+                              ResendResult& sent) {
     const std::string refused =
         TRY(send_transactions(lost_transactions_file(config), genesis, node, sent));
     if (!refused.empty()) TRY(prepend_transactions(left_transactions_file(config), refused));
@@ -219,7 +219,7 @@ Status send_lost_transactions(const Config& config, const chain::Genesis& genesi
 
 }  // namespace
 
-Result<SentAgain> send_again(const SendOptions& options) {
+Result<ResendResult> resend_lost(const SendOptions& options) {
     const auto config = TRY(read_config(options.config));
     const auto genesis = TRY(read_genesis(config.path(config.genesis)));
     const auto node = TRY(connect_to(OperatorConnection{.config = options.config.string()}));
@@ -230,7 +230,7 @@ Result<SentAgain> send_again(const SendOptions& options) {
     const auto is_done = [&](const chain::Recoveries& all) {
         return loss ? loss->is_settled_by(all) : all.size() > before.size();
     };
-    SentAgain sent;
+    ResendResult sent;
     if (!options.is_alone && (loss || read_restart_plan(config))) {
         if (!is_done(before)) TRY(approve_restart(config, options.operator_key, *node, is_done));
         sent.has_restarted = true;

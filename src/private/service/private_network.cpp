@@ -85,7 +85,7 @@ void PrivateNetwork::work() {
             return is_ending_ || !waiting_.from_engine.empty();
         });
         if (is_ending_) return;
-        Waiting waiting = std::exchange(waiting_, {});
+        QueuedInput waiting = std::exchange(waiting_, {});
         lock.unlock();
         const Instant now = moment_now();
         for (private_engine::ToShared& message : waiting.from_engine)
@@ -190,17 +190,17 @@ Result<std::unique_ptr<net::Network>> start_private_network(
     const auto reader = node.reader;
     PrivateNetwork::Setup setup{
         .client = {.shared_ledger = genesis.hosted.ledger,
-                   .counting = {.genesis = chain::genesis_hash(genesis),
-                                .self = NodeId(config.id),
-                                .sealing_keys = std::move(sealing_keys),
-                                .group_after =
-                                    [reader](Height height) {
-                                        return group::group_after(reader(), height);
-                                    },
-                                .rules_after =
-                                    [reader](Height height) {
-                                        return group::rules_after(reader(), height);
-                                    }},
+                   .post_validator = {.genesis = chain::genesis_hash(genesis),
+                                      .self = NodeId(config.id),
+                                      .sealing_keys = std::move(sealing_keys),
+                                      .group_after =
+                                          [reader](Height height) {
+                                              return group::group_after(reader(), height);
+                                          },
+                                      .rules_after =
+                                          [reader](Height height) {
+                                              return group::rules_after(reader(), height);
+                                          }},
                    .voting_keys = std::move(voting_keys),
                    .executed = [reader] { return reader().head(); },
                    .is_confirmed =

@@ -44,7 +44,7 @@ class PrivateNetwork final : public net::Network {
     void stop() override;
 
   private:
-    struct Waiting {
+    struct QueuedInput {
         std::vector<private_engine::ToShared> from_engine;
         std::vector<Buffer> messages;
         [[nodiscard]] bool is_empty() const { return from_engine.empty() && messages.empty(); }
@@ -65,7 +65,7 @@ class PrivateNetwork final : public net::Network {
 
     Mutex mutex_;
     std::condition_variable wake_;
-    Waiting waiting_ GUARDED_BY(mutex_);
+    QueuedInput waiting_ GUARDED_BY(mutex_);
     bool is_ending_ GUARDED_BY(mutex_) = false;
     std::thread thread_;
 };

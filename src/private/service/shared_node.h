@@ -51,7 +51,7 @@ class SharedNode final : public group::Host {
     };
 
     /// The last post of this node, where the shared ledger has it.
-    struct Own {
+    struct LastPost {
         Hash32 block;
         uint64_t index = 0, nonce = 0;
         Bytes data;
@@ -79,7 +79,7 @@ class SharedNode final : public group::Host {
     group::TxPosition read_upto_;  ///< where the last search began
     std::deque<Log> found_;        ///< after that
     uint64_t found_upto_ = 0;      ///< there are no others up to the end of this block
-    std::optional<Own> own_;
+    std::optional<LastPost> own_;
     std::optional<uint64_t> next_nonce_;  ///< if nothing else uses the account
     uint64_t chain_id_ = 0;               ///< 0: prices are not known
     U256 price_;

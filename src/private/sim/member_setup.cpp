@@ -33,11 +33,11 @@ group::GroupClient::Setup client_setup_of(Machine& machine, const chain::Genesis
         return group::rules_after(ledger::reader_at_head(store), height);
     };
     return {.shared_ledger = genesis.hosted.ledger,
-            .counting = {.genesis = chain::genesis_hash(genesis),
-                         .self = self,
-                         .sealing_keys = std::move(sealing_keys),
-                         .group_after = group_after,
-                         .rules_after = rules_after},
+            .post_validator = {.genesis = chain::genesis_hash(genesis),
+                               .self = self,
+                               .sealing_keys = std::move(sealing_keys),
+                               .group_after = group_after,
+                               .rules_after = rules_after},
             .voting_keys = std::move(voting_keys),
             .executed = [&store] { return ledger::reader_at_head(store).head(); },
             .is_confirmed =

@@ -41,7 +41,7 @@ PrivateLedger::PrivateLedger(Setup setup)
     secrecy_ = secrecy.get();
     run_->add(std::move(secrecy));
     run_->outlast([this] { return is_back_; });
-    found_again_ = Duration(static_cast<int64_t>(random_.below(2'000'000)));
+    next_founding_at_ = Duration(static_cast<int64_t>(random_.below(2'000'000)));
     founder_.emplace(view_of(NodeId(1)));
     run_->schedule().at(look_interval, 0, [this] { look(); });
 }
@@ -183,14 +183,14 @@ void PrivateLedger::look() {
             if (!are_hosts_well_ || !std::ranges::all_of(hosts_.at(id), is_able)) choose_hosts(id);
         are_hosts_well_ = true;
     }
-    if (!reading_->has_begun() && run_->now() >= found_again_) found();
+    if (!reading_->has_begun() && run_->now() >= next_founding_at_) found();
     if (run_->is_outlasting() && !is_back_) survivor_ ? bring_back() : lose_everything();
     run_->schedule().at(run_->now() + look_interval, random_.next(), [this] { look(); });
 }
 
 // The first member creates the ledger, and tries again until the post is there.
 void PrivateLedger::found() {
-    found_again_ = run_->now() + found_interval;
+    next_founding_at_ = run_->now() + found_interval;
     reading_->advance();
     const auto nonce = founder_->next_nonce();
     if (!nonce || reading_->has_begun()) return;

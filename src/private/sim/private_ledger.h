@@ -61,7 +61,7 @@ class PrivateLedger final : public Outside {
     std::optional<NodeId> cheat_;   ///< half of its group keys differ between the receivers
 
     std::optional<SharedView> founder_;
-    Duration found_again_{};
+    Duration next_founding_at_{};
     /// At the end, all disks are lost, and this member brings everything back.
     std::optional<NodeId> survivor_;
     Height lost_at_;

@@ -78,8 +78,8 @@ Outcome run_with_private_ledgers(const Plan& plan, const RunOptions& options) {
     for (PrivateLedger& ledger : ledgers) under_way.push_back(&ledger.run());
     bool is_over = false;  // all private ledgers are done
     shared.outlast([&is_over] { return is_over; });
-    Strangers strangers(shared, history);
-    strangers.start([&is_over, &plan] { return !is_over && plan.profile != "none"; });
+    InboxSpammer spammer(shared, history);
+    spammer.start([&is_over, &plan] { return !is_over && plan.profile != "none"; });
     under_way.push_back(&shared);
     while (!under_way.empty()) {
         const auto first = std::ranges::min_element(under_way, {}, &Run::next_event);

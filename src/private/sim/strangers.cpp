@@ -9,15 +9,15 @@ constexpr size_t calls_at_once_max = 4;
 
 }  // namespace
 
-Strangers::Strangers(Run& shared, const InboxHistory& history)
+InboxSpammer::InboxSpammer(Run& shared, const InboxHistory& history)
     : shared_(shared), history_(history), random_(draw(shared.plan().seed, "strangers")) {}
 
-void Strangers::start(std::function<bool()> is_on) {
+void InboxSpammer::start(std::function<bool()> is_on) {
     is_on_ = std::move(is_on);
     post();
 }
 
-void Strangers::post() {
+void InboxSpammer::post() {
     if (!is_on_()) return;
     const uint64_t caller = mover_number(random_.below(movers));
     Bytes data = made_up();
@@ -29,7 +29,7 @@ void Strangers::post() {
     shared_.schedule().at(shared_.now() + after, random_.next(), [this] { post(); });
 }
 
-Bytes Strangers::made_up() {
+Bytes InboxSpammer::made_up() {
     if (!history_.all().empty() && random_.chance(3, 4)) {
         const auto& all = history_.all();
         Bytes copy =

@@ -5,10 +5,10 @@
 
 namespace holdfast::sim {
 
-class Strangers {
+class InboxSpammer {
   public:
     /// Both outlive it.
-    Strangers(Run& shared, const InboxHistory& history);
+    InboxSpammer(Run& shared, const InboxHistory& history);
 
     /// Posts something now and then, as long as `is_on` returns true.
     void start(std::function<bool()> is_on);

@@ -130,7 +130,7 @@ void CombinedRun::send_discarded(Party& party) {
     std::vector<ledger::TransactionPtr> all = party.promises.discarded();
     if (const Site& last = parties_.back().site; !last.genesis().rules.binds_posts_to_restarts())
         std::erase_if(all, [](const auto& one) { return one->transaction.to == inbox_address(1); });
-    users_->send_again(party.site, all);
+    users_->resend_lost(party.site, all);
 }
 
 // While a private ledger waits for its restart, it has no name that others could follow.

@@ -76,10 +76,10 @@ class PrivateGroup {
     void choose_host(NodeId id, Member& member);
     void keep_payer_here(NodeId id);
     void found();
-    void begin_again(NodeId id, Member& member);
+    void restart_private(NodeId id, Member& member);
     void approve_restart(NodeId id, Member& member);
     [[nodiscard]] bool follows_shared_ledger(Machine& node, const group::Loss* loss);
-    void send_again(NodeId id, Member& member);
+    void resend_lost(NodeId id, Member& member);
 
     Site& site_;
     Governors& governors_;

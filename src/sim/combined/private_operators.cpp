@@ -22,7 +22,8 @@ void PrivateGroup::operate() {
     are_clients_paused_ = false;
     for (auto& [id, member] : members_) {
         choose_host(id, member);
-        if (member.stopped_until && script_.now() >= *member.stopped_until) begin_again(id, member);
+        if (member.stopped_until && script_.now() >= *member.stopped_until)
+            restart_private(id, member);
         const Machine& node = site_.machine(id);
         if (!node.up() || member.boot != node.boots()) continue;
         keep_payer_here(id);
@@ -31,7 +32,7 @@ void PrivateGroup::operate() {
         are_clients_paused_ = are_clients_paused_ || needs_restart(id);
         if (!member.thread->client().is_all_read()) continue;
         approve_restart(id, member);
-        if (member.unsent && !needs_restart(id)) send_again(id, member);
+        if (member.unsent && !needs_restart(id)) resend_lost(id, member);
     }
 }
 
@@ -62,7 +63,7 @@ void PrivateGroup::found() {
         std::ignore = view.send(*nonce, first_key_post(site_.genesis(), script_.random()));
 }
 
-void PrivateGroup::begin_again(NodeId id, Member& member) {
+void PrivateGroup::restart_private(NodeId id, Member& member) {
     if (shared_.newest().head() < shared_promises_.height()) return;
     const std::vector<NodeId> hosts{shared_.newest_node()};
     SharedView view(view_through(id, hosts));
@@ -133,7 +134,7 @@ bool PrivateGroup::follows_shared_ledger(Machine& node, const group::Loss* loss)
     return false;
 }
 
-void PrivateGroup::send_again(NodeId id, Member& member) {
+void PrivateGroup::resend_lost(NodeId id, Member& member) {
     Machine& node = site_.machine(id);
     if (!follows_shared_ledger(node, member.loss ? &*member.loss : nullptr)) return;
     script_.note(fmt::format("private member {} sends {} again", id, member.unsent->size()));

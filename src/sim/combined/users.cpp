@@ -177,7 +177,7 @@ void Users::replay_all() {
     }
 }
 
-void Users::send_again(Site& site, const std::vector<ledger::TransactionPtr>& discarded) {
+void Users::resend_lost(Site& site, const std::vector<ledger::TransactionPtr>& discarded) {
     std::map<Address, bool> is_sent;
     std::vector<ledger::TransactionPtr> chosen;
     for (const auto& one : discarded) {

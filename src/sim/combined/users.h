@@ -27,7 +27,7 @@ class Users {
     /// Sends each call again with which money can arrive. It lets the script wait.
     void replay_all();
     /// Some senders' transactions, in their order. The first can be left out, so the others wait.
-    void send_again(Site& site, const std::vector<ledger::TransactionPtr>& discarded);
+    void resend_lost(Site& site, const std::vector<ledger::TransactionPtr>& discarded);
 
     /// Of so much that other payments cannot hide its loss.
     Offer& offer_exchange(Site& coordinator, Site& other);

@@ -41,11 +41,11 @@ class TestMember {
         client_ = std::make_unique<GroupClient>(
             GroupClient::Setup{
                 .shared_ledger = genesis_.hosted.ledger,
-                .counting = {.genesis = chain::genesis_hash(genesis_),
-                             .self = NodeId(id_),
-                             .sealing_keys = {sealing_key_of(id_)},
-                             .group_after = group_after,
-                             .rules_after = [this](Height) { return host.rules; }},
+                .post_validator = {.genesis = chain::genesis_hash(genesis_),
+                                   .self = NodeId(id_),
+                                   .sealing_keys = {sealing_key_of(id_)},
+                                   .group_after = group_after,
+                                   .rules_after = [this](Height) { return host.rules; }},
                 .voting_keys = {crypto::VotingKey(voting_key_of(id_).seed())},
                 .executed = [this] { return Height(blocks_.size()); },
                 .is_confirmed = [this](Height) { return !lacks_confirmation; },
