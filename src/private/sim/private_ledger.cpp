@@ -207,7 +207,7 @@ void PrivateLedger::lose_everything() {
     survivor_ = members[random_.below(members.size())];
     lost_since_ = run_->now();
     for (const auto& [id, machine] : run_->machines()) {
-        machine->die(Death::killed);
+        machine->die(CrashCause::killed);
         machine->lose_journal(true);
     }
     run_->machines().at(*survivor_)->start();

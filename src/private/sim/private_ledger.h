@@ -7,7 +7,7 @@
 
 namespace holdfast::sim {
 
-class PrivateLedger final : public Outside {
+class PrivateLedger final : public ExternalWorld {
   public:
     struct Setup {
         uint64_t number = 0;  ///< from 1 on

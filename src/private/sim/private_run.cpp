@@ -15,7 +15,7 @@ namespace holdfast::sim {
 namespace {
 
 /// Adds the inboxes, and money for those who post.
-class Inboxes final : public Outside {
+class Inboxes final : public ExternalWorld {
   public:
     void complete(chain::Genesis& genesis) override {
         constexpr uint64_t members_max = 8;
@@ -40,7 +40,7 @@ struct Hosting {
                                                       .secrets = secrets,
                                                       .options = options});
     }
-    static RunOptions with(RunOptions options, Outside& outside) {
+    static RunOptions with(RunOptions options, ExternalWorld& outside) {
         options.outside = &outside;
         return options;
     }

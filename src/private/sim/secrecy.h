@@ -32,7 +32,7 @@ std::unique_ptr<Checker> make_outside_secrecy(std::shared_ptr<const Secrets> sec
 class InsideSecrecy final : public Checker {
   public:
     InsideSecrecy(std::shared_ptr<const InboxReading> reading, const InboxHistory& history,
-                  const Stage& stage)
+                  const RunView& stage)
         : reading_(std::move(reading)), history_(history), stage_(stage) {}
     [[nodiscard]] std::string_view name() const override { return "private-secrecy"; }
 
@@ -61,7 +61,7 @@ class InsideSecrecy final : public Checker {
 
     std::shared_ptr<const InboxReading> reading_;
     const InboxHistory& history_;
-    const Stage& stage_;
+    const RunView& stage_;
     std::vector<Sent> open_;
     size_t next_ = 0;  ///< in the history
     std::map<Hash32, KeyPost> key_posts_;

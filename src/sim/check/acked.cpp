@@ -46,7 +46,7 @@ class Acked final : public Checker {
     }
     void check_node(NodeId id);
 
-    const Stage& stage_;
+    const RunView& stage_;
     std::shared_ptr<const Chain> chain_;
     std::multimap<Height, Hash32> open_, acked_;
 };

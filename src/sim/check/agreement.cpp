@@ -52,7 +52,7 @@ class Agreement final : public Checker {
     bool jumped(NodeId node);
     void check_chain(NodeId node, const chain::Block& block);
 
-    const Stage& stage_;
+    const RunView& stage_;
     std::shared_ptr<Chain> chain_;
     std::map<NodeId, Boot> boots_;
     std::unordered_map<Height, Delivered> delivered_;

@@ -36,7 +36,7 @@ class ArchiveKept final : public Checker {
     [[nodiscard]] std::string lost_for_good() const {
         std::vector<NodeView> all;
         for (const NodeId id : stage_.nodes()) all.push_back(stage_.view(id));
-        return lost_range(all, all, Counted::everything);
+        return lost_range(all, all, PiecesCounted::everything);
     }
     [[nodiscard]] static bool has_rot(const env::PieceStore& pieces) {
         return std::ranges::any_of(pieces.list(), [&](const Hash32& name) {
@@ -80,7 +80,7 @@ class ArchiveKept final : public Checker {
         return wrong_promise_;
     }
 
-    const Stage& stage_;
+    const RunView& stage_;
     mutable Duration next_request_at_{}, promise_at_{};
     mutable std::string waits_for_, wrong_promise_;
 };

@@ -34,13 +34,13 @@ std::string text_of(const chain::SealedRange& range) {
 }  // namespace
 
 std::string why_lost(std::span<const NodeView> machines, const chain::SealedRange& range,
-                     Counted counted) {
+                     PiecesCounted counted) {
     const auto has_blocks = [&range](const NodeView& machine) {
         const ledger::LedgerView reader = ledger::reader_at_head(*machine.store);
         return reader.lowest_block() <= range.from && reader.head() >= range.upto;
     };
     const bool are_blocks_left = std::ranges::any_of(machines, has_blocks);
-    if (are_blocks_left && counted == Counted::everything) return {};
+    if (are_blocks_left && counted == PiecesCounted::everything) return {};
     const auto manifest = find_manifest(machines, range);
     // No node deletes blocks before it has the manifest.
     if (!manifest) return are_blocks_left ? "" : "no node knows its pieces";
@@ -63,7 +63,7 @@ std::string why_lost(std::span<const NodeView> machines, const chain::SealedRang
 }
 
 std::string lost_range(std::span<const NodeView> machines, std::span<const NodeView> ledgers,
-                       Counted counted) {
+                       PiecesCounted counted) {
     for (const chain::SealedRange& range : ranges_of(ledgers))
         if (const std::string why = why_lost(machines, range, counted); !why.empty())
             return text_of(range) + ": " + why;
@@ -80,7 +80,7 @@ std::string lost_without_any(std::span<const NodeView> machines, uint64_t losses
         for (size_t i = 0; i < machines.size(); ++i)
             if ((gone >> i & 1) == 0) left.push_back(machines[i]);
         for (const chain::SealedRange& range : ranges)
-            if (!why_lost(left, range, Counted::everything).empty()) return text_of(range);
+            if (!why_lost(left, range, PiecesCounted::everything).empty()) return text_of(range);
     }
     return {};
 }

@@ -96,7 +96,7 @@ class ArchiveMargin final : public Checker {
         return holds_since(node, range, model_.placements(), rule);
     }
 
-    const Stage& stage_;
+    const RunView& stage_;
     ArchiveModel model_;
     std::map<NodeId, Holding> holdings_;
     std::set<NodeId> erased_;
@@ -126,7 +126,7 @@ void ArchiveMargin::expect_readable(uint64_t range) {
     std::vector<NodeView> all;
     for (const NodeId id : stage_.nodes()) all.push_back(stage_.view(id));
     const chain::SealedRange& sealed = model_.ranges()[range].range;
-    if (const std::string why = why_lost(all, sealed, Counted::everything); !why.empty())
+    if (const std::string why = why_lost(all, sealed, PiecesCounted::everything); !why.empty())
         violated(fmt::format("blocks {} to {} are gone: {}", sealed.from, sealed.upto, why));
 }
 

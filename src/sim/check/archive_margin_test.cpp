@@ -19,7 +19,7 @@ using ledger::testing::TestChain;
 constexpr uint64_t nodes_there = 5;
 const Height sealed_upto(6);
 
-class ArchiveStage final : public Stage {
+class ArchiveStage final : public RunView {
   public:
     explicit ArchiveStage(const TestChain& chain) : chain_(chain) { plan_.nodes = nodes_there; }
     [[nodiscard]] const Plan& plan() const override { return plan_; }
@@ -225,7 +225,7 @@ TEST_F(ArchiveMarginTest, SeesWhatIsLostThoughTheLedgersThatAreLeftDoNotKnowOfIt
     ledger::prune_bodies(*stage_.before_sealing, sealed_upto.next());
     const std::vector<NodeView> behind{stage_.view(NodeId(1))}, newest{stage_.view(NodeId(2))};
     const auto lost = [&](std::span<const NodeView> machines) {
-        return lost_range(machines, newest, Counted::their_own_pieces);
+        return lost_range(machines, newest, PiecesCounted::their_own_pieces);
     };
     EXPECT_EQ(lost(newest), "");
     EXPECT_NE(lost(behind), "");

@@ -47,7 +47,7 @@ class BftBounds final : public Checker {
             violated(fmt::format("node {}: {} is {}, at most {}", node, what, value, max));
     }
 
-    const Stage& stage_;
+    const RunView& stage_;
     std::shared_ptr<const BftModel> bft_;
     std::map<NodeId, Boot> boots_;
 };

@@ -23,7 +23,7 @@ class Members final : public Checker {
     [[nodiscard]] std::string_view name() const override { return "bft-members"; }
 
     void on_block(NodeId node, const ledger::Executed& executed) override;
-    void on_end(NodeId node, Death /*why*/) override { accused_.erase(node); }
+    void on_end(NodeId node, CrashCause /*why*/) override { accused_.erase(node); }
     void on_effects(NodeId node, const consensus::Engine& /*engine*/,
                     std::span<const consensus::Effect> effects) override {
         if (!stage_.plan().reports(node)) return;
@@ -38,7 +38,7 @@ class Members final : public Checker {
     void judge_absences();
     void judge_arrivals();
 
-    const Stage& stage_;
+    const RunView& stage_;
     std::shared_ptr<Interpreter> interpreter_;
     std::shared_ptr<BftModel> bft_;
     std::map<NodeId, std::vector<chain::Evidence>>

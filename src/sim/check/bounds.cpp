@@ -56,7 +56,7 @@ class Bounds final : public Checker {
             violated(fmt::format("node {}: {} is {}, at most {}", node, what, value, max));
     }
 
-    const Stage& stage_;
+    const RunView& stage_;
     std::shared_ptr<const RaftModel> raft_;
     uint64_t events_ = 0;
 };

@@ -40,7 +40,7 @@ class Certificates final : public Checker {
 
     void on_block(NodeId node, const ledger::Executed& executed) override;
     void on_send(NodeId from, NodeId to, ByteView message) override;
-    void on_end(NodeId node, Death /*why*/) override { look(node, 0, UINT64_MAX); }
+    void on_end(NodeId node, CrashCause /*why*/) override { look(node, 0, UINT64_MAX); }
     void at_end() override {
         for (const NodeId node : stage_.nodes()) look(node, 0, UINT64_MAX);
     }
@@ -64,7 +64,7 @@ class Certificates final : public Checker {
     void consider(Claim claim);
     void judge(const Claim& claim, const chain::MemberSet& set);
 
-    const Stage& stage_;
+    const RunView& stage_;
     std::shared_ptr<const Chain> chain_;
     Hash32 genesis_;
     std::set<uint8_t> tags_;

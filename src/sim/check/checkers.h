@@ -17,7 +17,7 @@ namespace holdfast::sim {
 /// Some checkers keep what the others read: `agreement` the chain, `raft-records` or `bft-records`
 /// the journals. They come first in the list.
 struct Models {
-    const Stage& stage;
+    const RunView& stage;
     std::shared_ptr<Chain> chain = std::make_shared<Chain>();
     std::shared_ptr<Interpreter> interpreter;
     /// If blocks are rolled back, `chain` has the final ones, and this has all others too.

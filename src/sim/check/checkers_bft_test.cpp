@@ -32,7 +32,7 @@ class Numbers final : public consensus::Engine {
 };
 
 /// Four validators of one ledger, and all checkers.
-class BftCheckers : public ::testing::Test, public Stage {
+class BftCheckers : public ::testing::Test, public RunView {
   protected:
     BftCheckers() { begin(0); }
 

@@ -12,7 +12,7 @@ namespace {
 
 using testing::FakeEngine;
 
-class OpenStage final : public Stage {
+class OpenStage final : public RunView {
   public:
     OpenStage() {
         plan_.engine = "pow";

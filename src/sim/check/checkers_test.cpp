@@ -22,7 +22,7 @@ class Checkers : public testing::CheckerTest {
 TEST_F(Checkers, SayNothingOfAGoodHistory) {
     holds();
     // Node 2 restarts with its journal; node 3 catches up; a client gets its answer, and reads.
-    h.notify([](Checker& it) { it.on_end(two, Death::killed); });
+    h.notify([](Checker& it) { it.on_end(two, CrashCause::killed); });
     h.start(two, h.journals[two]);
     h.effects(two, {});
     h.write(three, 1,
@@ -94,7 +94,7 @@ TEST_F(Checkers, ValiditySeesMoreTakenInThanThereIs) {
 }
 
 TEST_F(Checkers, StabilitySeesAForgetfulNode) {
-    h.notify([](Checker& it) { it.on_end(two, Death::power_lost); });
+    h.notify([](Checker& it) { it.on_end(two, CrashCause::power_lost); });
     auto records = h.journals[two];
     records.pop_back();
     h.start(two, records);
@@ -103,7 +103,7 @@ TEST_F(Checkers, StabilitySeesAForgetfulNode) {
 
 TEST_F(Checkers, StabilityExcusesALostJournal) {
     h.notify([](Checker& it) {
-        it.on_end(two, Death::power_lost);
+        it.on_end(two, CrashCause::power_lost);
         it.on_journal_lost(two);
     });
     h.engines[two] = {};
@@ -154,7 +154,7 @@ TEST_F(Checkers, AckedSeesANodeWithoutIt) {
 }
 
 TEST_F(Checkers, ReleaseOrderSeesRecordsThatAKillLeftInMemory) {
-    h.notify([](Checker& it) { it.on_end(two, Death::killed); });
+    h.notify([](Checker& it) { it.on_end(two, CrashCause::killed); });
     h.start(two, h.journals[two]);
     h.effects(two, {});
     holds();

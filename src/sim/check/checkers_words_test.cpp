@@ -32,7 +32,7 @@ class CertificateChecker : public testing::CheckerTest {
     }
     void keeps(NodeId node, const chain::Certificate& certificate) {
         ledger::put_certificate(*h.stores[node], certificate);
-        h.notify([&](Checker& it) { it.on_end(node, Death::killed); });
+        h.notify([&](Checker& it) { it.on_end(node, CrashCause::killed); });
     }
     void sends(const node::Message& message) {
         const Buffer bytes = node::encode_message(message);
@@ -120,7 +120,7 @@ class SessionChecker : public testing::CheckerTest {
     }
     /// Node 2 restarts.
     void reborn() {
-        h.notify([](Checker& it) { it.on_end(two, Death::killed); });
+        h.notify([](Checker& it) { it.on_end(two, CrashCause::killed); });
         begins(two, one);
     }
     /// From node 1 to node 2. Kinds differ by their first byte, as messages do.
@@ -211,7 +211,7 @@ TEST_F(SessionChecker, TellsALateConnectionFromTheNextSession) {
     send_message("b");
     receive("a");
     // Node 1 restarts while its message is still in flight.
-    h.notify([](Checker& it) { it.on_end(one, Death::power_lost); });
+    h.notify([](Checker& it) { it.on_end(one, CrashCause::power_lost); });
     begins(one, two);
     send_message("c");
     receive("b");

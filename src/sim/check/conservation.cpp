@@ -61,7 +61,7 @@ class Conservation final : public Checker {
     void compare_pages(NodeId node, Height height, const env::StateStore& store);
     void compare_slate(NodeId node, Height height, const env::StateStore& store);
 
-    const Stage& stage_;
+    const RunView& stage_;
     std::shared_ptr<const Chain> chain_;
     std::shared_ptr<Interpreter> interpreter_;
     std::shared_ptr<Branches> branches_;

@@ -13,7 +13,7 @@ namespace {
 
 class Contact final : public Checker {
   public:
-    explicit Contact(const Stage& stage) : stage_(stage) {}
+    explicit Contact(const RunView& stage) : stage_(stage) {}
     [[nodiscard]] std::string_view name() const override { return "contact"; }
 
     void on_start(NodeId node, const consensus::Base& /*base*/,
@@ -31,7 +31,7 @@ class Contact final : public Checker {
     [[nodiscard]] bool is_judged(NodeId node) const;
     [[nodiscard]] std::string wrong_about(NodeId by, NodeId about) const;
 
-    const Stage& stage_;
+    const RunView& stage_;
     std::map<NodeId, std::vector<NodeId>> silent_;
 };
 

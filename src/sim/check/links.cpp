@@ -21,7 +21,7 @@ std::string short_name(const Hash32& hash) {
 /// Comes first: the others read the model that it keeps.
 class LinksStatus final : public Checker {
   public:
-    LinksStatus(const Stage& stage, Chains chains, size_t place)
+    LinksStatus(const RunView& stage, Chains chains, size_t place)
         : stage_(stage), chains_(std::move(chains)), place_(place) {}
     [[nodiscard]] std::string_view name() const override { return "links-fate"; }
 
@@ -41,7 +41,7 @@ class LinksStatus final : public Checker {
   private:
     [[nodiscard]] LinkedChain& here() { return chains_->all[place_]; }
 
-    const Stage& stage_;
+    const RunView& stage_;
     Chains chains_;
     size_t place_;
 };
@@ -167,7 +167,7 @@ class LinksOneEnd final : public LinksLook {
 
 class LinksRest final : public Checker {
   public:
-    LinksRest(const Stage& stage, Chains chains, size_t place)
+    LinksRest(const RunView& stage, Chains chains, size_t place)
         : stage_(stage), chains_(std::move(chains)), place_(place) {}
     [[nodiscard]] std::string_view name() const override { return "links-rest"; }
 
@@ -209,14 +209,15 @@ class LinksRest final : public Checker {
         return text;
     }
 
-    const Stage& stage_;
+    const RunView& stage_;
     Chains chains_;
     size_t place_;
 };
 
 }  // namespace
 
-std::vector<CheckerPtr> make_link_checkers(const Chains& chains, size_t place, const Stage& stage) {
+std::vector<CheckerPtr> make_link_checkers(const Chains& chains, size_t place,
+                                           const RunView& stage) {
     std::vector<CheckerPtr> all;
     all.push_back(std::make_unique<LinksStatus>(stage, chains, place));
     all.push_back(std::make_unique<LinksMoney>(chains, place));

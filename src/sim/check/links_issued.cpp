@@ -10,7 +10,7 @@ using Books = std::shared_ptr<LinkedBooks>;
 
 class LinksIssued final : public Checker {
   public:
-    LinksIssued(const Stage& stage, Books books, size_t place)
+    LinksIssued(const RunView& stage, Books books, size_t place)
         : stage_(stage), books_(std::move(books)), place_(place) {}
     [[nodiscard]] std::string_view name() const override { return "links-issued"; }
 
@@ -20,7 +20,7 @@ class LinksIssued final : public Checker {
     }
 
   private:
-    const Stage& stage_;
+    const RunView& stage_;
     Books books_;
     size_t place_;
 };
@@ -63,7 +63,8 @@ class LinksStranded final : public Checker {
 
 }  // namespace
 
-std::vector<CheckerPtr> make_money_checkers(const Books& books, size_t place, const Stage& stage) {
+std::vector<CheckerPtr> make_money_checkers(const Books& books, size_t place,
+                                            const RunView& stage) {
     std::vector<CheckerPtr> all;
     all.push_back(std::make_unique<LinksIssued>(stage, books, place));
     all.push_back(std::make_unique<LinksRefused>(books, place));

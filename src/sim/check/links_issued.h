@@ -17,6 +17,6 @@ struct LinkedBooks {
 
 /// For the ledger at `place`: `links-issued`, `links-refused`, `links-stranded`.
 std::vector<std::unique_ptr<Checker>> make_money_checkers(const std::shared_ptr<LinkedBooks>& books,
-                                                          size_t place, const Stage& stage);
+                                                          size_t place, const RunView& stage);
 
 }  // namespace holdfast::sim

@@ -78,7 +78,7 @@ void add_bft_beyond_tolerance(std::vector<CheckerPtr>& all, const Models& models
 
 }  // namespace
 
-std::vector<CheckerPtr> make_checkers(const Stage& stage) {
+std::vector<CheckerPtr> make_checkers(const RunView& stage) {
     Models models{.stage = stage, .interpreter = {}};
     models.interpreter = std::make_shared<Interpreter>(stage.genesis(), models.chain);
     std::vector<CheckerPtr> all;

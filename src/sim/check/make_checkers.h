@@ -6,6 +6,6 @@
 namespace holdfast::sim {
 
 /// All that apply to the engine of the plan.
-std::vector<std::unique_ptr<Checker>> make_checkers(const Stage& stage);
+std::vector<std::unique_ptr<Checker>> make_checkers(const RunView& stage);
 
 }  // namespace holdfast::sim

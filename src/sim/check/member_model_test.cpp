@@ -39,7 +39,7 @@ Plan plan_by(std::string_view name) {
 }
 
 /// One ledger whose blocks are reported to the checker.
-class MemberModelTest : public ::testing::TestWithParam<std::string_view>, public Stage {
+class MemberModelTest : public ::testing::TestWithParam<std::string_view>, public RunView {
   protected:
     MemberModelTest()
         : plan_(plan_by(GetParam())),

@@ -21,7 +21,7 @@ class PaxosChosen final : public Checker {
         paxos_->on_start(node, readable ? records : std::vector<consensus::JournalRecord>{},
                          incarnation);
     }
-    void on_end(NodeId node, Death /*why*/) override { paxos_->on_end(node); }
+    void on_end(NodeId node, CrashCause /*why*/) override { paxos_->on_end(node); }
     void on_effects(NodeId node, const consensus::Engine& /*engine*/,
                     std::span<const consensus::Effect> effects) override {
         for (const consensus::Effect& effect : effects) {

@@ -39,7 +39,7 @@ class PowFinal final : public Checker {
   private:
     void look(NodeId node);
 
-    const Stage& stage_;
+    const RunView& stage_;
     std::shared_ptr<Chain> chain_;
     std::map<NodeId, Height> compared_;  ///< in this boot
 };

@@ -30,7 +30,7 @@ class Convergence final : public Checker {
     }
 
   private:
-    const Stage& stage_;
+    const RunView& stage_;
     std::shared_ptr<const RaftModel> raft_;
     uint64_t newest_ = 0, passed_ = 0;
 };

@@ -16,7 +16,7 @@ class RaftRecords final : public Checker {
         raft_->on_start(node, base, records, health, incarnation);
         report();
     }
-    void on_end(NodeId node, Death /*why*/) override { raft_->on_end(node); }
+    void on_end(NodeId node, CrashCause /*why*/) override { raft_->on_end(node); }
     void on_input(NodeId node, const consensus::Input& input) override {
         raft_->on_input(node, input);
     }

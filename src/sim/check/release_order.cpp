@@ -25,7 +25,7 @@ class ReleaseOrder final : public Checker {
     void on_unsynced_start(NodeId node) override {
         violated(fmt::format("node {} starts with records that are not on its platter", node));
     }
-    void on_end(NodeId node, Death /*why*/) override { boots_[node] = {}; }
+    void on_end(NodeId node, CrashCause /*why*/) override { boots_[node] = {}; }
     void on_disk_synced(NodeId node, consensus::Token token) override {
         boots_[node].on_disk = std::max(boots_[node].on_disk, token);
     }

@@ -24,7 +24,7 @@ class InvariantChecker : public Checker {
     }
 
   private:
-    const Stage& stage_;
+    const RunView& stage_;
     SelfCheck self_check_;
 };
 

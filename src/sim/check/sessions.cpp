@@ -20,7 +20,7 @@ class Sessions final : public Checker {
   public:
     [[nodiscard]] std::string_view name() const override { return "session"; }
 
-    void on_end(NodeId node, Death /*why*/) override { ++boots_[node]; }
+    void on_end(NodeId node, CrashCause /*why*/) override { ++boots_[node]; }
     void on_session(NodeId node, NodeId peer) override;
     void on_connected(NodeId node, NodeId peer, uint64_t connection) override {
         ends_[{connection, node}] = numbers_[{node, peer}];

@@ -60,7 +60,7 @@ class StateEquality final : public Checker {
     void compare_state(const NodeView& view);
     void compare_kept(const Kept& a, const Kept& b);
 
-    const Stage& stage_;
+    const RunView& stage_;
     std::unordered_map<Hash32, First> first_;  ///< by the newest block
     /// By the payload that was executed, and the block before it.
     std::unordered_map<uint64_t, std::pair<NodeId, Hash32>> roots_;

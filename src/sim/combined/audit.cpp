@@ -39,7 +39,7 @@ std::function<bool()> paced(Script& script, std::function<bool()> step) {
 }
 
 /// No more than went to the other ledger, which a debt may reduce.
-void release(Site& debtor, ledger::Correction missing) {
+void release(LedgerSite& debtor, ledger::Correction missing) {
     const ledger::LedgerView reader = debtor.newest();
     const ledger::ReadSlot slots = ledger::links_slots(reader);
     const Hash32 holder =
@@ -60,12 +60,12 @@ std::string text_of(const links::Difference& it) {
 
 }  // namespace
 
-Site& Audit::site_named(const Hash32& id) const {
-    return **std::ranges::find(sites_, id, &Site::id);
+LedgerSite& Audit::site_named(const Hash32& id) const {
+    return **std::ranges::find(sites_, id, &LedgerSite::id);
 }
 
 void Audit::check_while_nothing_is_lost() {
-    if (std::ranges::none_of(sites_, &Site::has_gone_back)) check_debtors(differences());
+    if (std::ranges::none_of(sites_, &LedgerSite::has_gone_back)) check_debtors(differences());
 }
 
 void Audit::run() {
@@ -80,7 +80,7 @@ void Audit::run() {
                        paced(script_, [this] { return withdraw(); }));
         settle();
     }
-    for (const Site* home : sites_) {
+    for (const LedgerSite* home : sites_) {
         const U256 left = home->newest().account_at_head(ledger::links_address()).balance;
         if (home->money() == home->id() && !left.is_zero())
             script_.violate("withdraw", fmt::format("{} stay in the links contract of {}",
@@ -89,7 +89,7 @@ void Audit::run() {
 }
 
 bool Audit::is_at_rest() const {
-    return std::ranges::all_of(sites_, [](const Site* site) {
+    return std::ranges::all_of(sites_, [](const LedgerSite* site) {
         const ledger::LedgerView reader = site->newest();
         return ledger::links_slots(reader)(ledger::open_count_slot()).is_zero();
     });
@@ -100,7 +100,7 @@ bool Audit::wait_for_rest() {
     constexpr auto a_day_and_more = std::chrono::hours(25);
     const auto rests = [this] { return is_at_rest(); };
     if (script_.wait(4s, rests)) return true;
-    for (Site* site : sites_) site->cluster().step_clocks(a_day_and_more);
+    for (LedgerSite* site : sites_) site->cluster().step_clocks(a_day_and_more);
     return script_.wait(35s, rests);
 }
 
@@ -123,7 +123,7 @@ void Audit::settle() {
 std::vector<links::Difference> Audit::differences() {
     std::deque<links::LocalLedger> readers;
     std::vector<links::LinkedLedger*> all;
-    for (const Site* site : sites_)
+    for (const LedgerSite* site : sites_)
         all.push_back(&readers.emplace_back(
             site->name(), site->genesis(),
             links::LocalLedger::Access{
@@ -139,9 +139,9 @@ std::vector<links::Difference> Audit::differences() {
     return found;
 }
 
-U256 Audit::in_hands(const Site& home) const {
+U256 Audit::in_hands(const LedgerSite& home) const {
     U256 sum;
-    for (const Site* site : sites_) {
+    for (const LedgerSite* site : sites_) {
         const ledger::LedgerView reader = site->newest();
         if (site->money() == home.id())
             sum += balances_outside_links(reader) + reader.burnt() - reader.issued();
@@ -168,7 +168,7 @@ void Audit::check_debtors(const std::vector<links::Difference>& named) {
 // Without totals, or if both ledgers have gone back, a debt and missing money cancel each other
 // until that money arrives.
 void Audit::check_corrected(const std::vector<links::Difference>& named) {
-    for (const Site* site : sites_)
+    for (const LedgerSite* site : sites_)
         if (!site->genesis().rules.counts_link_totals()) return;
     U256 debts;
     for (const links::Difference& one : named) {
@@ -182,7 +182,7 @@ void Audit::check_corrected(const std::vector<links::Difference>& named) {
 }
 
 void Audit::check_money(const std::vector<links::Difference>& named) {
-    for (const Site* home : sites_) {
+    for (const LedgerSite* home : sites_) {
         if (home->money() != home->id()) continue;
         U256 expected = home->genesis().supply().value();
         for (const links::Difference& one : named)
@@ -196,17 +196,17 @@ void Audit::check_money(const std::vector<links::Difference>& named) {
     }
 }
 
-bool Audit::move_home(Site& home, uint64_t account) {
+bool Audit::move_home(LedgerSite& home, uint64_t account) {
     bool is_there = true;
-    for (Site* part : sites_)
+    for (LedgerSite* part : sites_)
         if (part->money() == home.money()) is_there = choose_home(*part, home, account) && is_there;
     return is_there;
 }
 
 // The rest of the treasury's money may be able to come only after it has repaid a part.
-void Audit::repay(Site& debtor, ledger::Correction debt) {
+void Audit::repay(LedgerSite& debtor, ledger::Correction debt) {
     const bool is_own = debtor.money() == debt.asset;
-    Site& home = is_own ? debtor : site_named(debt.asset);
+    LedgerSite& home = is_own ? debtor : site_named(debt.asset);
     if (!move_home(home, treasury)) return;
     const U256 held = holding(debtor, debt.asset, treasury);
     if (is_own && !held.is_zero()) debt.amount = std::min(debt.amount, held);
@@ -243,7 +243,7 @@ void Audit::correct(const links::Difference& difference, uint64_t number) {
     script_.note("correcting a " + text_of(difference));
     const bool is_debt = difference.kind == links::Difference::Kind::debt;
     script_.count(is_debt ? "repayments" : "releases");
-    Site& debtor = site_named(difference.debtor().ledger);
+    LedgerSite& debtor = site_named(difference.debtor().ledger);
     const ledger::Correction it{.ledger = difference.other().ledger,
                                 .asset = difference.money.ledger,
                                 .number = number,
@@ -260,11 +260,11 @@ void Audit::correct(const links::Difference& difference, uint64_t number) {
 // Movers bring the money of a part to the home that an account chooses.
 bool Audit::withdraw() {
     bool is_done = true;
-    for (Site* home : sites_)
+    for (LedgerSite* home : sites_)
         for (uint64_t number = first_user; number <= treasury; ++number) {
             if (home->money() != home->id()) continue;
             if (!move_home(*home, number)) is_done = false;
-            for (Site* far : sites_) {
+            for (LedgerSite* far : sites_) {
                 const U256 amount = far == home ? U256{} : holding(*far, home->id(), number);
                 if (amount.is_zero()) continue;
                 is_done = false;
@@ -280,7 +280,7 @@ bool Audit::withdraw() {
 std::string Audit::open_bundles() const {
     constexpr size_t shown_max = 4;
     std::string text;
-    for (const Site* site : sites_) {
+    for (const LedgerSite* site : sites_) {
         text += " " + site->picture();
         for (const ledger::OpenBundle& open : ledger::open_bundles(site->newest(), 0, shown_max))
             text += state_of(open);
@@ -294,7 +294,7 @@ std::string Audit::state_of(const ledger::OpenBundle& open) const {
         text += fmt::format(" moves {} of {}'s money from {} to {},", move.amount.to_decimal(),
                             site_named(move.asset).name(), site_named(move.from_ledger).name(),
                             site_named(move.to_ledger).name());
-    for (const Site* site : sites_) {
+    for (const LedgerSite* site : sites_) {
         const ledger::LedgerView reader = site->newest();
         const auto record =
             ledger::decode_status(ledger::links_slots(reader)(ledger::status_slot(open.name)));

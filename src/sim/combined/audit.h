@@ -17,7 +17,7 @@ namespace holdfast::sim {
 class Audit {
   public:
     /// The first is the bank. All must outlive it.
-    Audit(std::vector<Site*> sites, Users& users, Script& script)
+    Audit(std::vector<LedgerSite*> sites, Users& users, Script& script)
         : sites_(std::move(sites)), users_(users), script_(script) {}
 
     /// Payments in flight must not look like debts, or like missing money.
@@ -26,7 +26,7 @@ class Audit {
     void run();
 
   private:
-    [[nodiscard]] Site& site_named(const Hash32& id) const;
+    [[nodiscard]] LedgerSite& site_named(const Hash32& id) const;
     [[nodiscard]] bool is_at_rest() const;
     bool wait_for_rest();
     /// Each bundle ends, and each difference is corrected.
@@ -35,20 +35,20 @@ class Audit {
     void check_debtors(const std::vector<links::Difference>& named);
     void check_corrected(const std::vector<links::Difference>& named);
     void check_money(const std::vector<links::Difference>& named);
-    [[nodiscard]] U256 in_hands(const Site& home) const;
+    [[nodiscard]] U256 in_hands(const LedgerSite& home) const;
     /// Of the next correction of this kind.
     [[nodiscard]] uint64_t number_for(const links::Difference& difference) const;
     void correct_all(std::vector<links::Difference> named);
     void correct(const links::Difference& difference, uint64_t number);
     /// A step towards that.
-    void repay(Site& debtor, ledger::Correction debt);
-    bool move_home(Site& home, uint64_t account);
+    void repay(LedgerSite& debtor, ledger::Correction debt);
+    bool move_home(LedgerSite& home, uint64_t account);
     /// A step. True: all is withdrawn.
     bool withdraw();
     [[nodiscard]] std::string open_bundles() const;
     [[nodiscard]] std::string state_of(const ledger::OpenBundle& open) const;
 
-    std::vector<Site*> sites_;
+    std::vector<LedgerSite*> sites_;
     Users& users_;
     Script& script_;
     std::optional<U256> debts_at_rest_;

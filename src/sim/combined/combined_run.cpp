@@ -21,14 +21,16 @@ namespace {
 constexpr Duration healing_timeout = 400s;
 
 struct Party {
-    Party(Founded founded, Script& script)
-        : site(std::move(founded), script), promises(site, script), governors(site, script) {}
+    Party(LedgerSpec founded, Script& script)
+        : site(std::move(founded), script),
+          promises(site, script),
+          operator_actions(site, script) {}
 
-    Site site;
-    Promises promises;
-    Governors governors;
-    std::vector<Site::Backup> backups;  ///< the oldest first
-    Aspects events;                     ///< that have struck it
+    LedgerSite site;
+    DurabilityChecker promises;
+    OperatorActions operator_actions;
+    std::vector<LedgerSite::Backup> backups;  ///< the oldest first
+    Aspects events;                           ///< that have struck it
     bool takes_relayers = true;
 };
 
@@ -39,7 +41,7 @@ class CombinedRun {
 
   private:
     [[nodiscard]] Party& bank() { return parties_.front(); }
-    [[nodiscard]] std::vector<Site*> sites();
+    [[nodiscard]] std::vector<LedgerSite*> sites();
     void start_relayers(uint64_t seed);
     void send_discarded(Party& party);
     void reopen_links();
@@ -70,14 +72,14 @@ class CombinedRun {
 };
 
 CombinedRun::CombinedRun(uint64_t seed) : script_(seed) {
-    const Founded founded = found_bank(seed);
+    const LedgerSpec founded = found_bank(seed);
     parties_.emplace_back(founded, script_);
     if (auto second = found_second(founded)) parties_.emplace_back(std::move(*second), script_);
     if (founded.features.has(Aspect::private_ledger)) {
         const Hash32 first_block = bank().site.newest().block_hash(Height{}).value();
         Party& own = parties_.emplace_back(found_private(founded, first_block), script_);
         group_.emplace(PrivateGroup::Setup{.site = own.site,
-                                           .governors = own.governors,
+                                           .operator_actions = own.operator_actions,
                                            .promises = own.promises,
                                            .shared = bank().site,
                                            .shared_promises = bank().promises,
@@ -100,8 +102,8 @@ CombinedRun::CombinedRun(uint64_t seed) : script_(seed) {
     for (const uint64_t used : {1U, 3U}) spread_accounts(used);
 }
 
-std::vector<Site*> CombinedRun::sites() {
-    std::vector<Site*> all;
+std::vector<LedgerSite*> CombinedRun::sites() {
+    std::vector<LedgerSite*> all;
     for (Party& party : parties_) all.push_back(&party.site);
     return all;
 }
@@ -109,7 +111,7 @@ std::vector<Site*> CombinedRun::sites() {
 void CombinedRun::start_relayers(uint64_t seed) {
     std::vector<RelayedLedger> relayed;
     for (Party& party : parties_) {
-        Site& site = party.site;
+        LedgerSite& site = party.site;
         const auto connect = [&site]() -> ReadNode {
             return [&site, node = site.any_server()]() -> std::optional<ledger::LedgerView> {
                 if (node == nullptr || !node->up() || !site.serves(node->id())) return std::nullopt;
@@ -128,15 +130,16 @@ void CombinedRun::start_relayers(uint64_t seed) {
 // Under older rules, discarded posts can stop private nodes: docs/reference/older-rules.md.
 void CombinedRun::send_discarded(Party& party) {
     std::vector<ledger::TransactionPtr> all = party.promises.discarded();
-    if (const Site& last = parties_.back().site; !last.genesis().rules.binds_posts_to_restarts())
+    if (const LedgerSite& last = parties_.back().site;
+        !last.genesis().rules.binds_posts_to_restarts())
         std::erase_if(all, [](const auto& one) { return one->transaction.to == inbox_address(1); });
     users_->resend_lost(party.site, all);
 }
 
 // While a private ledger waits for its restart, it has no name that others could follow.
 void CombinedRun::reopen_links() {
-    for (Site* at : sites())
-        for (const Site* other : sites())
+    for (LedgerSite* at : sites())
+        for (const LedgerSite* other : sites())
             if (at != other && (!other->plan().is_private_ledger() || group_->is_settled()))
                 reopen_link(*at, *other);
 }
@@ -154,7 +157,7 @@ void CombinedRun::back_up(Party& party) {
 /// Operators change members, and replace disks, one at a time.
 bool CombinedRun::becomes_well(Party& party) {
     return script_.wait(6s, [&] {
-        return party.site.is_well() && party.governors.are_idle() &&
+        return party.site.is_well() && party.operator_actions.are_idle() &&
                (!party.site.plan().is_private_ledger() || group_->is_settled());
     });
 }
@@ -165,7 +168,7 @@ void CombinedRun::spread_accounts(uint64_t used) {
         .number = ++spreads_,
         .parts = {{.ledger = parties_[0].site.id(), .weight = used & 1},
                   {.ledger = parties_[1].site.id(), .weight = used >> 1}}};
-    for (const size_t part : {0U, 1U}) parties_[part].governors.spread(decision);
+    for (const size_t part : {0U, 1U}) parties_[part].operator_actions.spread(decision);
 }
 
 void CombinedRun::change(Party& party) {
@@ -176,12 +179,12 @@ void CombinedRun::change(Party& party) {
     if (features.empty()) return;
     const Aspect feature = script_.any_of(features);
     if (feature == Aspect::parts) return spread_accounts(script_.random().between(1, 3));
-    const Site& site = party.site;
+    const LedgerSite& site = party.site;
     const bool takes_all = !site.uses(Aspect::parts) && !site.uses(Aspect::quotas) &&
                            !site.plan().is_private_ledger() && feature == Aspect::votes;
     if (takes_all && script_.random().chance(site.rules().limits_by_effect() ? 1 : 3, 4))
-        return go_to_extremes(party.site, party.governors, script_);
-    if (feature == Aspect::votes || becomes_well(party)) party.governors.change(feature);
+        return go_to_extremes(party.site, party.operator_actions, script_);
+    if (feature == Aspect::votes || becomes_well(party)) party.operator_actions.change(feature);
 }
 
 // ---------------------------------------------------------------------------------------- events
@@ -197,7 +200,7 @@ void CombinedRun::strike(Party& party) {
                     : only_victim_ != nullptr               ? *only_victim_
                     : party.site.plan().is_private_ledger() ? bank()
                                                             : party;
-    Aspects met = victim.governors.features_in_effect();
+    Aspects met = victim.operator_actions.features_in_effect();
     met.set(Aspect::private_ledger, group_ && (&victim == &bank() || &victim == &parties_.back()) &&
                                         parties_.back().site.newest().head() > Height{});
     if (!carry_out(event, victim) || script_.is_broken()) return;
@@ -217,13 +220,13 @@ bool CombinedRun::carry_out(Aspect event, Party& party) {
         return script_.random().chance(1, group_ ? 4 : 2) ? lose_a_cancellation(party)
                                                           : restart(party);
     if (event == Aspect::upgrade && party.site.rules() == chain::newest_rules) return false;
-    if (event == Aspect::upgrade) party.governors.want_newest_rules();
+    if (event == Aspect::upgrade) party.operator_actions.want_newest_rules();
     const std::vector<NodeId> members = party.site.members();
     const Duration down = script_.a_while(1ms, 2s);
     if (event == Aspect::power_cut)
         cut_power(party);
     else if (!members.empty())
-        party.site.stop(script_.any_of(members), Death::killed, down);
+        party.site.stop(script_.any_of(members), CrashCause::killed, down);
     return true;
 }
 
@@ -231,7 +234,7 @@ bool CombinedRun::carry_out(Aspect event, Party& party) {
 void CombinedRun::cut_power(Party& party) {
     if (party.site.plan().is_private_ledger()) return group_->cut_power();
     for (const NodeId id : party.site.members())
-        party.site.stop(id, Death::power_lost, script_.a_while(1ms, 1500ms));
+        party.site.stop(id, CrashCause::power_lost, script_.a_while(1ms, 1500ms));
     if (group_ && &party == &bank()) group_->cut_power();
 }
 
@@ -274,7 +277,7 @@ void CombinedRun::restart_after_recovery(Party& party, NodeId member) {
     const StoreDisk& store = party.site.machine(member).store_disk();
     const bool is_behind = ledger::reader_at_head(store).head() < party.site.newest().head();
     if (is_behind || party.site.rules() != chain::newest_rules) return;
-    const Site::Backup backup = env::copy_of(store);
+    const LedgerSite::Backup backup = env::copy_of(store);
     script_.wait(script_.a_while({}, 2s));
     party.promises.read_certificates();
     party.site.restart_from(backup);
@@ -292,7 +295,7 @@ bool CombinedRun::restart(Party& party) {
 /// Single steps rarely line up like this: another ledger holds a bundle, it is cancelled, and its
 /// coordinator restarts from before that. Then the old proof commits it there.
 bool CombinedRun::lose_a_cancellation(Party& party) {
-    Site& other = (&party == &bank() ? parties_.back() : bank()).site;
+    LedgerSite& other = (&party == &bank() ? parties_.back() : bank()).site;
     if (party.site.money() != party.site.id() || other.money() != other.id()) return restart(party);
     Users::Offer& offer = users_->offer_exchange(party.site, other);
     party.takes_relayers = false;
@@ -302,7 +305,7 @@ bool CombinedRun::lose_a_cancellation(Party& party) {
                                       ledger::status_slot(offer.bundle.name()), reader.certified());
         return slot && ledger::decode_status(*slot).status == chain::BundleStatus::held;
     });
-    const Site::Backup backup = party.site.back_up();
+    const LedgerSite::Backup backup = party.site.back_up();
     users_->keep_proofs(offer);
     const Users::Offer held = offer;
     users_->cancel(offer);
@@ -331,19 +334,20 @@ void CombinedRun::heal() {
     users_->stop_faults();
     relayers_->stop_faults();
     for (Party& party : parties_) {
-        Site& site = party.site;
+        LedgerSite& site = party.site;
         const auto demand = [&](std::string_view rule, std::string_view what, const auto& is_done) {
             if (script_.wait(healing_timeout, is_done)) return;
             script_.violate(rule, fmt::format("{} {}: {}{}", site.name(), what, site.picture(),
                                               group_ ? group_->picture() : ""));
         };
-        party.governors.want_newest_rules();
+        party.operator_actions.want_newest_rules();
         demand("liveness", "makes no progress", [&] {
             return site.newest().head() >= party.promises.height() &&
                    site.rules() == chain::newest_rules &&
                    (!site.plan().is_private_ledger() || group_->is_settled());
         });
-        demand("undo", "cannot undo its votes", [&] { return party.governors.undo_votes(); });
+        demand("undo", "cannot undo its votes",
+               [&] { return party.operator_actions.undo_votes(); });
         const Height before = site.newest().head();
         demand("liveness", "does not become well",
                [&] { return site.is_well() && site.newest().certified() > before; });

@@ -28,7 +28,7 @@ Address log_writer() {
 }
 
 /// The lowest nonce comes last, so that a proposer finds all at once.
-void send_together(Site& site, const ContractCall& call, uint64_t count) {
+void send_together(LedgerSite& site, const ContractCall& call, uint64_t count) {
     Machine* via = site.any_server();
     if (via == nullptr) return;
     const ledger::LedgerView reader = ledger::reader_at_head(via->store_disk());
@@ -38,11 +38,11 @@ void send_together(Site& site, const ContractCall& call, uint64_t count) {
 }
 
 // The first block leaves a reply to the absent member open, and the second does not fit into it.
-void fill_blocks(Site& site, Script& script) {
+void fill_blocks(LedgerSite& site, Script& script) {
     constexpr size_t data_bytes = 97'000;
     constexpr uint64_t data_gas = 1'000'000;
     if (const NodeId absent = site.members().back(); site.can_spare(absent))
-        site.stop(absent, Death::killed, 4s);
+        site.stop(absent, CrashCause::killed, 4s);
     for (const uint64_t count : {20U, 80U}) {
         send_together(site, {.to = account(treasury), .data = Bytes(data_bytes), .gas = data_gas},
                       count);
@@ -51,7 +51,7 @@ void fill_blocks(Site& site, Script& script) {
 }
 
 // It would keep all later transactions of its sender waiting.
-void request_too_much_gas(Site& site, Script& script) {
+void request_too_much_gas(LedgerSite& site, Script& script) {
     Machine* via = site.any_server();
     if (via == nullptr) return;
     const auto call = site.sign(greedy_user, via->node()->pool().next_nonce(account(greedy_user)),
@@ -70,7 +70,7 @@ void add_greedy_contracts(chain::Genesis& genesis) {
     genesis.alloc[log_writer()] = {.nonce = 1, .code = {0x63, 1, 0x10, 0, 0, 0x60, 0, 0xa0}};
 }
 
-void watch_extremes(Site& site, Script& script) {
+void watch_extremes(LedgerSite& site, Script& script) {
     site.on_block.emplace_back([&site, &script](NodeId node, const ledger::Executed& executed) {
         const chain::Header& header = executed.block.header;
         const auto violate = [&](std::string_view rule, std::string_view what) {
@@ -83,8 +83,8 @@ void watch_extremes(Site& site, Script& script) {
     });
 }
 
-void go_to_extremes(Site& site, Governors& governors, Script& script) {
-    governors.vote_for_largest_blocks();
+void go_to_extremes(LedgerSite& site, OperatorActions& operator_actions, Script& script) {
+    operator_actions.vote_for_largest_blocks();
     const auto is_in_force = [&site] {
         const ledger::LedgerView reader = site.newest();
         return reader.header(reader.head()).value().gas_limit >= chain::block_gas_max;

@@ -13,10 +13,10 @@ namespace holdfast::sim {
 void add_greedy_contracts(chain::Genesis& genesis);
 
 /// Checks the rules for each block of the ledger. Both must outlive the run.
-void watch_extremes(Site& site, Script& script);
+void watch_extremes(LedgerSite& site, Script& script);
 
 /// The operators vote for the largest blocks, and a user fills them while a member is down. It lets
 /// the script wait.
-void go_to_extremes(Site& site, Governors& governors, Script& script);
+void go_to_extremes(LedgerSite& site, OperatorActions& operator_actions, Script& script);
 
 }  // namespace holdfast::sim

@@ -78,7 +78,7 @@ std::vector<uint64_t> sending_accounts(const Plan& plan) {
     return all;
 }
 
-Founded found_bank(uint64_t seed) {
+LedgerSpec found_bank(uint64_t seed) {
     Random random = draw(seed, "features");
     const std::string_view engine = voting_engines.at(seed % voting_engines.size());
     Aspects features;
@@ -88,7 +88,8 @@ Founded found_bank(uint64_t seed) {
     features.set(Aspect::private_ledger, seed % 2 == 0);
     features.set(Aspect::parts, random.chance(1, 4));
     features.set(Aspect::stakes, engine == "bft" && random.chance(2, 3));
-    Founded bank{.name = "bank", .plan = plan_with(engine, seed, features), .features = features};
+    LedgerSpec bank{
+        .name = "bank", .plan = plan_with(engine, seed, features), .features = features};
     // A new part has no money, so nothing could be sent there at a price.
     const bool is_free =
         features.has(Aspect::parts) || (!features.has(Aspect::stakes) && random.chance(1, 2));
@@ -97,13 +98,13 @@ Founded found_bank(uint64_t seed) {
     return bank;
 }
 
-std::optional<Founded> found_second(const Founded& bank) {
+std::optional<LedgerSpec> found_second(const LedgerSpec& bank) {
     const uint64_t seed = mix(bank.plan.seed, 1);
     Random random = draw(seed, "features");
     const bool is_part = bank.features.has(Aspect::parts);
     if (!is_part && bank.features.has(Aspect::private_ledger) && random.chance(3, 4))
         return std::nullopt;
-    Founded second{.name = is_part ? "part" : "shop", .features = bank.features};
+    LedgerSpec second{.name = is_part ? "part" : "shop", .features = bank.features};
     second.features.set(Aspect::stakes, false);
     second.features.set(Aspect::private_ledger, false);
     second.plan =
@@ -120,10 +121,10 @@ std::optional<Founded> found_second(const Founded& bank) {
     return second;
 }
 
-Founded found_private(const Founded& bank, const Hash32& first_block) {
+LedgerSpec found_private(const LedgerSpec& bank, const Hash32& first_block) {
     const uint64_t seed = mix(bank.plan.seed, 2);
     Random random = draw(seed, "features");
-    Founded made{.name = "private"};
+    LedgerSpec made{.name = "private"};
     for (const Aspect one : {Aspect::votes, Aspect::keys, Aspect::members, Aspect::upgrade})
         made.features.set(one, bank.features.has(one));
     made.plan = plan_with("hosted", seed, made.features);

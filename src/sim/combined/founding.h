@@ -14,7 +14,7 @@ inline constexpr uint64_t first_relayer_account = 10, relayer_account_count = 12
 /// All of these, and those that pay for the reports and posts of nodes.
 std::vector<uint64_t> sending_accounts(const Plan& plan);
 
-struct Founded {
+struct LedgerSpec {
     std::string name;
     Plan plan;
     chain::Genesis genesis;
@@ -22,10 +22,10 @@ struct Founded {
 };
 
 /// Each second seed has a private ledger, and each third one the same engine.
-Founded found_bank(uint64_t seed);
+LedgerSpec found_bank(uint64_t seed);
 /// Another part of the bank, or a ledger with its own money. Null: there is only the private one.
-std::optional<Founded> found_second(const Founded& bank);
+std::optional<LedgerSpec> found_second(const LedgerSpec& bank);
 /// `first_block`: of the bank.
-Founded found_private(const Founded& bank, const Hash32& first_block);
+LedgerSpec found_private(const LedgerSpec& bank, const Hash32& first_block);
 
 }  // namespace holdfast::sim

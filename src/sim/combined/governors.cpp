@@ -18,7 +18,7 @@
 
 namespace holdfast::sim {
 
-Governors::Governors(Site& site, Script& script) : site_(site), script_(script) {
+OperatorActions::OperatorActions(LedgerSite& site, Script& script) : site_(site), script_(script) {
     script_.every(700ms, [this] { keep_decisions(); });
     if (site.uses(Aspect::votes)) script_.every(300ms, [this] { slow_down_disks(); });
     site.on_block.emplace_back([this](NodeId, const ledger::Executed& executed) {
@@ -30,24 +30,24 @@ Governors::Governors(Site& site, Script& script) : site_(site), script_(script) 
     });
 }
 
-void Governors::send_as(NodeId member, const ContractCall& call) {
+void OperatorActions::send_as(NodeId member, const ContractCall& call) {
     site_.send(operator_number(member), call);
 }
 
-void Governors::request_block() {
+void OperatorActions::request_block() {
     const std::vector<NodeId> members = site_.members();
     if (members.empty()) return;
     send_as(members.back(), {.to = ledger::links_address(), .data = ledger::encode_claim({})});
 }
 
-void Governors::keep_decisions() {
+void OperatorActions::keep_decisions() {
     if (wants_rules_) vote_for_rules();
     keep_rights();
     keep_parts();
 }
 
 // The treasury stays on the bank: on a part, it could not repay the debt that keeps it there.
-void Governors::keep_parts() {
+void OperatorActions::keep_parts() {
     const ledger::LedgerView reader = site_.newest();
     const uint64_t number = ledger::decision_on_parts(ledger::links_slots(reader));
     if (number >= spreads_.size()) return;
@@ -56,7 +56,7 @@ void Governors::keep_parts() {
     site_.call_links(ledger::encode_spread(next, site_.cluster().approvals(spread_text(next))));
 }
 
-void Governors::vote_for_rules(Machine* via) {
+void OperatorActions::vote_for_rules(Machine* via) {
     if (site_.rules() == chain::newest_rules) return;
     ledger::RulesVote vote{.rules = chain::newest_rules, .until = Height(1'000'000'000)};
     vote.approvals =
@@ -64,7 +64,7 @@ void Governors::vote_for_rules(Machine* via) {
     site_.call_links(ledger::encode_rules_vote(vote), via);
 }
 
-void Governors::keep_rights() {
+void OperatorActions::keep_rights() {
     constexpr uint64_t call_gas = 200'000, quota_gas = 4'000'000, period_s = 2;
     constexpr ledger::Roles demanded = ledger::sender_role | ledger::deployer_role;
     const ledger::LedgerView reader = site_.newest();
@@ -85,7 +85,7 @@ void Governors::keep_rights() {
                    {.to = ledger::rights_address(), .data = std::move(call), .gas = call_gas}, via);
 }
 
-void Governors::change(Aspect feature) {
+void OperatorActions::change(Aspect feature) {
     script_.note(fmt::format("{} changes {}", site_.name(), to_string(feature)));
     if (feature == Aspect::votes) return vote_for_parameters();
     constexpr uint64_t blocks_to_decide = 5;
@@ -98,12 +98,12 @@ void Governors::change(Aspect feature) {
     send_as(id, {.to = ledger::validators_address(), .data = site_.machine(id).create_keys()});
 }
 
-bool Governors::are_idle() const {
+bool OperatorActions::are_idle() const {
     return site_.newest().head() >= busy_until_;
 }
 
 // Node 1 stays: it may have the only copy of old blocks, or have founded a private ledger.
-void Governors::change_members() {
+void OperatorActions::change_members() {
     const Plan& plan = site_.plan();
     const std::vector<NodeId> members = site_.members();
     const bool adds = members.size() <= (plan.is_private_ledger() ? 2 : plan.nodes);
@@ -126,7 +126,7 @@ void Governors::change_members() {
 
 // Less than a unit, so that most weights stay. A member loses its seat if only the second call is
 // executed, which node 1 must not.
-void Governors::change_stakes() {
+void OperatorActions::change_stakes() {
     const std::vector<NodeId> members = site_.members();
     const NodeId id = script_.any_of(members);
     const U256 amount = stake_unit() / U256(script_.random().between(3, 9));
@@ -141,14 +141,14 @@ void Governors::change_stakes() {
 
 // ------------------------------------------------------------------------------------ parameters
 
-std::vector<ledger::Decision> Governors::decisions() const {
+std::vector<ledger::Decision> OperatorActions::decisions() const {
     const ledger::LedgerView reader = site_.newest();
     return ledger::read_decisions([&reader](const Hash32& key) {
         return reader.slot(ledger::parameters_address(), key, reader.head()).value_or(U256{});
     });
 }
 
-void Governors::vote(const ledger::Decision& decision) {
+void OperatorActions::vote(const ledger::Decision& decision) {
     const uint64_t number = decisions().size() + 1;
     const auto approvals =
         site_.cluster().approvals(ledger::decision_text(site_.id(), number, decision));
@@ -159,7 +159,7 @@ void Governors::vote(const ledger::Decision& decision) {
 }
 
 // An end of the range, or a value between them with any number of digits.
-chain::NamedValue Governors::drawn_value() {
+chain::NamedValue OperatorActions::drawn_value() {
     Random& random = script_.random();
     const chain::EngineKind engine = site_.genesis().engine;
     auto all = chain::values_of(chain::terms_of(site_.genesis()), engine);
@@ -178,7 +178,7 @@ chain::NamedValue Governors::drawn_value() {
 }
 
 // Under older rules, the command refuses what would do harm.
-void Governors::vote_for_parameters() {
+void OperatorActions::vote_for_parameters() {
     ledger::Decision decision{.from = site_.newest().head() + script_.random().between(4, 12),
                               .changes = {drawn_value()}};
     if (const auto& [name, value] = decision.changes.front(); name == "electionTimeoutMs")
@@ -193,7 +193,7 @@ void Governors::vote_for_parameters() {
 }
 
 // With bft, one lucky view makes all earlier ones final, so its disks must be slower.
-void Governors::slow_down_disks() {
+void OperatorActions::slow_down_disks() {
     constexpr uint64_t short_ms = 10;
     const chain::Genesis& genesis = site_.genesis();
     const chain::ChainParams now = ledger::terms_at(chain::first_terms(genesis), decisions(),
@@ -207,7 +207,7 @@ void Governors::slow_down_disks() {
 }
 
 // Under older rules, the command of an older program signs any gas limit.
-void Governors::vote_for_largest_blocks() {
+void OperatorActions::vote_for_largest_blocks() {
     const auto most = [this](const std::string& name) {
         return chain::range_of(name, site_.genesis().engine).value().most;
     };
@@ -218,7 +218,7 @@ void Governors::vote_for_largest_blocks() {
                       {"payloadBytesMax", most("payloadBytesMax")}}});
 }
 
-bool Governors::undo_votes() {
+bool OperatorActions::undo_votes() {
     constexpr uint64_t notice_max = 64;
     const chain::EngineKind engine = site_.genesis().engine;
     const chain::ChainParams first = chain::first_terms(site_.genesis());
@@ -252,7 +252,7 @@ bool Governors::undo_votes() {
 // ------------------------------------------------------------------------------------- in effect
 
 // After a recovery, members are gone without a decision.
-void Governors::note_members(const chain::MemberSet& members) {
+void OperatorActions::note_members(const chain::MemberSet& members) {
     for (const chain::Member& one : members.members) {
         if (one.voting_key != member(one.id).voting_key) seen_.set(Aspect::keys);
         if (one.id.value > site_.plan().nodes) seen_.set(Aspect::members);
@@ -261,7 +261,7 @@ void Governors::note_members(const chain::MemberSet& members) {
         seen_.set(Aspect::members);
 }
 
-Aspects Governors::features_in_effect() const {
+Aspects OperatorActions::features_in_effect() const {
     const ledger::LedgerView reader = site_.newest();
     const ledger::ReadSlot links = ledger::links_slots(reader);
     const auto rights = ledger::read_rights_rules(ledger::rights_view(reader).rights);

@@ -8,12 +8,12 @@
 
 namespace holdfast::sim {
 
-class Governors {
+class OperatorActions {
   public:
     /// Both must outlive it.
-    Governors(Site& site, Script& script);
-    Governors(const Governors&) = delete;
-    Governors& operator=(const Governors&) = delete;
+    OperatorActions(LedgerSite& site, Script& script);
+    OperatorActions(const OperatorActions&) = delete;
+    OperatorActions& operator=(const OperatorActions&) = delete;
 
     /// One change, of a feature that the ledger uses.
     void change(Aspect feature);
@@ -46,7 +46,7 @@ class Governors {
     void send_as(NodeId member, const ContractCall& call);
     [[nodiscard]] std::vector<ledger::Decision> decisions() const;
 
-    Site& site_;
+    LedgerSite& site_;
     Script& script_;
     bool wants_rules_ = false, are_disks_slow_ = false;
     std::vector<ledger::PartitionMap> spreads_;

@@ -8,15 +8,15 @@
 
 namespace holdfast::sim {
 
-U256 holding(const Site& site, const Hash32& asset, uint64_t account) {
+U256 holding(const LedgerSite& site, const Hash32& asset, uint64_t account) {
     const ledger::LedgerView reader = site.newest();
     const Address owner = sim::account(account);
     return asset == site.money() ? reader.account_at_head(owner).balance
                                  : ledger::links_slots(reader)(ledger::token_slot(asset, owner));
 }
 
-chain::Move own_move(const Site& from, const Site& to, uint64_t account, const Hash32& asset,
-                     const U256& amount) {
+chain::Move own_move(const LedgerSite& from, const LedgerSite& to, uint64_t account,
+                     const Hash32& asset, const U256& amount) {
     return {.from_ledger = from.id(),
             .from = sim::account(account),
             .to_ledger = to.id(),
@@ -25,13 +25,13 @@ chain::Move own_move(const Site& from, const Site& to, uint64_t account, const H
             .amount = amount};
 }
 
-chain::Bundle bundle_at(const Site& coordinator, uint64_t within_s, uint64_t salt,
+chain::Bundle bundle_at(const LedgerSite& coordinator, uint64_t within_s, uint64_t salt,
                         std::vector<chain::Move> moves) {
     const uint64_t now_s = coordinator.machine(NodeId(1)).clock().wall_millis() / 1000;
     return {.deadline = now_s + within_s, .salt = salt, .moves = std::move(moves)};
 }
 
-bool choose_home(Site& queried, const Site& home, uint64_t account) {
+bool choose_home(LedgerSite& queried, const LedgerSite& home, uint64_t account) {
     constexpr uint64_t within_s = 10;
     const ledger::LedgerView reader = queried.newest();
     const Address owner = sim::account(account);
@@ -44,7 +44,7 @@ bool choose_home(Site& queried, const Site& home, uint64_t account) {
     return false;
 }
 
-bool reopen_link(Site& at, const Site& other, Machine* via) {
+bool reopen_link(LedgerSite& at, const LedgerSite& other, Machine* via) {
     const ledger::LedgerView reader = at.newest();
     const auto known = ledger::read_link(ledger::links_slots(reader), other.id());
     const auto next = known ? ledger::reopened_link(*known, other.newest()) : known;

@@ -8,18 +8,18 @@
 namespace holdfast::sim {
 
 /// What the account has of that money on this ledger.
-U256 holding(const Site& site, const Hash32& asset, uint64_t account);
+U256 holding(const LedgerSite& site, const Hash32& asset, uint64_t account);
 /// Of one account to itself.
-chain::Move own_move(const Site& from, const Site& to, uint64_t account, const Hash32& asset,
-                     const U256& amount);
+chain::Move own_move(const LedgerSite& from, const LedgerSite& to, uint64_t account,
+                     const Hash32& asset, const U256& amount);
 /// By the clock of `coordinator`.
-chain::Bundle bundle_at(const Site& coordinator, uint64_t within_s, uint64_t salt,
+chain::Bundle bundle_at(const LedgerSite& coordinator, uint64_t within_s, uint64_t salt,
                         std::vector<chain::Move> moves);
 
 /// Makes `home` the account's part, with a call at `queried`. True: it is already, as `queried` has
 /// it.
-bool choose_home(Site& queried, const Site& home, uint64_t account);
+bool choose_home(LedgerSite& queried, const LedgerSite& home, uint64_t account);
 /// True: `at` cannot follow `other`, so its operators have to reopen the link.
-bool reopen_link(Site& at, const Site& other, Machine* via = nullptr);
+bool reopen_link(LedgerSite& at, const LedgerSite& other, Machine* via = nullptr);
 
 }  // namespace holdfast::sim

@@ -15,7 +15,7 @@ namespace holdfast::sim {
 
 PrivateGroup::PrivateGroup(const Setup& setup)
     : site_(setup.site),
-      governors_(setup.governors),
+      operator_actions_(setup.operator_actions),
       promises_(setup.promises),
       shared_(setup.shared),
       shared_promises_(setup.shared_promises),
@@ -101,7 +101,7 @@ void PrivateGroup::start_client(Machine& machine, Member& member) {
     const auto end_process = [this, &machine, boot = member.boot](std::function<void()> then) {
         script_.after({}, [this, &machine, boot, then = std::move(then)] {
             if (!machine.up() || machine.boots() != boot) return;
-            site_.stop(machine.id(), Death::killed, {});
+            site_.stop(machine.id(), CrashCause::killed, {});
             then();
         });
     };
@@ -205,7 +205,7 @@ Height PrivateGroup::signed_by(NodeId id) const {
 void PrivateGroup::cut_power() {
     for (const auto& [id, member] : members_) {
         const Height promised = member.has_first_store ? signed_by(id) : Height{};
-        site_.stop(id, Death::power_lost, script_.a_while(1ms, 1500ms));
+        site_.stop(id, CrashCause::power_lost, script_.a_while(1ms, 1500ms));
         if (ledger::reader_at_head(site_.machine(id).store_disk()).head() < promised)
             script_.violate("signed-unsynced",
                             fmt::format("private node {} has lost block {}", id, promised));

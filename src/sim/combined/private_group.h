@@ -20,11 +20,11 @@ class PrivateGroup {
   public:
     /// All must outlive it.
     struct Setup {
-        Site& site;
-        Governors& governors;
-        Promises& promises;
-        Site& shared;
-        Promises& shared_promises;
+        LedgerSite& site;
+        OperatorActions& operator_actions;
+        DurabilityChecker& promises;
+        LedgerSite& shared;
+        DurabilityChecker& shared_promises;
         Script& script;
     };
     explicit PrivateGroup(const Setup& setup);
@@ -81,11 +81,11 @@ class PrivateGroup {
     [[nodiscard]] bool follows_shared_ledger(Machine& node, const group::Loss* loss);
     void resend_lost(NodeId id, Member& member);
 
-    Site& site_;
-    Governors& governors_;
-    Promises& promises_;
-    Site& shared_;
-    Promises& shared_promises_;
+    LedgerSite& site_;
+    OperatorActions& operator_actions_;
+    DurabilityChecker& promises_;
+    LedgerSite& shared_;
+    DurabilityChecker& shared_promises_;
     Script& script_;
     InboxHistory inbox_;
     std::map<NodeId, Member> members_;

@@ -7,7 +7,8 @@
 
 namespace holdfast::sim {
 
-Promises::Promises(Site& site, Script& script) : site_(site), script_(script) {
+DurabilityChecker::DurabilityChecker(LedgerSite& site, Script& script)
+    : site_(site), script_(script) {
     script_.every(300ms, [this] { read_certificates(); });
     if (site.plan().is_private_ledger()) return;
     site.on_block.emplace_back(
@@ -15,11 +16,11 @@ Promises::Promises(Site& site, Script& script) : site_(site), script_(script) {
     site.on_going_back.emplace_back([this](Height last) { discard_after(last); });
 }
 
-Height Promises::height() const {
+Height DurabilityChecker::height() const {
     return blocks_.empty() ? Height{} : blocks_.rbegin()->first;
 }
 
-void Promises::take_block(NodeId node, const chain::Block& block) {
+void DurabilityChecker::take_block(NodeId node, const chain::Block& block) {
     const Height height = block.header.number;
     const auto [known, is_new] =
         blocks_.try_emplace(height, Acknowledged{block.hash, block.transactions, node});
@@ -33,7 +34,7 @@ void Promises::take_block(NodeId node, const chain::Block& block) {
 // A node acknowledges what a quorum has on disk, so it can lose that block in a power cut itself.
 // Below the last block, a recovery can have other blocks than the lost members had, and so can a
 // backup.
-void Promises::discard_after(Height last) {
+void DurabilityChecker::discard_after(Height last) {
     const ledger::LedgerView reader = site_.newest();
     for (const auto& [height, block] : blocks_)
         if (height <= last && reader.block_hash(height).value_or(block.hash) != block.hash)
@@ -47,11 +48,11 @@ void Promises::discard_after(Height last) {
         std::ranges::copy(one->second.transactions, std::back_inserter(discarded_));
 }
 
-void Promises::read_certificates() {
+void DurabilityChecker::read_certificates() {
     for (const auto& [id, machine] : site_.cluster().machines()) read_certificates_of(*machine);
 }
 
-void Promises::read_certificates_of(const Machine& machine) {
+void DurabilityChecker::read_certificates_of(const Machine& machine) {
     const ledger::LedgerView reader = ledger::reader_at_head(machine.store_disk());
     const chain::Recoveries recoveries = ledger::recoveries(reader.view());
     auto& [boot, upto] = read_[machine.id()];

@@ -10,12 +10,12 @@
 
 namespace holdfast::sim {
 
-class Promises {
+class DurabilityChecker {
   public:
     /// Both must outlive it.
-    Promises(Site& site, Script& script);
-    Promises(const Promises&) = delete;
-    Promises& operator=(const Promises&) = delete;
+    DurabilityChecker(LedgerSite& site, Script& script);
+    DurabilityChecker(const DurabilityChecker&) = delete;
+    DurabilityChecker& operator=(const DurabilityChecker&) = delete;
 
     /// The newest block that a node has executed, and that was not discarded.
     [[nodiscard]] Height height() const;
@@ -32,7 +32,7 @@ class Promises {
     void discard_after(Height last);
     void read_certificates_of(const Machine& machine);
 
-    Site& site_;
+    LedgerSite& site_;
     Script& script_;
     struct Acknowledged {
         Hash32 hash;

@@ -50,7 +50,7 @@ void Script::demand(std::string_view checker, Duration within, const std::string
         violate(checker, fmt::format("not within {} s: {}", within / 1s, what));
 }
 
-void Script::add_watch(std::string ledger, const Watch& watch) {
+void Script::add_watch(std::string ledger, const ObserverList& watch) {
     watches_.emplace_back(std::move(ledger), &watch);
 }
 

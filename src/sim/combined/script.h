@@ -34,7 +34,7 @@ class Script {
                 const std::function<bool()>& is_done);
 
     /// Its violations are those of the run. It must outlive this.
-    void add_watch(std::string ledger, const Watch& watch);
+    void add_watch(std::string ledger, const ObserverList& watch);
     void violate(std::string_view checker, std::string what);
     [[nodiscard]] bool is_broken() const;
     /// For the story that is printed with a violation.
@@ -48,7 +48,7 @@ class Script {
     uint64_t seed_;
     Random random_;
     Schedule schedule_;
-    std::vector<std::pair<std::string, const Watch*>> watches_;
+    std::vector<std::pair<std::string, const ObserverList*>> watches_;
     std::vector<Violation> violations_;
     std::map<std::string, uint64_t> counts_;
     std::deque<std::string> story_;

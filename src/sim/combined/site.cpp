@@ -29,7 +29,7 @@ bool can_vote(const Machine& machine) {
 
 }  // namespace
 
-Site::Site(Founded founded, Script& script)
+LedgerSite::LedgerSite(LedgerSpec founded, Script& script)
     : name_(std::move(founded.name)),
       features_(founded.features),
       script_(script),
@@ -49,31 +49,31 @@ Site::Site(Founded founded, Script& script)
     for (const chain::Member& member : genesis().members.members) running_[member.id] = {};
 }
 
-void Site::start() {
+void LedgerSite::start() {
     start_members();
     script_.every(100ms, [this] { start_members(); });
 }
 
-void Site::start_members() {
+void LedgerSite::start_members() {
     for (const NodeId id : members()) invite(id);
     for (const auto& [id, from] : running_)
         if (!machine(id).up() && from <= script_.now() && may_start(id)) machine(id).start();
 }
 
 // The founders that a new node knows may all be gone.
-void Site::invite(NodeId id) {
+void LedgerSite::invite(NodeId id) {
     const ledger::LedgerView reader = newest();
     if (!running_.try_emplace(id).second || plan().is_private_ledger()) return;
     machine(id).set_bootstrap(reader.members(reader.head()).value_or(chain::MemberSet{}));
 }
 
-Hash32 Site::money() const {
+Hash32 LedgerSite::money() const {
     const auto contract = genesis().alloc.find(ledger::links_address());
     return contract == genesis().alloc.end() ? id()
                                              : contract->second.storage.at(ledger::family_slot());
 }
 
-NodeId Site::newest_node() const {
+NodeId LedgerSite::newest_node() const {
     const auto place_of = [this](const auto& one) {
         const StoreDisk& store = machine(one.first).store_disk();
         return std::tuple(may_start(one.first), ledger::recoveries_reached(store),
@@ -82,11 +82,11 @@ NodeId Site::newest_node() const {
     return std::ranges::max_element(running_, {}, place_of)->first;
 }
 
-ledger::LedgerView Site::newest() const {
+ledger::LedgerView LedgerSite::newest() const {
     return ledger::reader_at_head(machine(newest_node()).store_disk());
 }
 
-std::vector<NodeId> Site::members() const {
+std::vector<NodeId> LedgerSite::members() const {
     const ledger::LedgerView reader = newest();
     const chain::MemberSet set = reader.members(reader.head()).value_or(chain::MemberSet{});
     std::vector<NodeId> ids;
@@ -94,16 +94,16 @@ std::vector<NodeId> Site::members() const {
     return ids;
 }
 
-chain::RuleSet Site::rules() const {
+chain::RuleSet LedgerSite::rules() const {
     const ledger::LedgerView reader = newest();
     return ledger::rules_after(reader.head(), reader, genesis());
 }
 
-bool Site::has_gone_back() const {
+bool LedgerSite::has_gone_back() const {
     return ledger::recoveries_reached(newest().view()) != 0;
 }
 
-bool Site::is_well() const {
+bool LedgerSite::is_well() const {
     constexpr uint64_t blocks_behind_max = 3;
     const ledger::LedgerView reader = newest();
     const auto set = reader.members(reader.head());
@@ -116,7 +116,7 @@ bool Site::is_well() const {
            });
 }
 
-std::string Site::picture() const {
+std::string LedgerSite::picture() const {
     std::string text = name_ + ":";
     for (const auto& [id, from] : running_) {
         text += fmt::format(" node {} ", id);
@@ -135,14 +135,14 @@ std::string Site::picture() const {
 
 // --------------------------------------------------------------------------------------- clients
 
-Machine* Site::any_server() {
+Machine* LedgerSite::any_server() {
     std::vector<NodeId> ids = members();
     std::erase_if(ids, [this](NodeId id) { return !machine(id).up() || !serves(id); });
     return ids.empty() ? nullptr : &machine(script_.any_of(ids));
 }
 
 // A transaction that waits for long may offer too little, so the next one replaces it.
-uint64_t Site::nonce_at(const Machine& node, uint64_t account) {
+uint64_t LedgerSite::nonce_at(const Machine& node, uint64_t account) {
     constexpr Duration timeout = 4s;
     const Address sender = sim::account(account);
     const uint64_t executed =
@@ -155,8 +155,8 @@ uint64_t Site::nonce_at(const Machine& node, uint64_t account) {
     return is_stuck ? executed : pooled;
 }
 
-ledger::TransactionPtr Site::sign(uint64_t account, uint64_t nonce, const ContractCall& call,
-                                  const ledger::LedgerView& reader) const {
+ledger::TransactionPtr LedgerSite::sign(uint64_t account, uint64_t nonce, const ContractCall& call,
+                                        const ledger::LedgerView& reader) const {
     constexpr uint64_t usual_gas = 3'000'000;
     const U256 fee = reader.header(reader.head()).value_or(chain::Header{}).base_fee_per_gas;
     chain::Transaction made;
@@ -171,12 +171,12 @@ ledger::TransactionPtr Site::sign(uint64_t account, uint64_t nonce, const Contra
     return signed_by(account, std::move(made));
 }
 
-void Site::submit(const ledger::TransactionPtr& transaction, Machine* via) {
+void LedgerSite::submit(const ledger::TransactionPtr& transaction, Machine* via) {
     Machine* node = via != nullptr ? via : any_server();
     if (node != nullptr) node->handle([&] { std::ignore = node->node()->submit(transaction); });
 }
 
-void Site::send(uint64_t account, const ContractCall& call, Machine* via) {
+void LedgerSite::send(uint64_t account, const ContractCall& call, Machine* via) {
     Machine* node = via != nullptr ? via : any_server();
     if (node == nullptr || !node->up()) return;
     submit(
@@ -184,34 +184,34 @@ void Site::send(uint64_t account, const ContractCall& call, Machine* via) {
         node);
 }
 
-void Site::call_links(uint64_t account, Bytes data) {
+void LedgerSite::call_links(uint64_t account, Bytes data) {
     send(account, {.to = ledger::links_address(), .data = std::move(data)});
 }
 
-void Site::call_links(Bytes data, Machine* via) {
+void LedgerSite::call_links(Bytes data, Machine* via) {
     send(first_relayer_account + calls_++ % relayer_account_count,
          {.to = ledger::links_address(), .data = std::move(data)}, via);
 }
 
 // ---------------------------------------------------------------------------------------- events
 
-void Site::stop(NodeId id, Death why, Duration down) {
+void LedgerSite::stop(NodeId id, CrashCause why, Duration down) {
     machine(id).die(why);
     if (running_.contains(id)) running_[id] = script_.now() + down;
 }
 
-void Site::lose_disk(NodeId id) {
-    stop(id, Death::killed, {});
+void LedgerSite::lose_disk(NodeId id) {
+    stop(id, CrashCause::killed, {});
     running_.erase(id);
     machine(id).lose_journal(true);
     invite(id);
 }
 
-bool Site::has_keeper() const {
+bool LedgerSite::has_keeper() const {
     return uses(Aspect::private_ledger) || uses(Aspect::archive) || uses(Aspect::pruning);
 }
 
-bool Site::can_spare(NodeId id) const {
+bool LedgerSite::can_spare(NodeId id) const {
     const ledger::LedgerView reader = newest();
     const auto set = reader.members(reader.head());
     if (!set || set->find(id) == nullptr || (has_keeper() && id == keeper)) return false;
@@ -220,13 +220,13 @@ bool Site::can_spare(NodeId id) const {
     return chain::is_quorum(all - set->find(id)->weight, all, genesis().quorum_rule());
 }
 
-Site::Backup Site::back_up() {
+LedgerSite::Backup LedgerSite::back_up() {
     const Machine* node = has_keeper() ? &machine(keeper) : any_server();
     if (node == nullptr || !node->up() || !node->node()->status().is_ready) return nullptr;
     return env::copy_of(node->store_disk());
 }
 
-void Site::continue_with(const std::vector<NodeId>& ids, Height last) {
+void LedgerSite::continue_with(const std::vector<NodeId>& ids, Height last) {
     running_.clear();
     waiting_.clear();
     for (const auto& [id, it] : cluster_.machines()) {
@@ -239,12 +239,12 @@ void Site::continue_with(const std::vector<NodeId>& ids, Height last) {
     for (const auto& listener : on_going_back) listener(last);
 }
 
-void Site::restart_from(const Backup& backup) {
+void LedgerSite::restart_from(const Backup& backup) {
     auto restart = node::plan_restart(
         *backup, genesis(), {}, crypto::sha256(U256(script_.random().next()).to_big_endian()));
     if (!restart) return script_.violate("restart", describe(restart.error()));
     restart->newest().approvals = cluster_.approvals(restart->newest().text());
-    for (const auto& [id, it] : cluster_.machines()) it->die(Death::power_lost);
+    for (const auto& [id, it] : cluster_.machines()) it->die(CrashCause::power_lost);
     std::vector<NodeId> ids;
     for (const chain::Member& member : restart->newest().members.members) {
         Machine& it = machine(ids.emplace_back(member.id));
@@ -257,7 +257,7 @@ void Site::restart_from(const Backup& backup) {
     continue_with(ids, restart->newest().height);
 }
 
-Height Site::newest_on_disks(const std::vector<NodeId>& ids) const {
+Height LedgerSite::newest_on_disks(const std::vector<NodeId>& ids) const {
     Height newest;
     for (const NodeId id : ids)
         newest = std::max(newest, ledger::reader_at_head(machine(id).store_disk()).head());
@@ -269,9 +269,9 @@ Height Site::newest_on_disks(const std::vector<NodeId>& ids) const {
 }
 
 // The journals can have a change of members, so that `lost` is wrong.
-bool Site::recover_with(const std::vector<NodeId>& left) {
+bool LedgerSite::recover_with(const std::vector<NodeId>& left) {
     for (const auto& [id, it] : cluster_.machines())
-        it->die(script_.random().chance(1, 2) ? Death::killed : Death::power_lost);
+        it->die(script_.random().chance(1, 2) ? CrashCause::killed : CrashCause::power_lost);
     const ledger::LedgerView reader = ledger::reader_at_head(machine(left.front()).store_disk());
     const chain::MemberSet known = reader.members(reader.head()).value_or(chain::MemberSet{});
     std::vector<NodeId> lost;

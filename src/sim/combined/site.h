@@ -12,11 +12,11 @@
 
 namespace holdfast::sim {
 
-class Site {
+class LedgerSite {
   public:
-    Site(Founded founded, Script& script);
-    Site(const Site&) = delete;
-    Site& operator=(const Site&) = delete;
+    LedgerSite(LedgerSpec founded, Script& script);
+    LedgerSite(const LedgerSite&) = delete;
+    LedgerSite& operator=(const LedgerSite&) = delete;
     void start();
 
     [[nodiscard]] const std::string& name() const { return name_; }
@@ -55,7 +55,7 @@ class Site {
 
     /// Starts a spare machine.
     void invite(NodeId id);
-    void stop(NodeId id, Death why, Duration down);
+    void stop(NodeId id, CrashCause why, Duration down);
     void lose_disk(NodeId id);
     /// Whether the others can do without what this member has promised.
     [[nodiscard]] bool can_spare(NodeId id) const;

@@ -31,8 +31,9 @@ bool can_pay(ByteView data) {
 
 }  // namespace
 
-Users::Users(std::vector<Site*> sites, Script& script) : sites_(std::move(sites)), script_(script) {
-    for (Site* site : sites_) {
+Users::Users(std::vector<LedgerSite*> sites, Script& script)
+    : sites_(std::move(sites)), script_(script) {
+    for (LedgerSite* site : sites_) {
         if (site->money() == site->id()) homes_.push_back(site);
         site->on_block.emplace_back(
             [this, site](NodeId, const ledger::Executed& it) { remember(*site, it); });
@@ -42,8 +43,8 @@ Users::Users(std::vector<Site*> sites, Script& script) : sites_(std::move(sites)
     script_.every(400ms, [this] { replay(); });
 }
 
-Site& Users::site_named(const Hash32& id) const {
-    return **std::ranges::find(sites_, id, &Site::id);
+LedgerSite& Users::site_named(const Hash32& id) const {
+    return **std::ranges::find(sites_, id, &LedgerSite::id);
 }
 
 uint64_t Users::any_user() {
@@ -51,7 +52,7 @@ uint64_t Users::any_user() {
 }
 
 // Most withdraw no more than their payer has.
-chain::Move Users::drawn_move(const Site& from, const Site& to) {
+chain::Move Users::drawn_move(const LedgerSite& from, const LedgerSite& to) {
     constexpr uint64_t amount_max = 1'000;
     chain::Move move = own_move(from, to, any_user(), from.id(), {});
     move.to = account(any_user());
@@ -64,7 +65,7 @@ chain::Move Users::drawn_move(const Site& from, const Site& to) {
 }
 
 Users::Offer& Users::begin(std::vector<chain::Move> moves) {
-    Site& coordinator = site_named(moves.front().from_ledger);
+    LedgerSite& coordinator = site_named(moves.front().from_ledger);
     const uint64_t within_s = script_.random().between(3, 10);
     const chain::Bundle bundle =
         bundle_at(coordinator, within_s, script_.random().next(), std::move(moves));
@@ -95,11 +96,11 @@ void Users::pay_within() {
     const ContractCall payment{.to = account(any_user()),
                                .value = U256(script_.random().between(1, 1'000)),
                                .gas = payment_gas};
-    Site& site = *script_.any_of(sites_);
+    LedgerSite& site = *script_.any_of(sites_);
     site.send(any_user(), payment);
 }
 
-Users::Offer& Users::offer_exchange(Site& coordinator, Site& other) {
+Users::Offer& Users::offer_exchange(LedgerSite& coordinator, LedgerSite& other) {
     const uint64_t user = any_user();
     const U256 amount(1'000'000);
     return begin({own_move(coordinator, other, user, coordinator.id(), amount),
@@ -107,7 +108,7 @@ Users::Offer& Users::offer_exchange(Site& coordinator, Site& other) {
 }
 
 void Users::keep_proofs(Offer& offer) {
-    for (const Site* site : homes_)
+    for (const LedgerSite* site : homes_)
         if (auto proof = ledger::link_proof(site->newest(), offer.bundle.name()))
             offer.proofs[site->id()].push_back(std::move(*proof));
 }
@@ -117,7 +118,7 @@ void Users::cancel(const Offer& offer) {
         .call_links(payer_of(offer.bundle.moves.front()), ledger::encode_cancel(offer.bundle));
 }
 
-void Users::vote_with_old_proof(const Offer& offer, const Site& other) {
+void Users::vote_with_old_proof(const Offer& offer, const LedgerSite& other) {
     const auto proofs = offer.proofs.find(other.id());
     if (proofs == offer.proofs.end()) return;
     site_named(offer.bundle.coordinator())
@@ -126,7 +127,7 @@ void Users::vote_with_old_proof(const Offer& offer, const Site& other) {
 
 // --------------------------------------------------------------------------------------- replays
 
-void Users::remember(const Site& site, const ledger::Executed& executed) {
+void Users::remember(const LedgerSite& site, const ledger::Executed& executed) {
     for (const auto& one : executed.block.transactions)
         if (one->transaction.to == ledger::links_address() && !is_healed_)
             calls_[site.id()].insert(one->transaction.data);
@@ -135,7 +136,7 @@ void Users::remember(const Site& site, const ledger::Executed& executed) {
 void Users::replay() {
     Random& random = script_.random();
     if (is_healed_) return;
-    Site& site = *script_.any_of(sites_);
+    LedgerSite& site = *script_.any_of(sites_);
     if (const std::set<Bytes>& seen = calls_[site.id()]; !seen.empty())
         site.call_links(
             *std::next(seen.begin(), static_cast<ptrdiff_t>(random.below(seen.size()))));
@@ -152,7 +153,7 @@ void Users::replay_steps(Offer& offer) {
     const std::vector<Hash32> others = bundle.participants();
     const Hash32 participant = script_.any_of(others);
     const bool at_coordinator = script_.random().chance(1, 2);
-    Site& at = site_named(at_coordinator ? bundle.coordinator() : participant);
+    LedgerSite& at = site_named(at_coordinator ? bundle.coordinator() : participant);
     const auto& proofs = offer.proofs[at_coordinator ? participant : bundle.coordinator()];
     if (proofs.empty()) return;
     const chain::StorageProof& proof = script_.any_of(proofs);
@@ -168,7 +169,7 @@ void Users::replay_steps(Offer& offer) {
 // One after the other, so that quotas let them through.
 void Users::replay_all() {
     constexpr Duration pause = 40ms;
-    for (Site* site : sites_) {
+    for (LedgerSite* site : sites_) {
         for (const Bytes& call : calls_[site->id()]) {
             if (!can_pay(call)) continue;
             site->call_links(call);
@@ -177,7 +178,7 @@ void Users::replay_all() {
     }
 }
 
-void Users::resend_lost(Site& site, const std::vector<ledger::TransactionPtr>& discarded) {
+void Users::resend_lost(LedgerSite& site, const std::vector<ledger::TransactionPtr>& discarded) {
     std::map<Address, bool> is_sent;
     std::vector<ledger::TransactionPtr> chosen;
     for (const auto& one : discarded) {

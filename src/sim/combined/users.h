@@ -18,7 +18,7 @@ class Users {
     };
 
     /// All must outlive it.
-    Users(std::vector<Site*> sites, Script& script);
+    Users(std::vector<LedgerSite*> sites, Script& script);
     Users(const Users&) = delete;
     Users& operator=(const Users&) = delete;
 
@@ -27,28 +27,28 @@ class Users {
     /// Sends each call again with which money can arrive. It lets the script wait.
     void replay_all();
     /// Some senders' transactions, in their order. The first can be left out, so the others wait.
-    void resend_lost(Site& site, const std::vector<ledger::TransactionPtr>& discarded);
+    void resend_lost(LedgerSite& site, const std::vector<ledger::TransactionPtr>& discarded);
 
     /// Of so much that other payments cannot hide its loss.
-    Offer& offer_exchange(Site& coordinator, Site& other);
+    Offer& offer_exchange(LedgerSite& coordinator, LedgerSite& other);
     void keep_proofs(Offer& offer);
     void cancel(const Offer& offer);
     /// With the proof that `other` holds it.
-    void vote_with_old_proof(const Offer& offer, const Site& other);
+    void vote_with_old_proof(const Offer& offer, const LedgerSite& other);
 
   private:
-    [[nodiscard]] Site& site_named(const Hash32& id) const;
+    [[nodiscard]] LedgerSite& site_named(const Hash32& id) const;
     [[nodiscard]] uint64_t any_user();
-    [[nodiscard]] chain::Move drawn_move(const Site& from, const Site& to);
+    [[nodiscard]] chain::Move drawn_move(const LedgerSite& from, const LedgerSite& to);
     Offer& begin(std::vector<chain::Move> moves);
     void pay();
     void pay_within();
     void replay();
     void replay_steps(Offer& offer);
-    void remember(const Site& site, const ledger::Executed& executed);
+    void remember(const LedgerSite& site, const ledger::Executed& executed);
 
-    std::vector<Site*> sites_;
-    std::vector<Site*> homes_;  ///< with their own money
+    std::vector<LedgerSite*> sites_;
+    std::vector<LedgerSite*> homes_;  ///< with their own money
     Script& script_;
     std::deque<Offer> offers_;
     std::map<Hash32, std::set<Bytes>> calls_;  ///< of the links contract with a proof, by ledger

@@ -14,7 +14,7 @@ constexpr size_t runs_in_a_group_max = 8;
 
 struct Drawn {
     RealRun run;
-    std::vector<Turn> schedule;
+    std::vector<MemberInput> schedule;
 };
 
 struct Confirmation {
@@ -23,7 +23,7 @@ struct Confirmation {
     Histories& histories;
     Progress* progress;
 
-    [[nodiscard]] std::optional<std::vector<Turn>> find() const {
+    [[nodiscard]] std::optional<std::vector<MemberInput>> find() const {
         Random random(0);
         std::vector<std::vector<Drawn>> groups{{{RealRun(moves, histories, world.view_max()), {}}}};
         std::map<std::vector<uint32_t>, size_t> places;
@@ -47,7 +47,7 @@ struct Confirmation {
     bool play_out(Drawn& drawn, Random& random) const {
         const uint64_t upsets_in = uint64_t{4} << random.below(5);
         for (uint64_t i = 0; i < tries_in_a_playout; ++i) {
-            const Turn turn = draw_turn(drawn.run, upsets_in, random);
+            const MemberInput turn = draw_turn(drawn.run, upsets_in, random);
             const StepId step = drawn.run.step_of(turn);
             if (step == no_step) continue;
             const Histories::Change& change = drawn.run.change_of(turn.seat, step);
@@ -65,9 +65,12 @@ struct Confirmation {
     }
 
     /// Mostly one of the newest messages: these lead furthest.
-    [[nodiscard]] Turn draw_turn(const RealRun& run, uint64_t upsets_in, Random& random) const {
-        constexpr std::array upsets{Act::time_out, Act::time_out, Act::crash, Act::crash_store};
-        constexpr std::array usual{Act::heartbeat, Act::propose, Act::write};
+    [[nodiscard]] MemberInput draw_turn(const RealRun& run, uint64_t upsets_in,
+                                        Random& random) const {
+        constexpr std::array upsets{LocalAction::time_out, LocalAction::time_out,
+                                    LocalAction::crash, LocalAction::crash_store};
+        constexpr std::array usual{LocalAction::heartbeat, LocalAction::propose,
+                                   LocalAction::write};
         const size_t seat = random.below(world.seats());
         const std::vector<InputId>& inbox = run.inbox(seat);
         if (random.chance(1, upsets_in))
@@ -86,11 +89,11 @@ struct Confirmation {
     }
 
     /// Null if the schedule breaks no rule. Leaves out what arrives without having been sent.
-    [[nodiscard]] std::optional<Counterexample> play(std::vector<Turn>& schedule) const {
+    [[nodiscard]] std::optional<Counterexample> play(std::vector<MemberInput>& schedule) const {
         RealRun run(moves, histories, world.view_max());
         std::optional<Counterexample> broken;
         std::vector<std::string> lines;
-        std::erase_if(schedule, [&](Turn turn) {
+        std::erase_if(schedule, [&](MemberInput turn) {
             const bool exists =
                 turn.input < act_count || std::ranges::count(run.inbox(turn.seat), turn.input) > 0;
             const StepId step = exists && !broken ? run.step_of(turn) : no_step;
@@ -104,12 +107,12 @@ struct Confirmation {
         return broken;
     }
 
-    [[nodiscard]] std::optional<Counterexample> shortened(std::vector<Turn> schedule) const {
+    [[nodiscard]] std::optional<Counterexample> shortened(std::vector<MemberInput> schedule) const {
         std::optional<Counterexample> found = play(schedule);
         for (size_t before = SIZE_MAX; found && schedule.size() < before;) {
             before = schedule.size();
             for (size_t i = before; i > 0; i = std::min(i - 1, schedule.size())) {
-                std::vector<Turn> shorter = schedule;
+                std::vector<MemberInput> shorter = schedule;
                 shorter.erase(shorter.begin() + static_cast<std::ptrdiff_t>(i - 1));
                 auto again = play(shorter);
                 if (!again || again->rule != found->rule) continue;

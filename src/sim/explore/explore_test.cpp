@@ -146,7 +146,7 @@ TEST(Explore, RefusesWhatItCannotDo) {
 
 struct Walk {
     Tuple states{};
-    std::vector<Turn> turns;
+    std::vector<MemberInput> turns;
 };
 
 Walk walked(Moves& moves, uint64_t seed) {
@@ -155,18 +155,18 @@ Walk walked(Moves& moves, uint64_t seed) {
     Random random(seed);
     Histories histories(moves);
     RealRun run(moves, histories, bounds.views);
-    std::vector<Turn> turns;
+    std::vector<MemberInput> turns;
     uint64_t proposals = 0;
     for (int i = 0; i < tries; ++i) {
-        Turn turn{random.below(moves.starts().size()),
-                  static_cast<InputId>(random.below(bounded_act_count))};
+        MemberInput turn{random.below(moves.starts().size()),
+                         static_cast<InputId>(random.below(bounded_act_count))};
         const std::vector<InputId>& inbox = run.inbox(turn.seat);
         if (!inbox.empty() && random.chance(3, 4))
             turn.input = inbox[inbox.size() - 1 - random.below(random.below(inbox.size()) + 1)];
         const StepId step = run.step_of(turn);
         if (step == no_step || moves.step(step).view > bounds.views) continue;
-        if (turn.input == input_of(Act::propose) && moves.protocol().traits().leaves_views &&
-            ++proposals > bounds.proposals)
+        if (turn.input == input_of(LocalAction::propose) &&
+            moves.protocol().traits().leaves_views && ++proposals > bounds.proposals)
             continue;
         turns.push_back(turn);
         EXPECT_FALSE(run.take(turn.seat, step));
@@ -214,16 +214,16 @@ void expect_digests_suffice(const Protocol& protocol, const EngineBounds& bounds
         std::vector<Member> members;
         Tuple states{};
         for (const StepId start : moves.starts()) {
-            Visible visible;
+            StepOutput visible;
             states.at(members.size()) = moves.step(start).target;
             members.emplace_back(protocol, bounds, moves.id_of(moves.step(start).target), visible);
         }
         for (const auto& [seat, input] : walked(moves, seed).turns) {
             SCOPED_TRACE(fmt::format("seed {}: {}", seed, moves.describe(states.at(seat), input)));
             const Step& step = moves.step(moves.step_of(states.at(seat), input));
-            Visible visible;
+            StepOutput visible;
             if (input < act_count)
-                members[seat].take(static_cast<Act>(input), visible);
+                members[seat].take(static_cast<LocalAction>(input), visible);
             else
                 members[seat].take(moves.fact(input), visible);
             states.at(seat) = step.target;

@@ -36,14 +36,14 @@ bool has_message(std::span<const Fact> facts) {
     return std::ranges::count(facts, Fact::Kind::message, &Fact::kind) > 0;
 }
 
-void violate(Visible& out, std::string rule, std::string what) {
+void violate(StepOutput& out, std::string rule, std::string what) {
     if (!out.violation)
         out.violation = {.rule = std::move(rule), .what = std::move(what), .schedule = {}};
 }
 
 }  // namespace
 
-Member::Member(const Protocol& protocol, const EngineBounds& bounds, NodeId id, Visible& out)
+Member::Member(const Protocol& protocol, const EngineBounds& bounds, NodeId id, StepOutput& out)
     : protocol_(&protocol),
       bounds_(&bounds),
       id_(id),
@@ -60,20 +60,20 @@ Member Member::copy() const {
 
 // ---------------------------------------------------------------------------------------- inputs
 
-bool Member::allows(Act act) const {
+bool Member::allows(LocalAction act) const {
     switch (act) {
-        case Act::time_out:
-        case Act::heartbeat:
+        case LocalAction::time_out:
+        case LocalAction::heartbeat:
             return is_listening();
-        case Act::propose:
+        case LocalAction::propose:
             return is_listening() && needs_payload_ && proposals_ < bounds_->proposals;
-        case Act::propose_at_end:
+        case LocalAction::propose_at_end:
             return needs_payload_ && !has_proposed_at_end_;
-        case Act::write:
+        case LocalAction::write:
             return !writing_.empty();
-        case Act::crash:
+        case LocalAction::crash:
             return bounds_->has_crashes;
-        case Act::crash_store:
+        case LocalAction::crash_store:
             return bounds_->has_stores && !disk_->blocks.empty();
     }
     return false;
@@ -86,15 +86,15 @@ bool Member::allows(const Fact& fact) const {
            blocks_in(fact).size() > disk_->blocks.size();
 }
 
-void Member::take(Act act, Visible& out) {
+void Member::take(LocalAction act, StepOutput& out) {
     switch (act) {
-        case Act::time_out:
+        case LocalAction::time_out:
             now_ += long_time;
             [[fallthrough]];
-        case Act::heartbeat:
+        case LocalAction::heartbeat:
             step(consensus::Tick{}, out);
             break;
-        case Act::propose:
+        case LocalAction::propose:
             ++proposals_;
             if (protocol_->traits().leaves_views)
                 out.promises.push_back({Promise::Kind::proposal, view_,
@@ -102,24 +102,24 @@ void Member::take(Act act, Visible& out) {
                                         encoded(engine_->status().last)});
             propose(std::string(1, static_cast<char>('a' + proposals_ - 1)), out);
             break;
-        case Act::propose_at_end:
+        case LocalAction::propose_at_end:
             has_proposed_at_end_ = true;
             propose(last_payload, out);
             break;
-        case Act::write:
+        case LocalAction::write:
             write(out);
             break;
-        case Act::crash_store:
+        case LocalAction::crash_store:
             change_disk().blocks.pop_back();
             [[fallthrough]];
-        case Act::crash:
+        case LocalAction::crash:
             if (!bounds_->has_stores) change_disk().blocks.clear();
             return start(out);
     }
     run_until_idle(out);
 }
 
-void Member::take(const Fact& fact, Visible& out) {
+void Member::take(const Fact& fact, StepOutput& out) {
     if (fact.kind == Fact::Kind::message) {
         step(consensus::Received{fact.from, fact.bytes}, out);
     } else {
@@ -133,14 +133,14 @@ void Member::take(const Fact& fact, Visible& out) {
     run_until_idle(out);
 }
 
-void Member::propose(std::string_view payload, Visible& out) {
+void Member::propose(std::string_view payload, StepOutput& out) {
     const consensus::RequestId request_id = *std::exchange(needs_payload_, std::nullopt);
     step(consensus::PayloadReady{request_id, make_buffer(Bytes(payload.begin(), payload.end()))},
          out);
 }
 
 // The first records of a run are written at once: a crash before that changes nothing.
-void Member::start(Visible& out) {
+void Member::start(StepOutput& out) {
     writing_.clear();
     needs_payload_.reset();
     wants_blocks_ = false;
@@ -154,7 +154,7 @@ void Member::start(Visible& out) {
 
 // --------------------------------------------------------------------------------------- effects
 
-void Member::step(consensus::Input input, Visible& out) {
+void Member::step(consensus::Input input, StepOutput& out) {
     consensus::Effects effects;
     engine_->step(now_, std::move(input), effects);
     const auto before = std::ssize(out.facts);
@@ -168,7 +168,7 @@ void Member::step(consensus::Input input, Visible& out) {
 
 // A record waits for the disk only if that can matter: if the member takes inputs meanwhile, or if
 // a crash could erase it after a block or a message has overtaken it.
-void Member::run_until_idle(Visible& out) {
+void Member::run_until_idle(StepOutput& out) {
     const auto may_wait = [this] {
         return bounds_->slow_writes > 0 || (bounds_->has_crashes && writing_.front().is_overtaken);
     };
@@ -179,7 +179,7 @@ void Member::run_until_idle(Visible& out) {
     }
 }
 
-void Member::schedule(consensus::Effects& effects, Visible& out) {
+void Member::schedule(consensus::Effects& effects, StepOutput& out) {
     const size_t earlier = writing_.size();
     for (consensus::Effect& effect : effects) {
         if (const auto* persist = std::get_if<consensus::Persist>(&effect)) {
@@ -198,7 +198,7 @@ void Member::schedule(consensus::Effects& effects, Visible& out) {
             violate(out, "invariants", fmt::format("member {}: {}", id_, broken));
 }
 
-void Member::notice(Visible& out) {
+void Member::notice(StepOutput& out) {
     const consensus::EngineStatus status = engine_->status();
     if (std::exchange(view_, status.view) != status.view) {
         proposals_ = 0;
@@ -219,7 +219,7 @@ void Member::notice(Visible& out) {
 }
 
 // Others may now know of what the waiting records hold.
-void Member::announce(Visible& out) {
+void Member::announce(StepOutput& out) {
     if (!bounds_->has_crashes && bounds_->slow_writes == 0) return;  // they are written at once
     for (Write& waiting : writing_) {
         if (std::exchange(waiting.is_announced, true)) continue;
@@ -231,7 +231,7 @@ void Member::announce(Visible& out) {
     }
 }
 
-void Member::write(Visible& out) {
+void Member::write(StepOutput& out) {
     Write done = std::move(writing_.front());
     writing_.erase(writing_.begin());
     if (bounds_->has_crashes) change_disk().journal.push_back(done.record);
@@ -240,7 +240,7 @@ void Member::write(Visible& out) {
     responses_.emplace_back(consensus::Durable{done.record.token});
 }
 
-void Member::carry_out(consensus::Effect& effect, Visible& out) {
+void Member::carry_out(consensus::Effect& effect, StepOutput& out) {
     std::visit(Overload{
                    [&](consensus::Send& send) {
                        Fact message{.from = id_, .to = send.to, .bytes = std::move(send.bytes)};
@@ -267,7 +267,7 @@ void Member::carry_out(consensus::Effect& effect, Visible& out) {
                effect);
 }
 
-void Member::deliver(consensus::Deliver& block, Visible& out) {
+void Member::deliver(consensus::Deliver& block, StepOutput& out) {
     if (block.position.value != disk_->blocks.size() + 1)
         return violate(out, "delivery",
                        fmt::format("member {} delivers block {} after block {}", id_,

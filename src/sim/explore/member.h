@@ -7,7 +7,7 @@
 namespace holdfast::sim::explore {
 
 /// What can happen to a member, except that something arrives.
-enum class Act : uint8_t {
+enum class LocalAction : uint8_t {
     time_out,        ///< all its timers expire
     heartbeat,       ///< a tick, though no time has passed
     propose,         ///< it gets the payload that it asked for
@@ -19,7 +19,7 @@ enum class Act : uint8_t {
 inline constexpr uint32_t act_count = 7;
 
 /// What others can notice of one step.
-struct Visible {
+struct StepOutput {
     std::vector<Fact> facts;
     std::vector<Fact> messages;  ///< as the engine sent them; only to check progress
     std::vector<Promise> promises;
@@ -29,7 +29,7 @@ struct Visible {
 class Member {
   public:
     /// Starts with an empty journal. Protocol and bounds must outlive it.
-    Member(const Protocol& protocol, const EngineBounds& bounds, NodeId id, Visible& out);
+    Member(const Protocol& protocol, const EngineBounds& bounds, NodeId id, StepOutput& out);
 
     Member(Member&&) = default;
     Member& operator=(Member&&) = default;
@@ -37,16 +37,16 @@ class Member {
     /// Members with the same digest react alike.
     [[nodiscard]] Hash32 digest() const;
 
-    [[nodiscard]] bool allows(Act act) const;
+    [[nodiscard]] bool allows(LocalAction act) const;
     [[nodiscard]] bool allows(const Fact& fact) const;
-    void take(Act act, Visible& out);
-    void take(const Fact& fact, Visible& out);
+    void take(LocalAction act, StepOutput& out);
+    void take(const Fact& fact, StepOutput& out);
 
     [[nodiscard]] NodeId id() const { return id_; }
     [[nodiscard]] uint64_t view() const { return view_; }
     [[nodiscard]] bool wants_blocks() const { return wants_blocks_; }
     [[nodiscard]] Fact blocks_for(NodeId to) const;
-    /// Its ledger has a payload of `Act::propose_at_end`.
+    /// Its ledger has a payload of `LocalAction::propose_at_end`.
     [[nodiscard]] bool has_last_payload() const;
 
     struct Block {
@@ -72,16 +72,16 @@ class Member {
         mutable std::optional<Hash32> digest;
     };
 
-    void propose(std::string_view payload, Visible& out);
-    void start(Visible& out);
-    void step(consensus::Input input, Visible& out);
-    void run_until_idle(Visible& out);
-    void schedule(consensus::Effects& effects, Visible& out);
-    void carry_out(consensus::Effect& effect, Visible& out);
-    void deliver(consensus::Deliver& block, Visible& out);
-    void notice(Visible& out);
-    void announce(Visible& out);
-    void write(Visible& out);
+    void propose(std::string_view payload, StepOutput& out);
+    void start(StepOutput& out);
+    void step(consensus::Input input, StepOutput& out);
+    void run_until_idle(StepOutput& out);
+    void schedule(consensus::Effects& effects, StepOutput& out);
+    void carry_out(consensus::Effect& effect, StepOutput& out);
+    void deliver(consensus::Deliver& block, StepOutput& out);
+    void notice(StepOutput& out);
+    void announce(StepOutput& out);
+    void write(StepOutput& out);
     Disk& change_disk();
     [[nodiscard]] bool is_listening() const { return writing_.size() <= bounds_->slow_writes; }
     [[nodiscard]] consensus::Base base(size_t blocks) const;

@@ -42,7 +42,7 @@ Moves::Moves(const Protocol& protocol, const EngineBounds& bounds)
     : protocol_(protocol), bounds_(bounds), steps_(1), facts_(act_count), subject_of_(act_count) {
     for (const consensus::Voter& voter : protocol.members().voters) {
         if (voter.id == protocol.traits().dishonest) continue;
-        Visible visible;
+        StepOutput visible;
         const auto member = std::make_shared<Member>(protocol, bounds, voter.id, visible);
         honest_.push_back(voter.id);
         State start{.member = member, .id = voter.id, .origin = {}, .known = {}};
@@ -66,11 +66,11 @@ StepId Moves::step_of(StateId state, InputId input) {
 StepId Moves::execute(StateId state, InputId input) {
     const auto before = member(state);
     const bool is_act = input < act_count;
-    if (!(is_act ? before->allows(static_cast<Act>(input)) : before->allows(fact(input))))
+    if (!(is_act ? before->allows(static_cast<LocalAction>(input)) : before->allows(fact(input))))
         return no_step;
     ++executed_;
     const auto after = std::make_shared<Member>(before->copy());
-    Visible visible;
+    StepOutput visible;
     Hash32 digest;
     const bool has_survived = survives([&] {
         take(*after, input, visible);
@@ -87,8 +87,8 @@ StepId Moves::execute(StateId state, InputId input) {
     return is_idle ? no_step : intern(std::move(step));
 }
 
-void Moves::take(Member& member, InputId input, Visible& visible) const {
-    if (input < act_count) return member.take(static_cast<Act>(input), visible);
+void Moves::take(Member& member, InputId input, StepOutput& visible) const {
+    if (input < act_count) return member.take(static_cast<LocalAction>(input), visible);
     member.take(fact(input), visible);
 }
 
@@ -98,7 +98,7 @@ std::shared_ptr<const Member> Moves::member(StateId id) {
     std::shared_ptr<const Member> made = states_[id].member;
     for (const StateId next : std::views::reverse(missing)) {
         Member member = made->copy();
-        Visible visible;
+        StepOutput visible;
         take(member, states_[next].origin->second, visible);
         made = states_[next].member = std::make_shared<Member>(std::move(member));
         keep(next);
@@ -114,7 +114,7 @@ void Moves::keep(StateId id) {
     kept_.pop_front();
 }
 
-Step Moves::record(State after, const Hash32& digest, Visible visible) {
+Step Moves::record(State after, const Hash32& digest, StepOutput visible) {
     Step step;
     for (Promise& one : visible.promises) {
         const auto [at, is_new] =

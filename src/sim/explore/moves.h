@@ -13,14 +13,15 @@ namespace holdfast::sim::explore {
 using StateId = uint32_t;
 using StepId = uint32_t;
 using PromiseId = uint32_t;
-/// Something that can happen to a member: an Act, or from `act_count` on, a fact that arrives.
+/// Something that can happen to a member: an LocalAction, or from `act_count` on, a fact that
+/// arrives.
 using InputId = uint32_t;
 
-constexpr InputId input_of(Act act) {
+constexpr InputId input_of(LocalAction act) {
     return static_cast<InputId>(act);
 }
 /// The acts that are tried in every state.
-inline constexpr InputId bounded_act_count = input_of(Act::propose_at_end);
+inline constexpr InputId bounded_act_count = input_of(LocalAction::propose_at_end);
 
 struct Step {
     StateId target = 0;
@@ -76,8 +77,8 @@ class Moves {
     };
 
     StepId execute(StateId state, InputId input);
-    void take(Member& member, InputId input, Visible& visible) const;
-    Step record(State after, const Hash32& digest, Visible visible);
+    void take(Member& member, InputId input, StepOutput& visible) const;
+    Step record(State after, const Hash32& digest, StepOutput visible);
     void keep(StateId id);
     StepId intern(Step step);
 

@@ -27,7 +27,7 @@ StateId Progress::after(StateId state, InputId input, std::deque<InputId>* netwo
 
 StateId Progress::written(StateId state, std::deque<InputId>* network) {
     for (StateId before = state;; before = state) {
-        state = after(state, input_of(Act::write), network);
+        state = after(state, input_of(LocalAction::write), network);
         if (state == before) return state;
     }
 }
@@ -38,7 +38,7 @@ StateId Progress::quiesce(StateId state, std::span<const InputId> inbox) {
         state = written(after(state, input, nullptr), nullptr);
     };
     if (moves_.protocol().traits().dishonest == NodeId{}) {
-        for (int i = 0; i < quiescing_time_outs; ++i) take(input_of(Act::time_out));
+        for (int i = 0; i < quiescing_time_outs; ++i) take(input_of(LocalAction::time_out));
         return state;
     }
     for (StateId before = state;; before = state) {
@@ -82,7 +82,8 @@ std::optional<Counterexample> Progress::find_stall(const Tuple& states) {
 // Depth first, with the plays first that help most. Members time out in turn.
 bool Progress::is_possible(const Tuple& states) {
     if (possible_.contains(states)) return true;
-    constexpr std::array acts{Act::propose_at_end, Act::heartbeat, Act::time_out};
+    constexpr std::array acts{LocalAction::propose_at_end, LocalAction::heartbeat,
+                              LocalAction::time_out};
     struct Frame {
         Tuple states;
         size_t first_seat = 0, tried = 0;
@@ -95,7 +96,7 @@ bool Progress::is_possible(const Tuple& states) {
             path.pop_back();
             continue;
         }
-        const Act act = acts.at(frame.tried / seats_);
+        const LocalAction act = acts.at(frame.tried / seats_);
         const size_t seat = (frame.first_seat + frame.tried++) % seats_;
         const Tuple next = play(frame.states, seat, input_of(act));
         if (broken_ != nullptr) return false;
@@ -104,7 +105,7 @@ bool Progress::is_possible(const Tuple& states) {
             for (const Frame& one : path) possible_.insert(one.states);
             return true;
         }
-        path.push_back({next, act == Act::time_out ? seat + 1 : frame.first_seat, 0});
+        path.push_back({next, act == LocalAction::time_out ? seat + 1 : frame.first_seat, 0});
     }
     return false;
 }

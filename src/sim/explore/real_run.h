@@ -6,7 +6,7 @@
 
 namespace holdfast::sim::explore {
 
-struct Turn {
+struct MemberInput {
     size_t seat = 0;
     InputId input = 0;
 };
@@ -16,7 +16,7 @@ class RealRun {
     RealRun(Moves& moves, Histories& histories, uint64_t view_max);
 
     /// What the turn would do. An arriving fact must be in the member's inbox.
-    StepId step_of(Turn turn) { return moves_->step_of(states_.at(turn.seat), turn.input); }
+    StepId step_of(MemberInput turn) { return moves_->step_of(states_.at(turn.seat), turn.input); }
     const Histories::Change& change_of(size_t seat, StepId step) {
         return histories_->after(seat, promised_.at(seat), step);
     }

@@ -12,7 +12,7 @@ namespace holdfast::sim {
 
 class ArchiveModel {
   public:
-    explicit ArchiveModel(const Stage& stage) : stage_(stage) {}
+    explicit ArchiveModel(const RunView& stage) : stage_(stage) {}
 
     /// Reads the state at this node's head, and returns how many ranges and placements it has.
     ledger::ArchiveCounts read(NodeId node);
@@ -26,7 +26,7 @@ class ArchiveModel {
     std::vector<NodeId> keepers(uint64_t range, uint64_t placement);
 
   private:
-    const Stage& stage_;
+    const RunView& stage_;
     std::vector<ledger::ArchivedRange> ranges_;
     std::vector<std::vector<placement::Keeper>> placements_;  ///< from 1 on
     std::map<uint64_t, archive::Manifest> manifests_;

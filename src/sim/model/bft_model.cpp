@@ -29,7 +29,7 @@ std::string to_string(const Statement& statement) {
     return text;
 }
 
-BftModel::BftModel(const Stage& stage)
+BftModel::BftModel(const RunView& stage)
     : stage_(stage), tag_(node::encode_message(node::EngineMessage{})->front()) {
     sets_.emplace(0, stage.genesis().members);
 }

@@ -26,12 +26,12 @@ constexpr bool is_quorum(uint64_t part, uint64_t whole) {
 class BftModel {
   public:
     /// A statement that became durable with its record.
-    struct News {
+    struct DurableStatement {
         NodeId node;
         chain::SignedStatement signed_statement;
     };
 
-    explicit BftModel(const Stage& stage);
+    explicit BftModel(const RunView& stage);
 
     void on_start(NodeId node, const std::vector<consensus::JournalRecord>& records);
     void on_effects(NodeId node, std::span<const consensus::Effect> effects);
@@ -40,7 +40,7 @@ class BftModel {
     void on_block(const ledger::Executed& executed);
 
     /// From the current call of `on_...`.
-    [[nodiscard]] const std::vector<News>& news() const { return news_; }
+    [[nodiscard]] const std::vector<DurableStatement>& news() const { return news_; }
     /// The engine's message that is being sent; null if the message is not an engine's.
     [[nodiscard]] const bft::Body* message() const { return body_ ? &*body_ : nullptr; }
 
@@ -78,14 +78,14 @@ class BftModel {
     Written read(NodeId node, consensus::Token token, ByteView bytes);
     void keep(NodeId node, const Written& written);
 
-    const Stage& stage_;
+    const RunView& stage_;
     std::map<uint64_t, chain::MemberSet> sets_;  ///< by epoch
     std::map<NodeId, std::vector<Written>> pending_;
     std::map<NodeId, consensus::Token> newest_;
     std::map<bft::EpochView, std::map<NodeId, std::set<chain::Statement>>> books_;
     std::map<Hash32, bft::Proposal> proposals_;
     std::map<Hash32, std::set<NodeId>> holders_;
-    std::vector<News> news_;
+    std::vector<DurableStatement> news_;
     Bytes last_message_;
     std::optional<bft::Body> body_, last_body_;
     uint8_t tag_;

@@ -29,11 +29,11 @@ U256 word(const chain::Log& log, size_t index) {
 }
 
 /// What the staking contract has paid out by itself.
-std::vector<Paid> payments_in(const chain::Receipt& receipt) {
+std::vector<StakePayout> payments_in(const chain::Receipt& receipt) {
     static const Hash32 withdrawn = crypto::keccak256(view_of("Withdrawn(uint64,address,uint256)"));
     static const Hash32 slashed =
         crypto::keccak256(view_of("Slashed(uint64,address,uint256,uint256)"));
-    std::vector<Paid> all;
+    std::vector<StakePayout> all;
     for (const chain::Log& log : receipt.logs) {
         if (log.address != ledger::staking_address() || log.topics.size() != 3) continue;
         const auto account = Address::from(log.topics[2].view().last(20));
@@ -290,8 +290,8 @@ void Interpreter::call_contract(Height height, const chain::RecoveredTransaction
                     expected.success ? "succeeds" : "fails", expected.paid.size()));
 }
 
-void Interpreter::pay_from_stakes(Height height, const std::vector<Paid>& payments) {
-    for (const Paid& paid : payments) {
+void Interpreter::pay_from_stakes(Height height, const std::vector<StakePayout>& payments) {
+    for (const StakePayout& paid : payments) {
         U256& held = open(ledger::staking_address(), height).balance;
         const auto left = checked_sub(held, paid.amount);
         if (!left) return problem(height, "the staking contract pays more than it has");

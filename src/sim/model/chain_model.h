@@ -33,7 +33,7 @@ struct ChainBlock {
         bool success = false;
         uint64_t gas = 0;
         size_t logs = 0;
-        std::vector<Paid> paid;  ///< from the logs of the staking contract
+        std::vector<StakePayout> paid;  ///< from the logs of the staking contract
         std::vector<BundleEvent> bundles;
     };
     std::vector<TxResult> tx_result;  ///< one for each of `transactions`
@@ -124,7 +124,7 @@ class Interpreter {
                                     const chain::Transaction& call);
     void run_slate(Height height, const ChainBlock::TxResult& tx_result,
                    const chain::Transaction& call);
-    void pay_from_stakes(Height height, const std::vector<Paid>& payments);
+    void pay_from_stakes(Height height, const std::vector<StakePayout>& payments);
     void pay_for_bundles(Height height, const std::vector<BundleEvent>& events);
     void call_contract(Height height, const chain::RecoveredTransaction& call,
                        const ChainBlock::TxResult& tx_result);

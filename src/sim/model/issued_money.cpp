@@ -58,7 +58,8 @@ bool IssuedMoney::take(size_t place, const ledger::Executed& executed,
     bool is_touched = common < books.blocks.size();
     if (is_touched) go_back(books, common);
     for (uint64_t number = common + 1; number <= height; ++number) {
-        Kept kept{.hash = reader.block_hash(Height(number)).value_or(Hash32{}), .events = {}};
+        BlockEvents kept{.hash = reader.block_hash(Height(number)).value_or(Hash32{}),
+                         .events = {}};
         const auto receipts = reader.receipts(Height(number));
         const auto block = reader.block(Height(number));
         if (receipts && block)
@@ -83,7 +84,7 @@ void IssuedMoney::add_payee(const Books& books, const Address& account) {
             part.payees.insert(account);
 }
 
-void IssuedMoney::apply(Books& books, const Kept& block) {
+void IssuedMoney::apply(Books& books, const BlockEvents& block) {
     for (const BundleEvent& event : block.events) {
         if (event.payer) {  // `unknown`: the payer has lost the bundle, and never pays
             books.paid[{event.name, *event.payer}] = event.status == BundleStatus::committed;
@@ -113,7 +114,7 @@ void IssuedMoney::go_back(Books& books, size_t blocks) {
     books.blocks.resize(blocks);
     books.statuses.clear();
     books.paid.clear();
-    for (const Kept& block : books.blocks) apply(books, block);
+    for (const BlockEvents& block : books.blocks) apply(books, block);
 }
 
 void IssuedMoney::count(Books& books, const ledger::LedgerView& reader, Height height) {

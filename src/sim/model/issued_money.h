@@ -46,7 +46,7 @@ class IssuedMoney {
         U256 balance;
         bool has_code = false;
     };
-    struct Kept {
+    struct BlockEvents {
         Hash32 hash;
         std::vector<BundleEvent> events;
     };
@@ -55,7 +55,7 @@ class IssuedMoney {
         Hash32 id, money;
         U256 founding;  ///< balances of genesis
         bool is_trusted = true, may_lose_blocks = false;
-        std::deque<Kept> blocks;  ///< from the first one on
+        std::deque<BlockEvents> blocks;  ///< from the first one on
         std::map<Hash32, chain::Bundle> bundles;
         std::map<Hash32, chain::BundleStatus> statuses;
         /// Whether another payer's money has arrived, by {bundle, payer}, once that is known.
@@ -69,7 +69,7 @@ class IssuedMoney {
     };
     void add_payee(const Books& books, const Address& account);
     void go_back(Books& books, size_t blocks);
-    void apply(Books& books, const Kept& block);
+    void apply(Books& books, const BlockEvents& block);
     void count(Books& books, const ledger::LedgerView& reader, Height height);
     [[nodiscard]] U256 paid_twice(const Hash32& asset) const;
 

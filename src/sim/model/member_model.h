@@ -14,10 +14,10 @@
 namespace holdfast::sim {
 
 /// A payment that the staking contract makes by itself. Without `to`, the money is burnt.
-struct Paid {
+struct StakePayout {
     std::optional<Address> to;
     U256 amount;
-    bool operator==(const Paid&) const = default;
+    bool operator==(const StakePayout&) const = default;
 };
 
 class MemberModel {
@@ -34,7 +34,7 @@ class MemberModel {
     };
     struct Effect {
         bool success = false;
-        std::vector<Paid> paid;
+        std::vector<StakePayout> paid;
         bool operator==(const Effect&) const = default;
     };
     using Weights = std::map<NodeId, uint64_t>;

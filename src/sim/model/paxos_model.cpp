@@ -66,7 +66,7 @@ void PaxosModel::apply(const AcceptorId& acceptor_id, const paxos::Record& recor
 void PaxosModel::accepted(const AcceptorId& acceptor_id, const paxos::Acceptance& one) {
     Acceptor& acceptor = acceptors_.at(acceptor_id);
     const uint64_t slot = one.slot.value;
-    const Print print = print_of(one.value);
+    const ValueHash print = print_of(one.value);
     if (one.value.kind == paxos::Kind::configuration) configurations_.emplace(print, one.value);
     if (one.value.kind == paxos::Kind::payload)
         values_.emplace(print, Payload{fingerprint(*one.value.data), one.value.origin});
@@ -77,7 +77,7 @@ void PaxosModel::accepted(const AcceptorId& acceptor_id, const paxos::Acceptance
         problems.promise.push_back(fmt::format("node {} accepts in ballot {}, and had promised {}",
                                                acceptor_id.first, paxos::describe(one.ballot),
                                                paxos::describe(acceptor.promise_sent)));
-    Held& held = acceptor.accepted[slot];
+    HeldBallot& held = acceptor.accepted[slot];
     if (one.ballot < held.ballot)
         problems.promise.push_back(
             fmt::format("node {} goes back in slot {}", acceptor_id.first, slot));
@@ -97,7 +97,7 @@ void PaxosModel::find_chosen() {
     for (uint64_t slot = settled_ + 1; slot <= settled_ + paxos::alpha_slots; ++slot)
         find_chosen(slot);
     while (chosen_.contains(settled_ + 1)) {
-        const Print print = chosen_.at(++settled_).second;
+        const ValueHash print = chosen_.at(++settled_).second;
         if (const auto payload = values_.find(print); payload != values_.end())
             payloads_.push_back(payload->second);
         if (const auto change = configurations_.find(print); change != configurations_.end())
@@ -120,7 +120,7 @@ void PaxosModel::find_chosen(uint64_t slot) {
             });
         });
         if (2 * static_cast<size_t>(count) <= configuration.voters.size()) continue;
-        const Print print = proposed_.at({slot, ballot});
+        const ValueHash print = proposed_.at({slot, ballot});
         const auto [chosen, is_new] = chosen_.try_emplace(slot, ballot, print);
         if (chosen->second.second != print)
             problems.chosen.push_back(fmt::format("two values are chosen in slot {}", slot));

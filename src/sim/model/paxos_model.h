@@ -36,8 +36,8 @@ class PaxosModel {
 
   private:
     using AcceptorId = std::pair<NodeId, uint64_t>;
-    using Print = uint64_t;  ///< hash of a value, with everything in it
-    struct Held {
+    using ValueHash = uint64_t;  ///< hash of a value, with everything in it
+    struct HeldBallot {
         paxos::Ballot ballot;
         bool is_learned = false;  ///< known as chosen, from a ballot below the promised one
     };
@@ -45,7 +45,7 @@ class PaxosModel {
         bool rejoined = false;
         paxos::Ballot promised;
         paxos::Ballot promise_sent;  ///< the highest that it promised in a message
-        std::map<uint64_t, Held> accepted;
+        std::map<uint64_t, HeldBallot> accepted;
         uint64_t newest = 0;  ///< durable token
     };
     struct Node {
@@ -53,7 +53,7 @@ class PaxosModel {
         std::deque<std::pair<uint64_t, paxos::Record>> writing;
     };
     struct Payload {
-        Print data = 0;
+        ValueHash data = 0;
         consensus::Origin origin;
     };
 
@@ -74,10 +74,10 @@ class PaxosModel {
     std::map<NodeId, Node> nodes_;
     std::map<AcceptorId, Acceptor> acceptors_;
     std::map<uint64_t, std::map<paxos::Ballot, std::set<AcceptorId>>> accepted_;
-    std::map<std::pair<uint64_t, paxos::Ballot>, Print> proposed_;
-    std::map<Print, paxos::Value> configurations_;
-    std::map<Print, Payload> values_;  ///< of payloads
-    std::map<uint64_t, std::pair<paxos::Ballot, Print>> chosen_;
+    std::map<std::pair<uint64_t, paxos::Ballot>, ValueHash> proposed_;
+    std::map<ValueHash, paxos::Value> configurations_;
+    std::map<ValueHash, Payload> values_;  ///< of payloads
+    std::map<uint64_t, std::pair<paxos::Ballot, ValueHash>> chosen_;
     std::map<uint64_t, paxos::Configuration> schedule_;  ///< from which slot on
     uint64_t settled_ = 0;                               ///< chosen up to here, without a gap
     std::vector<Payload> payloads_;                      ///< of those, by height

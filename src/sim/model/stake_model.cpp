@@ -148,7 +148,7 @@ StakeModel::Effect StakeModel::call_members(const Call& call) {
     const auto before = candidates_;
     const NodeId id(word_at(call.data, 0).low64());
     bool done = false;
-    std::vector<Paid> paid;
+    std::vector<StakePayout> paid;
     if (is_call_of(call.data, "bond(uint64,bytes32,bytes32,string)")) {
         done = bond(call);
     } else if (is_call_of(call.data, "bondMore(uint64)")) {

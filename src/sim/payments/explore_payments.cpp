@@ -55,7 +55,7 @@ Exploration explore_payments(const PaymentBounds& bounds, const PaymentReports& 
     running = {.reports = &reports, .so_far = &all};
     if (reports.on_failed_check) set_fatal_handler(report_failed_check);
     for (const payments::Scenario& scenario : payments::scenarios(bounds.ledgers, bounds.bundles)) {
-        const payments::Setting setting(scenario, bounds.rules);
+        const payments::ScenarioSetup setting(scenario, bounds.rules);
         payments::Search search(setting);
         running.search = &search;
         Exploration one = search.run(bounds.states_max);

@@ -17,7 +17,7 @@ Scenario scenario_named(std::string_view name) {
 }
 
 Exploration search_all(const Scenario& scenario, chain::RuleSet rules = chain::newest_rules) {
-    const Setting setting(scenario, rules);
+    const ScenarioSetup setting(scenario, rules);
     return Search(setting).run(enough_states);
 }
 

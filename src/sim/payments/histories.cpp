@@ -5,7 +5,7 @@
 
 namespace holdfast::sim::payments {
 
-Histories::Histories(const Setting& setting, const PaymentRules& rules, size_t ledger,
+Histories::Histories(const ScenarioSetup& setting, const PaymentRules& rules, size_t ledger,
                      Proofs& proofs)
     : rules_(rules), ledger_(ledger), graph_(setting, ledger, proofs) {
     add({});

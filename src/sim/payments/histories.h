@@ -25,9 +25,10 @@ class Histories {
     };
 
     /// The history 0 is the start.
-    Histories(const Setting& setting, const PaymentRules& rules, size_t ledger, Proofs& proofs);
+    Histories(const ScenarioSetup& setting, const PaymentRules& rules, size_t ledger,
+              Proofs& proofs);
 
-    [[nodiscard]] Seen operator[](HistoryId id) const {
+    [[nodiscard]] ObservedLedger operator[](HistoryId id) const {
         const Node& node = *nodes_[id];
         return {.state = node.state, .history = &node.history, .summary = &node.summary};
     }

@@ -15,7 +15,7 @@ bool names_a_ledger(RelayAction act) {
 }
 
 /// Whether a call that names this ledger is one that the protocol has at `here`.
-bool is_meant(const Setting& setting, size_t here, const Input& call) {
+bool is_meant(const ScenarioSetup& setting, size_t here, const Input& call) {
     const size_t decides = setting.coordinator(call.bundle);
     if (call.source == here || !setting.takes_part(*call.source, call.bundle)) return false;
     if (!names_a_ledger(call.act)) return call.source == decides;
@@ -23,7 +23,8 @@ bool is_meant(const Setting& setting, size_t here, const Input& call) {
     return call.act == RelayAction::acknowledge || here == decides;
 }
 
-void add_proven_calls(const Setting& setting, size_t here, Input call, std::vector<Input>& all) {
+void add_proven_calls(const ScenarioSetup& setting, size_t here, Input call,
+                      std::vector<Input>& all) {
     const size_t count = setting.ledgers.size();
     for (size_t source = 0; source < count; ++source)
         for (call.named = 0; call.named < (names_a_ledger(call.act) ? count : 1); ++call.named) {
@@ -35,7 +36,7 @@ void add_proven_calls(const Setting& setting, size_t here, Input call, std::vect
         }
 }
 
-std::string describe_step(const Setting& setting, const Input& input) {
+std::string describe_step(const ScenarioSetup& setting, const Input& input) {
     std::string text = fmt::format("a relayer calls {}", to_string(input.act));
     if (names_a_ledger(input.act)) text += fmt::format(" for {}", letter_of(input.named));
     if (!input.source) return text;
@@ -62,7 +63,7 @@ Statement Statement::with_number(size_t number) {
             .period = static_cast<Period>(number % periods)};
 }
 
-Statement statement_of(const Setting& setting, size_t ledger, size_t bundle,
+Statement statement_of(const ScenarioSetup& setting, size_t ledger, size_t bundle,
                        chain::BundleStatus status, uint64_t time_s) {
     Statement made{.bundle = bundle, .status = status};
     const bool is_thorough = setting.scenario.is_thorough();
@@ -74,7 +75,7 @@ Statement statement_of(const Setting& setting, size_t ledger, size_t bundle,
     return made;
 }
 
-std::vector<Input> inputs_of(const Setting& setting, size_t ledger) {
+std::vector<Input> inputs_of(const ScenarioSetup& setting, size_t ledger) {
     using Kind = Input::Kind;
     std::vector<Input> all{{.kind = Kind::tick}};
     if (setting.scenario.restarts == ledger)
@@ -94,7 +95,7 @@ std::vector<Input> inputs_of(const Setting& setting, size_t ledger) {
     return all;
 }
 
-Input input_for(const Setting& setting, size_t bundle, const ledger::LinkStep& step,
+Input input_for(const ScenarioSetup& setting, size_t bundle, const ledger::LinkStep& step,
                 size_t statement) {
     if (step.proof_from.is_zero()) return {.bundle = bundle, .act = step.act};
     const size_t source = setting.number_of(step.proof_from);
@@ -105,7 +106,8 @@ Input input_for(const Setting& setting, size_t bundle, const ledger::LinkStep& s
             .statement = statement};
 }
 
-Bytes call_data(const Setting& setting, const Input& input, const chain::StorageProof& proof) {
+Bytes call_data(const ScenarioSetup& setting, const Input& input,
+                const chain::StorageProof& proof) {
     const chain::Bundle& bundle = setting.bundles[input.bundle];
     if (input.kind == Input::Kind::begin) return ledger::encode_begin(bundle);
     if (input.kind == Input::Kind::agree) return ledger::encode_agree(bundle.name());
@@ -115,7 +117,7 @@ Bytes call_data(const Setting& setting, const Input& input, const chain::Storage
                                bundle, proof);
 }
 
-std::string description_of(const Setting& setting, size_t bundle) {
+std::string description_of(const ScenarioSetup& setting, size_t bundle) {
     std::string text =
         fmt::format("bundle {}, decided by {}", bundle + 1, letter_of(setting.coordinator(bundle)));
     for (const Payment& payment : setting.scenario.deals[bundle].payments) {
@@ -129,7 +131,7 @@ std::string description_of(const Setting& setting, size_t bundle) {
     return text;
 }
 
-std::string description_of(const Setting& setting, const Input& input) {
+std::string description_of(const ScenarioSetup& setting, const Input& input) {
     const auto call_of = [&](std::string_view function) {
         return fmt::format("bundle {}: the payer calls {}", input.bundle + 1, function);
     };

@@ -23,7 +23,7 @@ using Statements = uint64_t;
 static_assert(statements_max <= 8 * sizeof(Statements));
 
 /// The statement of a ledger with this status at this time.
-Statement statement_of(const Setting& setting, size_t ledger, size_t bundle,
+Statement statement_of(const ScenarioSetup& setting, size_t ledger, size_t bundle,
                        chain::BundleStatus status, uint64_t time_s);
 
 struct Input {
@@ -38,14 +38,14 @@ struct Input {
     bool operator==(const Input&) const = default;
 };
 
-std::vector<Input> inputs_of(const Setting& setting, size_t ledger);
+std::vector<Input> inputs_of(const ScenarioSetup& setting, size_t ledger);
 /// The input for a step of ledger::next_steps. `statement`: the newest one of its source.
-Input input_for(const Setting& setting, size_t bundle, const ledger::LinkStep& step,
+Input input_for(const ScenarioSetup& setting, size_t bundle, const ledger::LinkStep& step,
                 size_t statement);
 /// For an input that is a call. `proof`: of its statement, if it has one.
-Bytes call_data(const Setting& setting, const Input& input, const chain::StorageProof& proof);
+Bytes call_data(const ScenarioSetup& setting, const Input& input, const chain::StorageProof& proof);
 
-std::string description_of(const Setting& setting, size_t bundle);
-std::string description_of(const Setting& setting, const Input& input);
+std::string description_of(const ScenarioSetup& setting, size_t bundle);
+std::string description_of(const ScenarioSetup& setting, const Input& input);
 
 }  // namespace holdfast::sim::payments

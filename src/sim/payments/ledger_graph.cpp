@@ -11,7 +11,7 @@ constexpr StateId not_executed = UINT32_MAX;
 
 }  // namespace
 
-LedgerGraph::LedgerGraph(const Setting& setting, size_t ledger, Proofs& proofs)
+LedgerGraph::LedgerGraph(const ScenarioSetup& setting, size_t ledger, Proofs& proofs)
     : setting_(setting),
       ledger_(ledger),
       proofs_(proofs),

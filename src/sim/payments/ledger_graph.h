@@ -33,7 +33,7 @@ struct LedgerState {
 class LedgerGraph {
   public:
     /// The state 0 is the start.
-    LedgerGraph(const Setting& setting, size_t ledger, Proofs& proofs);
+    LedgerGraph(const ScenarioSetup& setting, size_t ledger, Proofs& proofs);
 
     [[nodiscard]] const std::vector<Input>& inputs() const { return inputs_; }
     [[nodiscard]] const LedgerState& operator[](StateId id) const { return states_[id]; }
@@ -60,7 +60,7 @@ class LedgerGraph {
                                                      const Input& input) const;
     [[nodiscard]] bool leads_to(StateId from, StateId to) const;
 
-    const Setting& setting_;
+    const ScenarioSetup& setting_;
     size_t ledger_;
     Proofs& proofs_;
     std::vector<Input> inputs_;

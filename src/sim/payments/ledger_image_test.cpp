@@ -15,7 +15,7 @@ class LedgerImageTest : public ::testing::Test {
     [[nodiscard]] Hash32 identity(const LedgerImage& image) const {
         return image.identity(setting.names);
     }
-    const Setting setting{scenarios(2, 1).front(), chain::newest_rules};
+    const ScenarioSetup setting{scenarios(2, 1).front(), chain::newest_rules};
     const LedgerImage& start = setting.starts.front();
     const Bytes begin = ledger::encode_begin(setting.bundles.front());
 };

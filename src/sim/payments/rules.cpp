@@ -42,20 +42,21 @@ int64_t small(const U256& amount) {
     return static_cast<int64_t>(amount.low64());
 }
 
-int64_t gain_of(std::span<const Seen> all, size_t funds) {
+int64_t gain_of(std::span<const ObservedLedger> all, size_t funds) {
     int64_t gain = 0;
-    for (const Seen& one : all) gain += one.summary->gains[funds];
+    for (const ObservedLedger& one : all) gain += one.summary->gains[funds];
     return gain;
 }
 
-bool has_restarted(std::span<const Seen> all) {
-    return std::ranges::any_of(
-        all, [](const Seen& one) { return one.history->backup == History::Backup::used; });
+bool has_restarted(std::span<const ObservedLedger> all) {
+    return std::ranges::any_of(all, [](const ObservedLedger& one) {
+        return one.history->backup == History::Backup::used;
+    });
 }
 
 }  // namespace
 
-PaymentRules::PaymentRules(const Setting& setting) : setting_(setting) {
+PaymentRules::PaymentRules(const ScenarioSetup& setting) : setting_(setting) {
     const Scenario& scenario = setting.scenario;
     CHECK(scenario.funds.size() <= funds_max, "sim: a summary has room for all funds");
     for (size_t bundle = 0; bundle < scenario.deals.size(); ++bundle)
@@ -69,11 +70,11 @@ PaymentRules::PaymentRules(const Setting& setting) : setting_(setting) {
         }
 }
 
-bool PaymentRules::may_lack_money(std::span<const Seen> all) const {
+bool PaymentRules::may_lack_money(std::span<const ObservedLedger> all) const {
     return is_receiver_excused_ && has_restarted(all);
 }
 
-bool PaymentRules::may_have_made_money(std::span<const Seen> all) const {
+bool PaymentRules::may_have_made_money(std::span<const ObservedLedger> all) const {
     if (setting_.rules.credits_only_commits()) return false;
     const size_t decides = setting_.coordinator(0);
     const Summary& decided = *all[decides].summary;
@@ -110,7 +111,7 @@ Summary PaymentRules::summarize(size_t ledger, const LedgerState& state,
     return summary;
 }
 
-Finding PaymentRules::check_balances(size_t ledger, const Seen& seen) const {
+Finding PaymentRules::check_balances(size_t ledger, const ObservedLedger& seen) const {
     const Scenario& scenario = setting_.scenario;
     std::array<uint64_t, funds_max> taken{};
     for (size_t bundle = 0; bundle < scenario.deals.size(); ++bundle) {
@@ -137,7 +138,8 @@ Finding PaymentRules::check_balances(size_t ledger, const Seen& seen) const {
     return std::nullopt;
 }
 
-Finding PaymentRules::check_step(size_t ledger, const Seen& before, const Seen& after) const {
+Finding PaymentRules::check_step(size_t ledger, const ObservedLedger& before,
+                                 const ObservedLedger& after) const {
     for (size_t bundle = 0; bundle < setting_.bundles.size(); ++bundle) {
         const BundleStatus last = before.history->now.statuses[bundle];
         const BundleStatus was = before.state->bundles[bundle].part.record.status;
@@ -163,7 +165,7 @@ Finding PaymentRules::check_step(size_t ledger, const Seen& before, const Seen& 
     return check_balances(ledger, after);
 }
 
-Finding PaymentRules::check_statuses(std::span<const Seen> all) const {
+Finding PaymentRules::check_statuses(std::span<const ObservedLedger> all) const {
     for (size_t at = 0; at < all.size(); ++at)
         for (size_t other = 0; other < all.size(); ++other) {
             const Summary &here = *all[at].summary, &there = *all[other].summary;
@@ -185,7 +187,7 @@ Finding PaymentRules::check_statuses(std::span<const Seen> all) const {
     return std::nullopt;
 }
 
-Finding PaymentRules::check_state(std::span<const Seen> all) const {
+Finding PaymentRules::check_state(std::span<const ObservedLedger> all) const {
     for (size_t i = 0; i < setting_.scenario.funds.size(); ++i)
         if (const int64_t gain = gain_of(all, i); gain > 0 && !may_have_made_money(all))
             return unsafe(money_rule,
@@ -194,7 +196,7 @@ Finding PaymentRules::check_state(std::span<const Seen> all) const {
     return check_statuses(all);
 }
 
-Finding PaymentRules::check_idle(std::span<const Seen> all, size_t bundle) const {
+Finding PaymentRules::check_idle(std::span<const ObservedLedger> all, size_t bundle) const {
     // A coordinator that has lost a bundle cannot say so before the deadline.
     if (has_restarted(all)) return std::nullopt;
     for (size_t at = 0; at < all.size(); ++at) {
@@ -208,7 +210,7 @@ Finding PaymentRules::check_idle(std::span<const Seen> all, size_t bundle) const
     return std::nullopt;
 }
 
-Finding PaymentRules::check_end(std::span<const Seen> all) const {
+Finding PaymentRules::check_end(std::span<const ObservedLedger> all) const {
     for (size_t at = 0; at < all.size(); ++at)
         for (size_t bundle = 0; bundle < setting_.bundles.size(); ++bundle) {
             const ledger::StatusRecord& record = all[at].state->bundles[bundle].part.record;
@@ -234,7 +236,7 @@ U256 PaymentRules::holdings(const LedgerState& state, size_t ledger, size_t mone
     return sum;
 }
 
-Finding PaymentRules::check_books(std::span<const Seen> all) const {
+Finding PaymentRules::check_books(std::span<const ObservedLedger> all) const {
     const auto differ = [](size_t at, std::string_view what, const U256& books, const U256& real) {
         return unsafe(books_rule,
                       fmt::format("all is over, and {} on {} is {}, not {}", what, letter_of(at),

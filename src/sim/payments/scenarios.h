@@ -25,7 +25,7 @@ struct Payment {
     uint64_t amount = 0;  ///< zero: only consent
 };
 
-struct Deal {
+struct BundleSpec {
     std::vector<Payment> payments;  ///< the ledger of the first one decides
     uint64_t later_s = 0;           ///< its deadline, after the first deadline of the scenario
     bool can_commit = true;
@@ -35,7 +35,7 @@ struct Scenario {
     std::string name;
     size_t ledgers = ledgers_min;
     std::vector<Funds> funds;
-    std::vector<Deal> deals;
+    std::vector<BundleSpec> deals;
     /// Unless zero, B shares the money of A, and has this reserve.
     uint64_t reserve = 0;
     /// This ledger may take a backup, and restart from it once. It must pay nothing: otherwise its

@@ -28,7 +28,7 @@ std::array<HistoryId, ledgers_max> unpack(uint64_t packed) {
     return state;
 }
 
-std::string describe_time(const Setting& setting, uint64_t time_s) {
+std::string describe_time(const ScenarioSetup& setting, uint64_t time_s) {
     std::string text;
     for (size_t bundle = 0; bundle < setting.bundles.size(); ++bundle) {
         const uint64_t deadline = setting.bundles[bundle].deadline;
@@ -41,7 +41,7 @@ std::string describe_time(const Setting& setting, uint64_t time_s) {
 
 }  // namespace
 
-Search::Search(const Setting& setting)
+Search::Search(const ScenarioSetup& setting)
     : setting_(setting), count_(setting.ledgers.size()), rules_(setting) {
     for (size_t at = 0; at < count_; ++at)
         ledgers_.push_back(std::make_unique<Histories>(setting, rules_, at, proofs_));
@@ -50,19 +50,19 @@ Search::Search(const Setting& setting)
     parents_.push_back(0);
 }
 
-Search::AllSeen Search::look_at(const State& state) const {
-    AllSeen seen;
+Search::ObservedLedgers Search::look_at(const State& state) const {
+    ObservedLedgers seen;
     for (size_t at = 0; at < count_; ++at) seen[at] = (*ledgers_[at])[state[at]];
     return seen;
 }
 
-AllStatements Search::statements_in(const AllSeen& seen) const {
+AllStatements Search::statements_in(const ObservedLedgers& seen) const {
     AllStatements published{};
     for (size_t at = 0; at < count_; ++at) published[at] = seen[at].history->published;
     return published;
 }
 
-const std::vector<Search::Step>& Search::honest_steps(const AllSeen& seen, size_t bundle) {
+const std::vector<Search::Step>& Search::honest_steps(const ObservedLedgers& seen, size_t bundle) {
     std::array<uint32_t, ledgers_max> views{};
     for (size_t at = 0; at < count_; ++at) views[at] = seen[at].state->bundles[bundle].view;
     const auto [known, is_new] = honest_.try_emplace({bundle, views});
@@ -86,13 +86,15 @@ const std::vector<Search::Step>& Search::honest_steps(const AllSeen& seen, size_
     return known->second;
 }
 
-Finding Search::check_relayers(const AllSeen& seen) {
+Finding Search::check_relayers(const ObservedLedgers& seen) {
     const auto all = std::span(seen).first(count_);
-    if (std::ranges::all_of(all, [](const Seen& one) { return one.state->is_first_time; }))
+    if (std::ranges::all_of(all,
+                            [](const ObservedLedger& one) { return one.state->is_first_time; }))
         for (size_t bundle = 0; bundle < setting_.bundles.size(); ++bundle)
             if (honest_steps(seen, bundle).empty())
                 if (Finding finding = rules_.check_idle(all, bundle)) return finding;
-    if (!std::ranges::all_of(all, [](const Seen& one) { return one.state->is_last_time; }))
+    if (!std::ranges::all_of(all,
+                             [](const ObservedLedger& one) { return one.state->is_last_time; }))
         return std::nullopt;
     std::array<StateId, ledgers_max> states{};
     for (size_t at = 0; at < count_; ++at) states[at] = seen[at].history->now.state;
@@ -106,7 +108,7 @@ Finding Search::check_relayers(const AllSeen& seen) {
 }
 
 Finding Search::visit(const State& state) {
-    const AllSeen seen = look_at(state);
+    const ObservedLedgers seen = look_at(state);
     if (Finding finding = rules_.check_state(std::span(seen).first(count_))) return finding;
     const AllStatements published = statements_in(seen);
     for (size_t at = 0; at < count_; ++at) {

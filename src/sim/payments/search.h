@@ -13,7 +13,7 @@ namespace holdfast::sim::payments {
 class Search {
   public:
     /// `setting` must outlive the search.
-    explicit Search(const Setting& setting);
+    explicit Search(const ScenarioSetup& setting);
 
     /// Ends at the first broken rule, or when it knows more than `states_max` states.
     Exploration run(uint64_t states_max);
@@ -22,24 +22,24 @@ class Search {
 
   private:
     using State = std::array<HistoryId, ledgers_max>;
-    using AllSeen = std::array<Seen, ledgers_max>;
+    using ObservedLedgers = std::array<ObservedLedger, ledgers_max>;
     /// A step of an honest relayer.
     struct Step {
         size_t ledger = 0;
         size_t input = 0;
     };
 
-    [[nodiscard]] AllSeen look_at(const State& state) const;
-    [[nodiscard]] AllStatements statements_in(const AllSeen& seen) const;
+    [[nodiscard]] ObservedLedgers look_at(const State& state) const;
+    [[nodiscard]] AllStatements statements_in(const ObservedLedgers& seen) const;
     Finding visit(const State& state);
-    Finding check_relayers(const AllSeen& seen);
-    const std::vector<Step>& honest_steps(const AllSeen& seen, size_t bundle);
+    Finding check_relayers(const ObservedLedgers& seen);
+    const std::vector<Step>& honest_steps(const ObservedLedgers& seen, size_t bundle);
     std::string describe(size_t ledger, HistoryId from, const Histories::Edge& edge);
     /// From the start to the state that is being visited.
     std::vector<std::string> schedule();
     Exploration result(Finding finding);
 
-    const Setting& setting_;
+    const ScenarioSetup& setting_;
     size_t count_;  ///< of ledgers
     PaymentRules rules_;
     Proofs proofs_;

@@ -24,7 +24,7 @@ Address receiver(size_t bundle, size_t move) {
     return address;
 }
 
-chain::Genesis genesis_of(const Setting& setting, size_t ledger) {
+chain::Genesis genesis_of(const ScenarioSetup& setting, size_t ledger) {
     chain::Genesis genesis;
     genesis.chain_id = first_chain_id + ledger;
     genesis.timestamp = genesis_s;
@@ -49,7 +49,7 @@ void call(LedgerImage& image, uint64_t caller, const Bytes& data) {
 }
 
 /// An undisturbed payment from the ledger where the money began, until both have forgotten it.
-void send_abroad(Setting& setting, const Funds& funds) {
+void send_abroad(ScenarioSetup& setting, const Funds& funds) {
     LedgerImage& home = setting.starts[funds.money];
     LedgerImage& abroad = setting.starts[funds.ledger];
     const Hash32& there = setting.ledgers[funds.ledger];
@@ -72,8 +72,8 @@ void send_abroad(Setting& setting, const Funds& funds) {
     }
 }
 
-chain::Bundle bundle_of(const Setting& setting, size_t number) {
-    const Deal& deal = setting.scenario.deals[number];
+chain::Bundle bundle_of(const ScenarioSetup& setting, size_t number) {
+    const BundleSpec& deal = setting.scenario.deals[number];
     chain::Bundle bundle{.deadline = first_deadline_s + deal.later_s, .salt = number};
     for (const Payment& payment : deal.payments) {
         const Funds& funds = setting.scenario.funds[payment.funds];
@@ -89,7 +89,8 @@ chain::Bundle bundle_of(const Setting& setting, size_t number) {
 
 }  // namespace
 
-Setting::Setting(Scenario given, chain::RuleSet set) : scenario(std::move(given)), rules(set) {
+ScenarioSetup::ScenarioSetup(Scenario given, chain::RuleSet set)
+    : scenario(std::move(given)), rules(set) {
     std::vector<Bytes> encodings;
     for (size_t at = 0; at < scenario.ledgers; ++at) {
         const chain::Genesis genesis = genesis_of(*this, at);
@@ -112,21 +113,21 @@ Setting::Setting(Scenario given, chain::RuleSet set) : scenario(std::move(given)
     for (LedgerImage& image : starts) image = image.at_time(first_deadline_s - 1);
 }
 
-size_t Setting::number_of(const Hash32& ledger) const {
+size_t ScenarioSetup::number_of(const Hash32& ledger) const {
     return static_cast<size_t>(std::ranges::find(ledgers, ledger) - ledgers.begin());
 }
 
-bool Setting::takes_part(size_t ledger, size_t bundle) const {
+bool ScenarioSetup::takes_part(size_t ledger, size_t bundle) const {
     return takes_from(ledger, bundle) ||
            std::ranges::count(bundles[bundle].moves, ledgers[ledger], &chain::Move::to_ledger) > 0;
 }
 
-bool Setting::takes_from(size_t ledger, size_t bundle) const {
+bool ScenarioSetup::takes_from(size_t ledger, size_t bundle) const {
     return std::ranges::count(bundles[bundle].moves, ledgers[ledger], &chain::Move::from_ledger) >
            0;
 }
 
-std::vector<uint64_t> Setting::times(size_t ledger) const {
+std::vector<uint64_t> ScenarioSetup::times(size_t ledger) const {
     std::set<uint64_t> all{starts[ledger].time_s()};
     for (size_t bundle = 0; bundle < bundles.size(); ++bundle) {
         if (!takes_part(ledger, bundle)) continue;
@@ -137,8 +138,8 @@ std::vector<uint64_t> Setting::times(size_t ledger) const {
     return {all.begin(), all.end()};
 }
 
-U256 Setting::holding(const LedgerImage& image, size_t ledger, size_t money,
-                      const Address& owner) const {
+U256 ScenarioSetup::holding(const LedgerImage& image, size_t ledger, size_t money,
+                            const Address& owner) const {
     return money == money_on(ledger) ? image.balance(owner)
                                      : image.slot(ledger::token_slot(ledgers[money], owner));
 }

@@ -14,8 +14,8 @@ inline char letter_of(size_t ledger) {
     return static_cast<char>('A' + ledger);
 }
 
-struct Setting {
-    Setting(Scenario given, chain::RuleSet set);
+struct ScenarioSetup {
+    ScenarioSetup(Scenario given, chain::RuleSet set);
 
     /// The ledger that the own money of this one began on.
     [[nodiscard]] size_t money_on(size_t ledger) const {

@@ -23,7 +23,7 @@ class Node;
 namespace holdfast::sim {
 
 /// Why a boot (from one start of a node to its end) ended.
-enum class Death : uint8_t { killed, power_lost, disk_failed };
+enum class CrashCause : uint8_t { killed, power_lost, disk_failed };
 
 /// A node as seen from outside. Pointers are null while it is down.
 struct NodeView {
@@ -40,9 +40,9 @@ struct NodeView {
 };
 
 /// What checkers may ask at any time.
-class Stage {
+class RunView {
   public:
-    virtual ~Stage() = default;
+    virtual ~RunView() = default;
     [[nodiscard]] virtual const Plan& plan() const = 0;
     [[nodiscard]] virtual const chain::Genesis& genesis() const = 0;
     [[nodiscard]] virtual Duration now() const = 0;  ///< simulated, since the start
@@ -83,7 +83,7 @@ class Checker {
                           consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) {}
     /// The boot that has just begun was restored from records that are not all durable.
     virtual void on_unsynced_start(NodeId /*node*/) {}
-    virtual void on_end(NodeId /*node*/, Death /*why*/) {}
+    virtual void on_end(NodeId /*node*/, CrashCause /*why*/) {}
     /// The node's journal was wiped, lost or damaged.
     virtual void on_journal_lost(NodeId /*node*/) {}
     /// Before and after every step of an engine. `effects` are those that this step appended.

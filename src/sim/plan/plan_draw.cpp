@@ -479,8 +479,8 @@ Result<Plan> draw_plan(const PlanOptions& options) {
     }
     if (plan.is_private_ledger() || std::ranges::none_of(mask, std::identity())) return plan;
     const auto has = [&](Class one) { return profile->drawn || mask[one]; };
-    const Allowed allowed{has(network), mask[crash], has(disk),
-                          mask[damage], has(clock),  mask[membership]};
+    const AllowedFaults allowed{has(network), mask[crash], has(disk),
+                                mask[damage], has(clock),  mask[membership]};
     draw_habits(plan, allowed);
     draw_ambushes(plan, allowed);
     return plan;

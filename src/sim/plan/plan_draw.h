@@ -39,14 +39,14 @@ void fit_to_pow(Plan& plan);
 void hasten_pow(Plan& plan);
 
 /// The classes of faults that ambushes and habits may use.
-struct Allowed {
+struct AllowedFaults {
     bool network = false, crash = false, disk = false, damage = false, clock = false,
          membership = false;
 };
 /// Chains of faults, each aimed at a moment that the one before has brought about.
-void draw_ambushes(Plan& plan, const Allowed& allowed);
+void draw_ambushes(Plan& plan, const AllowedFaults& allowed);
 /// Small portions, old clocks, shared operators, more lies, and things that happen a second time.
-void draw_habits(Plan& plan, const Allowed& allowed);
+void draw_habits(Plan& plan, const AllowedFaults& allowed);
 /// For a ledger that others depend on: its clocks show their time, and its pools take their calls.
 void fit_to_company(Plan& plan);
 

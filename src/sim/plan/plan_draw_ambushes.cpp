@@ -115,7 +115,7 @@ std::vector<Pattern> member_patterns(NodeId one, NodeId spare) {
 }
 
 // With proof of work, the network must be whole at certain times, which no ambush knows.
-bool is_allowed(const Plan& plan, const Allowed& allowed, FaultKind kind) {
+bool is_allowed(const Plan& plan, const AllowedFaults& allowed, FaultKind kind) {
     constexpr uint64_t first_rules_with_keys = 4;
     if (kind <= FaultKind::replay) return allowed.network && !plan.is_pow();
     if (kind == FaultKind::stall) return allowed.disk;
@@ -147,7 +147,7 @@ Fault drawn_blow(const Blow& blow, Random& random) {
 
 }  // namespace
 
-void draw_ambushes(Plan& plan, const Allowed& allowed) {
+void draw_ambushes(Plan& plan, const AllowedFaults& allowed) {
     constexpr uint64_t per_minute_max = 16;
     Random some = draw(plan.seed, "ambushes");
     // Miners that have paused return so fast that no node may be delayed.

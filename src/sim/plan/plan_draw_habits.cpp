@@ -51,7 +51,7 @@ void draw_leaps(Plan& plan) {
 
 }  // namespace
 
-void draw_habits(Plan& plan, const Allowed& allowed) {
+void draw_habits(Plan& plan, const AllowedFaults& allowed) {
     draw_portions(plan);
     draw_age(plan);
     if (allowed.clock) draw_leaps(plan);

@@ -26,7 +26,7 @@ class EventLogger final : public Checker {
     }
     void on_send(NodeId from, NodeId to, ByteView message) override {
         if (!timeline_.is_full() && has_dishonest())
-            event_log_.stories.observe_message(run_, from, to, message);
+            event_log_.equivocations.observe_message(run_, from, to, message);
     }
     void on_lie(NodeId from, NodeId to, ByteView message) override { on_send(from, to, message); }
     void on_block(NodeId node, const ledger::Executed& executed) override;
@@ -177,7 +177,7 @@ class Unrecorded final : public Checker {
 
 }  // namespace
 
-std::unique_ptr<Checker> make_event_logger(const Stage& stage, EventLog& event_log) {
+std::unique_ptr<Checker> make_event_logger(const RunView& stage, EventLog& event_log) {
     if (stage.plan().is_private_ledger()) return std::make_unique<Unrecorded>();
     return std::make_unique<EventLogger>(dynamic_cast<const Run&>(stage), event_log);
 }

@@ -20,10 +20,10 @@ struct EventLog {
         std::optional<bool> is_found;  ///< at the end; empty if no node could be asked
     };
     Timeline timeline;
-    Stories stories = {};
+    Equivocations equivocations = {};
     std::vector<Transfer> transfers = {};
 };
 
-std::unique_ptr<Checker> make_event_logger(const Stage& stage, EventLog& event_log);
+std::unique_ptr<Checker> make_event_logger(const RunView& stage, EventLog& event_log);
 
 }  // namespace holdfast::sim

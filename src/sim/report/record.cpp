@@ -66,7 +66,7 @@ std::string whole_record(const Plan& plan, const Outcome& outcome, const Recorde
             timeline.fact({}, "dishonest", fmt::format(R"("member":{})", id));
     add_faults(recorder, timeline);
     add_load(event_log.transfers, timeline);
-    event_log.stories.write(timeline);
+    event_log.equivocations.write(timeline);
     for (const Violation& it : outcome.violations)
         timeline.fact(
             it.at, "violated",
@@ -91,7 +91,9 @@ Runner recording(Runner run, RecordOptions options) {
             options.save(
                 whole_record(plan, outcome, *observed.recorder, event_log, options.command));
         };
-        observed.onlooker = [&](const Stage& stage) { return make_event_logger(stage, event_log); };
+        observed.onlooker = [&](const RunView& stage) {
+            return make_event_logger(stage, event_log);
+        };
         observed.last_outcome = [&](const Outcome& outcome) {
             save(outcome);
             if (given.last_outcome) given.last_outcome(outcome);

@@ -15,11 +15,12 @@ std::string story_of(const chain::Statement& vote) {
 
 }  // namespace
 
-void Stories::Round::note(Duration at, std::string_view name, const std::string& keys) {
+void Equivocations::Round::note(Duration at, std::string_view name, const std::string& keys) {
     if (known.insert(keys).second) facts.push_back({at, name, keys});
 }
 
-void Stories::observe_message(const Stage& stage, NodeId from, NodeId to, ByteView message) {
+void Equivocations::observe_message(const RunView& stage, NodeId from, NodeId to,
+                                    ByteView message) {
     const auto outer = node::decode_message(message);
     const auto* inner = outer ? std::get_if<node::EngineMessage>(&*outer) : nullptr;
     if (inner == nullptr) return;
@@ -31,7 +32,7 @@ void Stories::observe_message(const Stage& stage, NodeId from, NodeId to, ByteVi
         const bft::Candidate& proposed_candidate = propose->candidate;
         Round& round = rounds_[proposed_candidate.proposal.place];
         if (round.is_decided) return;
-        round.stories.insert(proposed_candidate.digest);
+        round.equivocations.insert(proposed_candidate.digest);
         round.note(
             stage.now(), "story",
             fmt::format(R"("member":{},"to":{},"height":{},"hash":{})", from, to,
@@ -47,7 +48,7 @@ void Stories::observe_message(const Stage& stage, NodeId from, NodeId to, ByteVi
     }
 }
 
-void Stories::decide(Duration now, const bft::Certificate& certificate) {
+void Equivocations::decide(Duration now, const bft::Certificate& certificate) {
     const auto round = rounds_.find(bft::place_of(certificate.statement));
     if (round == rounds_.end() || std::exchange(round->second.is_decided, true)) return;
     std::string signers;
@@ -58,9 +59,9 @@ void Stories::decide(Duration now, const bft::Certificate& certificate) {
         fmt::format(R"("hash":{},"members":[{}])", story_of(certificate.statement), signers));
 }
 
-void Stories::write(Timeline& timeline) const {
+void Equivocations::write(Timeline& timeline) const {
     for (const auto& [place, round] : rounds_) {
-        if (round.stories.size() < 2) continue;
+        if (round.equivocations.size() < 2) continue;
         for (const Fact& fact : round.facts)
             timeline.fact(fact.at, fact.name,
                           fmt::format(R"("round":"{}.{}",{})", place.epoch, place.view, fact.keys));

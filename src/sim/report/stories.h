@@ -11,10 +11,10 @@
 
 namespace holdfast::sim {
 
-class Stories {
+class Equivocations {
   public:
     /// A message of any node, as node/shared/messages.h encodes it.
-    void observe_message(const Stage& stage, NodeId from, NodeId to, ByteView message);
+    void observe_message(const RunView& stage, NodeId from, NodeId to, ByteView message);
     void write(Timeline& timeline) const;
 
   private:
@@ -24,7 +24,7 @@ class Stories {
         std::string keys;
     };
     struct Round {
-        std::set<Hash32> stories;
+        std::set<Hash32> equivocations;
         std::set<std::string> known;  ///< messages are repeated, and go to several members
         std::vector<Fact> facts;
         bool is_decided = false;

@@ -54,7 +54,8 @@ void Run::on_coverage_point(std::string_view point) {
     if (!keeps_its_target(fault)) fault.node = machine->id();
     const bool is_done = ends_within(fault.kind) && fault.wait == Duration{};
     if (is_done)
-        machine->die_within(fault.amount, loses_power(fault) ? Death::power_lost : Death::killed);
+        machine->die_within(fault.amount,
+                            loses_power(fault) ? CrashCause::power_lost : CrashCause::killed);
     const Duration wait = fault.wait;
     later(wait, [this, is_done, fault = std::move(fault)]() mutable {
         if (is_done) {
@@ -87,7 +88,7 @@ void Run::carry_out(Fault fault) {
 
 void Run::continue_ambush(const Fault& struck) {
     if (struck.ambush == 0) return;
-    Ambush& ambush = ambushes_.at(struck.ambush);
+    TriggeredFaults& ambush = ambushes_.at(struck.ambush);
     if (struck.node != NodeId{}) ambush.victim = struck.node;
     if (++ambush.struck == 3) HF_SOMETIMES("sim.third_fault_of_an_ambush");
     ambush.left.pop_front();

@@ -122,9 +122,10 @@ class Calendar final : public Checker {
 
 TEST(Habits, ClocksStartLateAndLeap) {
     std::set<uint64_t> days;
-    const Outcome outcome = run_plan(
-        busy("age-ms 4294966296\nlasts 4s\n2s leap by 864000s\n"),
-        {.onlooker = [&days](const Stage& /*stage*/) { return std::make_unique<Calendar>(days); }});
+    const Outcome outcome = run_plan(busy("age-ms 4294966296\nlasts 4s\n2s leap by 864000s\n"),
+                                     {.onlooker = [&days](const RunView& /*stage*/) {
+                                         return std::make_unique<Calendar>(days);
+                                     }});
     EXPECT_EQ(outcome.verdict, Verdict::held);
     EXPECT_EQ(days, (std::set<uint64_t>{49, 59}));
 }

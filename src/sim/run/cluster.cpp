@@ -142,7 +142,7 @@ void Cluster::start_later(NodeId node) {
 
 void Cluster::kill_one() {
     const NodeId node = members_[random_.below(members_.size())];
-    machines_.at(node)->die(random_.chance(1, 2) ? Death::killed : Death::power_lost);
+    machines_.at(node)->die(random_.chance(1, 2) ? CrashCause::killed : CrashCause::power_lost);
     start_later(node);
 }
 
@@ -152,7 +152,7 @@ void Cluster::back_up() {
 
 void Cluster::restart_from_backup() {
     CHECK(backup_ != nullptr, "sim: there is a backup to restart from");
-    for (const NodeId id : members_) machines_.at(id)->die(Death::killed);
+    for (const NodeId id : members_) machines_.at(id)->die(CrashCause::killed);
     sent_.clear();
     for (const NodeId id : members_) {
         Machine& machine = *machines_.at(id);
@@ -206,7 +206,7 @@ void Cluster::lose_quorum() {
     const std::vector<NodeId> lost(left.begin() + kept, left.end());
     left.resize(static_cast<size_t>(kept));
     for (const NodeId id : members_)
-        machines_.at(id)->die(random_.chance(1, 2) ? Death::killed : Death::power_lost);
+        machines_.at(id)->die(random_.chance(1, 2) ? CrashCause::killed : CrashCause::power_lost);
     if (const Status done = recover(left, lost); !done)
         return watch_.violation("recovery", "no way to recover: " + describe(done.error()));
     for (const NodeId id : members_) start_later(id);

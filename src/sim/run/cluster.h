@@ -12,7 +12,7 @@
 
 namespace holdfast::sim {
 
-class Cluster final : public Stage {
+class Cluster final : public RunView {
   public:
     Cluster(const Plan& plan, chain::Genesis genesis, Schedule& schedule);
     Cluster(const Cluster&) = delete;
@@ -60,7 +60,7 @@ class Cluster final : public Stage {
     [[nodiscard]] std::vector<crypto::RecoverableSignature> approvals(std::string_view text) const;
     void step_clocks(std::chrono::milliseconds ahead);
 
-    [[nodiscard]] Watch& watch() { return watch_; }
+    [[nodiscard]] ObserverList& watch() { return watch_; }
     [[nodiscard]] bool is_broken() const { return !watch_.violations().empty(); }
 
     // Stage
@@ -83,7 +83,7 @@ class Cluster final : public Stage {
     Random random_;
     Schedule& schedule_;
     Network network_;
-    Watch watch_;
+    ObserverList watch_;
     RunContext context_;
     std::map<NodeId, std::unique_ptr<Machine>> machines_;
     std::vector<NodeId> members_;  ///< without those that are gone

@@ -17,7 +17,7 @@ struct Cost {
 
 class Accountant final : public Checker {
   public:
-    Accountant(const Stage& stage, Cost& cost) : stage_(stage), cost_(cost) {}
+    Accountant(const RunView& stage, Cost& cost) : stage_(stage), cost_(cost) {}
     [[nodiscard]] std::string_view name() const override { return "accountant"; }
 
     void after_event() override {
@@ -37,7 +37,7 @@ class Accountant final : public Checker {
         }
         return sum;
     }
-    const Stage& stage_;
+    const RunView& stage_;
     Cost& cost_;
     std::optional<Cost> before_;
 };
@@ -52,7 +52,7 @@ double checked_for_a_block(uint64_t nodes, uint64_t calls) {
                                    .account = i % plan.accounts,
                                    .node = NodeId(1 + i % nodes)});
     Cost cost;
-    const Outcome outcome = run_plan(plan, {.onlooker = [&](const Stage& stage) {
+    const Outcome outcome = run_plan(plan, {.onlooker = [&](const RunView& stage) {
                                          return std::make_unique<Accountant>(stage, cost);
                                      }});
     EXPECT_EQ(outcome.verdict, Verdict::held);

@@ -34,13 +34,13 @@ void Run::handle_next() {
     action();
 }
 
-Course Run::course() {
+RunScript Run::course() {
     set_the_stage();
     play(plan_.duration, {});
-    co_await Course::Wait{};
+    co_await RunScript::Wait{};
     if (options_.outside != nullptr) {
         play(Duration::max(), [this] { return options_.outside->may_heal(); });
-        co_await Course::Wait{};
+        co_await RunScript::Wait{};
     }
     is_healed_ = true;
     unrecoverable_ = is_committee_broken_ || is_third_dishonest(plan_);
@@ -52,14 +52,14 @@ Course Run::course() {
         heal(core_);
         if (everybody && can_old_programs_arrive()) {
             play(schedule_.now() + time_to_settle, [this] { return old_programs_arrived(); });
-            co_await Course::Wait{};
+            co_await RunScript::Wait{};
             if (!is_done_)
                 watch_.violation(
                     "liveness", "an old program does not get as far as its rules go: " + picture());
             if (!watch_.violations().empty()) co_return;
         }
         demand_progress();
-        co_await Course::Wait{};
+        co_await RunScript::Wait{};
         unrecoverable_ = is_committee_broken_;
         if (unrecoverable_ || !watch_.violations().empty()) co_return;
         if (!is_done_ && !judge_standstill(everybody)) co_return;
@@ -70,10 +70,10 @@ Course Run::course() {
         play(Duration::max(), [this] {
             return std::ranges::all_of(ends_, [](const auto& is_over) { return is_over(); });
         });
-        co_await Course::Wait{};
+        co_await RunScript::Wait{};
         is_outlasting_ = false;
         demand_progress();
-        co_await Course::Wait{};
+        co_await RunScript::Wait{};
         if (is_committee_broken_ || !watch_.violations().empty()) co_return;
         if (!is_done_ && !judge_standstill(true)) co_return;
     }
@@ -118,7 +118,7 @@ void Run::upgrade(Machine& machine) {
     if (machine.has_parted())
         misread_ = std::max(misread_, ledger::reader_at_head(machine.store_disk()).head());
     killing_ = true;
-    machine.die(Death::killed);
+    machine.die(CrashCause::killed);
     killing_ = false;
     machine.upgrade();
     if (was_up) machine.start();

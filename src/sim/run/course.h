@@ -7,23 +7,23 @@
 
 namespace holdfast::sim {
 
-class Course {
+class RunScript {
   public:
     using Wait = std::suspend_always;
     struct promise_type {  // NOLINT(readability-identifier-naming): the language's name
-        Course get_return_object() { return Course(Handle::from_promise(*this)); }
+        RunScript get_return_object() { return RunScript(Handle::from_promise(*this)); }
         Wait initial_suspend() noexcept { return {}; }
         Wait final_suspend() noexcept { return {}; }
         void return_void() {}
         void unhandled_exception() { std::terminate(); }
     };
 
-    ~Course() {
+    ~RunScript() {
         if (handle_) handle_.destroy();
     }
-    Course(Course&& other) noexcept : handle_(std::exchange(other.handle_, {})) {}
-    Course(const Course&) = delete;
-    Course& operator=(const Course&) = delete;
+    RunScript(RunScript&& other) noexcept : handle_(std::exchange(other.handle_, {})) {}
+    RunScript(const RunScript&) = delete;
+    RunScript& operator=(const RunScript&) = delete;
 
     /// Continues to the next wait; false once nothing is left to do.
     bool resume() {
@@ -33,7 +33,7 @@ class Course {
 
   private:
     using Handle = std::coroutine_handle<promise_type>;
-    explicit Course(Handle handle) : handle_(handle) {}
+    explicit RunScript(Handle handle) : handle_(handle) {}
 
     Handle handle_;
 };

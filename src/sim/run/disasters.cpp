@@ -317,7 +317,7 @@ Outcome Disasters::outcome() {
     sum.events = events_;
     sum.transfers_acknowledged = books_->money.committed();
     for (const auto& ledger : ledgers_) {
-        const Watch& watch = ledger->watch();
+        const ObserverList& watch = ledger->watch();
         for (Violation violation : watch.violations()) {
             violation.what = fmt::format("{}: {}", ledger->plan().engine, violation.what);
             sum.violations.push_back(std::move(violation));

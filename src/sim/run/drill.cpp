@@ -34,7 +34,7 @@ Plan plan_of(const std::string& engine, uint64_t seed) {
     return plan;
 }
 
-class Drill final : public Stage {
+class Drill final : public RunView {
   public:
     explicit Drill(const Plan& plan)
         : plan_(plan),
@@ -108,7 +108,7 @@ class Drill final : public Stage {
     Random random_;
     Schedule schedule_;
     Network network_;
-    Watch watch_;
+    ObserverList watch_;
     RunContext context_;
     Deliveries* deliveries_ = nullptr;
     std::map<NodeId, std::unique_ptr<Machine>> machines_;
@@ -232,7 +232,7 @@ void Drill::come_back(NodeId id) {
 
 // Its disk is new, with a very old backup: here, from genesis.
 void Drill::restore_old_backup(NodeId id) {
-    if (machine(id).up()) machine(id).die(Death::killed);
+    if (machine(id).up()) machine(id).die(CrashCause::killed);
     machine(id).lose_journal(true);
     log_step("node {} comes back from an old backup", id);
 }
@@ -271,7 +271,7 @@ std::vector<NodeId> Drill::find_worst_instant() {
     shuffle(order);
     if (const auto it = std::ranges::find(order, deliveries_->first); it != order.end()) {
         std::rotate(it, it + 1, order.end());
-        machine(order.back()).die(Death::power_lost);
+        machine(order.back()).die(CrashCause::power_lost);
     }
     return order;
 }
@@ -301,11 +301,11 @@ void Drill::lose_a_quorum() {
     size_t queried = random_.chance(1, 2) ? left : random_.between(1, left);
     for (size_t i = queried; i < left; ++i) {
         if (!is_sudden) play(std::chrono::milliseconds(random_.below(1000)));
-        machine(remaining[i]).die(Death::killed);
+        machine(remaining[i]).die(CrashCause::killed);
     }
     for (const NodeId id : lost) {
         if (!is_sudden && random_.chance(1, 2)) play(std::chrono::milliseconds(random_.below(150)));
-        machine(id).die(random_.chance(1, 2) ? Death::killed : Death::power_lost);
+        machine(id).die(random_.chance(1, 2) ? CrashCause::killed : CrashCause::power_lost);
     }
     log_step("of {} members {} are gone, {} away", order.size(), lost.size(), left - queried);
     play(std::chrono::milliseconds(random_.between(1, 4000)));
@@ -313,7 +313,7 @@ void Drill::lose_a_quorum() {
     std::vector<NodeId> consulted(remaining.begin(),
                                   remaining.begin() + static_cast<ptrdiff_t>(queried));
     for (const NodeId id : consulted)
-        machine(id).die(random_.chance(3, 4) ? Death::killed : Death::power_lost);
+        machine(id).die(random_.chance(3, 4) ? CrashCause::killed : CrashCause::power_lost);
     for (const auto& [id, store] : std::exchange(stores_before_, {}))
         if (std::ranges::count(consulted, id) != 0) machine(id).store_disk().restore(store);
     note_what_is_left(consulted);

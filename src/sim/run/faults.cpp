@@ -45,7 +45,7 @@ std::string Run::strike(const Fault& fault) {
     }
     if (kind == FaultKind::power_all) {
         for (const auto& [id, machine] : machines_)
-            kill(*machine, Death::power_lost, fault.duration);
+            kill(*machine, CrashCause::power_lost, fault.duration);
         return {};
     }
     if (kind == FaultKind::hash_rate) {
@@ -137,13 +137,13 @@ std::string Run::restore(const Fault& fault) {
     const auto backups = std::exchange(backups_, {});
     if (backups.empty()) return "there is no backup";
     for (Machine* machine : restored) {
-        kill(*machine, Death::killed, fault.duration);
+        kill(*machine, CrashCause::killed, fault.duration);
         machine->store_disk().restore(backups.at(machine->id()));
     }
     return {};
 }
 
-void Run::kill(Machine& machine, Death why, Duration down) {
+void Run::kill(Machine& machine, CrashCause why, Duration down) {
     if (!machine.up()) return;
     killing_ = true;
     machine.die(why);
@@ -170,7 +170,7 @@ std::string Run::strike_process(const Fault& fault, Machine& machine) {
     }
     const bool within = ends_within(fault.kind);
     if (!machine.up() && !within) return "it is down";
-    const Death death = loses_power(fault) ? Death::power_lost : Death::killed;
+    const CrashCause death = loses_power(fault) ? CrashCause::power_lost : CrashCause::killed;
     if (fault.kind == FaultKind::pause) {
         machine.pause();
         later(fault.duration, [&machine] { machine.resume(); });
@@ -200,7 +200,7 @@ std::string Run::strike_disk(const Fault& fault, Machine& machine) {
     }
     if (plan_.lies(fault.node)) return "it lies, which is worse";
     if (plan_.is_private_ledger()) {  // all of it is on another ledger
-        kill(machine, Death::killed, fault.duration);
+        kill(machine, CrashCause::killed, fault.duration);
         if (!machine.up()) machine.lose_journal(true);
         return {};
     }
@@ -218,7 +218,7 @@ std::string Run::strike_disk(const Fault& fault, Machine& machine) {
         if (!harmed) return "nothing is there to be harmed";
         machine.note_harm();
     } else {
-        kill(machine, Death::killed, fault.duration);
+        kill(machine, CrashCause::killed, fault.duration);
         machine.lose_journal(fault.kind == FaultKind::wipe);
     }
     atlas_->damaged(fault.node);
@@ -246,7 +246,7 @@ bool Run::are_pieces_spare(NodeId without) const {
         if (id != without && newest->node()->members().find(id) != nullptr)
             others.push_back(view(id));
     }
-    return lost_range(others, all, Counted::their_own_pieces).empty();
+    return lost_range(others, all, PiecesCounted::their_own_pieces).empty();
 }
 
 /// Whether a member stays that can take over the pieces of this one.

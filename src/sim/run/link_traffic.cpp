@@ -147,7 +147,7 @@ void LinkTraffic::begin(size_t at) {
                       .payers = std::move(payers)});
 }
 
-void LinkTraffic::begin_again(const Begun& one) {
+void LinkTraffic::begin_again(const StartedBundle& one) {
     const size_t decides = one.payers.front().first;
     if (chains_.all[decides].forgotten().contains(one.name))
         HF_SOMETIMES("links.forgotten_bundle_begun_again");
@@ -166,7 +166,7 @@ void LinkTraffic::interfere(uint64_t relayer) {
           [this, relayer] { interfere(relayer); });
 }
 
-void LinkTraffic::bring(uint64_t relayer, const Begun& one) {
+void LinkTraffic::bring(uint64_t relayer, const StartedBundle& one) {
     View view;
     std::map<Hash32, ledger::BundlePart> parts;
     for (size_t at = 0; at < runs_.size(); ++at) {
@@ -203,8 +203,8 @@ void LinkTraffic::repeat_call() {
     send(at, relayer_number(random_.between(1, relayers - 1)), call);
 }
 
-void LinkTraffic::take_step(uint64_t relayer, const Begun& one, const ledger::LinkStep& step,
-                            const View& view) {
+void LinkTraffic::take_step(uint64_t relayer, const StartedBundle& one,
+                            const ledger::LinkStep& step, const View& view) {
     constexpr uint64_t deadlines_max = 10;
     const size_t at = place_of(step.at);
     const uint64_t caller = relayer_number(relayer);
@@ -241,7 +241,7 @@ const chain::StorageProof& LinkTraffic::another_statement(const Observation& obs
     return fit.empty() ? observation.statement : fit[random_.below(fit.size())]->statement;
 }
 
-void LinkTraffic::invent_step(uint64_t relayer, const Begun& one) {
+void LinkTraffic::invent_step(uint64_t relayer, const StartedBundle& one) {
     const auto others = one.bundle.participants();
     if (others.empty() || observations_.empty()) return;
     const Hash32& other = others[random_.below(others.size())];
@@ -263,7 +263,7 @@ void LinkTraffic::invent_step(uint64_t relayer, const Begun& one) {
          ledger::encode_step(step, one.bundle, fit[random_.below(fit.size())]->statement));
 }
 
-void LinkTraffic::cancel(const Begun& one) {
+void LinkTraffic::cancel(const StartedBundle& one) {
     const chain::Move& move = one.bundle.moves[random_.below(one.bundle.moves.size())];
     if (random_.chance(1, 2))
         return send(place_of(random_.chance(1, 2) ? move.from_ledger : move.to_ledger),
@@ -275,7 +275,7 @@ void LinkTraffic::cancel(const Begun& one) {
                                                               : ledger::encode_refuse(one.bundle));
 }
 
-void LinkTraffic::forget(const Begun& one) {
+void LinkTraffic::forget(const StartedBundle& one) {
     for (const Hash32& ledger : one.bundle.participants())
         if (ledger != one.bundle.coordinator())
             send(place_of(ledger), relayer_number(1), ledger::encode_forget(one.bundle));
@@ -288,7 +288,7 @@ void LinkTraffic::end_when_all_is_done() {
         honest_.stop_faults();
         if (!well_since_) well_since_ = now_;
         Duration last = *well_since_;
-        for (const Begun& one : begun_)
+        for (const StartedBundle& one : begun_)
             last = std::max(last, Duration(std::chrono::seconds(
                                       std::max(one.bundle.deadline, sim_begins_s) - sim_begins_s)));
         is_over_ = chains_.are_at_rest() || now_ > last + (slowness_ == 1 ? 1 : 3) * time_to_rest;

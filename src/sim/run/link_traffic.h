@@ -22,7 +22,7 @@ class LinkTraffic {
     [[nodiscard]] bool is_over() const { return is_over_ || chains_.is_one_lost; }
 
   private:
-    struct Begun {
+    struct StartedBundle {
         chain::Bundle bundle;
         Hash32 name;
         Duration timeout{};  ///< from its beginning to its deadline
@@ -42,16 +42,16 @@ class LinkTraffic {
     void begin_bundles(size_t at);
     void begin(size_t at);
     /// Its payers ask for the same bundle again, perhaps after its end or its deadline.
-    void begin_again(const Begun& one);
+    void begin_again(const StartedBundle& one);
     void interfere(uint64_t relayer);
-    void bring(uint64_t relayer, const Begun& one);
-    void take_step(uint64_t relayer, const Begun& one, const ledger::LinkStep& step,
+    void bring(uint64_t relayer, const StartedBundle& one);
+    void take_step(uint64_t relayer, const StartedBundle& one, const ledger::LinkStep& step,
                    const View& view);
     /// A step that is not due, with any statement about the bundle, of any ledger.
-    void invent_step(uint64_t relayer, const Begun& one);
+    void invent_step(uint64_t relayer, const StartedBundle& one);
     /// An account changes its mind, or the bundle is to be forgotten too early.
-    void cancel(const Begun& one);
-    void forget(const Begun& one);
+    void cancel(const StartedBundle& one);
+    void forget(const StartedBundle& one);
     void repeat_call();
     [[nodiscard]] const chain::StorageProof& another_statement(const Observation& observation);
     void end_when_all_is_done();
@@ -72,7 +72,7 @@ class LinkTraffic {
     uint64_t slowness_ = 1;
     Relayers honest_;
     Duration now_{};
-    std::vector<Begun> begun_;
+    std::vector<StartedBundle> begun_;
     std::vector<Observation> observations_;
     std::vector<std::pair<size_t, Bytes>> sent_;  ///< calls, and to which ledger; the newest last
     std::optional<Duration> well_since_;

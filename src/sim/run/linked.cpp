@@ -17,8 +17,8 @@
 namespace holdfast::sim {
 namespace {
 
-BundleEnds ends_of(const LinkedChains& chains) {
-    BundleEnds ends;
+BundleOutcomes ends_of(const LinkedChains& chains) {
+    BundleOutcomes ends;
     for (const LinkedChain& ledger : chains.all)
         for (const auto& [name, part] : ledger.model().parts()) {
             if (part.bundle.coordinator() != ledger.id()) continue;
@@ -71,7 +71,7 @@ void add_outcome(Outcome& sum, Outcome one, std::string_view ledger) {
     sum.coverage = std::move(one.coverage);  // those of all
 }
 
-Outcome link_and_run(std::vector<Run*> runs, BundleEnds* ends) {
+Outcome link_and_run(std::vector<Run*> runs, BundleOutcomes* ends) {
     std::vector<const chain::Genesis*> geneses(runs.size());
     std::ranges::transform(runs, geneses.begin(), [](const Run* run) { return &run->genesis(); });
     const auto chains = std::make_shared<LinkedChains>(geneses);
@@ -119,7 +119,7 @@ Outcome link_and_run(std::vector<Run*> runs, BundleEnds* ends) {
     return sum;
 }
 
-Outcome run_linked(std::span<const Plan> plans, const RunOptions& options, BundleEnds* ends) {
+Outcome run_linked(std::span<const Plan> plans, const RunOptions& options, BundleOutcomes* ends) {
     if (is_disaster_planned(plans)) return run_disasters(plans);
     std::deque<Run> runs;
     std::vector<Run*> all;

@@ -9,7 +9,7 @@
 namespace holdfast::sim {
 
 /// How the bundles of a run ended.
-struct BundleEnds {
+struct BundleOutcomes {
     uint64_t committed = 0, aborted = 0, open = 0;
 };
 
@@ -20,10 +20,10 @@ class Run;
 /// Links these runs, and runs them to their end. Private ledgers among them are on the first one.
 /// One outcome for all of them, with the sums of their numbers. The run ends with the first broken
 /// rule. `ends` may be null.
-Outcome link_and_run(std::vector<Run*> runs, BundleEnds* ends = nullptr);
+Outcome link_and_run(std::vector<Run*> runs, BundleOutcomes* ends = nullptr);
 
 /// The same for plans. It leaves out private ledgers: private/sim adds them.
 Outcome run_linked(std::span<const Plan> plans, const RunOptions& options = {},
-                   BundleEnds* ends = nullptr);
+                   BundleOutcomes* ends = nullptr);
 
 }  // namespace holdfast::sim

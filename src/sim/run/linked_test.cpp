@@ -10,7 +10,7 @@
 namespace holdfast::sim {
 namespace {
 
-Outcome linked(std::string_view profile, uint64_t seed, BundleEnds* ends = nullptr) {
+Outcome linked(std::string_view profile, uint64_t seed, BundleOutcomes* ends = nullptr) {
     const auto plans = draw_linked_plans(
         {.profile = std::string(profile), .seed = seed, .duration = 10s, .load_per_second = 2}, 3);
     EXPECT_TRUE(plans);
@@ -25,10 +25,10 @@ std::string story_of(const Outcome& outcome) {
 }
 
 TEST(Linked, EveryRuleHoldsAndAllComesToRest) {
-    BundleEnds all;
+    BundleOutcomes all;
     constexpr uint64_t with_proof_of_work = 10;  // if it has faults
     for (const std::string_view profile : {"none", "swarm"}) {
-        BundleEnds ends;
+        BundleOutcomes ends;
         const Outcome outcome = linked(profile, with_proof_of_work, &ends);
         EXPECT_EQ(story_of(outcome), "") << profile;
         EXPECT_FALSE(outcome.unrecoverable);

@@ -28,7 +28,7 @@ struct Seen {
 
 class Diary final : public Checker {
   public:
-    Diary(const Stage& stage, Seen& seen) : stage_(stage), seen_(seen) {
+    Diary(const RunView& stage, Seen& seen) : stage_(stage), seen_(seen) {
         seen_.buried.resize(deepest + 1);
     }
     [[nodiscard]] std::string_view name() const override { return "diary"; }
@@ -47,7 +47,7 @@ class Diary final : public Checker {
     }
 
   private:
-    const Stage& stage_;
+    const RunView& stage_;
     Seen& seen_;
 };
 
@@ -62,7 +62,7 @@ Plan peaceful(uint64_t nodes, uint64_t duration_blocks) {
 
 Seen lived(const Plan& plan) {
     Seen seen;
-    const Outcome outcome = run_plan(plan, {.onlooker = [&](const Stage& stage) {
+    const Outcome outcome = run_plan(plan, {.onlooker = [&](const RunView& stage) {
                                          return std::make_unique<Diary>(stage, seen);
                                      }});
     EXPECT_EQ(outcome.verdict, Verdict::held)

@@ -65,7 +65,7 @@ void Run::configure_members(Machine& machine) {
                             source->id()));
     machine.set_bootstrap(std::move(list));
     killing_ = true;
-    machine.die(Death::killed);
+    machine.die(CrashCause::killed);
     killing_ = false;
     machine.start();
 }

@@ -8,9 +8,9 @@
 
 namespace holdfast::sim {
 
-class Outside {
+class ExternalWorld {
   public:
-    virtual ~Outside() = default;
+    virtual ~ExternalWorld() = default;
     /// Adds to the genesis, before anything starts.
     virtual void complete(chain::Genesis& /*genesis*/) {}
     /// Null: that of the engine.

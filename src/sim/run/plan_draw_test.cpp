@@ -55,20 +55,20 @@ class Obituary final : public Checker {
   public:
     explicit Obituary(std::vector<NodeId>& dead) : dead_(dead) {}
     [[nodiscard]] std::string_view name() const override { return "obituary"; }
-    void on_end(NodeId node, Death /*why*/) override { dead_.push_back(node); }
+    void on_end(NodeId node, CrashCause /*why*/) override { dead_.push_back(node); }
 
   private:
     std::vector<NodeId>& dead_;
 };
 
-TEST(Ambush, BefallsWhoeverPassesTheMarkOnce) {
+TEST(TriggeredFaults, BefallsWhoeverPassesTheMarkOnce) {
     Plan plan{.duration = 10s, .segment_bytes = 2000};
     for (uint64_t i = 0; i < 200; ++i)
         plan.operations.push_back({.at = Duration(50ms) * i, .node = NodeId(1 + i % 3)});
     const auto deaths_with = [&plan](std::vector<Fault> faults) {
         plan.faults = std::move(faults);
         std::vector<NodeId> dead;
-        const Outcome outcome = run_plan(plan, {.onlooker = [&dead](const Stage& /*stage*/) {
+        const Outcome outcome = run_plan(plan, {.onlooker = [&dead](const RunView& /*stage*/) {
                                              return std::make_unique<Obituary>(dead);
                                          }});
         EXPECT_EQ(outcome.verdict, Verdict::held);

@@ -60,7 +60,7 @@ TEST_P(Punishment, ALiarLosesItsSeat) {
     plan.jail_epochs = 1000;
     Verdicts verdicts;
     const Outcome outcome = run_plan(
-        plan, {.onlooker = [&](const Stage&) { return std::make_unique<Court>(verdicts); }});
+        plan, {.onlooker = [&](const RunView&) { return std::make_unique<Court>(verdicts); }});
     EXPECT_EQ(outcome.verdict, Verdict::held)
         << (outcome.violations.empty() ? "" : outcome.violations.front().what);
     EXPECT_GE(verdicts.offences, 1U);

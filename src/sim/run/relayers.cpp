@@ -33,7 +33,8 @@ Relayers::Relayers(std::vector<RelayedLedger> ledgers, Schedule& schedule, uint6
 void Relayers::restart(size_t number) {
     const bool is_first = number == 0;
     const std::string own = is_first ? "" : std::to_string(mishaps_.below(ledgers_.size()));
-    all_[number] = std::make_unique<One>(places(), own, is_first ? 0ms : 500ms, mishaps_.next());
+    all_[number] =
+        std::make_unique<RelayerProcess>(places(), own, is_first ? 0ms : 500ms, mishaps_.next());
 }
 
 // A second relayer would hide what the first one leaves undone.

@@ -43,12 +43,12 @@ class Relayers {
 
   private:
     /// One run of a node's relayer and mover, each with its own view of the ledgers.
-    struct One {
+    struct RelayerProcess {
         links::Ledgers relayed, moved;
         links::Relayer relayer;
         links::AccountMover mover;
-        One(const std::vector<links::Ledgers::Connector>& places, const std::string& own,
-            Duration wait, uint64_t seed)
+        RelayerProcess(const std::vector<links::Ledgers::Connector>& places, const std::string& own,
+                       Duration wait, uint64_t seed)
             : relayed(places, own),
               moved(places, own),
               relayer(relayed, wait),
@@ -70,7 +70,7 @@ class Relayers {
     std::vector<RelayedLedger> ledgers_;
     Schedule& schedule_;
     Random random_, mishaps_;
-    std::vector<std::unique_ptr<One>> all_;
+    std::vector<std::unique_ptr<RelayerProcess>> all_;
     std::vector<std::pair<size_t, Bytes>> sent_;  ///< some calls, and to which ledger
     bool is_healed_ = false;
     bool is_stuck_ = false;  ///< in the last round

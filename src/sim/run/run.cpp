@@ -30,14 +30,14 @@ void on_coverage_point(std::string_view point) {
     if (running != nullptr) running->on_coverage_point(point);
 }
 
-chain::Genesis whole_genesis(const Plan& plan, Outside* outside) {
+chain::Genesis whole_genesis(const Plan& plan, ExternalWorld* outside) {
     chain::Genesis genesis = make_genesis(plan);
     if (outside != nullptr) outside->complete(genesis);
     return genesis;
 }
 
 std::unique_ptr<FaultAtlas> make_atlas(const Plan& plan, const chain::Genesis& genesis,
-                                       const Clients::Machines& machines, Outside* outside) {
+                                       const Clients::Machines& machines, ExternalWorld* outside) {
     if (outside != nullptr)
         if (auto atlas = outside->make_atlas(machines)) return atlas;
     if (plan.is_pow()) return make_pow_atlas(plan, machines);
@@ -192,7 +192,7 @@ void Run::keep_misbehaving() {
     for (const auto& [id, set] : twins_)
         for (Machine* machine : {machines_.at(id).get(), &set->machine}) {
             if (machine->up() && machine->engine()->status().role == "abstaining")
-                machine->die(Death::killed);
+                machine->die(CrashCause::killed);
             if (!machine->up() && schedule_.now() > now_and_then) machine->start();
         }
     killing_ = false;

@@ -9,7 +9,7 @@
 
 namespace holdfast::sim {
 
-class Run final : public Stage {
+class Run final : public RunView {
   public:
     Run(const Plan& plan, const RunOptions& options);
     ~Run() override;
@@ -65,7 +65,7 @@ class Run final : public Stage {
     void keep_misbehaving();
 
     // course.cpp
-    Course course();
+    RunScript course();
     /// The next wait of the course lasts until `until` is true, a rule is broken, or time is up.
     void play(Duration deadline, std::function<bool()> until);
     [[nodiscard]] bool is_wait_over();
@@ -116,7 +116,7 @@ class Run final : public Stage {
     [[nodiscard]] std::string strike_clock(const Fault& fault, Machine& machine);
     [[nodiscard]] std::string operate(const Fault& fault, Machine& machine);
     void later(Duration after, std::function<void()> action);
-    void kill(Machine& machine, Death why, Duration down);
+    void kill(Machine& machine, CrashCause why, Duration down);
     void on_dying(const Machine& machine);
     void restart_later(NodeId node, Duration after);
 
@@ -125,25 +125,25 @@ class Run final : public Stage {
     chain::Genesis genesis_;
     Schedule schedule_;
     Network network_;
-    Watch watch_;
+    ObserverList watch_;
     RunContext context_;
     std::map<NodeId, std::unique_ptr<Machine>> machines_;
     std::map<NodeId, std::unique_ptr<TwinSet>> twins_;  ///< of dishonest members
     Clients clients_;
     std::unique_ptr<FaultAtlas> atlas_;
-    Course course_;
+    RunScript course_;
     Duration deadline_{};  ///< of the wait that the course is in
     std::function<bool()> until_;
     std::vector<std::function<bool()>> ends_;
     bool is_outlasting_ = false;
     bool is_done_ = false;  ///< the last wait ended before its time
     std::vector<Fault> faults_at_points_;
-    struct Ambush {
+    struct TriggeredFaults {
         std::deque<Fault> left;  ///< the first one lies in wait
         NodeId victim{1};
         uint64_t struck = 0;
     };
-    std::map<uint64_t, Ambush> ambushes_;
+    std::map<uint64_t, TriggeredFaults> ambushes_;
     uint64_t newest_members_ = 0;  ///< their epoch
     bool is_healed_ = false;       ///< the faults are over
     bool killing_ = false;         ///< by the plan, which also says when it starts again

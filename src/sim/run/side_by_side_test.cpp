@@ -8,7 +8,7 @@ namespace {
 
 class TimeSeen final : public Checker {
   public:
-    TimeSeen(const Stage& stage, std::vector<Duration>& seen) : stage_(stage), seen_(seen) {}
+    TimeSeen(const RunView& stage, std::vector<Duration>& seen) : stage_(stage), seen_(seen) {}
     [[nodiscard]] std::string_view name() const override { return "time-seen"; }
 
     void on_effects(NodeId /*node*/, const consensus::Engine& /*engine*/,
@@ -17,7 +17,7 @@ class TimeSeen final : public Checker {
     }
 
   private:
-    const Stage& stage_;
+    const RunView& stage_;
     std::vector<Duration>& seen_;
 };
 
@@ -27,7 +27,7 @@ TEST(SideBySide, EachLedgerGoesAsIfItWereAloneAndAllAtOneTime) {
         plans.push_back(
             draw_plan({.engine = engine, .nodes = 4, .seed = 7, .duration = 5s}).value());
     std::vector<Duration> seen;
-    const auto together = run_plans(plans, {.onlooker = [&](const Stage& stage) {
+    const auto together = run_plans(plans, {.onlooker = [&](const RunView& stage) {
                                         return std::make_unique<TimeSeen>(stage, seen);
                                     }});
 

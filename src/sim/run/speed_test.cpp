@@ -28,7 +28,7 @@ struct Figures {
 
 class Stopwatch final : public Checker {
   public:
-    Stopwatch(const Stage& stage, Figures& figures)
+    Stopwatch(const RunView& stage, Figures& figures)
         : stage_(stage),
           figures_(figures),
           tag_(node::encode_message(node::EngineMessage{})->front()) {}
@@ -61,7 +61,7 @@ class Stopwatch final : public Checker {
     [[nodiscard]] bool is_now() const {
         return stage_.now() >= figures_.from && stage_.now() < figures_.to;
     }
-    const Stage& stage_;
+    const RunView& stage_;
     Figures& figures_;
     uint8_t tag_;
     std::map<Bytes, Duration> proposed_;
@@ -85,7 +85,7 @@ Plan steady(uint64_t nodes, uint64_t delay_us, uint64_t calls_per_second, uint64
 
 Figures measured(const Plan& plan) {
     Figures figures{.from = settled_at, .to = run_duration};
-    const Outcome outcome = run_plan(plan, {.onlooker = [&](const Stage& stage) {
+    const Outcome outcome = run_plan(plan, {.onlooker = [&](const RunView& stage) {
                                          return std::make_unique<Stopwatch>(stage, figures);
                                      }});
     EXPECT_EQ(outcome.verdict, Verdict::held)

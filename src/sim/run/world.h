@@ -12,16 +12,16 @@
 
 namespace holdfast::sim {
 
-class Outside;
+class ExternalWorld;
 
 struct RunOptions {
     Recorder* recorder = nullptr;  ///< costs time; null: nothing is recorded
     /// Another observer in addition to the checkers: a test that measures. May be null.
-    std::function<std::unique_ptr<Checker>(const Stage&)> onlooker;
+    std::function<std::unique_ptr<Checker>(const RunView&)> onlooker;
     /// Called with the result so far if production code breaks one of its own rules (a CHECK). Then
     /// the process ends, so run plans in a child process to survive that.
     std::function<void(const Outcome&)> last_outcome;
-    Outside* outside = nullptr;  ///< see outside.h; null: the ledger is alone
+    ExternalWorld* outside = nullptr;  ///< see outside.h; null: the ledger is alone
 };
 
 Outcome run_plan(const Plan& plan, const RunOptions& options = {});

@@ -37,7 +37,7 @@ struct LinkedSteps {
 
 class BundlesObserver final : public Checker {
   public:
-    BundlesObserver(const Stage& stage, LinkedSteps& all)
+    BundlesObserver(const RunView& stage, LinkedSteps& all)
         : stage_(stage),
           all_(all),
           id_(chain::genesis_hash(stage.genesis())),
@@ -63,7 +63,7 @@ class BundlesObserver final : public Checker {
     void audit(const ledger::LedgerView& reader);
     [[nodiscard]] U256 call_view(const ledger::LedgerView& reader, Bytes call) const;
 
-    const Stage& stage_;
+    const RunView& stage_;
     LinkedSteps& all_;
     Hash32 id_;
     size_t here_;
@@ -187,7 +187,7 @@ class BundlesWriter final : public StepWriter {
                .names = {},
                .bundles = {}} {}
 
-    std::unique_ptr<Checker> observe(const Stage& stage) override {
+    std::unique_ptr<Checker> observe(const RunView& stage) override {
         const chain::Genesis& genesis = stage.genesis();
         // Blocks that can be rolled back, and a reserve in the contract, are not specified.
         if (stage.plan().is_pow() || genesis.alloc.contains(ledger::links_address()))

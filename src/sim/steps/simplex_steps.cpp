@@ -36,7 +36,7 @@ struct SimplexBounds {
 
 class SimplexObserver final : public Checker {
   public:
-    SimplexObserver(const Stage& stage, StepList& steps, SimplexBounds& bounds)
+    SimplexObserver(const RunView& stage, StepList& steps, SimplexBounds& bounds)
         : stage_(stage),
           steps_(steps),
           bounds_(bounds),
@@ -55,7 +55,7 @@ class SimplexObserver final : public Checker {
         journal.unsynced.clear();
         add(fmt::format("restart({}, {})", node, base.applied));
     }
-    void on_end(NodeId node, Death /*why*/) override { add(fmt::format("crash({})", node)); }
+    void on_end(NodeId node, CrashCause /*why*/) override { add(fmt::format("crash({})", node)); }
     void on_journal_lost(NodeId node) override {
         journals_[node] = {.statements = {}, .unsynced = {}, .is_lost = true};
         add(fmt::format("loseJournal({})", node));
@@ -105,7 +105,7 @@ class SimplexObserver final : public Checker {
     std::string text_of(const Statement& statement);
     std::string text_of(const bft::Proposal& proposal);
 
-    const Stage& stage_;
+    const RunView& stage_;
     StepList& steps_;
     SimplexBounds& bounds_;
     BftModel model_;  ///< decodes messages, and finds committees in the ledger
@@ -270,7 +270,7 @@ class SimplexWriter final : public StepWriter {
   public:
     explicit SimplexWriter(StepList& steps) : steps_(steps) {}
 
-    std::unique_ptr<Checker> observe(const Stage& stage) override {
+    std::unique_ptr<Checker> observe(const RunView& stage) override {
         const Plan& plan = stage.plan();
         for (uint64_t id = 1; id <= plan.nodes + plan.spares; ++id)
             (plan.lies(NodeId(id)) ? bounds_.dishonest : bounds_.honest).emplace(id);

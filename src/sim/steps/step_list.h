@@ -45,7 +45,7 @@ class StepWriter {
   public:
     virtual ~StepWriter() = default;
     /// An observer for one ledger of the run. It must not outlive this writer.
-    virtual std::unique_ptr<Checker> observe(const Stage& stage) = 0;
+    virtual std::unique_ptr<Checker> observe(const RunView& stage) = 0;
     /// The name of the specification and its constants. Empty if it does not describe the run.
     [[nodiscard]] virtual std::string heading() const = 0;
 };

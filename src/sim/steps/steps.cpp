@@ -18,7 +18,7 @@ Runner writing_steps(Runner run, StepsOptions options) {
                                                 steps.text()));
         };
         RunOptions observed = given;
-        observed.onlooker = [&](const Stage& stage) { return writer->observe(stage); };
+        observed.onlooker = [&](const RunView& stage) { return writer->observe(stage); };
         observed.last_outcome = [&](const Outcome& outcome) {
             save();
             if (given.last_outcome) given.last_outcome(outcome);

@@ -10,7 +10,7 @@ namespace holdfast::sim {
 void JournalDisk::append(uint64_t file, ByteView bytes) {
     HF_SOMETIMES("sim.journal_append");
     if (!allow_effect()) return;
-    if (full_ && kill_switch_ != nullptr) return kill_switch_->end(Death::disk_failed);
+    if (full_ && kill_switch_ != nullptr) return kill_switch_->end(CrashCause::disk_failed);
     const size_t begin = device_.size_bytes(file);
     device_.append(file, bytes);
     locate(file, begin, bytes);
@@ -34,7 +34,7 @@ void JournalDisk::locate(uint64_t file, size_t begin, ByteView bytes) {
 bool JournalDisk::sync_fails() {
     if (!fail_next_sync_ || kill_switch_ == nullptr) return false;
     fail_next_sync_ = false;
-    kill_switch_->end(Death::disk_failed);
+    kill_switch_->end(CrashCause::disk_failed);
     return true;
 }
 

@@ -11,7 +11,7 @@ using env::Column;
 TEST(StoreDisk, WhatADyingProcessWritesIsGoneWithIt) {
     StoreDisk disk;
     KillSwitch kill_switch;
-    kill_switch.end_after(1, Death::killed);
+    kill_switch.end_after(1, CrashCause::killed);
     disk.attach(&kill_switch);
     const Bytes key = {1}, late = {2};
     disk.write({{Column::meta, key, Bytes{10}}});

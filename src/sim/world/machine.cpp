@@ -157,28 +157,29 @@ void Machine::start() {
     if (up()) after_event();
 }
 
-void Machine::die(Death why) {
+void Machine::die(CrashCause why) {
     if (!up()) return;
     store_disk_.process_ended();
     pieces_disk_.attach(nullptr);
     context_.dying(*this);
     context_.watch.on_process_end(id_, why);
-    context_.network.drop_connections(id_, why == Death::power_lost);
+    context_.network.drop_connections(id_, why == CrashCause::power_lost);
     if (twin_ == Twin::second)
-        context_.network.drop_connections(NodeId(number()), why == Death::power_lost);
+        context_.network.drop_connections(NodeId(number()), why == CrashCause::power_lost);
     process_.reset();
     deferred_.clear();
     paused_ = false;
     journal_disk_.process_ended();
     Random crash_random = random("power");
     // After a failed sync, it is not known which data the kernel still has. [Rebello ATC'20]
-    if (why == Death::power_lost || (why == Death::disk_failed && crash_random.chance(1, 2))) {
+    if (why == CrashCause::power_lost ||
+        (why == CrashCause::disk_failed && crash_random.chance(1, 2))) {
         journal_disk_.lose_power(crash_random);
         store_disk_.lose_power(crash_random);
     }
 }
 
-void Machine::die_within(uint64_t effects, Death why) {
+void Machine::die_within(uint64_t effects, CrashCause why) {
     if (!up()) {
         planned_death_ = {effects, why};
         return;

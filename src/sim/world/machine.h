@@ -23,7 +23,7 @@ struct RunContext {
     Hash32 genesis_hash;
     Schedule& schedule;
     Network& network;
-    Watch& watch;
+    ObserverList& watch;
     /// A block was executed somewhere: for clients that wait for receipts.
     std::function<void(NodeId, const ledger::Executed&)> executed;
     /// A process is about to be destroyed.
@@ -52,9 +52,9 @@ class Machine final : public Socket {
     void install();
     void start();
     /// Ends the process now. If the power fails, data that was not synced is at risk.
-    void die(Death why);
+    void die(CrashCause why);
     /// Ends the process after so many more effects. Without a process, this is for the next one.
-    void die_within(uint64_t effects, Death why);
+    void die_within(uint64_t effects, CrashCause why);
     /// Cancels `die_within`.
     void spare();
     void pause();
@@ -175,7 +175,7 @@ class Machine final : public Socket {
     PiecesDisk pieces_disk_;
     std::unique_ptr<Process> process_;
     std::deque<std::function<void()>> deferred_;
-    std::optional<std::pair<uint64_t, Death>> planned_death_;  ///< effects until then, and why
+    std::optional<std::pair<uint64_t, CrashCause>> planned_death_;  ///< effects until then, and why
     bool paused_ = false;
     chain::MemberSet bootstrap_;  ///< of epoch 0 if the operator gave none
     uint64_t slowness_ = 1;

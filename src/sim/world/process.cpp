@@ -313,7 +313,7 @@ void Process::on_turn(const chain::Recoveries& all, journal::JoinMode join_mode)
     context_.schedule.at(context_.schedule.now(), machine_.random("turn").next(),
                          [&machine = machine_, boot = boot_, recovery, join_mode] {
                              if (!machine.up() || machine.boots() != boot) return;
-                             machine.die(Death::killed);
+                             machine.die(CrashCause::killed);
                              Status done;
                              if (!recovery.recoveries.empty())
                                  done = machine.apply_recovery(recovery, join_mode);

@@ -98,7 +98,7 @@ class Process final : public env::Transport, public env::Lanes, public node::Eve
     /// Not in the schedule: a job may hold a view of the store, which must end with the process.
     std::list<Job> jobs_;
     Miner miner_;
-    std::optional<Selfish> selfish_;
+    std::optional<SelfishMiner> selfish_;
     std::vector<NodeId> neighbours_;  ///< as last reported to the node
     uint64_t messages_received_ = 0;  ///< messages received
     uint64_t key_ = 0;                ///< number of this boot's voting key

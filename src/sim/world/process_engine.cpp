@@ -30,7 +30,7 @@ std::unique_ptr<consensus::Engine> Process::restore(const node::RestoreArguments
 }
 
 std::unique_ptr<consensus::Engine> Process::make_engine(const node::RestoreArguments& arguments) {
-    Watch& watch = context_.watch;
+    ObserverList& watch = context_.watch;
     const NodeId self = machine_.id_;
     // A process that ended while it read its journal counts as no boot: nothing of it is reported.
     const bool alive = !kill_switch_.ended();

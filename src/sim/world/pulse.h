@@ -17,22 +17,22 @@ class KillSwitch {
         if (left_ && (*left_)-- == 0) end(why_then_);
         return !end_;
     }
-    void end(Death why) {
+    void end(CrashCause why) {
         if (!end_) end_ = why;
     }
     /// Allows only `effects` more effects.
-    void end_after(uint64_t effects, Death why) {
+    void end_after(uint64_t effects, CrashCause why) {
         left_ = effects;
         why_then_ = why;
     }
     /// Cancels `end_after`.
     void cancel_end() { left_.reset(); }
-    [[nodiscard]] const std::optional<Death>& ended() const { return end_; }
+    [[nodiscard]] const std::optional<CrashCause>& ended() const { return end_; }
 
   private:
-    std::optional<Death> end_;
+    std::optional<CrashCause> end_;
     std::optional<uint64_t> left_;
-    Death why_then_ = Death::killed;
+    CrashCause why_then_ = CrashCause::killed;
 };
 
 }  // namespace holdfast::sim

@@ -24,7 +24,7 @@ std::optional<pow::Message> engine_message(ByteView bytes) {
 
 }  // namespace
 
-void Selfish::stands_on(Height height, bool is_own) {
+void SelfishMiner::stands_on(Height height, bool is_own) {
     if (!is_own) {
         open_ = std::max(open_, height);
         hides_ = races_ = false;
@@ -35,7 +35,7 @@ void Selfish::stands_on(Height height, bool is_own) {
     tip_ = height;
 }
 
-bool Selfish::may_send(NodeId to, const Buffer& message) {
+bool SelfishMiner::may_send(NodeId to, const Buffer& message) {
     const auto parsed = engine_message(*message);
     if (!parsed) return !hides_ || !brings_blocks(*message);
     if (const auto* announce = std::get_if<pow::Announce>(&*parsed)) {
@@ -48,7 +48,7 @@ bool Selfish::may_send(NodeId to, const Buffer& message) {
            headers->headers.back().height <= open_;
 }
 
-bool Selfish::on_incoming(ByteView message) {
+bool SelfishMiner::on_incoming(ByteView message) {
     const auto incoming = engine_message(message);
     if (!incoming) return false;
     if (const auto* announce = std::get_if<pow::Announce>(&*incoming))

@@ -11,9 +11,9 @@
 
 namespace holdfast::sim {
 
-class Selfish {
+class SelfishMiner {
   public:
-    explicit Selfish(NodeId self) : self_(self) {}
+    explicit SelfishMiner(NodeId self) : self_(self) {}
 
     /// Whether to send this now. Messages that reveal a hidden block are held back.
     [[nodiscard]] bool may_send(NodeId to, const Buffer& message);

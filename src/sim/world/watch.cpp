@@ -12,8 +12,8 @@ namespace {
 
 class Watched final : public consensus::Engine {
   public:
-    Watched(std::unique_ptr<consensus::Engine> engine, NodeId node, Watch& watch, JournalDisk& disk,
-            std::function<bool()> alive)
+    Watched(std::unique_ptr<consensus::Engine> engine, NodeId node, ObserverList& watch,
+            JournalDisk& disk, std::function<bool()> alive)
         : engine_(std::move(engine)),
           node_(node),
           watch_(watch),
@@ -58,19 +58,19 @@ class Watched final : public consensus::Engine {
   private:
     std::unique_ptr<consensus::Engine> engine_;
     NodeId node_;
-    Watch& watch_;
+    ObserverList& watch_;
     JournalDisk& disk_;
     std::function<bool()> alive_;
     Random misleads_;
 };
 
-std::string_view to_string(Death why) {
+std::string_view to_string(CrashCause why) {
     switch (why) {
-        case Death::killed:
+        case CrashCause::killed:
             return "killed";
-        case Death::power_lost:
+        case CrashCause::power_lost:
             return "lost power";
-        case Death::disk_failed:
+        case CrashCause::disk_failed:
             return "disk failed";
     }
     return "";
@@ -81,23 +81,23 @@ constexpr uint64_t role_is_looked_at_every = 8;  ///< steps of an engine
 }  // namespace
 
 std::unique_ptr<consensus::Engine> watched(std::unique_ptr<consensus::Engine> engine, NodeId node,
-                                           Watch& watch, JournalDisk& disk,
+                                           ObserverList& watch, JournalDisk& disk,
                                            std::function<bool()> alive) {
     return std::make_unique<Watched>(std::move(engine), node, watch, disk, std::move(alive));
 }
 
-void Watch::note(uint64_t value) {
+void ObserverList::note(uint64_t value) {
     trace_ = mix(trace_, value);
 }
 
-void Watch::violation(std::string_view checker, std::string what) {
+void ObserverList::violation(std::string_view checker, std::string what) {
     violations_.push_back(
         {.checker = std::string(checker), .what = std::move(what), .at = stage_.now()});
 }
 
-void Watch::started(NodeId node, const consensus::Base& base,
-                    const std::vector<consensus::JournalRecord>& records,
-                    consensus::JournalHealth health, uint64_t incarnation) {
+void ObserverList::started(NodeId node, const consensus::Base& base,
+                           const std::vector<consensus::JournalRecord>& records,
+                           consensus::JournalHealth health, uint64_t incarnation) {
     note(mix(node.value, incarnation));
     up_since_[node] = stage_.now();
     if (recording())
@@ -105,11 +105,11 @@ void Watch::started(NodeId node, const consensus::Base& base,
     each_of(node, [&](Checker& it) { it.on_start(node, base, records, health, incarnation); });
 }
 
-void Watch::unsynced_start(NodeId node) {
+void ObserverList::unsynced_start(NodeId node) {
     each_of(node, [&](Checker& it) { it.on_unsynced_start(node); });
 }
 
-void Watch::on_process_end(NodeId node, Death why) {
+void ObserverList::on_process_end(NodeId node, CrashCause why) {
     note(mix(node.value, static_cast<uint64_t>(why)));
     if (recorder_ != nullptr) {
         recorder_->boots.push_back({.from = up_since_[node],
@@ -122,19 +122,19 @@ void Watch::on_process_end(NodeId node, Death why) {
     each_of(node, [&](Checker& it) { it.on_end(node, why); });
 }
 
-void Watch::journal_lost(NodeId node) {
+void ObserverList::journal_lost(NodeId node) {
     line(node, "its journal is not what it was");
     each_of(node, [&](Checker& it) { it.on_journal_lost(node); });
 }
 
-void Watch::input(NodeId node, const consensus::Input& input) {
+void ObserverList::input(NodeId node, const consensus::Input& input) {
     trace_ = mix(mix(trace_, node.value), input);
     ++engine_steps;
     each_of(node, [&](Checker& it) { it.on_input(node, input); });
 }
 
-void Watch::effects(NodeId node, const consensus::Engine& engine,
-                    std::span<const consensus::Effect> effects) {
+void ObserverList::effects(NodeId node, const consensus::Engine& engine,
+                           std::span<const consensus::Effect> effects) {
     for (const consensus::Effect& effect : effects) trace_ = mix(trace_, effect);
     each_of(node, [&](Checker& it) { it.on_effects(node, engine, effects); });
     if (engine_steps % role_is_looked_at_every != 0) return;
@@ -152,42 +152,42 @@ void Watch::effects(NodeId node, const consensus::Engine& engine,
     line(node, fmt::format("{} in view {}", status.role, status.view));
 }
 
-void Watch::timer(NodeId node, Duration wait) {
+void ObserverList::timer(NodeId node, Duration wait) {
     each_of(node, [&](Checker& it) { it.on_timer(node, wait); });
 }
 
-void Watch::sent(NodeId from, NodeId to, ByteView message) {
+void ObserverList::sent(NodeId from, NodeId to, ByteView message) {
     if (stage_.plan().lies(from))
         each([&](Checker& it) { it.on_lie(from, to, message); });
     else
         each([&](Checker& it) { it.on_send(from, to, message); });
 }
 
-void Watch::session(NodeId node, NodeId peer) {
+void ObserverList::session(NodeId node, NodeId peer) {
     each_of(node, peer, [&](Checker& it) { it.on_session(node, peer); });
 }
 
-void Watch::connected(NodeId node, NodeId peer, uint64_t connection) {
+void ObserverList::connected(NodeId node, NodeId peer, uint64_t connection) {
     each_of(node, peer, [&](Checker& it) { it.on_connected(node, peer, connection); });
 }
 
-void Watch::queued(NodeId from, NodeId to, env::Priority priority, ByteView message) {
+void ObserverList::queued(NodeId from, NodeId to, env::Priority priority, ByteView message) {
     each_of(from, to, [&](Checker& it) { it.on_queued(from, to, priority, message); });
 }
 
-void Watch::handed(NodeId node, NodeId from, uint64_t connection, ByteView message) {
+void ObserverList::handed(NodeId node, NodeId from, uint64_t connection, ByteView message) {
     each_of(node, from, [&](Checker& it) { it.on_handed(node, from, connection, message); });
 }
 
-void Watch::blamed(NodeId node, NodeId peer, const Error& why) {
+void ObserverList::blamed(NodeId node, NodeId peer, const Error& why) {
     each_of(node, peer, [&](Checker& it) { it.on_blamed(node, peer, why); });
 }
 
-void Watch::disk_synced(NodeId node, consensus::Token token) {
+void ObserverList::disk_synced(NodeId node, consensus::Token token) {
     each_of(node, [&](Checker& it) { it.on_disk_synced(node, token); });
 }
 
-void Watch::block(NodeId node, const ledger::Executed& executed) {
+void ObserverList::block(NodeId node, const ledger::Executed& executed) {
     for (const uint8_t byte : executed.block.hash.bytes) note(byte);
     if (recorder_ != nullptr) {
         recorder_->progress.push_back(
@@ -198,53 +198,53 @@ void Watch::block(NodeId node, const ledger::Executed& executed) {
     each_of(node, [&](Checker& it) { it.on_block(node, executed); });
 }
 
-void Watch::piece_written(NodeId node, const Hash32& name, ByteView bytes) {
+void ObserverList::piece_written(NodeId node, const Hash32& name, ByteView bytes) {
     each_of(node, [&](Checker& it) { it.on_piece_written(node, name, bytes); });
 }
 
-void Watch::piece_removed(NodeId node, const Hash32& name) {
+void ObserverList::piece_removed(NodeId node, const Hash32& name) {
     each_of(node, [&](Checker& it) { it.on_piece_removed(node, name); });
 }
 
-void Watch::blocks_erased(NodeId node) {
+void ObserverList::blocks_erased(NodeId node) {
     each_of(node, [&](Checker& it) { it.on_blocks_erased(node); });
 }
 
-void Watch::store_flushed(NodeId node) {
+void ObserverList::store_flushed(NodeId node) {
     each_of(node, [&](Checker& it) { it.on_store_flushed(node); });
 }
 
-void Watch::rolled_back(NodeId node, const ledger::RolledBack& taken) {
+void ObserverList::rolled_back(NodeId node, const ledger::RolledBack& taken) {
     note(mix(node.value, taken.blocks.size()));
     if (recording()) line(node, fmt::format("takes {} blocks back", taken.blocks.size()));
     each_of(node, [&](Checker& it) { it.on_rolled_back(node, taken); });
 }
 
-void Watch::stopped(NodeId node, const Error& reason) {
+void ObserverList::stopped(NodeId node, const Error& reason) {
     line(node, "stopped: " + describe(reason));
     if (stage_.plan().lies(node) || is_third_dishonest(stage_.plan())) return;
     violation("stopped", fmt::format("node {} stopped: {}", node, describe(reason)));
     each_of(node, [&](Checker& it) { it.on_stopped(node, reason); });
 }
 
-void Watch::made(const Hash32& transaction) {
+void ObserverList::made(const Hash32& transaction) {
     each([&](Checker& it) { it.on_made(transaction); });
 }
 
-void Watch::admitted(NodeId node, const chain::RecoveredTransaction& taken) {
+void ObserverList::admitted(NodeId node, const chain::RecoveredTransaction& taken) {
     each_of(node, [&](Checker& it) { it.on_admitted(node, taken); });
 }
 
-void Watch::call(const Call& call) {
+void ObserverList::call(const Call& call) {
     each([&](Checker& it) { it.on_call(call); });
 }
 
-void Watch::responded(const Call& call, const CallResponse& response) {
+void ObserverList::responded(const Call& call, const CallResponse& response) {
     note(mix(call.id, response.height.value));
     each([&](Checker& it) { it.on_response(call, response); });
 }
 
-void Watch::fault(const Fault& fault, std::string why_not) {
+void ObserverList::fault(const Fault& fault, std::string why_not) {
     if (why_not.empty()) ++faults[std::string(sim::to_string(fault.kind))];
     if (recorder_ == nullptr) return;
     line(NodeId{}, describe(fault) + (why_not.empty() ? "" : " - not done: " + why_not));
@@ -254,24 +254,24 @@ void Watch::fault(const Fault& fault, std::string why_not) {
                                  .why_not = std::move(why_not)});
 }
 
-void Watch::line(NodeId node, std::string text) {
+void ObserverList::line(NodeId node, std::string text) {
     if (recorder_ != nullptr) recorder_->line(stage_.now(), node, std::move(text));
 }
 
-void Watch::event_is_over() {
+void ObserverList::event_is_over() {
     each([](Checker& it) { it.after_event(); });
     each([this](Checker& it) {
         for (std::string& what : it.take_findings()) violation(it.name(), std::move(what));
     });
 }
 
-std::string Watch::waits_for() const {
+std::string ObserverList::waits_for() const {
     for (const auto& checker : checkers_)
         if (std::string text = checker->waits_for(); !text.empty()) return text;
     return {};
 }
 
-void Watch::end() {
+void ObserverList::end() {
     each([](Checker& it) { it.at_end(); });
     event_is_over();
     if (recorder_ == nullptr) return;

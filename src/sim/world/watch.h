@@ -12,9 +12,10 @@
 
 namespace holdfast::sim {
 
-class Watch {
+class ObserverList {
   public:
-    Watch(const Stage& stage, Recorder* recorder, std::vector<std::unique_ptr<Checker>> checkers)
+    ObserverList(const RunView& stage, Recorder* recorder,
+                 std::vector<std::unique_ptr<Checker>> checkers)
         : stage_(stage), recorder_(recorder), checkers_(std::move(checkers)) {}
 
     void add(std::unique_ptr<Checker> checker) { checkers_.push_back(std::move(checker)); }
@@ -22,7 +23,7 @@ class Watch {
                  const std::vector<consensus::JournalRecord>& records,
                  consensus::JournalHealth health, uint64_t incarnation);
     void unsynced_start(NodeId node);
-    void on_process_end(NodeId node, Death why);
+    void on_process_end(NodeId node, CrashCause why);
     void journal_lost(NodeId node);
     void input(NodeId node, const consensus::Input& input);
     void effects(NodeId node, const consensus::Engine& engine,
@@ -82,7 +83,7 @@ class Watch {
         if (!stage_.plan().lies(peer)) each_of(node, std::forward<Call>(call));
     }
 
-    const Stage& stage_;
+    const RunView& stage_;
     Recorder* recorder_;
     std::vector<std::unique_ptr<Checker>> checkers_;
     std::vector<Violation> violations_;
@@ -95,7 +96,7 @@ class Watch {
 /// The production engine in a wrapper that passes everything on, and reports it to the watch.
 /// Records to persist are announced to the disk. Once `alive` returns false, nothing is reported.
 std::unique_ptr<consensus::Engine> watched(std::unique_ptr<consensus::Engine> engine, NodeId node,
-                                           Watch& watch, JournalDisk& disk,
+                                           ObserverList& watch, JournalDisk& disk,
                                            std::function<bool()> alive);
 
 }  // namespace holdfast::sim

@@ -8,7 +8,7 @@ namespace {
 
 constexpr NodeId honest{1}, dishonest{2};
 
-class ByzantineStage final : public Stage {
+class ByzantineStage final : public RunView {
   public:
     ByzantineStage() { plan_.byzantine = uint64_t{1} << (dishonest.value - 1); }
     [[nodiscard]] const Plan& plan() const override { return plan_; }
@@ -37,10 +37,10 @@ class Starts final : public Checker {
     std::vector<NodeId>& seen_;
 };
 
-TEST(Watch, ReportsNoStartOfADishonestNode) {
+TEST(ObserverList, ReportsNoStartOfADishonestNode) {
     const ByzantineStage stage;
     std::vector<NodeId> seen;
-    Watch watch(stage, nullptr, {});
+    ObserverList watch(stage, nullptr, {});
     watch.add(std::make_unique<Starts>(seen));
     for (const NodeId node : {dishonest, honest}) {
         watch.started(node, {}, {}, consensus::JournalHealth::intact, 1);

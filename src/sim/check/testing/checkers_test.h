@@ -37,7 +37,7 @@ class FakeEngine final : public consensus::Engine {
     std::vector<std::pair<VoterId, uint64_t>> matches;
 };
 
-class History final : public Stage {
+class History final : public RunView {
   public:
     History();
 
