@@ -29,10 +29,10 @@ TEST(Library, TellsAnAccount) {
     EXPECT_EQ(rich.account->nonce, 3U);
     EXPECT_EQ(rich.block, 12U);
     EXPECT_EQ(rich.time_ms, 1'700'000'000'012U);
-    const Checked nobody = checked(world().account_claim(world().nobody));
-    ASSERT_TRUE(nobody.account);
-    EXPECT_FALSE(nobody.account->exists);
-    EXPECT_EQ(nobody.account->balance, "0");
+    const Checked absent = checked(world().account_claim(world().absent));
+    ASSERT_TRUE(absent.account);
+    EXPECT_FALSE(absent.account->exists);
+    EXPECT_EQ(absent.account->balance, "0");
 }
 
 TEST(Library, TellsASlotAndAReceipt) {

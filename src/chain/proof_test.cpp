@@ -55,7 +55,7 @@ TEST(Proof, ProvesAnAccount) {
 
 TEST(Proof, ProvesThatThereIsNoAccount) {
     const auto proven =
-        check_proof(world().proof(world().account_claim(world().nobody)), trusted());
+        check_proof(world().proof(world().account_claim(world().absent)), trusted());
     ASSERT_TRUE(proven) << describe(proven.error());
     EXPECT_FALSE(std::get<ProvenAccount>(proven->value).account);
 }
@@ -70,7 +70,7 @@ TEST(Proof, ProvesSlots) {
     EXPECT_EQ(value(world().contract, world().slot), U256(100'000'000));
     EXPECT_EQ(value(world().contract, world().empty_slot), U256(0));
     EXPECT_EQ(value(world().rich, world().slot), U256(0)) << "an account without storage";
-    EXPECT_EQ(value(world().nobody, world().slot), U256(0));
+    EXPECT_EQ(value(world().absent, world().slot), U256(0));
 }
 
 TEST(Proof, ProvesReceipts) {
@@ -306,7 +306,7 @@ TEST(Proof, ClaimsLeadToTheRoots) {
     const auto account = [](Proof& p) -> AccountClaim& { return std::get<AccountClaim>(p.claim); };
     expect_refused(
         account_proof(),
-        {{"address", invalid, [&](Proof& p) { account(p).address = world().nobody; }},
+        {{"address", invalid, [&](Proof& p) { account(p).address = world().absent; }},
          {"no path", invalid, [&](Proof& p) { account(p).account_proof.clear(); }},
          {"cut", invalid, [&](Proof& p) { account(p).account_proof.pop_back(); }},
          {"longer", invalid, [&](Proof& p) { account(p).account_proof.push_back(Bytes{0xc0}); }},
@@ -345,7 +345,7 @@ TEST(Proof, AReceiptIsOfItsTransaction) {
 
 TEST(ProofFile, ReadsBackInBothForms) {
     for (const Proof& proof : {account_proof(), slot_proof(), receipt_proof(),
-                               world().proof(world().slot_claim(world().nobody, {}))}) {
+                               world().proof(world().slot_claim(world().absent, {}))}) {
         const std::string text = proof_to_json(proof);
         for (const Form form : {Form::strict, Form::any}) {
             const auto again = parse_proof(text, form);

@@ -25,9 +25,9 @@ Address address_of_new(const Message& message, uint64_t nonce) {
 
 /// [EIP-684], [EIP-7610]
 bool is_taken(const chain::Account& account) {
-    const chain::Account nobody = chain::new_account();
-    return account.nonce != 0 || account.code_hash != nobody.code_hash ||
-           account.storage_root != nobody.storage_root;
+    const chain::Account empty_account = chain::new_account();
+    return account.nonce != 0 || account.code_hash != empty_account.code_hash ||
+           account.storage_root != empty_account.storage_root;
 }
 
 /// The result of a call that runs no code.

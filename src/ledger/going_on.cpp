@@ -49,7 +49,7 @@ Status Ledger::apply_recoveries() {
     recoveries_reached_ = held;
     rules_.genesis =
         chain::instance_at(recoveries_, head().next(), reader_at_head(store_).genesis());
-    // Views are counted anew.
+    // The count of views restarts.
     if (held > 0 && recoveries_[held - 1].height == head()) head_origin_.view = 0;
     return {};
 }

@@ -242,7 +242,7 @@ Applied execute_transaction(JournaledState& state, const chain::RecoveredTransac
         CHECK(gas_used <= transaction.gas_limit, "a call never uses more gas than it is given");
         state.add_balance(recovered.sender, price * U256(transaction.gas_limit - gas_used));
         count_gas(state, rules, recovered, gas_used);
-        // The tip goes to whom the payload names, the base fee to nobody. [EIP-1559]
+        // The tip goes to the account that the payload names. The base fee is burnt. [EIP-1559]
         state.add_balance(block.beneficiary, (price - block.base_fee) * U256(gas_used));
     };
     const bool pays_first = rules.set.pays_fee_before_removal();

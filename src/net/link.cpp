@@ -279,7 +279,8 @@ void Link::lost(const std::string& why) {
     if (stood) backoff_.reset();
     refusals_ = stood ? 0 : refusals_ + 1;
     // A copy of this node has run and stopped.
-    if (!stood && session_.is_replaced()) session_.begin_anew(shared_.fresh_identity().incarnation);
+    if (!stood && session_.is_replaced())
+        session_.reinitialize(shared_.fresh_identity().incarnation);
     const bool at_once = stood && shared_.config.identity.self < peer_.id;
     dial_after(at_once ? Duration{0} : backoff_.next());
 }

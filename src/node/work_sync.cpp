@@ -65,10 +65,10 @@ void WorkSync::try_next_peer(std::string_view why) {
     if (why == too_old && from_ == first_) ++lacking_;
     from_ = first_;
     if (++tried_ > context_.neighbours.size()) {
-        const bool nobody_has_them = lacking_ == tried_;
-        if (nobody_has_them) left_behind_until_ = context_.now() + finding_kept;
-        return finish(nobody_has_them ? "nobody keeps the blocks between"
-                                      : "nobody has more work to show");
+        const bool no_peer_has_them = lacking_ == tried_;
+        if (no_peer_has_them) left_behind_until_ = context_.now() + finding_kept;
+        return finish(no_peer_has_them ? "nobody keeps the blocks between"
+                                       : "nobody has more work to show");
     }
     const auto next = std::ranges::upper_bound(context_.neighbours, source_);
     source_ = next == context_.neighbours.end() ? NodeId{} : *next;

@@ -163,7 +163,7 @@ Status Session::on_hello(const Hello& hello, Output& out) {
     return {};
 }
 
-void Session::begin_anew(uint64_t incarnation) {
+void Session::reinitialize(uint64_t incarnation) {
     identity_.incarnation = incarnation;
     is_replaced_ = false;
     peer_.reset();

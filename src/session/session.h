@@ -98,7 +98,7 @@ class Session {
     /// with another incarnation.
     [[nodiscard]] bool is_replaced() const { return is_replaced_; }
     /// Forgets the peer, and all unacknowledged messages to it.
-    void begin_anew(uint64_t incarnation);
+    void reinitialize(uint64_t incarnation);
     /// Bytes from the connection, in any pieces. A `close` also disconnects the session.
     Output received(Instant now, ByteView bytes);
     /// Queues a message, also while disconnected. It has at most `message_bytes_max` bytes.

@@ -18,7 +18,7 @@ TEST(Refusals, EachReasonOfAContractHasARepair) {
     const std::filesystem::path folder =
         std::filesystem::path(HOLDFAST_SOURCE_DIR) / "src/ledger/contracts";
     // Only programs can cause these, or the commands refuse them first.
-    const std::set<std::string> nobodys{
+    const std::set<std::string> without_repair{
         "malformed arguments", "malformed evidence", "never was a member", "proven before",
         "the epoch has not begun", "too long ago",
         // Relayers check the state of the ledger first.
@@ -37,7 +37,7 @@ TEST(Refusals, EachReasonOfAContractHasARepair) {
         const std::string text(text_of(*bytes));
         for (std::sregex_iterator at(text.begin(), text.end(), reason), end; at != end; ++at) {
             const std::string error_text = (*at)[1];
-            if (nobodys.contains(error_text)) continue;
+            if (without_repair.contains(error_text)) continue;
             EXPECT_FALSE(repair_of(error_text).empty()) << error_text;
             ++found;
         }

@@ -180,7 +180,7 @@ void warn_of_losses(RpcClient& client, const MemberChanges& changes,
                    at_risk);
 }
 
-/// One call both proposes and approves. The change takes effect once more than half of the
+/// One call both proposes and approves. The change takes effect when more than half of the
 /// operators have approved it.
 Result<ExitCode> approve(const MemberArguments& options, RpcClient& client,
                          const MemberChanges& changes, const ledger::PendingChange& change) {

@@ -34,9 +34,9 @@ TEST(ProvenJson, HasNumbersAndLists) {
     EXPECT_EQ(account.at("signedWeight"), 5);
     EXPECT_EQ(account.at("membersEpoch"), 2);
     EXPECT_EQ(account.at("membersChanges"), 2);
-    const json::object nobody = values(world, world.account_claim(world.nobody));
-    EXPECT_EQ(nobody.at("exists"), false);
-    EXPECT_EQ(nobody.at("balance"), "0");
+    const json::object absent = values(world, world.account_claim(world.absent));
+    EXPECT_EQ(absent.at("exists"), false);
+    EXPECT_EQ(absent.at("balance"), "0");
     EXPECT_EQ(values(world, world.slot_claim(world.contract, world.slot)).at("kind"), "slot");
     const json::object receipt = values(world, world.receipt_claim(2));
     EXPECT_EQ(receipt.at("index"), 2);

@@ -103,7 +103,7 @@ class ProofWorld {
 
     Genesis genesis;
     std::vector<MemberSet> sets;
-    Address rich{{0x11}}, contract{{0x22}}, nobody{{0x99}};
+    Address rich{{0x11}}, contract{{0x22}}, absent{{0x99}};
     Hash32 slot{{7}}, empty_slot{{8}};
     TrieUpdate state, storage;
     std::vector<Bytes> transactions, receipts;

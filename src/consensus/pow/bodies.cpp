@@ -77,7 +77,7 @@ void Core::on_bodies_request(NodeId from, const BodiesRequest& request) {
         if (is_here) {
             send(from, Body{.block = hash, .payload = block->payload});
         } else {
-            send(from, NoBody{hash});
+            send(from, BodyNotFound{hash});
         }
     }
 }
@@ -109,7 +109,7 @@ void Core::keep_body(Block& block, Buffer payload) {
     out_.blocks.push_back(block.hash);
 }
 
-void Core::on_no_body(NodeId from, const NoBody& response) {
+void Core::on_body_not_found(NodeId from, const BodyNotFound& response) {
     const auto fetch = fetches_.find(response.block);
     if (fetch != fetches_.end() && fetch->second.from == from)
         fail_fetch(response.block, Failure::refused);

@@ -86,7 +86,7 @@ void Core::on_received(NodeId from, const Buffer& bytes) {
                    [&](const Gap& m) { on_gap(from, m); },
                    [&](const BodiesRequest& m) { on_bodies_request(from, m); },
                    [&](const Body& m) { on_body(from, m); },
-                   [&](const NoBody& m) { on_no_body(from, m); },
+                   [&](const BodyNotFound& m) { on_body_not_found(from, m); },
                },
                *message);
 }

@@ -92,7 +92,7 @@ class Core final : public consensus::Engine {
     void fetch_along(Block& tip);
     void on_bodies_request(NodeId from, const BodiesRequest& request);
     void on_body(NodeId from, const Body& body);
-    void on_no_body(NodeId from, const NoBody& response);
+    void on_body_not_found(NodeId from, const BodyNotFound& response);
     enum class Failure : uint8_t { late, refused };
     void fail_fetch(const Hash32& hash, Failure failure);
     void fail_fetches_from(NodeId id);

@@ -55,7 +55,7 @@ std::string describe_message(ByteView bytes) {
             [](const Body& m) {
                 return fmt::format("Body {} {}", short_name(m.block), quoted(*m.payload));
             },
-            [](const NoBody& m) { return "NoBody " + short_name(m.block); },
+            [](const BodyNotFound& m) { return "NoBody " + short_name(m.block); },
         },
         *message);
 }

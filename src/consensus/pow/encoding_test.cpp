@@ -39,7 +39,7 @@ std::vector<Message> some_messages() {
             Gap{.first = Height(3), .tip = Height(9)},
             BodiesRequest{{chain.hash(1)}},
             Body{.block = chain.hash(1), .payload = make_buffer({1, 2, 3})},
-            NoBody{chain.hash(1)}};
+            BodyNotFound{chain.hash(1)}};
 }
 
 TEST(Encoding, EachMessageHasOneEncoding) {

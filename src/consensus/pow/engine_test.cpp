@@ -170,7 +170,7 @@ TEST(Engine, OrphansTakeNoMemory) {
 
 TEST(Engine, ACrowdHasItsLimit) {
     Node node;
-    for (uint64_t id = 2; id < 50; ++id) node.receive(NodeId(id), NoBody{});
+    for (uint64_t id = 2; id < 50; ++id) node.receive(NodeId(id), BodyNotFound{});
     EXPECT_EQ(node.probe("peers"), 4U);
     Neighbours many;
     for (uint64_t id = 2; id < 50; ++id) many.reachable.emplace_back(id);
@@ -192,7 +192,7 @@ TEST(Engine, WithheldBodiesHoldUpNobody) {
         for (const NodeId id : {first, second})
             for (size_t height = 1; height <= 5; ++height)
                 if (node.requested(id, withheld.hash(height)))
-                    node.receive(id, NoBody{withheld.hash(height)});
+                    node.receive(id, BodyNotFound{withheld.hash(height)});
         node.wait(100ms);
     }
     ASSERT_TRUE(node.requested(second, open.hash(1)));

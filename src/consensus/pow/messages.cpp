@@ -48,7 +48,7 @@ void fields(auto& codec, Like<Body> auto& it) {
     codec(it.block);
     codec.bytes(it.payload, payload_bytes_limit);
 }
-void fields(auto& codec, Like<NoBody> auto& it) {
+void fields(auto& codec, Like<BodyNotFound> auto& it) {
     codec(it.block);
 }
 

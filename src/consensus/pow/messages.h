@@ -41,11 +41,12 @@ struct Body {
     Buffer payload;
 };
 /// This requested body is not here.
-struct NoBody {
+struct BodyNotFound {
     Hash32 block;
 };
 
-using Message = std::variant<Announce, HeadersRequest, Headers, Gap, BodiesRequest, Body, NoBody>;
+using Message =
+    std::variant<Announce, HeadersRequest, Headers, Gap, BodiesRequest, Body, BodyNotFound>;
 
 Buffer encode(const Message& message);
 /// Errors: codec_errc. In decoded Headers each names the one before as its parent.

@@ -160,7 +160,7 @@ class World {
     LinkedLedger& named(const Hash32& id) {
         return *std::ranges::find(all_, id, &LinkedLedger::id);
     }
-    Address somebody() { return account_address(random_.below(holders)); }
+    Address random_holder() { return account_address(random_.below(holders)); }
     static U256 in_hands(LinkedLedger& ledger, const Hash32& asset) {
         U256 sum;
         for (uint64_t who = 0; who < holders; ++who)
@@ -199,9 +199,9 @@ class World {
             LinkedLedger& from = bundle.moves.empty() ? decides : any_payer();
             bundle.moves.push_back(
                 {.from_ledger = from.id,
-                 .from = bundle.moves.empty() ? account_address(who) : somebody(),
+                 .from = bundle.moves.empty() ? account_address(who) : random_holder(),
                  .to_ledger = any().id,
-                 .to = somebody(),
+                 .to = random_holder(),
                  .asset = random_.chance(2, 3) ? from.id : any().id,
                  .amount = random_.below(5) * 1'000});
         }

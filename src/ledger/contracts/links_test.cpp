@@ -225,8 +225,8 @@ TEST_F(LinksTest, NoMoreComesBackThanWentThere) {
 
 // If accounts are not spread, none belongs to a ledger with the name zero.
 TEST_F(LinksTest, AStrangersLedgerTakesNothing) {
-    const Hash32 knows_nobody = slot_key(2, 0, 0);
-    LinkedLedger dishonest_ledger = make_dishonest_ledger(knows_nobody, U256(0, 0, 1, 0));
+    const Hash32 knows_no_ledger = slot_key(2, 0, 0);
+    LinkedLedger dishonest_ledger = make_dishonest_ledger(knows_no_ledger, U256(0, 0, 1, 0));
     Bundle bundle = payment(ether);
     bundle.moves[0].to_ledger = {};
     bundle.moves[0].to = account_address(alice);

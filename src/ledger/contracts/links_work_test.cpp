@@ -15,7 +15,7 @@ namespace {
 using namespace testing;  // NOLINT(google-build-using-namespace)
 using chain::BundleStatus;
 
-constexpr uint64_t payer = 1, anybody = 3, depth = 3;
+constexpr uint64_t payer = 1, any_sender = 3, depth = 3;
 
 chain::Genesis make_mined() {
     chain::Genesis genesis = make_genesis();
@@ -55,7 +55,7 @@ class LinksWorkTest : public ::testing::Test {
         bundle.deadline = mined.chain.genesis().timestamp + 3600;
     }
     std::string follow(const pow::HeaderChain& run) {
-        return home.call(anybody, encode_follow_work(mined.id, encode(run)));
+        return home.call(any_sender, encode_follow_work(mined.id, encode(run)));
     }
     /// As the contract would read it now.
     TrackedChain tracked() {
@@ -70,7 +70,7 @@ class LinksWorkTest : public ::testing::Test {
     }
     Height final() { return tracked().milestones[tracked().final].height; }
     std::string prepare(const chain::StorageProof& proof) {
-        return home.call(anybody, encode_prepare(bundle, proof));
+        return home.call(any_sender, encode_prepare(bundle, proof));
     }
     /// The call that makes the link continue from this block of `mined`.
     Bytes reopening_at(Height height, std::initializer_list<uint64_t> operators) {
@@ -248,8 +248,8 @@ TEST_F(LinksWorkTest, NobodyCanMakeAnythingUp) {
     forged = mined.run(Height(2));
     forged.from->work += U256(1) << 200;
     EXPECT_EQ(follow(forged), "it leaves below what is final, or begins at an unknown block");
-    EXPECT_EQ(home.call(anybody, encode_follow_work(mined.id, Bytes{1, 2})), "malformed step");
-    EXPECT_EQ(home.call(anybody, encode_follow_work({{1}}, encode(mined.run()))),
+    EXPECT_EQ(home.call(any_sender, encode_follow_work(mined.id, Bytes{1, 2})), "malformed step");
+    EXPECT_EQ(home.call(any_sender, encode_follow_work({{1}}, encode(mined.run()))),
               "this ledger is not known here");
     mined.mine({}, 100'000);
     EXPECT_EQ(follow(mined.run()), "a block from the future");

@@ -1,4 +1,4 @@
-// Whose money lies on this ledger though he belongs to another part: for whoever brings it there.
+// Finds accounts that have money on this ledger but belong to another part, so it can be moved.
 #pragma once
 
 #include "ledger/reader.h"
@@ -18,10 +18,10 @@ struct MisplacedPage {
     Height next;  ///< where to go on; above the head: that was all
 };
 
-/// Those whom the transactions from block `from` on name, as many blocks as fit one answer. The
-/// ledger keeps accounts by the hashes of their addresses, so it cannot list them; whom contracts
-/// alone have paid is found once somebody asks for him. `genesis` has its accounts, and is read for
-/// block 0 only.
+/// The accounts that transactions from block `from` on name, as many blocks as fit one answer. The
+/// ledger keeps accounts by the hashes of their addresses, so it cannot list them. An account that
+/// only contracts have paid is found when a client queries it. `genesis` has its accounts, and is
+/// read for block 0 only.
 MisplacedPage find_misplaced(const LedgerView& reader, Height from,
                              const std::function<Result<chain::Genesis>()>& genesis);
 

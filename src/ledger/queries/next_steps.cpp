@@ -27,8 +27,8 @@ class Payments {
         return is_over(part.record.status) ||
                (part.record.status == BundleStatus::unknown && part.time >= bundle_.deadline);
     }
-    /// Somebody may still need the statement of the one at that place. Before rules 6 a ledger
-    /// keeps it only until `forget`.
+    /// Another ledger may still need the statement of the one at that place. Before rules 6 a
+    /// ledger keeps it only until `forget`.
     [[nodiscard]] bool is_needed(size_t place) const {
         const auto needs_it = [&](const Hash32& other) {
             const auto part = parts_.find(other);

@@ -1,5 +1,5 @@
-// What is to be done next for a bundle, by whoever sees how far its ledgers are: nodes, commands
-// and users' own programs all go by this. Nobody has to know what others did, or did before.
+// Derives the next steps of a bundle from its state on each of its ledgers. Nodes, commands
+// and users' own programs all go by this. None has to know what others did, or did before.
 #pragma once
 
 #include <map>

@@ -39,7 +39,7 @@ void Sealer::on_look() {
     if ((!own_ || is_outdated) && context_.config.blocks_kept == 0) seal_next();
     if (own_) broadcast_vote();
     if (own_) bring_due();
-    place_anew();
+    redo_placement();
 }
 
 // All nodes cut in the same way, whenever they start.
@@ -127,7 +127,7 @@ void Sealer::bring_due() {
 }
 
 // A simulated call comes first, so that no node pays for a transaction without effect.
-void Sealer::place_anew() {
+void Sealer::redo_placement() {
     if (map_.ranges().empty() || context_.now() < place_at_) return;
     place_at_ = context_.now() + bring_again + context_.place() * turn_to_bring;
     auto is_due = std::make_shared<bool>(false);

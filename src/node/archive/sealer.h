@@ -23,7 +23,7 @@ class Sealer {
     void seal_next();
     void broadcast_vote();
     void bring_due();
-    void place_anew();
+    void redo_placement();
     [[nodiscard]] uint64_t gas() const;
 
     const Context& context_;

@@ -39,7 +39,7 @@ class PeerMonitor {
     [[nodiscard]] std::string count_text() const;
     [[nodiscard]] std::vector<MissingMember> missing() const;
     [[nodiscard]] bool reaches_a_member() const;
-    [[nodiscard]] bool reaches_nobody() const { return reachable_ && reachable_->empty(); }
+    [[nodiscard]] bool reaches_no_peer() const { return reachable_ && reachable_->empty(); }
     /// There are or were other peers.
     [[nodiscard]] bool knows_others() const;
     /// The newest block that the others have, by the report of an honest member; 0 if none has

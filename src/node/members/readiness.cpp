@@ -110,7 +110,7 @@ void Readiness::look_at_seat() {
 /// A member needs a quorum. For a node without a vote, one member is enough; if any node may join,
 /// one peer.
 bool Readiness::lacks_company() const {
-    if (context_.traits.is_open) return contact_.reaches_nobody();
+    if (context_.traits.is_open) return contact_.reaches_no_peer();
     if (!context_.traits.members_vote) return false;
     return context_.is_member() ? !contact_.is_quorum() : !contact_.reaches_a_member();
 }

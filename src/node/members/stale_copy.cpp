@@ -164,11 +164,11 @@ void StaleCopyDetector::judge(NodeId from, const JournalBoot& remembered) {
         if (contradicted_by_.contains(member.id)) weight += member.weight;
     if (context_.genesis.quorum_rule() == chain::QuorumRule::majority ||
         consensus::includes_honest_voter(weight, context_.members.total_weight()))
-        begin_anew();
+        start_over();
 }
 
 // As after damage to the journal: the next boot treats it as damaged.
-void StaleCopyDetector::begin_anew() {
+void StaleCopyDetector::start_over() {
     HF_SOMETIMES("node.older_copy_found");
     is_ending_ = true;
     hooks_.silence();

@@ -58,7 +58,7 @@ class StaleCopyDetector {
     void accept(NodeId from, const JournalBoot& reported);
     void keep(NodeId of, bool durably) const;
     void judge(NodeId from, const JournalBoot& remembered);
-    void begin_anew();
+    void start_over();
 
     const Context& context_;
     Hooks hooks_;

@@ -88,9 +88,9 @@ TEST_F(OldCopiesTest, TheNoteNeverGoesBackWithinOneJournal) {
     record_sync_point(store, far);
     record_sync_point(store, {.incarnation = 7, .last = consensus::Token(4)});
     EXPECT_EQ(known(), far);
-    const journal::SyncPoint anew{.incarnation = 8, .last = consensus::Token(1)};
-    record_sync_point(store, anew);
-    EXPECT_EQ(known(), anew);
+    const journal::SyncPoint recreated{.incarnation = 8, .last = consensus::Token(1)};
+    record_sync_point(store, recreated);
+    EXPECT_EQ(known(), recreated);
 }
 
 TEST_F(OldCopiesTest, TheOthersKnowWhereTheStoreIsAsOldAsTheJournal) {
@@ -171,14 +171,14 @@ TEST_F(OldCopiesTest, AJournalThatWasReplacedNeverComesBack) {
     make(3);
     start_all();
     EXPECT_TRUE(response_to(boot(1, 0, 10)));
-    JournalBoot anew = boot_of_next_journal(2, 0, 3);
-    EXPECT_TRUE(response_to(anew));
+    JournalBoot recreated = boot_of_next_journal(2, 0, 3);
+    EXPECT_TRUE(response_to(recreated));
     const auto remembered = response_to(boot(3, 10, 10));
     ASSERT_TRUE(remembered);
     EXPECT_EQ(remembered->incarnation, 7U);
     EXPECT_EQ(remembered->last, journal::beyond_any);
-    anew.last = consensus::Token(4);
-    EXPECT_FALSE(response_to(anew));
+    recreated.last = consensus::Token(4);
+    EXPECT_FALSE(response_to(recreated));
 }
 
 // Node 2 has lost its disk, so it does not know which of node 1's journals came first.

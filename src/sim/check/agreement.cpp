@@ -120,9 +120,10 @@ void Agreement::check_chain(NodeId node, const chain::Block& block) {
     if (before == origins_.end()) return;
     // Some engines start to count views again in each epoch. And in Paxos, a value that an earlier
     // leader left in a later slot may follow values of a newer leader.
-    const bool anew = stage_.plan().engine == "paxos" ||
-                      (stage_.plan().engine == "bft" && extra->origin.epoch > before->second.epoch);
-    if ((extra->origin.view < before->second.view && !anew) ||
+    const bool views_restart =
+        stage_.plan().engine == "paxos" ||
+        (stage_.plan().engine == "bft" && extra->origin.epoch > before->second.epoch);
+    if ((extra->origin.view < before->second.view && !views_restart) ||
         extra->origin.epoch < before->second.epoch)
         violated(fmt::format("block {} is of view {} in epoch {}, the one before of {} in {}",
                              height, extra->origin.view, extra->origin.epoch, before->second.view,

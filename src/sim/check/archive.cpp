@@ -28,12 +28,12 @@ class ArchiveKept final : public Checker {
         return waits_for_;
     }
     void at_end() override {
-        const std::string lost = lost_for_good();
+        const std::string lost = permanently_lost();
         if (!lost.empty()) violated("the archive has lost " + lost);
     }
 
   private:
-    [[nodiscard]] std::string lost_for_good() const {
+    [[nodiscard]] std::string permanently_lost() const {
         std::vector<NodeView> all;
         for (const NodeId id : stage_.nodes()) all.push_back(stage_.view(id));
         return lost_range(all, all, PiecesCounted::everything);
@@ -71,7 +71,7 @@ class ArchiveKept final : public Checker {
                 return fmt::format(
                     "node {} lacks pieces of {} ranges, cannot read {} and has not read {}; lost "
                     "for good: {}",
-                    id, archive.lacking, archive.out_of_reach, archive.unread, lost_for_good());
+                    id, archive.lacking, archive.out_of_reach, archive.unread, permanently_lost());
         }
         if (stage_.now() >= promise_at_) {
             promise_at_ = stage_.now() + promise_interval;

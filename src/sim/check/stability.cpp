@@ -68,10 +68,10 @@ void Stability::on_start(NodeId node, const consensus::Base& base,
                          consensus::JournalHealth health, uint64_t incarnation) {
     Machine& machine = machines_[node];
     // A journal stays "lost" for its whole lifetime, so only its incarnation shows that it is new.
-    const bool anew =
+    const bool is_new_journal =
         health == consensus::JournalHealth::damaged || incarnation != machine.incarnation;
     if (machine.began && !machine.lost) {
-        if (anew)
+        if (is_new_journal)
             violated(fmt::format("node {} begins its journal anew, and nobody harmed it", node));
         if (const auto lost = lost_record(machine.records, machine.on_disk, records); !lost.empty())
             violated(fmt::format("node {} comes back {}", node, lost));
@@ -81,7 +81,7 @@ void Stability::on_start(NodeId node, const consensus::Base& base,
             violated(fmt::format("node {} comes back knowing blocks up to {}, and has shown {}",
                                  node, reaches, machine.held));
     }
-    if (machine.lost || anew) machine = {};
+    if (machine.lost || is_new_journal) machine = {};
     machine.began = true;
     machine.incarnation = incarnation;
     machine.records.assign(records.begin(), records.end());

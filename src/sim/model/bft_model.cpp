@@ -203,9 +203,9 @@ std::optional<bool> BftModel::is_in_past(const Hash32& digest, bft::View view,
 }
 
 const std::set<NodeId>& BftModel::holders(const Hash32& digest) const {
-    static const std::set<NodeId> nobody;
+    static const std::set<NodeId> no_holders;
     const auto at = holders_.find(digest);
-    return at == holders_.end() ? nobody : at->second;
+    return at == holders_.end() ? no_holders : at->second;
 }
 
 }  // namespace holdfast::sim

@@ -196,9 +196,9 @@ void RaftModel::on_start(NodeId id, const consensus::Base& base,
     ModelNode& node = nodes_[id];
     // A journal stays "lost" for its whole lifetime, so only its incarnation shows that it is new.
     const bool damaged = health == consensus::JournalHealth::damaged;
-    const bool begun_anew = damaged || node.incarnation != incarnation;
-    if (begun_anew && node.has_identity) retired_.insert_or_assign(node.voter_id, node);
-    if (begun_anew) node = {};
+    const bool is_new_journal = damaged || node.incarnation != incarnation;
+    if (is_new_journal && node.has_identity) retired_.insert_or_assign(node.voter_id, node);
+    if (is_new_journal) node = {};
     node.incarnation = incarnation;
     node.up = true;
     node.promises.clear();

@@ -370,12 +370,12 @@ void StakeModel::end_epoch(const BlockEnd& block) {
         const uint64_t units = (it->share_pool.coins / rules().stake_per_weight).low64();
         next.emplace(id, is_delegated() ? 1 : std::max<uint64_t>(units, 1));
     }
-    const bool somebody = !next.empty();
-    if (!somebody) {
+    const bool has_members = !next.empty();
+    if (!has_members) {
         next = weights();
         keep_keys(epoch_of(block.height));
     }
-    if (somebody) consequences_of_absence(block, next);
+    if (has_members) consequences_of_absence(block, next);
     for (auto& [id, it] : candidates_) {
         if (it.share_pool.coins < rules().stake_min || it.is_excluded) it.listed = false;
         const bool had_turns = it.duty_epoch == epoch_of(block.height) && weights().contains(id);

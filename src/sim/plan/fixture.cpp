@@ -214,10 +214,10 @@ chain::Genesis make_genesis(const Plan& plan) {
                 rich;
     }
     if (plan.engine != "bft") return genesis;
-    const bool somebody_slanders = std::ranges::find(plan.operations, OperationKind::slander,
-                                                     &Operation::kind) != plan.operations.end();
+    const bool has_slander = std::ranges::find(plan.operations, OperationKind::slander,
+                                               &Operation::kind) != plan.operations.end();
     for (uint64_t holder = 1; holder <= holders_max; ++holder)
-        if (plan.has_stakes() || plan.reporters != 0 || somebody_slanders)
+        if (plan.has_stakes() || plan.reporters != 0 || has_slander)
             genesis.alloc[account(first_holder + holder)].balance = rich;
     return genesis;
 }

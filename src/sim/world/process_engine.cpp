@@ -37,9 +37,10 @@ std::unique_ptr<consensus::Engine> Process::make_engine(const node::RestoreArgum
     if (alive) {
         // Damage that no fault caused is a bug in the journal, which checkers must see. A boot that
         // ended while it set a damaged journal aside has left a new one to this boot.
-        const bool anew =
+        const bool is_new_journal =
             machine_.incarnation_ != 0 && machine_.incarnation_ != arguments.incarnation;
-        if ((arguments.health == consensus::JournalHealth::damaged || anew) && machine_.harmed())
+        if ((arguments.health == consensus::JournalHealth::damaged || is_new_journal) &&
+            machine_.harmed())
             machine_.note_journal_lost();
         machine_.incarnation_ = arguments.incarnation;
         watch.started(self, arguments.base, arguments.records, arguments.health,
