@@ -23,15 +23,15 @@ std::string ids_of(const std::vector<Member>& members) {
 
 /// The first error that does not depend on the approvals; null if there is none.
 const char* validation_error(const Recovery& it) {
-    if (it.members.members.empty()) return "it leaves nobody";
+    if (it.members.members.empty()) return "it leaves no member";
     if (it.certified > it.height) return "its blocks are in no order";
     const size_t hashes = it.between.size();
-    if (is_restart(it) && hashes == blocks_between(it)) return "it gives nobody up";
+    if (is_restart(it) && hashes == blocks_between(it)) return "it gives no member up";
     if (hashes != blocks_between(it) + (is_restart(it) ? 1 : 0)) return "it leaves out blocks";
     const auto is_lost = [&](const Member& member) {
         return std::ranges::find(it.lost, member.id, &Member::id) != it.lost.end();
     };
-    if (std::ranges::any_of(it.members.members, is_lost)) return "whom it gives up goes on";
+    if (std::ranges::any_of(it.members.members, is_lost)) return "it keeps a lost member";
     return nullptr;
 }
 
@@ -72,8 +72,8 @@ Status check_recovery(const Recovery& recovery, const Hash32& instance, const Me
                       QuorumRule rule) {
     if (recovery.instance != instance)
         return fail(errc::recovery_invalid,
-                    fmt::format("{} goes on, and this is {}", to_hex0x(recovery.instance.view()),
-                                to_hex0x(instance.view())));
+                    fmt::format("it recovers {}, and this is {}",
+                                to_hex0x(recovery.instance.view()), to_hex0x(instance.view())));
     if (const char* why_invalid = validation_error(recovery))
         return fail(errc::recovery_invalid, why_invalid);
     if (recovery.members.epoch <= deciding.epoch)

@@ -105,7 +105,7 @@ class MemberCheck {
 
     void check(const Member& member) {
         const std::string place = fmt::format("holdfast.members, id {}", member.id);
-        if (member.id == NodeId{}) diagnostics_.invalid(place, "0 stands for nobody");
+        if (member.id == NodeId{}) diagnostics_.invalid(place, "0 stands for no member");
         if (member.id <= previous_) diagnostics_.invalid(place, "stands twice or out of order");
         previous_ = member.id;
         if (member.voting_key.is_zero() || member.transport_key.is_zero())
@@ -118,7 +118,7 @@ class MemberCheck {
                                  "votingKey and transportKey must differ from each other and from "
                                  "every other member's");
         if (member.operator_account.is_zero())
-            diagnostics_.invalid(place, "nobody can approve with the account of zeros");
+            diagnostics_.invalid(place, "the account of zeros cannot approve");
         if (!is_endpoint(member.endpoint))
             diagnostics_.invalid(place, "\"" + member.endpoint + "\" is not host:port");
         if (!endpoints_.insert(member.endpoint).second)

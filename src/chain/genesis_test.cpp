@@ -294,7 +294,8 @@ TEST(Genesis, RefusesImpossibleParametersAndFees) {
 
 TEST(Genesis, RefusesMembersThatClash) {
     EXPECT_REFUSED(with("\"id\": \"0x1\"", "\"id\": 2"), errc::genesis_invalid, "id 2");
-    EXPECT_REFUSED(with("\"id\": \"0x1\"", "\"id\": 0"), errc::genesis_invalid, "nobody");
+    EXPECT_REFUSED(with("\"id\": \"0x1\"", "\"id\": 0"), errc::genesis_invalid,
+                   "stands for no member");
     EXPECT_REFUSED(with("0x21", "0x11"), errc::genesis_invalid, "must differ");  // voting, voting
     EXPECT_REFUSED(with("0x21", "0x22"), errc::genesis_invalid, "must differ");  // its own two
     EXPECT_REFUSED(with("0x22", "0x11"), errc::genesis_invalid, "must differ");  // crosswise

@@ -107,7 +107,8 @@ Status check_work(const Proof& proof, const CheckWorkProof& check_work_proof, Pr
     if (!proof.work || !proof.history.empty() || !proof.recoveries.empty() ||
         !proof.block.signatures.empty())
         return fail(errc::proof_invalid, "work decides in this ledger, and nothing else");
-    if (!check_work_proof) return fail(errc::proof_invalid, "nobody is here who can judge work");
+    if (!check_work_proof)
+        return fail(errc::proof_invalid, "this verifier cannot check proof of work");
     proven.work = TRY(check_work_proof(proof.genesis, proof.block.header, *proof.work));
     return {};
 }

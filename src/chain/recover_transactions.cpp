@@ -11,7 +11,7 @@ namespace {
 Result<Transaction> decode_and_check(ByteView raw, const TxRules& rules) {
     // Check this before size and form, which differ if the blobs are attached.
     if (!raw.empty() && raw.front() == static_cast<uint8_t>(TxType::blob) && !rules.allow_blobs)
-        return fail(errc::tx_type_refused, "type 3: nobody here keeps blobs");
+        return fail(errc::tx_type_refused, "type 3: this ledger keeps no blobs");
     if (raw.size() > rules.bytes_max)
         return fail(errc::tx_too_large,
                     fmt::format("{} bytes, at most {}", raw.size(), rules.bytes_max));

@@ -54,7 +54,7 @@ Status check_type(const Transaction& transaction, const TxRules& rules) {
         return fail(errc::tx_type_unknown,
                     "type " + std::to_string(static_cast<int>(transaction.type)) + " came later");
     if (transaction.type < TxType::blob) return {};
-    if (!transaction.to) return fail(errc::tx_incomplete, "names nobody to call");
+    if (!transaction.to) return fail(errc::tx_incomplete, "names no account to call");
     if (transaction.type == TxType::set_code)
         return transaction.authorizations.empty() ? fail(errc::tx_incomplete, "authorizes nothing")
                                                   : Status{};

@@ -34,7 +34,7 @@ Result<Address> typed_address(std::string_view text) {
     if (has_checksum && std::string_view(with_checksum(*address)).substr(2) != digits)
         return fail(
             errc::address_checksum,
-            fmt::format("{} has a wrong checksum: a digit is mistyped, so copy it anew", text));
+            fmt::format("{} has a wrong checksum: a digit is mistyped, so copy it again", text));
     return *address;
 }
 

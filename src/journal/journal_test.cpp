@@ -411,8 +411,7 @@ TEST(JournalCopy, OneThatEndsBeforeWhatSomebodyKnowsIsDamaged) {
     EXPECT_EQ(opened->incarnation, 8u);
     EXPECT_TRUE(opened->records.empty());
     EXPECT_EQ(device.quarantined_files(), 1u);
-    EXPECT_NE(opened->note.find("ends at token 3, and it once went on to token 4"),
-              std::string::npos)
+    EXPECT_NE(opened->note.find("ends at token 3, and it once reached token 4"), std::string::npos)
         << opened->note;
 }
 

@@ -181,7 +181,7 @@ class Scanner {
         result_.is_stale_copy = true;
         const std::string further = known_.last == beyond_any
                                         ? "other members know of promises that are not in it"
-                                        : fmt::format("it once went on to token {}", known_.last);
+                                        : fmt::format("it once reached token {}", known_.last);
         damaged(fmt::format("put back from a copy, it ends at token {}, and {}", last_, further));
     }
 

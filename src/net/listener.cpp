@@ -51,7 +51,7 @@ void Listener::accept(Port& bound) {
             return accept(bound);
         }
         if (error == boost::asio::error::connection_aborted) return accept(bound);
-        log_refusal("anybody", error.message());
+        log_refusal("any address", error.message());
         bound.retry.expires_after(accept_retry);
         bound.retry.async_wait([this, &bound](error_code cancelled) {
             if (!cancelled && bound.acceptor.is_open()) accept(bound);

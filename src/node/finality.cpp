@@ -129,7 +129,7 @@ void Finality::carry_out_forgets() {
 }
 
 Status Finality::set_mining(bool /*on*/) {
-    return fail(errc::no_work, fmt::format("the engine is {}, and nobody mines for it",
+    return fail(errc::no_work, fmt::format("the engine is {}, which has no mining",
                                            chain::to_string(context_.genesis.engine)));
 }
 

@@ -11,7 +11,7 @@ namespace holdfast::node {
 namespace {
 
 constexpr std::string_view comes_after =
-    "the ledger went on while this node was away: it follows, and takes part as soon as it is "
+    "the ledger recovered while this node was away: it follows, and takes part as soon as it is "
     "there";
 
 std::optional<Context::RecoveryPoint> awaited_by(const env::StateView& store,

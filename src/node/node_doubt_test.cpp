@@ -101,7 +101,7 @@ TEST_F(UntrustedSource, AHeightThatALiarNamesIsNotWaitedFor) {
     machine(4).node->on_message(NodeId(2), encode_message(EngineMessage{far.take()}));
     pass(20s);
     EXPECT_EQ(machine(4).balance(account(9)), U256(5));
-    EXPECT_EQ(machine(4).engine->next(), machine(4).status().head.next()) << "the engine goes on";
+    EXPECT_EQ(machine(4).engine->next(), machine(4).status().head.next()) << "the engine continues";
 }
 
 TEST_F(UntrustedSource, AnEpochsBlocksAreTakenOnceItsMembersAreKnown) {

@@ -186,7 +186,7 @@ TEST_F(OpenNodeTest, TheLighterSideOfALongCutHearsOfIt) {
     machine(1).start();
     heal();
     pass(5s);
-    EXPECT_TRUE(machine(1).status().agreement.note.starts_with("more work goes on below what is"))
+    EXPECT_TRUE(machine(1).status().agreement.note.starts_with("more work is done below what is"))
         << machine(1).status().agreement.note;
     EXPECT_EQ(machine(2).status().agreement.note, "");
     EXPECT_EQ(machine(1).status().head, Height(2 + 2 * depth));

@@ -102,7 +102,7 @@ void Proposer::poke() {
         if (!why.empty())
             context_.log().warn("node", "proposing is on hold: {}", why);
         else
-            context_.log().info("node", "proposing goes on");
+            context_.log().info("node", "proposing resumes");
         holding_ = std::move(why);
     }
     if (!holding_.empty()) return;

@@ -40,7 +40,7 @@ void WorkFinality::on_neighbours() {
 }
 
 void WorkFinality::on_seal(const consensus::Seal& effect) {
-    CHECK(context_.ports.miner != nullptr, "node: there is work, and nobody to do it");
+    CHECK(context_.ports.miner != nullptr, "node: there is work, and no miner to do it");
     sealing_ = effect.request_id;
     context_.ports.miner->seek(
         effect.header, effect.target, [this, request_id = effect.request_id](uint64_t nonce) {
@@ -152,13 +152,13 @@ void WorkFinality::describe(NodeStatus& status) const {
     if (!left_behind().empty()) status.agreement.note = left_behind();
     if (work_sync_.finding() == WorkSync::Finding::outweighed)
         status.agreement.note =
-            "more work goes on below what is final here: ask others, or `holdfast "
+            "more work is done below what is final here: ask others, or `holdfast "
             "init --rejoin --discard`";
 }
 
 std::string_view WorkFinality::left_behind() const {
     if (work_sync_.finding() != WorkSync::Finding::left_behind) return {};
-    return "far behind, and nobody keeps the blocks between: `holdfast restore` a newer backup";
+    return "far behind, and no peer has the blocks between: `holdfast restore` a newer backup";
 }
 
 }  // namespace holdfast::node

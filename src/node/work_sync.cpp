@@ -54,7 +54,7 @@ void WorkSync::begin() {
 
 void WorkSync::request() {
     if (source_ == NodeId{} && !context_.neighbours.empty()) source_ = context_.neighbours.front();
-    if (source_ == NodeId{}) return finish("nobody can be reached");
+    if (source_ == NodeId{}) return finish("no peer can be reached");
     phase_ = Phase::requesting;
     retry_at_ = context_.now() + work_retry_timeout;
     context_.send(source_, env::Priority::bulk, BlocksRequest{next_});
@@ -67,8 +67,8 @@ void WorkSync::try_next_peer(std::string_view why) {
     if (++tried_ > context_.neighbours.size()) {
         const bool no_peer_has_them = lacking_ == tried_;
         if (no_peer_has_them) left_behind_until_ = context_.now() + finding_kept;
-        return finish(no_peer_has_them ? "nobody keeps the blocks between"
-                                       : "nobody has more work to show");
+        return finish(no_peer_has_them ? "no peer has the blocks between"
+                                       : "no peer has more work to show");
     }
     const auto next = std::ranges::upper_bound(context_.neighbours, source_);
     source_ = next == context_.neighbours.end() ? NodeId{} : *next;
@@ -136,7 +136,7 @@ std::string_view WorkSync::take(SyncBlock& block) {
     if (!extra || block.header.number != next_) return "it sends blocks out of order";
     if (block.header.parent_hash != parent_hash_) return parted;
     const auto proven = hooks_.prove(parent_checkpoint_, block.checkpoint);
-    if (!proven) return "it sends a block that nobody worked for";
+    if (!proven) return "it sends a block without proof of work";
     // The payload starts with the result of the block before. So this block's work confirms that
     // one, and the next block's work confirms this one.
     if (proven->payload != consensus::payload_digest(parent_hash_.view(), extra->payload_hash))
@@ -194,7 +194,7 @@ void WorkSync::replace() {
         // Perhaps a dead branch: other peers may have more work on top of the final blocks here.
         outweighed_by_ = source_;
         outweighed_until_ = context_.now() + outweighed_kept;
-        return try_next_peer("more work goes on below what is final here");
+        return try_next_peer("more work is done below what is final here");
     }
     HF_SOMETIMES("pow.more_work_fetched");
     left_behind_until_ = outweighed_until_ = {};

@@ -112,10 +112,10 @@ const by_work = {
         await mend(cluster, other);
         await miner.start();
     },
-    async "no block since ...: nobody mines"({ cluster }) {
-        const command = named_by("no block since ...: nobody mines", "holdfast mine on");
+    async "no block since ...: no node mines"({ cluster }) {
+        const command = named_by("no block since ...: no node mines", "holdfast mine on");
         for (const node of cluster.nodes) await mine(node, command.replace("on", "off"));
-        await to_say(cluster.node(1), "no block since ...: nobody mines");
+        await to_say(cluster.node(1), "no block since ...: no node mines");
         await mine(cluster.node(1), command);
         await until("blocks again", async () => (await cluster.node(1).status()).ready);
     },

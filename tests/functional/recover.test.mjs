@@ -19,7 +19,7 @@ import {
 import { until } from "./lib/wait.mjs";
 
 /** Candidates go to jail. */
-const away = has_stakes ? /^in jail/ : /^given up when the ledger went on after block/;
+const away = has_stakes ? /^in jail/ : /^given up when the ledger recovered after block/;
 
 const skip = is_pow && "one node with the blocks is enough";
 

@@ -230,7 +230,7 @@ void switch_mining(Service& service, std::optional<bool> on,
             if (!status.work)
                 return done(
                     fail(Errc{"node.no_work"},
-                         fmt::format("the engine is {}, and nobody mines for it", status.engine)));
+                         fmt::format("the engine is {}, which has no mining", status.engine)));
             done(work_json(*status.work));
         });
     };

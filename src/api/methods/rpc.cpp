@@ -21,7 +21,7 @@ constexpr Duration client_interval = 250ms;
 constexpr const char* too_large = "response too large";
 
 Error abandoned_error() {
-    return {errc::timeout, "nobody waits for the answer any more"};
+    return {errc::timeout, "no client waits for the response any more"};
 }
 
 std::string error_response(std::string_view id, const RpcError& error) {

@@ -119,7 +119,7 @@ class Backend {  // NOLINTBEGIN(performance-unnecessary-value-param): others kee
     // For the operator's listener only.
     /// 0: to the most up-to-date member.
     virtual void transfer_leadership(NodeId /*to*/, std::function<void(Status)> done) {
-        done(fail(node::errc::no_leader, "there is nobody to hand it to"));
+        done(fail(node::errc::no_leader, "there is no node to hand it to"));
     }
     /// Errors: node.no_work.
     virtual void set_mining(bool /*on*/, std::function<void(Status)> done) {

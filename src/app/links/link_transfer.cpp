@@ -26,8 +26,8 @@ Result<std::unique_ptr<LinkedNode>> connect_named(const std::vector<std::string>
         if (const auto place = parse_ledger_place(text); place && place->name == name)
             return LinkedNode::connect({place->name, place->endpoint, reader});
     return fail(errc::ledger_unnamed,
-                fmt::format("nobody said where {} is: give --ledger {}=HOST:PORT, or set {}", name,
-                            name, ledgers_variable));
+                fmt::format("no address for {}: give --ledger {}=HOST:PORT, or set {}", name, name,
+                            ledgers_variable));
 }
 
 /// Between a block and those that make it final, as it is just now; 0 where members sign.

@@ -20,10 +20,10 @@ namespace {
 using chain::EngineKind;
 
 constexpr std::array facts{
-    EngineFacts{EngineKind::bft, 4, "nobody: a member may lie", "11,000", "5 ms"},
+    EngineFacts{EngineKind::bft, 4, "no member: any may lie", "11,000", "5 ms"},
     EngineFacts{EngineKind::raft, 3, "every member", "19,700", "1.2 ms"},
     EngineFacts{EngineKind::paxos, 3, "every member", "19,900", "1.2 ms"},
-    EngineFacts{EngineKind::pow, 3, "work: anybody may join", "", ""},
+    EngineFacts{EngineKind::pow, 3, "work: any node may join", "", ""},
 };
 
 std::string pow_speed_text() {
@@ -109,7 +109,7 @@ std::vector<std::string> warnings_about(const InitOptions& options, size_t nodes
     }
     if ((options.policy == "pos" || options.policy == "dpos") && options.stake_ether == 0)
         warnings.push_back(fmt::format(
-            "the founders have 1 ether at stake each, and by {} whoever puts up more has more say: "
+            "the founders have 1 ether at stake each, and by {} a larger stake has more weight: "
             "one newcomer whose node is down could stop the ledger. Give them more: --stake 1000",
             options.policy));
     const auto network = network_with(options.chain_id);

@@ -144,7 +144,7 @@ void Core::adopt(const Certificate& certificate) {
             if (own == nullptr || own->statement != statement) {
                 silenced_ = true;
                 note_ =
-                    "somebody else signs with this node's voting key: stop both, find out who "
+                    "another node signs with this node's voting key: stop both, find out who "
                     "copied the key, and replace the member";
             }
         }

@@ -27,7 +27,7 @@ Result<chain::ProvenWork> check_work_proof(const chain::Genesis& genesis,
         auto checkpoint = decoded<Checkpoint>(bytes);
         if (!checkpoint) return bad("a mark is malformed");
         if (before && !follows(rules, before, *checkpoint))
-            return bad(fmt::format("nobody worked for block {}", checkpoint->header.height));
+            return bad(fmt::format("no proof of work for block {}", checkpoint->header.height));
         if (!before && checkpoint->header.height != block.number)
             return bad("it is of another block");
         if (before && before->header.height == block.number &&

@@ -78,7 +78,7 @@ TEST_F(WorkProofTest, ItMustBeDeepEnough) {
 
 TEST_F(WorkProofTest, AndHangTogether) {
     work_.checkpoints.erase(work_.checkpoints.begin() + 2);
-    expect_refused("nobody worked for");
+    expect_refused("no proof of work for");
 }
 
 TEST_F(WorkProofTest, ItIsOfTheBlockInQuestion) {

@@ -47,7 +47,7 @@ void Core::step(Instant now, consensus::Input input, consensus::Effects& out) {
                    [&](const consensus::Read& in) {
                        out_.requests.emplace_back(consensus::ReadRefused{
                            .id = in.id,
-                           .why = "nobody can know that he has heard of all: read what is final"});
+                           .why = "a node cannot know that it has all blocks: read what is final"});
                    },
                    [&](const consensus::Admin& in) { on_admin(in); },
                    [&](const consensus::Sealed& in) { on_sealed(in); },
@@ -204,12 +204,12 @@ consensus::EngineStatus Core::status() const {
 std::string Core::note() const {
     const auto is_parted = [](const Block& one) { return one.parted; };
     if (tree_.heaviest(delivered_->work, is_parted, &Block::header_order) != nullptr)
-        return "more work goes on below what is final here: ask others, or `holdfast init --rejoin "
+        return "more work is done below what is final here: ask others, or `holdfast init --rejoin "
                "--discard`";
     if (!miner_note_.empty()) return miner_note_;
     const std::chrono::milliseconds timeout(config_.rules.final_depth * config_.rules.interval_ms);
     if (old_since_ && now_ >= *old_since_ + timeout)
-        return "far behind, and nobody keeps the blocks between: `holdfast restore` a newer backup";
+        return "far behind, and no peer has the blocks between: `holdfast restore` a newer backup";
     const bool is_behind = std::ranges::any_of(peers_, [](const auto& one) {
         return one.second.chain_status == Peer::ChainStatus::far_ahead;
     });

@@ -52,7 +52,7 @@ Result<Block> begin_block(const chain::Header& parent, const Forks& forks, Paylo
     const Fork fork = forks.at(header);
     if (fork.revision < Revision::paris)
         return refuse(errc::block_refused, header.number,
-                      "comes before the merge, and somebody would have to work for it");
+                      "comes before the merge, and would need proof of work");
     if (wish.parent_beacon_block_root.has_value() != (fork.revision >= Revision::cancun))
         return refuse(errc::block_refused, header.number,
                       wish.parent_beacon_block_root ? "names a parentBeaconBlockRoot before Cancun"

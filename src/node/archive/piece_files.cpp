@@ -57,7 +57,7 @@ void PieceKeeper::look_at_files() {
 void PieceKeeper::lost(const Hash32& name) {
     ++counted_.damaged;
     HF_SOMETIMES("node.damaged_piece_found");
-    context_.log().warn("archive", "a piece of the archive is damaged, and is fetched anew");
+    context_.log().warn("archive", "a piece of the archive is damaged, and is fetched again");
     const auto file = files_.extract(name);
     if (!file.empty() && file.mapped() < have_.size()) have_[file.mapped()] = PieceState::unknown;
 }

@@ -28,7 +28,7 @@ Status MissedRecovery::check(NodeId from, const chain::Recoveries& all, size_t n
     const Hash32 before = is_here ? context_.instance : all[next - 1].name();
     Status approved = deciding
                           ? chain::check_recovery(all[next], before, *deciding, rule)
-                          : fail(chain::errc::recovery_invalid, "nobody here knows who decided");
+                          : fail(chain::errc::recovery_invalid, "the deciding members are unknown");
     if (approved || is_near || hooks_.can_vote()) return approved;
     // The members may have changed on the way there.
     if (reporters_.size() >= stories_max) reporters_.clear();
@@ -47,7 +47,7 @@ void MissedRecovery::warn(NodeId from, const chain::Recovery& next, const Error&
     if (!gate_.pass(context_.now())) return;
     context_.log().warn(
         "node",
-        "node {} says that the ledger goes on after block {} without members that are gone, and "
+        "node {} says that the ledger resumed after block {} without members that are gone, and "
         "this node cannot tell whether that is so: {}. If it is, let this node begin again: "
         "`holdfast init --rejoin --discard`",
         from, next.height, describe(why));

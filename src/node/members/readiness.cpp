@@ -170,7 +170,7 @@ void Readiness::look_at_ledger_time() {
     if (changes && is_time_ahead_)
         context_.log().warn("node", "{}{}", text, changes_text(*changes));
     else if (changes)
-        context_.log().info("node", "the ledger's time goes on again");
+        context_.log().info("node", "the ledger's time advances again");
 }
 
 void Readiness::look_at_verdict() {
@@ -209,7 +209,7 @@ Readiness::Verdict Readiness::judge() const {
     const bool decides_alone = context_.is_member() && context_.members.members.size() == 1;
     if (!knows && !decides_alone)
         return {.reason = NotReadyReason::starting,
-                .why = "starting: nobody has said yet how far the ledger is"};
+                .why = "starting: no peer has reported the ledger's height yet"};
     return {};
 }
 
@@ -222,7 +222,7 @@ Readiness::Verdict Readiness::judge_open(const Facts& facts) const {
     if (context_.now() - progress_.at >=
         std::max<Duration>(work_least, work_intervals_max * interval))
         return {.reason = NotReadyReason::standstill,
-                .why = fmt::format("no block since {}: nobody mines, or with far less power than "
+                .why = fmt::format("no block since {}: no node mines, or with far less power than "
                                    "before; `holdfast mine on` lets a node work",
                                    utc_text(progress_.wall_ms))};
     if (!lacks_ || !lacks_company() || context_.now() < lacking_.at + problem_after) return {};
@@ -253,7 +253,7 @@ Readiness::Verdict Readiness::judge_restored(const Facts& facts) const {
     if (context_.awaited)
         return {
             .reason = NotReadyReason::catching_up,
-            .why = fmt::format("the ledger went on after block {} while this node was away, and "
+            .why = fmt::format("the ledger recovered after block {} while this node was away, and "
                                "it has yet to come there",
                                context_.awaited->height)};
     return {.reason = NotReadyReason::not_a_member,
@@ -279,7 +279,7 @@ Readiness::Verdict Readiness::judge_outsider(const Facts& facts) const {
     if (removed_at_ && is_given_up_)
         return {
             .reason = NotReadyReason::removed,
-            .why = fmt::format("given up when the ledger went on after block {}: it follows, and "
+            .why = fmt::format("given up when the ledger recovered after block {}: it follows, and "
                                "has no voice; for a new seat: `holdfast init --join`",
                                *removed_at_)};
     if (removed_at_)
@@ -289,7 +289,7 @@ Readiness::Verdict Readiness::judge_outsider(const Facts& facts) const {
     if (context_.is_let_in())
         return {.reason = NotReadyReason::not_a_member, .why = why_it_waits_for_its_seat()};
     return {.reason = NotReadyReason::not_a_member,
-            .why = fmt::format("not a member yet, as far as block {}: it takes part once more than "
+            .why = fmt::format("not a member yet, as far as block {}: it takes part when more than "
                                "half of the operators approved it with `holdfast member add`",
                                context_.head.number)};
 }
@@ -309,7 +309,7 @@ std::optional<Readiness::Verdict> Readiness::judge_company(const Facts& facts) c
         .reason = NotReadyReason::no_quorum,
         .why = fmt::format(
             "no member in touch since {}{}", since,
-            may_follow ? "" : "; without a stake nobody lets this node in: `holdfast stake bond`")};
+            may_follow ? "" : "; without a stake no peer admits this node: `holdfast stake bond`")};
 }
 
 std::optional<Readiness::Verdict> Readiness::judge_distance(const Facts& facts) const {

@@ -56,7 +56,7 @@ Result<chain::Recovery> recovery_at_head(const ledger::Ledger& ledger,
                          .lost = {},
                          .approvals = {}};
     if (next.height - next.certified > chain::uncertified_max)
-        return fail(errc::recovery_impossible, "nobody has certified a block for too long");
+        return fail(errc::recovery_impossible, "no block has been certified for too long");
     for (Height height = next.certified.next(); height < next.height; ++height)
         next.between.push_back(reader.block_hash(height).value());
     return next;
@@ -81,7 +81,7 @@ Result<RecoveryPlan> plan_recovery(const env::StateView& store, const chain::Gen
     ledger::Ledger& ledger = *opened;
     if (ledger.awaited())
         return fail(errc::recovery_impossible,
-                    "this store has yet to come to where the ledger went on before: take another");
+                    "this store has not reached the ledger's earlier recovery yet: take another");
     const ledger::LedgerView reader = ledger::reader_at_head(scratch);
     const Height head = ledger.head();
     std::vector<consensus::Ordered> tail;
@@ -108,8 +108,8 @@ Result<RecoveryPlan> plan_recovery(const env::StateView& store, const chain::Gen
             .push_back(member);
     if (next.lost.size() != lost.size())
         return fail(errc::recovery_impossible, "whom you give up must be members, each named once");
-    if (next.lost.empty()) return fail(errc::recovery_impossible, "nobody is given up");
-    if (next.members.members.empty()) return fail(errc::recovery_impossible, "nobody is left");
+    if (next.lost.empty()) return fail(errc::recovery_impossible, "no member is given up");
+    if (next.members.members.empty()) return fail(errc::recovery_impossible, "no member is left");
     plan.recoveries.push_back(std::move(next));
     return plan;
 }

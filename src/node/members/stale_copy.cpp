@@ -175,7 +175,7 @@ void StaleCopyDetector::start_over() {
     context_.log().warn(
         "node",
         "node {} knows of votes that this node's journal does not hold: its data was put back from "
-        "an older copy. The node begins anew, as after `holdfast init --rejoin`",
+        "an older copy. The node starts over, as after `holdfast init --rejoin`",
         *contradicted_by_.begin());
     context_.ports.lanes.run(
         env::Lane::bulk,

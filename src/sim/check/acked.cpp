@@ -23,7 +23,7 @@ class Acked final : public Checker {
     void at_end() override {
         check_open();
         for (const auto& [height, transaction] : open_)
-            violated(fmt::format("{} was acknowledged in block {}, which nobody executed",
+            violated(fmt::format("{} was acknowledged in block {}, which no node executed",
                                  to_hex(transaction.view()), height));
         open_.clear();
         std::vector<NodeId> core = stage_.core();

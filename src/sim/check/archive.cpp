@@ -65,12 +65,12 @@ class ArchiveKept final : public Checker {
         for (const NodeId id : stage_.core()) {
             if (stage_.view(id).node == nullptr) continue;
             if (has_rot(*stage_.view(id).pieces))
-                return fmt::format("node {} has a damaged piece, and takes it for good", id);
+                return fmt::format("node {} has a damaged piece, and takes it for intact", id);
             const node::ArchiveStatus archive = stage_.view(id).node->archive();
             if (archive.lacking + archive.out_of_reach + archive.unread != 0)
                 return fmt::format(
                     "node {} lacks pieces of {} ranges, cannot read {} and has not read {}; lost "
-                    "for good: {}",
+                    "permanently: {}",
                     id, archive.lacking, archive.out_of_reach, archive.unread, permanently_lost());
         }
         if (stage_.now() >= promise_at_) {

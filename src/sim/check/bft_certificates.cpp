@@ -63,7 +63,7 @@ void BftCertificates::judge(NodeId node, const bft::Certificate& certificate) {
 
 std::string BftCertificates::wrong(const bft::Certificate& certificate) {
     const chain::Statement& statement = certificate.statement;
-    if (statement.kind == chain::StatementKind::propose) return "which nobody votes on";
+    if (statement.kind == chain::StatementKind::propose) return "which no member votes on";
     const chain::MemberSet* set = bft_->set(statement.epoch);
     if (set == nullptr) return "of an epoch that has not begun";
     ByteWriter body;

@@ -91,7 +91,7 @@ class Parents final : public OfStatements {
 };
 
 std::string Parents::wrong(NodeId node, const bft::Proposal* it, const Statement& statement) {
-    if (it == nullptr) return "which nobody has proposed";
+    if (it == nullptr) return "which no member has proposed";
     if (it->place != bft::place_of(statement)) return "which was proposed at another place";
     if (it->parent_view >= it->place.view) return "whose parent is of no earlier view";
     for (bft::View view = it->parent_view + 1; view < it->place.view; ++view)
@@ -113,7 +113,7 @@ std::string Parents::wrong(NodeId node, const bft::Proposal* it, const Statement
                           vote.view + 1 == statement.view && bft_->has_signed(node, vote);
     if (!is_early && !bft_->can_be_certified(vote)) return "whose parent no quorum has notarized";
     const bft::Proposal* parent = bft_->proposal(it->parent);
-    return parent == nullptr ? "whose parent nobody has proposed"
+    return parent == nullptr ? "whose parent no member has proposed"
                              : wrong_height(*it, parent->height.value);
 }
 

@@ -81,7 +81,7 @@ void BftStability::on_start(NodeId node, const consensus::Base& base,
         health == consensus::JournalHealth::damaged || incarnation != machine.incarnation;
     if (machine.began && !machine.lost) {
         if (is_new_journal)
-            violated(fmt::format("node {} begins its journal anew, and nobody harmed it", node));
+            violated(fmt::format("node {} starts a new journal, though it was not harmed", node));
         if (const auto lost =
                 lost_record(machine.records, machine.on_disk, records, &Record::stored);
             !lost.empty())

@@ -32,7 +32,7 @@ class NoEquivocation final : public Checker {
                                          to_string(statement), to_string(other)));
             const chain::MemberSet* set = bft_->set(statement.epoch);
             if (set == nullptr)
-                violated(fmt::format("node {} says {} before anybody has closed the epoch before",
+                violated(fmt::format("node {} says {} before any node has closed the epoch before",
                                      node, to_string(statement)));
             else if (set->find(node) == nullptr)
                 violated(fmt::format("node {} says {} and is no validator then", node,

@@ -170,7 +170,7 @@ void Conservation::scan(NodeId node, const env::StateStore& store) {
             // One has the hashes of past blocks, without money.
             const bool is_known = equal(key, crypto::keccak256(hashes.view()).view());
             if (!account || !account->balance.is_zero() || !is_known)
-                violated(fmt::format("node {} has an account that nobody ever paid", node));
+                violated(fmt::format("node {} has an account that was never paid", node));
         } else {
             compare(node, head, place->second, to_bytes(value));
             known.erase(place);

@@ -35,7 +35,7 @@ class Linearizability final : public Checker {
     void at_end() override {
         check_open();
         for (const auto& [height, read] : open_)
-            violated(fmt::format("read {} is answered as of block {}, which nobody executed",
+            violated(fmt::format("read {} is answered as of block {}, which no node executed",
                                  read.id, height));
         open_.clear();
     }

@@ -102,7 +102,7 @@ class LinksMoney final : public LinksLook {
         const LinkModel& model = here().model();
         expect("with others", state.there, model.there());
         expect("of others' money there", state.supply, model.supply());
-        expect("in somebody's hands", state.tokens, model.tokens());
+        expect("held by accounts", state.tokens, model.tokens());
         if (state.owed != model.owed() || state.balance != model.owed())
             violated(fmt::format("after block {} {} is owed and {} is there, it should be {}",
                                  here().at(), state.owed.to_decimal(), state.balance.to_decimal(),
@@ -177,7 +177,7 @@ class LinksRest final : public Checker {
         const LinkedChain& home = chains_->all[place_];
         if (home.state().open != 0)
             return violated(
-                fmt::format("{} bundles are open for ever: {}", home.state().open, picture(home)));
+                fmt::format("{} bundles never close: {}", home.state().open, picture(home)));
         U256 away;
         for (const LinkedChain& other : chains_->all) {
             if (&other == &home || other.at() == Height{} || home.at() == Height{}) continue;

@@ -150,7 +150,7 @@ void PowWork::judge(const pow::Header& header, const Known& parent) {
         if (!holds) violated(fmt::format("block {}: {}", header.height, rule));
     };
     expect(*U256::from_big_endian(pow::hash_of(header).view()) <= header.target,
-           "nobody worked for it");
+           "it has no proof of work");
     expect(header.height == parent.height.next(), "its height is wrong");
     const double late = static_cast<double>(parent.time_ms) -
                         static_cast<double>(rules_.genesis_time_ms) -

@@ -105,7 +105,7 @@ class OneVote final : public Checker {
         const raft::SenderId& identity = parsed->header.identity;
         const VoterId voter_id{from, identity.incarnation, identity.rejoined};
         if (identity.incarnation == 0 && identity.rejoined)
-            violated(fmt::format("node {} votes, and nobody may know what it promised", from));
+            violated(fmt::format("node {} votes, though its promises may be lost", from));
         voted(voter_id, parsed->header.term.value, to);
     }
 

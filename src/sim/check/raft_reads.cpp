@@ -37,7 +37,7 @@ class ReadIndex final : public Checker {
         const auto place = requested.find(at.id);
         if (place == requested.end())
             return violated(
-                fmt::format("node {} answers read {}, which nobody asked", node, at.id));
+                fmt::format("node {} answers read {}, which was not requested", node, at.id));
         if (at.height < place->second)
             violated(fmt::format("node {} places read {} at {}, and {} was final when it was asked",
                                  node, at.id, at.height, place->second));

@@ -120,7 +120,7 @@ void Sessions::on_handed(NodeId node, NodeId from, uint64_t connection, ByteView
     const auto sender = ends_.find({connection, from}), receiver = ends_.find({connection, node});
     if (message.empty() || sender == ends_.end() || receiver == ends_.end())
         return violated(
-            fmt::format("node {} is handed something of node {} that nobody sent", node, from));
+            fmt::format("node {} is handed something of node {} that was never sent", node, from));
     auto& all = streams_[{from, node}];
     const auto stream = std::ranges::find(all, sender->second, &SentStream::number);
     if (stream == all.end()) return;  // too long ago

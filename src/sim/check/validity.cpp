@@ -35,7 +35,7 @@ class Validity final : public Checker {
             ++at_;
             for (const auto& transaction : chain_->at(at_)->transactions)
                 if (!made_.contains(transaction->hash) && !reporters_.contains(transaction->sender))
-                    violated(fmt::format("transaction {} of block {} was made by nobody",
+                    violated(fmt::format("transaction {} of block {} was made by no client",
                                          to_hex(transaction->hash.view()), at_));
         }
     }

@@ -320,7 +320,7 @@ TEST(PlanText, SaysEachFaultInASentence) {
     within.amount = 5;
     EXPECT_EQ(describe(within), "at 0 s node 2 loses power, 5 effects into what it does");
     within.node = current_leader;
-    EXPECT_EQ(describe(within), "at 0 s whoever leads loses power, 5 effects into what it does");
+    EXPECT_EQ(describe(within), "at 0 s the leader loses power, 5 effects into what it does");
     within.node = {};
     within.point = "raft.joint_entered";
     EXPECT_EQ(describe(within),

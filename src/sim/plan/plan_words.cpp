@@ -15,7 +15,7 @@ consteval bool in_order() {
 static_assert(in_order());
 
 std::string whom(NodeId node) {
-    if (node == current_leader) return "whoever leads";
+    if (node == current_leader) return "the leader";
     if (node == same_node) return "the same node";
     if (node == other_node) return "another node";
     return node == NodeId{} ? "every node" : fmt::format("node {}", node);

@@ -14,12 +14,12 @@ struct Rule {
     std::string_view checker, promise;
 };
 constexpr std::array promises{
-    Rule{"acked", "What was acknowledged to a client stays in the ledger for ever."},
+    Rule{"acked", "What was acknowledged to a client stays in the ledger permanently."},
     Rule{"agreement", "No two nodes ever have different final blocks at the same height."},
-    Rule{"bft-accountability", "Whoever broke agreement can be named by what he has signed."},
+    Rule{"bft-accountability", "A member that broke agreement can be named by its signatures."},
     Rule{"bft-certificate", "A certificate is signed by more than two thirds of the weight."},
     Rule{"bft-durability", "The payload of what is final is on the disks of a quorum."},
-    Rule{"bft-evidence", "Whoever accuses proves it, and nobody honest is accused."},
+    Rule{"bft-evidence", "Each accusation has a proof, and no honest member is accused."},
     Rule{"bft-finality", "Each final proposal is in the past of every later one."},
     Rule{"bft-notarized", "Only what a quorum has notarized is finalized."},
     Rule{"bft-one-voice", "A validator never says two things that exclude each other."},
@@ -33,7 +33,7 @@ constexpr std::array promises{
     Rule{"durability", "What is final is on the disks of a quorum."},
     Rule{"integrity", "Each transaction takes effect at most once."},
     Rule{"linearizability", "Clients see one ledger: no answer goes back behind an earlier one."},
-    Rule{"paxos-chosen", "One value is chosen in a slot, for ever. [PMS §2.2]"},
+    Rule{"paxos-chosen", "One value is chosen in a slot, and never changes. [PMS §2.2]"},
     Rule{"paxos-order", "What is delivered is what is chosen, in its order."},
     Rule{"paxos-promise", "An acceptor keeps its promises, and has on its disk what it says."},
     Rule{"paxos-read", "A read sees everything that was final when it was asked."},

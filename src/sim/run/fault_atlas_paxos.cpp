@@ -126,7 +126,7 @@ std::string PaxosAtlas::hopeless(const std::vector<NodeId>& core) {
     // The power failed when only one node knew of the new voters, and that node stays away.
     return enough_of_each(newest_among(nodes, {}), nodes)
                ? ""
-               : "nobody is left who knows of the newest voters, and too few of those before";
+               : "no node is left that knows of the newest voters, and too few of those before";
 }
 
 }  // namespace
