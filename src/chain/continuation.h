@@ -6,7 +6,7 @@
 // only cut off cannot split the ledger when they return.
 #pragma once
 
-#include "chain/operators_word.h"
+#include "chain/operator_approval.h"
 
 namespace holdfast::chain {
 

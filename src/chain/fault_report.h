@@ -2,7 +2,7 @@
 // quorum reports the same. It is a record of absences, and costs neither a seat nor money.
 #pragma once
 
-#include "chain/voice.h"
+#include "chain/member_signature.h"
 
 namespace holdfast::chain {
 

@@ -1,7 +1,7 @@
 // Blocks that were cut into pieces together (archive/manifest.h), as members report them.
 #pragma once
 
-#include "chain/voice.h"
+#include "chain/member_signature.h"
 
 namespace holdfast::chain {
 

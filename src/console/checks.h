@@ -2,7 +2,7 @@
 #pragma once
 
 #include "console/overview.h"
-#include "console/words.h"
+#include "console/texts.h"
 
 namespace holdfast::console {
 

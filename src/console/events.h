@@ -7,7 +7,7 @@
 
 #include "base/codec.h"
 #include "console/overview.h"
-#include "console/words.h"
+#include "console/texts.h"
 
 namespace holdfast::console {
 

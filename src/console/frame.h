@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "console/words.h"
+#include "console/texts.h"
 
 namespace holdfast::console {
 

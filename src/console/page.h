@@ -7,7 +7,7 @@
 #include "console/frame.h"
 #include "console/history.h"
 #include "console/overview.h"
-#include "console/words.h"
+#include "console/texts.h"
 
 namespace holdfast::console {
 

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "console/overview.h"
-#include "console/words.h"
+#include "console/texts.h"
 
 namespace holdfast::console {
 

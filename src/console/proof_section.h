@@ -5,7 +5,7 @@
 
 #include "base/bytes.h"
 #include "base/u256.h"
-#include "console/words.h"
+#include "console/texts.h"
 
 namespace holdfast::console {
 

@@ -5,8 +5,8 @@
 #include <map>
 #include <optional>
 
+#include "health/heartbeat.h"
 #include "health/limits.h"
-#include "health/pulse.h"
 #include "health/rhythm.h"
 
 namespace holdfast::health {

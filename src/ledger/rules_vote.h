@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "chain/genesis.h"
-#include "chain/operators_word.h"
+#include "chain/operator_approval.h"
 #include "ledger/reader.h"
 
 namespace holdfast::ledger {

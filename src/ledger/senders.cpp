@@ -1,7 +1,7 @@
 // Checks against the head when a transaction arrives, and against the state when it is executed.
 #include "ledger/senders.h"
 
-#include "chain/operators_word.h"
+#include "chain/operator_approval.h"
 #include "ledger/contracts/homes.h"
 #include "ledger/contracts/stamp.h"
 #include "ledger/ledger.h"

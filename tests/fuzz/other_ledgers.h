@@ -4,7 +4,7 @@
 
 #include "chain/genesis_encoding.h"
 #include "chain/rlp.h"
-#include "chain/slot_word.h"
+#include "chain/storage_proof.h"
 #include "chain/trie.h"
 #include "consensus/pow/headers/difficulty.h"
 #include "consensus/pow/headers/run.h"

@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 
 #include "app/client/exit_code.h"
-#include "chain/operators_word.h"
+#include "chain/operator_approval.h"
 #include "crypto/typed_address.h"
 #include "ledger/contracts/arrivals.h"
 #include "ledger/contracts/policy_poa.h"

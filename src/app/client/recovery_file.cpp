@@ -6,7 +6,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "app/client/operators_words.h"
+#include "app/client/operator_approvals.h"
 #include "app/config/keys.h"
 #include "base/saved_text.h"
 #include "storage/files.h"

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "app/commands/command_words.h"
+#include "app/commands/command_help.h"
 
 namespace holdfast::app {
 namespace {

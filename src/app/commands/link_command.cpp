@@ -10,7 +10,7 @@
 #include "app/commands/rules.h"
 #include "app/commands/verbs.h"
 #include "app/config/keys.h"
-#include "app/links/bundle_words.h"
+#include "app/links/bundle_text.h"
 #include "app/links/difference_text.h"
 #include "app/links/link_arguments.h"
 #include "app/links/link_service.h"

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "app/client/contract_client.h"
-#include "app/client/operators_words.h"
+#include "app/client/operator_approvals.h"
 #include "app/config/keys.h"
 #include "app/links/difference_text.h"
 #include "app/links/link_arguments.h"

@@ -5,7 +5,7 @@
 
 #include "app/client/contract_client.h"
 #include "app/client/json_at.h"
-#include "app/client/operators_words.h"
+#include "app/client/operator_approvals.h"
 #include "app/commands/verbs.h"
 #include "app/config/keys.h"
 #include "app/links/link_arguments.h"

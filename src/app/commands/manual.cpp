@@ -4,7 +4,7 @@
 
 #include "app/client/exit_code.h"
 #include "app/client/version.h"
-#include "app/commands/command_words.h"
+#include "app/commands/command_help.h"
 #include "app/config/config.h"
 
 namespace holdfast::app {

@@ -4,7 +4,7 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include "app/commands/command_words.h"
+#include "app/commands/command_help.h"
 #include "app/commands/commands.h"
 
 namespace holdfast::app {

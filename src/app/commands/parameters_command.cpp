@@ -7,13 +7,13 @@
 #include "app/client/ask_status.h"
 #include "app/client/connection.h"
 #include "app/client/json_at.h"
-#include "app/client/operators_words.h"
+#include "app/client/operator_approvals.h"
 #include "app/client/parameter_effects.h"
 #include "app/client/parameters_client.h"
 #include "app/client/rights_client.h"
 #include "app/commands/verbs.h"
 #include "app/config/keys.h"
-#include "chain/operators_word.h"
+#include "chain/operator_approval.h"
 #include "ledger/contracts/decision_harm.h"
 
 namespace holdfast::app {

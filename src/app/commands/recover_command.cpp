@@ -9,8 +9,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "app/client/operator_approvals.h"
 #include "app/client/operators_line.h"
-#include "app/client/operators_words.h"
 #include "app/client/own_endpoint.h"
 #include "app/client/recovery_file.h"
 #include "app/commands/verbs.h"

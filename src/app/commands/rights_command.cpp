@@ -9,7 +9,7 @@
 #include <fmt/ranges.h>
 
 #include "app/client/connection.h"
-#include "app/client/operators_words.h"
+#include "app/client/operator_approvals.h"
 #include "app/client/rights_client.h"
 #include "app/commands/verbs.h"
 #include "app/config/keys.h"

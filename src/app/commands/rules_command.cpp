@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "app/client/connection.h"
-#include "app/client/operators_words.h"
+#include "app/client/operator_approvals.h"
 #include "app/client/sender.h"
 #include "app/commands/rules.h"
 #include "app/commands/verbs.h"

@@ -1,7 +1,7 @@
 // The members of this moment decide. Any account may send the transaction.
 #include "ledger/contracts/approvals.h"
 
-#include "chain/operators_word.h"
+#include "chain/operator_approval.h"
 #include "ledger/contracts/validators.h"
 
 namespace holdfast::ledger {

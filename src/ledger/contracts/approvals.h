@@ -1,5 +1,5 @@
 // Decisions that operators make outside of the ledger: each signs a text, and one transaction has
-// all signatures (chain/operators_word.h).
+// all signatures (chain/operator_approval.h).
 #pragma once
 
 #include <vector>

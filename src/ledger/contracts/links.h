@@ -12,7 +12,7 @@
 // rules.
 #pragma once
 
-#include "chain/slot_word.h"
+#include "chain/storage_proof.h"
 #include "crypto/secp256k1.h"
 #include "ledger/contracts/contract.h"
 #include "ledger/contracts/homes.h"

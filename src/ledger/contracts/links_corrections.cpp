@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "chain/operators_word.h"
+#include "chain/operator_approval.h"
 #include "ledger/contracts/approvals.h"
 #include "ledger/contracts/links_contract.h"
 #include "ledger/contracts/links_work.h"

@@ -34,7 +34,7 @@
 #include <vector>
 
 #include "base/u256.h"
-#include "chain/slot_word.h"
+#include "chain/storage_proof.h"
 #include "ledger/contracts/links_store.h"
 
 namespace holdfast::ledger {

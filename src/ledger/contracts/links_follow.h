@@ -2,7 +2,7 @@
 // links_work.h.
 #pragma once
 
-#include "chain/slot_word.h"
+#include "chain/storage_proof.h"
 #include "ledger/contracts/links_store.h"
 
 namespace holdfast::ledger {

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "chain/operators_word.h"
+#include "chain/operator_approval.h"
 #include "ledger/contracts/validators.h"
 
 namespace holdfast::ledger {

@@ -17,7 +17,7 @@
 #pragma once
 
 #include "chain/genesis_encoding.h"
-#include "chain/slot_word.h"
+#include "chain/storage_proof.h"
 #include "consensus/pow/headers/run.h"
 #include "ledger/contracts/links_store.h"
 

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "chain/operators_word.h"
+#include "chain/operator_approval.h"
 #include "ledger/contracts/links_corrections.h"
 #include "ledger/contracts/links_standstill.h"
 #include "ledger/testing/mined_ledger.h"

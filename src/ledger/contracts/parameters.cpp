@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "chain/operators_word.h"
+#include "chain/operator_approval.h"
 #include "ledger/contracts/approvals.h"
 #include "ledger/contracts/decision_harm.h"
 #include "ledger/contracts/validators.h"

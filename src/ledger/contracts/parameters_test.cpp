@@ -5,7 +5,7 @@
 
 #include "chain/block_gas.h"
 #include "chain/errors.h"
-#include "chain/operators_word.h"
+#include "chain/operator_approval.h"
 #include "ledger/rules_at.h"
 #include "ledger/rules_vote.h"
 #include "ledger/simulate/replay.h"

@@ -1,7 +1,7 @@
 // The end of blocks and epochs, for each policy.
 #include "ledger/contracts/policy.h"
 
-#include "chain/operators_word.h"
+#include "chain/operator_approval.h"
 #include "ledger/contracts/arrivals.h"
 #include "ledger/contracts/duty.h"
 #include "ledger/contracts/policy_committee.h"

@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "chain/operators_word.h"
+#include "chain/operator_approval.h"
 #include "ledger/contracts/approvals.h"
 #include "ledger/contracts/member_slots.h"
 

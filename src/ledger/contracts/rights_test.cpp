@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "chain/contract_address.h"
-#include "chain/operators_word.h"
+#include "chain/operator_approval.h"
 #include "ledger/testing/rights_chain.h"
 
 namespace holdfast::ledger {

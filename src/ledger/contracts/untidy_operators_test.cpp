@@ -2,7 +2,7 @@
 // members change while approvals are collected. Every count is compared with a naive one.
 #include <deque>
 
-#include "chain/operators_word.h"
+#include "chain/operator_approval.h"
 #include "ledger/contracts/archive.h"
 #include "ledger/contracts/fault_reports.h"
 #include "ledger/contracts/own_member.h"

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <functional>
 
-#include "chain/operators_word.h"
+#include "chain/operator_approval.h"
 #include "crypto/hash.h"
 #include "ledger/contracts/abi.h"
 #include "ledger/contracts/archive.h"

@@ -2,7 +2,7 @@
 // its members. A relayer needs no trust, and finds here what it has to carry.
 #pragma once
 
-#include "chain/slot_word.h"
+#include "chain/storage_proof.h"
 #include "ledger/contracts/links_store.h"
 #include "ledger/reader.h"
 

@@ -4,7 +4,7 @@
 #include <set>
 
 #include "chain/contract_address.h"
-#include "chain/operators_word.h"
+#include "chain/operator_approval.h"
 #include "ledger/contracts/homes.h"
 #include "ledger/queries/link_proof.h"
 #include "ledger/validators_slots.h"

@@ -5,7 +5,7 @@
 #include <map>
 
 #include "chain/bundle.h"
-#include "chain/slot_word.h"
+#include "chain/storage_proof.h"
 #include "ledger/contracts/links_store.h"
 
 namespace holdfast::ledger {

@@ -1,7 +1,7 @@
 // What linked ledgers need from a ledger with proof of work: contracts/links_work.h.
 #pragma once
 
-#include "chain/slot_word.h"
+#include "chain/storage_proof.h"
 #include "consensus/pow/headers/run.h"
 #include "ledger/reader.h"
 

@@ -1,7 +1,7 @@
 // For tests: the call by which operators decide on parameters.
 #pragma once
 
-#include "chain/operators_word.h"
+#include "chain/operator_approval.h"
 #include "ledger/contracts/parameters.h"
 
 namespace holdfast::ledger::testing {

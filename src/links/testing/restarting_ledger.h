@@ -1,7 +1,7 @@
 // For tests: a ledger in memory with one member, which takes backups and restarts from them.
 #pragma once
 
-#include "chain/operators_word.h"
+#include "chain/operator_approval.h"
 #include "ledger/contracts/links_corrections.h"
 #include "ledger/queries/link_proof.h"
 #include "ledger/rules_vote.h"

@@ -11,7 +11,7 @@
 #include "chain/fault_report.h"
 #include "chain/member_history.h"
 #include "chain/sealed_range.h"
-#include "health/pulse.h"
+#include "health/heartbeat.h"
 #include "node/shared/journal_ending.h"
 
 namespace holdfast::node {

@@ -7,8 +7,8 @@
 #include "private/engine/messages.h"
 #include "private/group/approvals.h"
 #include "private/group/counting.h"
+#include "private/group/outbox.h"
 #include "private/group/records.h"
-#include "private/group/words.h"
 #include "private/sealing/former_keys.h"
 
 namespace holdfast::group {

@@ -12,7 +12,7 @@
 #include "app/client/connection.h"
 #include "app/client/contract_client.h"
 #include "app/client/json_at.h"
-#include "app/client/operators_words.h"
+#include "app/client/operator_approvals.h"
 #include "app/client/recoveries.h"
 #include "app/config/genesis_file.h"
 #include "app/config/keys.h"

@@ -5,7 +5,7 @@
 #include <span>
 
 #include "chain/genesis.h"
-#include "chain/slot_word.h"
+#include "chain/storage_proof.h"
 #include "ledger/contracts/links_store.h"
 #include "ledger/ledger.h"
 #include "sim/payments/layered_store.h"

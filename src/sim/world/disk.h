@@ -11,7 +11,7 @@
 #include "env/memory_device.h"
 #include "env/memory_pieces.h"
 #include "env/memory_store.h"
-#include "sim/world/pulse.h"
+#include "sim/world/kill_switch.h"
 
 namespace holdfast::sim {
 

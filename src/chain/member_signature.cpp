@@ -1,5 +1,5 @@
 // Checks whether a quorum signed, the cheap conditions first.
-#include "chain/voice.h"
+#include "chain/member_signature.h"
 
 namespace holdfast::chain {
 

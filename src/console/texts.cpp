@@ -1,5 +1,5 @@
 // The texts are in words/AREA.LANGUAGE.json, with the same keys in each language.
-#include "console/words.h"
+#include "console/texts.h"
 
 #include <array>
 

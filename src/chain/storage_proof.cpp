@@ -1,5 +1,5 @@
 // The encoding of what one ledger proves to another.
-#include "chain/slot_word.h"
+#include "chain/storage_proof.h"
 
 namespace holdfast::chain {
 namespace {

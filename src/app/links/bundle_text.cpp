@@ -1,5 +1,5 @@
 // The same facts for people and for machines.
-#include "app/links/bundle_words.h"
+#include "app/links/bundle_text.h"
 
 #include <fmt/format.h>
 

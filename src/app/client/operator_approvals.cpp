@@ -1,5 +1,5 @@
 // The approvals from the command line come first, in their order.
-#include "app/client/operators_words.h"
+#include "app/client/operator_approvals.h"
 
 #include <algorithm>
 
@@ -10,7 +10,7 @@
 #include "app/client/json_at.h"
 #include "app/config/keys.h"
 #include "chain/genesis.h"
-#include "chain/operators_word.h"
+#include "chain/operator_approval.h"
 
 namespace holdfast::app {
 

@@ -1,5 +1,5 @@
 // A post holds many messages, and what does not fit is no loss: newer messages matter more.
-#include "private/group/words.h"
+#include "private/group/outbox.h"
 
 #include "base/codec.h"
 #include "crypto/hash.h"

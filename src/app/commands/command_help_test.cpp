@@ -1,5 +1,5 @@
 // The manual and the completions have everything on the command line, except what it hides.
-#include "app/commands/command_words.h"
+#include "app/commands/command_help.h"
 
 #include <algorithm>
 

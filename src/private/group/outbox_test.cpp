@@ -1,5 +1,5 @@
 // What a member repeats, and what it keeps back because the others have it.
-#include "private/group/words.h"
+#include "private/group/outbox.h"
 
 #include <gtest/gtest.h>
 

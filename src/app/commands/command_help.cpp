@@ -1,5 +1,5 @@
 // Reads the tree of commands. Omits what CLI11 hides from its own help.
-#include "app/commands/command_words.h"
+#include "app/commands/command_help.h"
 
 #include <algorithm>
 

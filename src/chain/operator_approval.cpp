@@ -1,5 +1,5 @@
 // Which operators signed a text, and whether they are enough.
-#include "chain/operators_word.h"
+#include "chain/operator_approval.h"
 
 #include <algorithm>
 
