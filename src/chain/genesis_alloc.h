@@ -2,7 +2,7 @@
 #pragma once
 
 #include "chain/genesis.h"
-#include "chain/genesis_remarks.h"
+#include "chain/genesis_diagnostics.h"
 #include "chain/json_tree.h"
 
 namespace holdfast::chain {

@@ -8,7 +8,7 @@
 
 #include "base/bytes.h"
 #include "base/u256.h"
-#include "chain/genesis_remarks.h"
+#include "chain/genesis_diagnostics.h"
 #include "chain/json_tree.h"
 
 namespace holdfast::chain {

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "chain/genesis.h"
-#include "chain/genesis_remarks.h"
+#include "chain/genesis_diagnostics.h"
 
 namespace holdfast::chain {
 

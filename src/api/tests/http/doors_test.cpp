@@ -7,7 +7,7 @@
 #include "api/methods/methods.h"
 #include "api/rest/rest.h"
 #include "api/testing/test_doors.h"
-#include "api/testing/test_telling_ledger.h"
+#include "api/testing/test_populated_ledger.h"
 #include "ledger/testing/mined_ledger.h"
 
 namespace holdfast::api::testing {

@@ -1,5 +1,5 @@
 // The text of a refusal.
-#include "chain/genesis_remarks.h"
+#include "chain/genesis_diagnostics.h"
 
 #include <algorithm>
 

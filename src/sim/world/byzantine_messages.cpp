@@ -1,9 +1,9 @@
 // Forged messages between nodes, except those of engines. For blocks, snapshots and members, see
-// liar.cpp.
+// byzantine_node.cpp.
 #include "base/overload.h"
 #include "base/sometimes.h"
 #include "ledger/reader.h"
-#include "sim/world/liar.h"
+#include "sim/world/byzantine_node.h"
 
 namespace holdfast::sim {
 namespace {

@@ -1,5 +1,5 @@
 // Forged messages. The seed decides about each.
-#include "sim/world/liar.h"
+#include "sim/world/byzantine_node.h"
 
 #include "base/overload.h"
 #include "chain/block.h"
