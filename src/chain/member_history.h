@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "chain/block.h"
-#include "chain/continuation.h"
+#include "chain/recovery.h"
 
 namespace holdfast::chain {
 

@@ -133,7 +133,7 @@ export function read_members(input) {
 /** @param {{weight: bigint}[]} members */
 export const weight_of = (members) => members.reduce((sum, { weight }) => sum + weight, 0n);
 
-/** The recoveries of a ledger: src/chain/continuation.h. @param {unknown} hex */
+/** The recoveries of a ledger: src/chain/recovery.h. @param {unknown} hex */
 export function read_recoveries(hex) {
     const input = new Reader(bytes_of(hex));
     const all = input.list(recoveries_max, () => {

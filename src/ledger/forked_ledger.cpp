@@ -3,8 +3,8 @@
 
 #include "base/codec.h"
 #include "ledger/block_records.h"
-#include "ledger/continuations.h"
 #include "ledger/first_state.h"
+#include "ledger/recoveries.h"
 #include "ledger/state/live_state.h"
 #include "ledger/state/store_layout.h"
 

@@ -1,7 +1,7 @@
 // On most ledgers, this reads a single slot: there are no decisions about parameters.
 #include "ledger/rules_at.h"
 
-#include "ledger/continuations.h"
+#include "ledger/recoveries.h"
 #include "ledger/rules_vote.h"
 #include "ledger/state/meta.h"
 

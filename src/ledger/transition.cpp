@@ -12,7 +12,7 @@
 #include "ledger/contracts/homes.h"
 #include "ledger/contracts/links_standstill.h"
 #include "ledger/contracts/parameters.h"
-#include "ledger/contracts/seat_continuation.h"
+#include "ledger/contracts/seat_recovered_members.h"
 #include "ledger/contracts/validators.h"
 #include "ledger/senders.h"
 

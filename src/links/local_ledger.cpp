@@ -2,12 +2,12 @@
 #include "links/local_ledger.h"
 
 #include "chain/genesis_encoding.h"
-#include "ledger/continuations.h"
 #include "ledger/contracts/homes.h"
 #include "ledger/contracts/links.h"
 #include "ledger/ledger.h"
 #include "ledger/queries/link_proof.h"
 #include "ledger/queries/pow_link_proof.h"
+#include "ledger/recoveries.h"
 #include "ledger/rules_vote.h"
 #include "ledger/simulate/simulate.h"
 #include "ledger/validators_slots.h"

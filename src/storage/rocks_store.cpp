@@ -23,11 +23,11 @@
 #include "base/check.h"
 #include "base/codec.h"
 #include "base/mutex.h"
+#include "storage/disk_space.h"
 #include "storage/log_continuity.h"
 #include "storage/placed_folder.h"
 #include "storage/rocks_open.h"
 #include "storage/rocks_reclaim.h"
-#include "storage/room.h"
 #include "storage/store_errors.h"
 #include "storage/table_layout.h"
 

@@ -6,9 +6,9 @@
 #include <gtest/gtest.h>
 #include <rocksdb/db.h>
 
+#include "storage/disk_space.h"
 #include "storage/rocks_open.h"
 #include "storage/rocks_store.h"
-#include "storage/room.h"
 #include "storage/testing/test_support.h"
 
 namespace holdfast::storage::whole {

@@ -10,10 +10,10 @@
 
 #include "base/codec.h"
 #include "env/limits.h"
+#include "storage/disk_space.h"
 #include "storage/posix.h"
 #include "storage/rocks_open.h"
 #include "storage/rocks_store.h"
-#include "storage/room.h"
 #include "storage/table_layout.h"
 
 namespace holdfast::storage {

@@ -6,9 +6,9 @@
 #include <fmt/format.h>
 
 #include "base/check.h"
+#include "storage/disk_space.h"
 #include "storage/files.h"
 #include "storage/posix.h"
-#include "storage/room.h"
 
 namespace holdfast::storage {
 namespace {

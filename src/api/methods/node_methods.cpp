@@ -5,10 +5,10 @@
 #include "api/service/node_status.h"
 #include "api/service/server_tls.h"
 #include "api/wire/json.h"
-#include "chain/continuation_restart.h"
+#include "chain/recovery_restart.h"
 #include "crypto/hash.h"
-#include "ledger/continuations.h"
 #include "ledger/queries/member_faults.h"
+#include "ledger/recoveries.h"
 
 namespace holdfast::api {
 

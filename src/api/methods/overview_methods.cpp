@@ -1,8 +1,8 @@
 // The page and these methods use the same functions, so they cannot disagree.
 #include "api/methods/overview_methods.h"
 
-#include "api/service/chronicle.h"
 #include "api/service/node_status.h"
+#include "api/service/telemetry.h"
 #include "api/wire/json.h"
 #include "console/steps.h"
 #include "console/verdict.h"

@@ -5,8 +5,8 @@
 #include <array>
 
 #include "api/methods/overview_methods.h"
-#include "api/service/chronicle.h"
 #include "api/service/node_status.h"
+#include "api/service/telemetry.h"
 #include "console/explorer/pages.h"
 #include "console/page.h"
 #include "console/resources.h"

@@ -6,9 +6,9 @@
 #include "api/methods/methods.h"
 #include "api/methods/rpc.h"
 #include "api/rest/process_metrics.h"
-#include "api/service/chronicle.h"
 #include "api/service/node_status.h"
 #include "api/service/server_tls.h"
+#include "api/service/telemetry.h"
 
 namespace holdfast::api {
 

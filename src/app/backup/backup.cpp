@@ -13,8 +13,8 @@
 #include "app/node/restored.h"
 #include "base/utc.h"
 #include "ledger/ledger.h"
+#include "storage/disk_space.h"
 #include "storage/rocks_store.h"
-#include "storage/room.h"
 #include "storage/store_copy.h"
 
 namespace holdfast::app {

@@ -10,8 +10,8 @@
 #include "app/config/first_store.h"
 #include "app/config/genesis_file.h"
 #include "ledger/certificates.h"
-#include "ledger/continuations.h"
 #include "ledger/ledger.h"
+#include "ledger/recoveries.h"
 #include "storage/files.h"
 #include "storage/rocks_store.h"
 

@@ -6,8 +6,8 @@
 #include <sys/stat.h>
 
 #include "app/backup/backup.h"
+#include "storage/disk_space.h"
 #include "storage/files.h"
-#include "storage/room.h"
 
 namespace holdfast::app {
 namespace {

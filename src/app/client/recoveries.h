@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "app/client/ask_node.h"
-#include "chain/continuation.h"
+#include "chain/recovery.h"
 
 namespace holdfast::app {
 

@@ -18,7 +18,7 @@
 #include "app/commands/verbs.h"
 #include "app/config/keys.h"
 #include "base/utc.h"
-#include "storage/room.h"
+#include "storage/disk_space.h"
 #include "storage/store_copy.h"
 
 namespace holdfast::app {

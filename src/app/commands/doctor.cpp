@@ -29,9 +29,9 @@
 #include "ledger/reader.h"
 #include "node/members/readiness.h"
 #include "sockets/listen.h"
+#include "storage/disk_space.h"
 #include "storage/placed_folder.h"
 #include "storage/rocks_store.h"
-#include "storage/room.h"
 
 namespace holdfast::app {
 namespace {

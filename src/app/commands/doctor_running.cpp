@@ -14,9 +14,9 @@
 #include "app/commands/rules.h"
 #include "app/config/node_address.h"
 #include "app/node/restored.h"
-#include "app/node/room_trend.h"
+#include "app/node/space_trend.h"
 #include "base/utc.h"
-#include "ledger/continuations.h"
+#include "ledger/recoveries.h"
 #include "node/shared/context.h"
 #include "session/session.h"
 

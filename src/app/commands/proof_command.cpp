@@ -17,9 +17,9 @@
 #include "app/config/genesis_file.h"
 #include "consensus/pow/burial.h"
 #include "crypto/typed_address.h"
-#include "ledger/continuations.h"
 #include "ledger/contracts/links_store.h"
 #include "ledger/queries/prove.h"
+#include "ledger/recoveries.h"
 #include "storage/files.h"
 #include "storage/rocks_store.h"
 

@@ -9,7 +9,7 @@
 #include "app/config/keys.h"
 #include "app/config/whole_folder.h"
 #include "journal/recovery.h"
-#include "ledger/continuations.h"
+#include "ledger/recoveries.h"
 #include "storage/files.h"
 #include "storage/placed_folder.h"
 #include "storage/posix.h"

@@ -7,7 +7,7 @@
 #include <set>
 
 #include "api/service/backend.h"
-#include "api/service/chronicle.h"
+#include "api/service/telemetry.h"
 #include "app/config/config.h"
 #include "app/node/core_loop.h"
 #include "app/node/ring_file.h"

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "api/service/chronicle.h"
+#include "api/service/telemetry.h"
 #include "app/node/ring_file.h"
 #include "node/shared/messages.h"
 #include "storage/testing/test_support.h"

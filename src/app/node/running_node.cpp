@@ -17,8 +17,8 @@
 #include "app/node/service_manager.h"
 #include "base/check.h"
 #include "gateway/gateway.h"
-#include "ledger/continuations.h"
 #include "ledger/queries/followers.h"
+#include "ledger/recoveries.h"
 #include "net/detours.h"
 #include "node/engines/engines.h"
 #include "node/reader_engine.h"
@@ -26,10 +26,10 @@
 #include "pkcs11/errors.h"
 #include "private/service/synced_store.h"
 #include "storage/buffered_store.h"
+#include "storage/disk_space.h"
 #include "storage/piece_folder.h"
 #include "storage/placed_folder.h"
 #include "storage/rocks_store.h"
-#include "storage/room.h"
 
 namespace holdfast::app {
 namespace {

@@ -16,7 +16,7 @@
 #include "app/node/machine.h"
 #include "app/node/miner.h"
 #include "app/node/node_adapter.h"
-#include "app/node/room_watch.h"
+#include "app/node/space_watch.h"
 #include "base/log_gate.h"
 #include "chain/genesis.h"
 #include "log_index/follower.h"

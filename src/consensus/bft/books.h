@@ -3,7 +3,7 @@
 
 #include "chain/schedule.h"
 #include "consensus/bft/bft.h"
-#include "consensus/bft/marks.h"
+#include "consensus/bft/checkpoints.h"
 #include "consensus/bft/messages.h"
 #include "consensus/bft/slot.h"
 

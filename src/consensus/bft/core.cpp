@@ -4,7 +4,7 @@
 #include "base/check.h"
 #include "base/overload.h"
 #include "chain/epochs.h"
-#include "consensus/bft/marks.h"
+#include "consensus/bft/checkpoints.h"
 
 namespace holdfast::bft {
 

@@ -4,8 +4,8 @@
 #include "base/check.h"
 #include "base/sometimes.h"
 #include "chain/epochs.h"
+#include "consensus/bft/checkpoints.h"
 #include "consensus/bft/core.h"
-#include "consensus/bft/marks.h"
 
 namespace holdfast::bft {
 namespace {

@@ -7,7 +7,7 @@
 #include "chain/epochs.h"
 #include "consensus/bft/bft.h"
 #include "consensus/bft/books.h"
-#include "consensus/bft/marks.h"
+#include "consensus/bft/checkpoints.h"
 #include "consensus/bft/records.h"
 
 namespace holdfast::bft {

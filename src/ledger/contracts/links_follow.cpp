@@ -2,8 +2,8 @@
 #include "ledger/contracts/links_follow.h"
 
 #include "base/overload.h"
-#include "chain/continuation_restart.h"
 #include "chain/genesis_encoding.h"
+#include "chain/recovery_restart.h"
 #include "crypto/hash.h"
 #include "ledger/contracts/links_work.h"
 

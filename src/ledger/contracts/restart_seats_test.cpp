@@ -2,8 +2,8 @@
 // approved before still take effect.
 #include <gtest/gtest.h>
 
-#include "ledger/continuations.h"
 #include "ledger/contracts/validators.h"
+#include "ledger/recoveries.h"
 #include "ledger/testing/epoch_chain.h"
 
 namespace holdfast::ledger {

@@ -4,8 +4,8 @@
 
 #include "chain/hidden_logs.h"
 #include "chain/trie.h"
-#include "ledger/continuations.h"
 #include "ledger/ledger.h"
+#include "ledger/recoveries.h"
 #include "ledger/state/store_layout.h"
 
 namespace holdfast::ledger {

@@ -2,8 +2,8 @@
 #include "ledger/simulate/replay.h"
 
 #include "base/check.h"
-#include "ledger/continuations.h"
 #include "ledger/dev_state.h"
+#include "ledger/recoveries.h"
 #include "ledger/rules_at.h"
 #include "ledger/simulate/ethereum_rules.h"
 #include "ledger/simulate/touched_accounts.h"

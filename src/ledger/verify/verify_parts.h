@@ -5,7 +5,7 @@
 
 #include "base/codec.h"
 #include "base/u256.h"
-#include "chain/continuation.h"
+#include "chain/recovery.h"
 #include "ledger/reader.h"
 #include "ledger/verify/verify.h"
 

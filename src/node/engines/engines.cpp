@@ -5,7 +5,7 @@
 #include "consensus/paxos/paxos.h"
 #include "consensus/pow/pow.h"
 #include "consensus/raft/raft.h"
-#include "private/engine/hosted.h"
+#include "private/engine/private_engine.h"
 
 namespace holdfast::node {
 namespace {

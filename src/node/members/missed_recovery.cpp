@@ -3,9 +3,9 @@
 #include "node/members/missed_recovery.h"
 
 #include "base/sometimes.h"
-#include "chain/continuation_restart.h"
+#include "chain/recovery_restart.h"
 #include "consensus/quorum.h"
-#include "ledger/continuations.h"
+#include "ledger/recoveries.h"
 #include "node/members/recovery.h"
 
 namespace holdfast::node {

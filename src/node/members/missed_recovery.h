@@ -1,5 +1,5 @@
 // What a node does when it learns that its ledger recovered as another instance while it was away
-// (chain/continuation.h).
+// (chain/recovery.h).
 #pragma once
 
 #include <set>

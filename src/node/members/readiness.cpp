@@ -4,8 +4,8 @@
 
 #include "base/utc.h"
 #include "chain/epochs.h"
-#include "ledger/continuations.h"
 #include "ledger/queries/followers.h"
+#include "ledger/recoveries.h"
 
 namespace holdfast::node {
 namespace {

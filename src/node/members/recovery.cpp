@@ -8,8 +8,8 @@
 #include "consensus/wire.h"
 #include "crypto/hash.h"
 #include "env/scratch_store.h"
-#include "ledger/continuations.h"
 #include "ledger/ledger.h"
+#include "ledger/recoveries.h"
 #include "node/members/recovery_restart.h"
 #include "node/shared/engine_view.h"
 

@@ -28,7 +28,7 @@ struct Context {
     Config config;
     Ports ports;
     chain::EngineTraits traits = {};
-    Hash32 instance;  ///< all signatures name it: chain/continuation.h
+    Hash32 instance;  ///< all signatures name it: chain/recovery.h
     /// The last block of the old members, if this store has not reached it.
     struct RecoveryPoint {
         Height height;

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/codec.h"
-#include "ledger/continuations.h"
+#include "ledger/recoveries.h"
 
 namespace holdfast::group {
 namespace {

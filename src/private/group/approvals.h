@@ -1,4 +1,4 @@
-// A private ledger that has lost blocks restarts under a new name (chain/continuation_restart.h).
+// A private ledger that has lost blocks restarts under a new name (chain/recovery_restart.h).
 // Its members post their operators' approvals. The restart takes effect at the post that completes
 // them, so all nodes apply it after the same block. A new block voids the approvals before it.
 #pragma once
@@ -6,7 +6,7 @@
 #include <functional>
 #include <map>
 
-#include "chain/continuation.h"
+#include "chain/recovery.h"
 #include "ledger/reader.h"
 
 namespace holdfast::group {

@@ -7,7 +7,7 @@
 #include <variant>
 
 #include "chain/rule_set.h"
-#include "private/group/mark.h"
+#include "private/group/checkpoint.h"
 #include "private/sealing/key_verdict.h"
 #include "private/sealing/payload_post.h"
 

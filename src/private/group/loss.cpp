@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "ledger/certificates.h"
-#include "ledger/continuations.h"
+#include "ledger/recoveries.h"
 #include "private/group/approvals.h"
 
 namespace holdfast::group {

@@ -2,10 +2,10 @@
 // which private blocks the shared ledger still has.
 #pragma once
 
-#include "chain/continuation.h"
+#include "chain/recovery.h"
 #include "ledger/ledger.h"
 #include "ledger/reader.h"
-#include "private/group/mark.h"
+#include "private/group/checkpoint.h"
 #include "private/group/records.h"
 
 namespace holdfast::group {

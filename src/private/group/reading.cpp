@@ -7,7 +7,7 @@
 #include "base/overload.h"
 #include "base/sometimes.h"
 #include "private/group/errors.h"
-#include "private/group/room.h"
+#include "private/group/group_client.h"
 
 namespace holdfast::group {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "base/sometimes.h"
 #include "private/group/errors.h"
-#include "private/group/room.h"
+#include "private/group/group_client.h"
 #include "private/sealing/key_post.h"
 
 namespace holdfast::group {

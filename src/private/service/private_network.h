@@ -11,7 +11,7 @@
 #include "base/mutex.h"
 #include "ledger/reader.h"
 #include "net/network.h"
-#include "private/group/room.h"
+#include "private/group/group_client.h"
 #include "private/service/shared_node.h"
 
 namespace holdfast::app {

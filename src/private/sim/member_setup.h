@@ -1,7 +1,7 @@
 // What `holdfast private new` and the start of a private node give to src/private/group.
 #pragma once
 
-#include "private/group/room.h"
+#include "private/group/group_client.h"
 #include "sim/world/machine.h"
 
 namespace holdfast::sim {

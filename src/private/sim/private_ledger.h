@@ -2,7 +2,7 @@
 // client (src/private/group) that meets the others on the shared ledger only.
 #pragma once
 
-#include "private/sim/room_thread.h"
+#include "private/sim/group_client_thread.h"
 #include "private/sim/secrecy.h"
 
 namespace holdfast::sim {

@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
-#include "chain/continuation_restart.h"
-#include "ledger/continuations.h"
+#include "chain/recovery_restart.h"
+#include "ledger/recoveries.h"
 #include "private/group/errors.h"
 #include "private/group/standing.h"
 #include "private/sim/member_setup.h"

@@ -10,7 +10,7 @@
 #pragma once
 
 #include "private/group/loss.h"
-#include "private/sim/room_thread.h"
+#include "private/sim/group_client_thread.h"
 #include "sim/combined/governors.h"
 #include "sim/combined/promises.h"
 

@@ -5,9 +5,9 @@
 #include <fmt/format.h>
 
 #include "chain/genesis_encoding.h"
-#include "ledger/continuations.h"
 #include "ledger/contracts/links.h"
 #include "ledger/queries/link_proof.h"
+#include "ledger/recoveries.h"
 #include "ledger/validators_slots.h"
 #include "private/sealing/key_layout.h"
 #include "private/sim/member_setup.h"

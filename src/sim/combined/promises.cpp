@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "ledger/continuations.h"
+#include "ledger/recoveries.h"
 
 namespace holdfast::sim {
 

@@ -6,8 +6,8 @@
 #include <fmt/format.h>
 
 #include "crypto/hash.h"
-#include "ledger/continuations.h"
 #include "ledger/contracts/links.h"
+#include "ledger/recoveries.h"
 #include "ledger/rules_vote.h"
 #include "ledger/senders.h"
 #include "node/members/recovery_restart.h"

@@ -4,7 +4,7 @@
 #include <fmt/format.h>
 
 #include "sim/plan/fixture.h"
-#include "sim/report/chronicle.h"
+#include "sim/report/event_log.h"
 
 namespace holdfast::sim {
 namespace {

@@ -3,7 +3,7 @@
 
 #include "base/portion.h"
 #include "base/sometimes.h"
-#include "ledger/continuations.h"
+#include "ledger/recoveries.h"
 #include "ledger/rules_vote.h"
 #include "node/shared/withheld_keys.h"
 #include "sim/plan/book.h"

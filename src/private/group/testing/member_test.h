@@ -7,8 +7,8 @@
 #include "base/codec.h"
 #include "base/random.h"
 #include "chain/genesis.h"
-#include "private/engine/hosted.h"
-#include "private/group/room.h"
+#include "private/engine/private_engine.h"
+#include "private/group/group_client.h"
 #include "private/group/testing/founding_test.h"
 #include "private/sealing/key_post.h"
 

@@ -1,5 +1,5 @@
 // The trend shows days in advance when a disk will be full.
-#include "app/node/room_trend.h"
+#include "app/node/space_trend.h"
 
 #include <gtest/gtest.h>
 

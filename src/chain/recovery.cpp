@@ -1,9 +1,9 @@
 // Recoveries: their format, their name, and who must approve.
-#include "chain/continuation.h"
+#include "chain/recovery.h"
 
 #include <algorithm>
 
-#include "chain/continuation_restart.h"
+#include "chain/recovery_restart.h"
 #include "crypto/hash.h"
 
 namespace holdfast::chain {

@@ -1,5 +1,5 @@
 // A thread that asks the file systems once a second.
-#include "app/node/room_watch.h"
+#include "app/node/space_watch.h"
 
 #include <algorithm>
 #include <chrono>
@@ -8,7 +8,7 @@
 #include <pthread.h>
 
 #include "app/config/data_folder.h"
-#include "storage/room.h"
+#include "storage/disk_space.h"
 
 namespace holdfast::app {
 namespace {

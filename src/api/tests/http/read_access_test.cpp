@@ -1,12 +1,12 @@
 // If the ledger requires the role `reader`, no method, route or subscription shows its data without
 // a pass. The tests first call each with a pass, to prove that there is data to find. New methods
-// must be added to test_doors.h.
+// must be added to test_access.h.
 #include <algorithm>
 #include <set>
 
 #include "api/methods/methods.h"
 #include "api/rest/rest.h"
-#include "api/testing/test_doors.h"
+#include "api/testing/test_access.h"
 #include "api/testing/test_populated_ledger.h"
 #include "ledger/testing/mined_ledger.h"
 
@@ -203,9 +203,9 @@ TEST(ReadAccessWithPow, TellReadersOnly) {
 
 void expect_same(const std::set<std::string>& listed, const std::set<std::string>& served) {
     for (const std::string& name : served)
-        EXPECT_TRUE(listed.contains(name)) << name << " has no entry in test_doors.h";
+        EXPECT_TRUE(listed.contains(name)) << name << " has no entry in test_access.h";
     for (const std::string& name : listed)
-        EXPECT_TRUE(served.contains(name)) << name << " is in test_doors.h, and is not served";
+        EXPECT_TRUE(served.contains(name)) << name << " is in test_access.h, and is not served";
 }
 
 TEST(ReadAccessTable, HasAllThatAreServed) {

@@ -1,5 +1,5 @@
 // States are read from the world, not from the plan: a planned fault may have no effect.
-#include "sim/report/chronicle.h"
+#include "sim/report/event_log.h"
 
 #include <fmt/format.h>
 

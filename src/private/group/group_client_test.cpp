@@ -1,5 +1,5 @@
 // Members that come and go, lose messages and disks, and always find the same blocks.
-#include "private/group/room.h"
+#include "private/group/group_client.h"
 
 #include <gtest/gtest.h>
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "app/node/core_loop.h"
-#include "app/node/room_trend.h"
+#include "app/node/space_trend.h"
 #include "base/mutex.h"
 #include "base/result.h"
 #include "node/shared/status.h"

@@ -1,5 +1,5 @@
 // The thread waits for one request after another, so each makes its round longer.
-#include "private/sim/room_thread.h"
+#include "private/sim/group_client_thread.h"
 
 #include "node/shared/messages.h"
 

@@ -1,7 +1,7 @@
-// The effect of a recovery (chain/continuation.h) on the state. It happens first in the next block.
+// The effect of a recovery (chain/recovery.h) on the state. It happens first in the next block.
 #pragma once
 
-#include "chain/continuation.h"
+#include "chain/recovery.h"
 #include "ledger/contracts/contract.h"
 
 namespace holdfast::ledger {

@@ -1,5 +1,5 @@
 // All of it is in memory. The program around the node writes samples and events to files.
-#include "api/service/chronicle.h"
+#include "api/service/telemetry.h"
 
 namespace holdfast::api {
 

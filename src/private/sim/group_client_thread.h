@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "private/group/room.h"
+#include "private/group/group_client.h"
 #include "private/sim/shared_view.h"
 
 namespace holdfast::sim {

@@ -1,8 +1,8 @@
-// Recoveries after a lost quorum (chain/continuation.h), as they are stored. One above the head
+// Recoveries after a lost quorum (chain/recovery.h), as they are stored. One above the head
 // waits until the ledger reaches its block.
 #pragma once
 
-#include "chain/continuation.h"
+#include "chain/recovery.h"
 #include "env/state_store.h"
 #include "ledger/reader.h"
 

@@ -1,5 +1,5 @@
 // Tests for disk space by reserving it, which considers quotas and the part reserved for root.
-#include "storage/room.h"
+#include "storage/disk_space.h"
 
 #include <fmt/format.h>
 #include <sys/statvfs.h>

@@ -1,8 +1,8 @@
-// The ledger's part in a recovery after a lost quorum (chain/continuation.h): storing it, and
+// The ledger's part in a recovery after a lost quorum (chain/recovery.h): storing it, and
 // applying it when the ledger reaches its block.
 #include "ledger/certificates.h"
-#include "ledger/continuations.h"
 #include "ledger/ledger.h"
+#include "ledger/recoveries.h"
 #include "ledger/state/store_layout.h"
 
 namespace holdfast::ledger {

@@ -1,6 +1,6 @@
 // A round reads first and writes last: what is sealed before everything is read may be sealed for a
 // member that has left.
-#include "private/group/room.h"
+#include "private/group/group_client.h"
 
 #include <algorithm>
 #include <utility>

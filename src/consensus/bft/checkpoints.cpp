@@ -1,5 +1,5 @@
 // Checkpoints are checked with the members of the block's epoch.
-#include "consensus/bft/marks.h"
+#include "consensus/bft/checkpoints.h"
 
 #include <algorithm>
 

@@ -1,5 +1,5 @@
 // When an idle private ledger gets empty blocks.
-#include "private/engine/hosted.h"
+#include "private/engine/private_engine.h"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // Changes members and candidates, and records the recovery.
-#include "ledger/contracts/seat_continuation.h"
+#include "ledger/contracts/seat_recovered_members.h"
 
-#include "chain/continuation_restart.h"
+#include "chain/recovery_restart.h"
 #include "ledger/contracts/duty.h"
 #include "ledger/contracts/slashing.h"
 #include "ledger/contracts/validators_store.h"

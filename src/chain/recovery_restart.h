@@ -6,7 +6,7 @@
 // blocks would stay valid.
 #pragma once
 
-#include "chain/continuation.h"
+#include "chain/recovery.h"
 
 namespace holdfast::chain {
 

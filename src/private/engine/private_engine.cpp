@@ -1,6 +1,6 @@
 // One payload is under way at a time: while it is, transactions gather for the next one. A payload
 // takes as long as a transaction on the shared ledger, and holds a thousand transfers.
-#include "private/engine/hosted.h"
+#include "private/engine/private_engine.h"
 
 #include <algorithm>
 #include <map>

@@ -1,10 +1,10 @@
 // One record has the list, and another the number of those that the ledger has reached.
-#include "ledger/continuations.h"
+#include "ledger/recoveries.h"
 
 #include <algorithm>
 #include <ranges>
 
-#include "chain/continuation_restart.h"
+#include "chain/recovery_restart.h"
 #include "ledger/state/meta.h"
 #include "ledger/state/store_layout.h"
 

@@ -1,6 +1,6 @@
 // Draws a line through the first and the last sample of a day. Compactions make a store grow and
 // shrink, but over a day that is little compared with its growth.
-#include "app/node/room_trend.h"
+#include "app/node/space_trend.h"
 
 namespace holdfast::app {
 namespace {
