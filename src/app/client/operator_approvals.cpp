@@ -6,7 +6,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "app/client/ask_status.h"
+#include "app/client/fetch_status.h"
 #include "app/client/json_at.h"
 #include "app/config/keys.h"
 #include "chain/genesis.h"

@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "app/client/ask_node.h"
+#include "app/client/call_node.h"
 #include "chain/recovery.h"
 
 namespace holdfast::app {

@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
-#include "app/client/ask_status.h"
 #include "app/client/connection.h"
+#include "app/client/fetch_status.h"
 #include "app/client/json_at.h"
 #include "app/client/member_changes.h"
 #include "app/commands/own_member_commands.h"

@@ -4,8 +4,8 @@
 
 #include <fmt/format.h>
 
-#include "app/client/ask_status.h"
 #include "app/client/connection.h"
+#include "app/client/fetch_status.h"
 #include "app/client/json_at.h"
 #include "app/client/operator_approvals.h"
 #include "app/client/parameter_effects.h"

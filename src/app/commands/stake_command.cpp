@@ -13,8 +13,8 @@
 #include "app/config/config.h"
 #include "app/config/keys.h"
 #include "crypto/typed_address.h"
-#include "ledger/contracts/answers.h"
 #include "ledger/contracts/staking.h"
+#include "ledger/contracts/view_results.h"
 
 namespace holdfast::app {
 namespace {

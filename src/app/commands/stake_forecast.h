@@ -5,7 +5,7 @@
 
 #include "app/client/contract_client.h"
 #include "chain/genesis.h"
-#include "ledger/contracts/answers.h"
+#include "ledger/contracts/view_results.h"
 
 namespace holdfast::app {
 

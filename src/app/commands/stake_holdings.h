@@ -2,7 +2,7 @@
 #pragma once
 
 #include "app/client/contract_client.h"
-#include "ledger/contracts/answers.h"
+#include "ledger/contracts/view_results.h"
 
 namespace holdfast::app {
 

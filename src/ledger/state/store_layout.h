@@ -53,7 +53,7 @@ inline constexpr std::string_view imported = "imported";
 inline constexpr std::string_view import_piece = "import/";  ///< staged pieces of a snapshot
 inline constexpr std::string_view import_change = "import_change/";  ///< staged changes of members
 inline constexpr std::string_view members_prefix = "members/";
-/// number of a range -> challenges to its keepers, see node/archive/piece_questions.h
+/// number of a range -> challenges to its keepers, see node/archive/piece_challenges.h
 inline constexpr std::string_view challenges = "questions/";
 inline constexpr std::string_view manifest = "manifest/";  ///< number of a range -> its manifest
 /// Where journals ended, this node's own and those of others: see node/members/stale_copy.h.

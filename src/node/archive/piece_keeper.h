@@ -11,7 +11,7 @@
 #pragma once
 
 #include "archive/range.h"
-#include "node/archive/piece_questions.h"
+#include "node/archive/piece_challenges.h"
 #include "node/archive/range_gather.h"
 
 namespace holdfast::node {

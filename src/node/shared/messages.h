@@ -135,7 +135,7 @@ struct PieceReply {
     Bytes bytes;  ///< from there on; empty: the sender has none
 };
 
-/// Whether a keeper has a piece, and its answer: see node/archive/piece_questions.h.
+/// Whether a keeper has a piece, and its answer: see node/archive/piece_challenges.h.
 struct PieceChallenge {
     PieceId id;
     Hash32 nonce;

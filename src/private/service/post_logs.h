@@ -5,7 +5,7 @@
 
 #include <boost/json.hpp>
 
-#include "app/client/ask_node.h"
+#include "app/client/call_node.h"
 #include "base/bytes.h"
 #include "base/result.h"
 #include "private/sealing/post.h"

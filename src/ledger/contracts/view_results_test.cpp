@@ -1,5 +1,5 @@
 // Answers of the native contracts are decoded correctly, and invalid ones are rejected.
-#include "ledger/contracts/answers.h"
+#include "ledger/contracts/view_results.h"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // The contracts write dynamic data in order and without gaps, so a tuple ends where the next one
 // begins.
-#include "ledger/contracts/answers.h"
+#include "ledger/contracts/view_results.h"
 
 #include "ledger/contracts/events.h"
 #include "ledger/contracts/staking.h"

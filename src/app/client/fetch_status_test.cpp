@@ -1,5 +1,5 @@
 // Zeros of an overloaded node would pass for "no member is missing".
-#include "app/client/ask_status.h"
+#include "app/client/fetch_status.h"
 
 #include <gtest/gtest.h>
 

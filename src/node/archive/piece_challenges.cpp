@@ -1,6 +1,6 @@
 // The store has, for each piece of a range, its keeper, the number of challenges so far, and the
 // right answers. No challenge is repeated, since the keeper could repeat its answer.
-#include "node/archive/piece_questions.h"
+#include "node/archive/piece_challenges.h"
 
 #include "base/sometimes.h"
 #include "crypto/hash.h"

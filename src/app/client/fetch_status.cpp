@@ -1,5 +1,5 @@
 // A blank status has no engine: see api/service/node_status.h.
-#include "app/client/ask_status.h"
+#include "app/client/fetch_status.h"
 
 #include "app/client/json_at.h"
 
