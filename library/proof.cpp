@@ -3,7 +3,7 @@
 
 #include "base/overload.h"
 #include "chain/proof.h"
-#include "consensus/pow/burial.h"
+#include "consensus/pow/work_proof.h"
 
 namespace holdfast::proof {
 namespace {

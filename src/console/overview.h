@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "chain/genesis.h"
+#include "node/shared/machine_report.h"
 #include "node/shared/status.h"
-#include "node/shared/vitals.h"
 
 namespace holdfast::console {
 

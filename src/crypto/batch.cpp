@@ -8,7 +8,7 @@
 #include "base/check.h"
 #include "crypto/hash.h"
 #include "crypto/in_lanes.h"
-#include "crypto/verdicts.h"
+#include "crypto/signature_cache.h"
 
 namespace holdfast::crypto {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "base/check.h"
 #include "base/codec.h"
-#include "crypto/verdicts.h"
+#include "crypto/signature_cache.h"
 
 namespace holdfast::crypto {
 namespace {

@@ -6,7 +6,7 @@
 #include <sodium.h>
 
 #include "crypto/edwards.h"
-#include "crypto/verdicts.h"
+#include "crypto/signature_cache.h"
 
 namespace holdfast::crypto {
 namespace {

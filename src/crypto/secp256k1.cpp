@@ -7,7 +7,7 @@
 #include "base/check.h"
 #include "crypto/ed25519.h"
 #include "crypto/hash.h"
-#include "crypto/verdicts.h"
+#include "crypto/signature_cache.h"
 
 namespace holdfast::crypto {
 namespace {

@@ -2,7 +2,7 @@
 // are empty ones that only move its time.
 #pragma once
 
-#include "api/service/log_places.h"
+#include "api/service/log_locator.h"
 #include "base/mutex.h"
 
 namespace holdfast::dev {

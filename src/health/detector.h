@@ -7,7 +7,7 @@
 
 #include "health/heartbeat.h"
 #include "health/limits.h"
-#include "health/rhythm.h"
+#include "health/phi_accrual.h"
 
 namespace holdfast::health {
 

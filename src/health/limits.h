@@ -30,7 +30,7 @@ struct Limits {
     /// If the host calls this much later than `deadline`, the node itself was suspended.
     static constexpr Duration own_pause_min = 250ms;
 
-    // For node/members/contact: a member that is connected, but takes no part.
+    // For node/members/peer_monitor: a member that is connected, but takes no part.
 
     /// A member has a reason to send something about each new block. An idle ledger has one block
     /// each empty interval, and some messages may be lost: so it is the longer of these two.

@@ -5,7 +5,7 @@
 
 #include "chain/block.h"
 #include "chain/receipt.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "ledger/state/meta.h"
 
 namespace holdfast::ledger {

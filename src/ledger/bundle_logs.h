@@ -3,7 +3,7 @@
 #pragma once
 
 #include "chain/bundle.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 
 namespace holdfast::ledger {
 

@@ -2,7 +2,7 @@
 #include "ledger/certificates.h"
 
 #include "base/codec.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "ledger/state/meta.h"
 #include "ledger/state/store_layout.h"
 

@@ -13,7 +13,7 @@
 #include "chain/recovery.h"
 #include "env/state_store.h"
 #include "ledger/errors.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "ledger/state/rules.h"
 
 namespace holdfast::evm {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "evm/execution.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "ledger/state/rules.h"
 
 namespace holdfast::ledger {

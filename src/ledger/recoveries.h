@@ -4,7 +4,7 @@
 
 #include "chain/recovery.h"
 #include "env/state_store.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 
 namespace holdfast::ledger {
 

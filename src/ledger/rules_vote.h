@@ -12,7 +12,7 @@
 
 #include "chain/genesis.h"
 #include "chain/operator_approval.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 
 namespace holdfast::ledger {
 

@@ -14,7 +14,7 @@
 #include "chain/genesis.h"
 #include "chain/member_history.h"
 #include "env/state_store.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "ledger/state/rules.h"
 #include "ledger/state/sorted_trie.h"
 

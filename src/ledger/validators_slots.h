@@ -2,7 +2,7 @@
 #pragma once
 
 #include "ledger/contracts/archive.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 
 namespace holdfast::ledger {
 

@@ -7,7 +7,7 @@
 
 #include "chain/genesis_encoding.h"
 #include "ledger/contracts/links_sources.h"
-#include "links/stock.h"
+#include "links/cross_ledger_balance.h"
 
 namespace holdfast::links {
 namespace {

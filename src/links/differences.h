@@ -2,7 +2,8 @@
 // in flight, and by what one of them has lost in a restart from a backup.
 //
 // Older rules keep no totals, and a backup can be older than the vote. So once a ledger has gone
-// back, the result is fitted to the stock (stock.h): correcting all of it then creates no money.
+// back, the result is fitted to the stock (cross_ledger_balance.h): correcting all of it then
+// creates no money.
 //
 // The link keeps working meanwhile. Waiting until nothing is in flight would give exact numbers,
 // but any account can keep a bundle open. So each amount is a lower bound, and exact at rest.

@@ -1,7 +1,7 @@
 // A ledger whose store is here: a node's own, and each one in the simulator.
 #pragma once
 
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "links/linked_ledger.h"
 
 namespace holdfast::links {

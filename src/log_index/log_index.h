@@ -3,10 +3,10 @@
 
 #include <map>
 
-#include "api/service/log_places.h"
+#include "api/service/log_locator.h"
 #include "base/mutex.h"
+#include "ledger/ledger_view.h"
 #include "ledger/queries/account_history.h"
-#include "ledger/reader.h"
 #include "log_index/section.h"
 
 namespace holdfast::log_index {

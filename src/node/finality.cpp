@@ -8,7 +8,7 @@
 #include "ledger/pruning.h"
 #include "ledger/rules_vote.h"
 #include "node/certified_finality.h"
-#include "node/members/distances.h"
+#include "node/members/latency_tracker.h"
 #include "node/work_finality.h"
 
 namespace holdfast::node {

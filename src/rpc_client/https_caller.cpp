@@ -12,7 +12,7 @@
 
 #include "base/check.h"
 #include "base/saved_text.h"
-#include "storage/authorities.h"
+#include "storage/ca_locations.h"
 #include "storage/files.h"
 #include "storage/posix.h"
 

@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/saved_text.h"
-#include "storage/authorities.h"
+#include "storage/ca_locations.h"
 #include "storage/files.h"
 #include "storage/posix.h"
 

@@ -1,6 +1,6 @@
 // The shared ledger restarts from a backup, and the members of a private one follow the manual.
 // @engines none
-// @covers src/private/service/again src/private/group/loss
+// @covers src/private/service/private_restart src/private/service/restart_ src/private/group/loss
 import assert from "node:assert/strict";
 import {
     chownSync, cpSync, mkdirSync, readdirSync, readFileSync, realpathSync, renameSync, rmSync,

@@ -4,7 +4,7 @@
 #include "base/check.h"
 #include "base/codec.h"
 #include "consensus/pow/headers/difficulty.h"
-#include "consensus/pow/headers/run.h"
+#include "consensus/pow/headers/header_chain.h"
 #include "crypto/hash.h"
 #include "ledger/contracts/links_sources.h"
 #include "linked_world.h"

@@ -10,7 +10,7 @@
 
 #include "chain/epochs.h"
 #include "consensus/bft/bft.h"
-#include "consensus/bft/gate.h"
+#include "consensus/bft/safety_rules.h"
 #include "consensus/bft/values.h"
 
 namespace holdfast::fuzz {

@@ -7,7 +7,7 @@
 #include "chain/storage_proof.h"
 #include "chain/trie.h"
 #include "consensus/pow/headers/difficulty.h"
-#include "consensus/pow/headers/run.h"
+#include "consensus/pow/headers/header_chain.h"
 #include "crypto/hash.h"
 #include "ledger/contracts/links.h"
 

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "api/service/readers.h"
+#include "api/service/reader_auth.h"
 
 namespace holdfast::api {
 

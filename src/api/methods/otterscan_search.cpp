@@ -1,7 +1,7 @@
 // Finds the transactions of an address. This reads each block that the index of accounts does not
 // rule out, up to a limit for each request. If that does not settle the question, it is an error.
 #include "api/methods/methods.h"
-#include "api/service/log_places.h"
+#include "api/service/log_locator.h"
 #include "api/trace/call_tracer.h"
 #include "api/wire/eth_values.h"
 #include "chain/contract_address.h"

@@ -17,7 +17,7 @@
 namespace holdfast::api {
 
 /// Who may call a method. Readers: clients that the ledger allows to read it, which are all unless
-/// it requires the role (readers.h). For a caller, it follows from the listener.
+/// it requires the role (reader_auth.h). For a caller, it follows from the listener.
 enum class Trust : uint8_t { anyone, readers, operators };
 enum class Consistency : uint8_t { latest, linearizable };
 

@@ -4,7 +4,7 @@
 
 #include <charconv>
 
-#include "api/service/log_places.h"
+#include "api/service/log_locator.h"
 #include "api/service/node_status.h"
 #include "api/service/sending.h"
 #include "console/explorer/pages.h"

@@ -7,7 +7,7 @@
 #include <memory>
 
 #include "ledger/ledger.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "ledger/simulate/simulate.h"
 #include "links/differences.h"
 #include "mempool/by_sender.h"

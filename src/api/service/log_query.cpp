@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "api/service/bloom_query.h"
-#include "api/service/log_places.h"
+#include "api/service/log_locator.h"
 #include "api/service/service.h"
 #include "api/wire/eth_values.h"
 #include "ledger/ledger.h"

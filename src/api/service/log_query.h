@@ -1,10 +1,10 @@
-// The search for logs: by the index if there is one (log_places.h), otherwise by the blooms in
+// The search for logs: by the index if there is one (log_locator.h), otherwise by the blooms in
 // headers. Receipts are read only if they may match.
 #pragma once
 
 #include "api/wire/log_filter.h"
 #include "api/wire/rpc_error.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 
 namespace holdfast::api {
 

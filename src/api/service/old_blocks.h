@@ -6,7 +6,7 @@
 
 #include "archive/range.h"
 #include "base/mutex.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "ledger/state/store_layout.h"
 
 namespace holdfast::api {

@@ -39,7 +39,7 @@ struct ServerConfig {
     /// waking a worker would only take longer.
     bool is_for_one = false;
     const OwnMethods* own_methods = nullptr;  ///< outlives the server; null: none [rpc.h]
-    const LogLocator* log_locator = nullptr;  ///< the same [log_places.h]
+    const LogLocator* log_locator = nullptr;  ///< the same [log_locator.h]
     solidity::Sources* sources = nullptr;     ///< the same: of verified contracts
     std::string config_file;  ///< the node's settings, as commands name them; empty: none
     std::shared_ptr<ServerTls> tls = {};  ///< null: plain HTTP for all [server_tls.h]

@@ -13,7 +13,7 @@
 #include "api/service/hub.h"
 #include "api/service/loop.h"
 #include "api/service/old_blocks.h"
-#include "api/service/readers.h"
+#include "api/service/reader_auth.h"
 #include "api/service/rolled_back_blocks.h"
 #include "api/service/sender_recovery.h"
 #include "api/service/server_config.h"

@@ -4,7 +4,7 @@
 #include <functional>
 
 #include "api/service/receipt_times.h"
-#include "api/service/recent.h"
+#include "api/service/response_cache.h"
 #include "base/mutex.h"
 #include "console/page.h"
 #include "console/plots.h"

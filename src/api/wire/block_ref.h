@@ -5,7 +5,7 @@
 #include <optional>
 #include <string_view>
 
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 
 namespace holdfast::api {
 

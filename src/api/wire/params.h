@@ -19,7 +19,7 @@
 #include "base/number.h"
 #include "base/u256.h"
 #include "ledger/ledger.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "ledger/simulate/simulate.h"
 
 namespace holdfast::api {

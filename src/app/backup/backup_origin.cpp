@@ -15,7 +15,7 @@
 #include "app/config/node_address.h"
 #include "app/node/restored.h"
 #include "base/retry.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "ledger/state/meta.h"
 #include "ledger/state/store_layout.h"
 #include "node/shared/config.h"

@@ -10,7 +10,7 @@
 #include "app/config/genesis_file.h"
 #include "app/node/restored.h"
 #include "ledger/recoveries.h"
-#include "node/shared/journal_ending.h"
+#include "node/shared/journal_sync_point.h"
 #include "storage/files.h"
 #include "storage/placed_folder.h"
 #include "storage/rocks_store.h"

@@ -4,7 +4,7 @@
 #include "app/backup/backup.h"
 #include "app/config/config.h"
 #include "journal/recovery.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "ledger/verify/verify.h"
 
 namespace holdfast::app {

@@ -26,7 +26,7 @@
 #include "app/node/restored.h"
 #include "app/setup/founder.h"
 #include "ledger/ledger.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "node/members/readiness.h"
 #include "sockets/listen.h"
 #include "storage/disk_space.h"

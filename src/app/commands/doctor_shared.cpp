@@ -8,9 +8,9 @@
 #include "crypto/typed_address.h"
 #include "private/group/errors.h"
 #include "private/sealing/post.h"
-#include "private/service/again_files.h"
 #include "private/service/cards.h"
 #include "private/service/inbox_claims.h"
+#include "private/service/restart_files.h"
 #include "private/service/shared_node.h"
 
 namespace holdfast::app {

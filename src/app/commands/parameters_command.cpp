@@ -14,7 +14,7 @@
 #include "app/commands/verbs.h"
 #include "app/config/keys.h"
 #include "chain/operator_approval.h"
-#include "ledger/contracts/decision_harm.h"
+#include "ledger/contracts/decision_risks.h"
 
 namespace holdfast::app {
 namespace {

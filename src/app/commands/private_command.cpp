@@ -10,10 +10,10 @@
 #include "app/config/node_keys.h"
 #include "app/setup/typed.h"
 #include "crypto/typed_address.h"
-#include "private/service/again.h"
-#include "private/service/again_files.h"
 #include "private/service/membership.h"
+#include "private/service/private_restart.h"
 #include "private/service/publish_card.h"
+#include "private/service/restart_files.h"
 
 namespace holdfast::app {
 namespace {

@@ -15,7 +15,7 @@
 #include "app/commands/verbs.h"
 #include "app/config/data_folder.h"
 #include "app/config/genesis_file.h"
-#include "consensus/pow/burial.h"
+#include "consensus/pow/work_proof.h"
 #include "crypto/typed_address.h"
 #include "ledger/contracts/links_store.h"
 #include "ledger/queries/prove.h"

@@ -15,7 +15,7 @@
 #include "app/config/data_folder.h"
 #include "app/config/genesis_file.h"
 #include "app/setup/init.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "storage/files.h"
 #include "storage/placed_folder.h"
 #include "storage/rocks_store.h"

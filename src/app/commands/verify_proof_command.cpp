@@ -12,7 +12,7 @@
 #include "base/overload.h"
 #include "chain/errors.h"
 #include "chain/proof.h"
-#include "consensus/pow/burial.h"
+#include "consensus/pow/work_proof.h"
 #include "crypto/hash.h"
 #include "ledger/contracts/links_store.h"
 #include "storage/files.h"

@@ -4,10 +4,10 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include "app/config/atomic_folder.h"
 #include "app/config/first_store.h"
 #include "app/config/genesis_file.h"
 #include "app/config/keys.h"
-#include "app/config/whole_folder.h"
 #include "journal/recovery.h"
 #include "ledger/recoveries.h"
 #include "storage/files.h"

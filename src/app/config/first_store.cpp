@@ -3,9 +3,9 @@
 
 #include <fmt/format.h>
 
+#include "app/config/atomic_folder.h"
 #include "app/config/data_folder.h"
 #include "app/config/state_file.h"
-#include "app/config/whole_folder.h"
 #include "ledger/ledger.h"
 #include "storage/rocks_store.h"
 

@@ -4,8 +4,8 @@
 
 #include "app/lab/clients.h"
 #include "app/lab/command.h"
-#include "app/lab/lines.h"
-#include "app/lab/watch.h"
+#include "app/lab/member_poller.h"
+#include "app/lab/network_faults.h"
 
 namespace holdfast::app {
 

@@ -1,8 +1,8 @@
 // What a running node does differently for a private ledger.
 #include "app/node/running_node.h"
 #include "ledger/recoveries.h"
-#include "private/service/again_files.h"
 #include "private/service/private_network.h"
+#include "private/service/restart_files.h"
 
 namespace holdfast::app {
 

@@ -11,7 +11,7 @@
 #include "journal/journal.h"
 #include "ledger/certificates.h"
 #include "ledger/ledger.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "ledger/state/store_layout.h"
 #include "storage/files.h"
 #include "storage/rocks_store.h"

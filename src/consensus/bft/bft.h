@@ -1,5 +1,5 @@
 // Byzantine agreement as an engine: weighted Simplex [Simplex]. README.md lists the rules R1 to
-// R10. Read README.md, bft.h, gate.h, slot.h, core.h, in this order.
+// R10. Read README.md, bft.h, safety_rules.h, slot.h, core.h, in this order.
 #pragma once
 
 #include <memory>

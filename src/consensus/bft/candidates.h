@@ -5,7 +5,7 @@
 #include <deque>
 #include <map>
 
-#include "consensus/bft/books.h"
+#include "consensus/bft/pending_state.h"
 
 namespace holdfast::bft {
 

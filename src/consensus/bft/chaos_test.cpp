@@ -9,7 +9,7 @@
 #include "consensus/bft/describe.h"
 #include "consensus/bft/testing/family_test.h"
 #include "consensus/testing/storm.h"
-#include "crypto/verdicts.h"
+#include "crypto/signature_cache.h"
 
 namespace holdfast::bft {
 namespace {

@@ -131,7 +131,7 @@ class Core final : public consensus::Engine {
     void catch_up(Height upto, NodeId source);
     [[nodiscard]] NodeId some_peer();
 
-    // inquiring.cpp, recollecting.cpp: reads, and what a lost journal may have signed
+    // inquiring.cpp, rejoining.cpp: reads, and what a lost journal may have signed
     void on_read(consensus::ReadId id);
     void on_inquiry(NodeId from, const Inquiry& inquiry);
     void on_inquiry_reply(NodeId from, const InquiryReply& response);

@@ -3,7 +3,7 @@
 
 #include <map>
 
-#include "consensus/bft/books.h"
+#include "consensus/bft/pending_state.h"
 
 namespace holdfast::bft {
 

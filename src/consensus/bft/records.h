@@ -2,7 +2,7 @@
 // promises in one record, so a crash keeps all of them or none.
 #pragma once
 
-#include "consensus/bft/gate.h"
+#include "consensus/bft/safety_rules.h"
 #include "consensus/engine.h"
 
 namespace holdfast::bft {

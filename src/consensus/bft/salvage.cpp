@@ -6,8 +6,8 @@
 
 #include "chain/epochs.h"
 #include "consensus/bft/bft.h"
-#include "consensus/bft/books.h"
 #include "consensus/bft/checkpoints.h"
+#include "consensus/bft/pending_state.h"
 #include "consensus/bft/records.h"
 
 namespace holdfast::bft {

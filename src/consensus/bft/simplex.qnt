@@ -188,7 +188,7 @@ module simplex {
   def contradictsJournal(member: Member, statement: Statement): bool =
     journalOf(member, statement.at).exists(it => contradict(it, statement))
 
-  /// The only way to make a statement: gate.h in the engine.
+  /// The only way to make a statement: safety_rules.h in the engine.
   action sign(member: Member, kind: Kind, at: Place, digest: Digest): bool =
     val node = nodes.get(member)
     val statement = { kind: kind, at: at, digest: digest }
@@ -350,7 +350,7 @@ module simplex {
     }
 
   /// After a lost journal, a member signs `again` and is otherwise silent up to a place. It finds
-  /// both by asking the others (inquiring.cpp, recollecting.cpp). The guards say what the result
+  /// both by asking the others (inquiring.cpp, rejoining.cpp). The guards say what the result
   /// must satisfy, in terms of the signatures that the member itself no longer knows. As with
   /// `sync`, the record can reach the disk after the process died.
   action rejoin(member: Member, silentUpTo: Place, again: Set[Statement]): bool =

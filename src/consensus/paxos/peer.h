@@ -3,7 +3,7 @@
 
 #include <set>
 
-#include "consensus/crash_faults/succession.h"
+#include "consensus/crash_faults/reconfiguration.h"
 #include "consensus/paxos/messages.h"
 
 namespace holdfast::paxos {

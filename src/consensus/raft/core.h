@@ -7,7 +7,7 @@
 #include "consensus/crash_faults/commit_notice.h"
 #include "consensus/crash_faults/outbox.h"
 #include "consensus/crash_faults/read_queue.h"
-#include "consensus/crash_faults/succession.h"
+#include "consensus/crash_faults/reconfiguration.h"
 #include "consensus/digest.h"
 #include "consensus/raft/peer.h"
 #include "consensus/raft/records.h"

@@ -5,7 +5,7 @@
 #include "ethereum/difficulty.h"
 #include "ethereum/errors.h"
 #include "ethereum/forks.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 
 namespace holdfast::ethereum {
 

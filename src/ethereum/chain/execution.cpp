@@ -4,8 +4,8 @@
 #include "base/check.h"
 #include "chain/recover_transactions.h"
 #include "ethereum/chain/check.h"
+#include "ledger/simulate/commit_state.h"
 #include "ledger/simulate/ethereum_rules.h"
-#include "ledger/simulate/settled_state.h"
 #include "ledger/simulate/touched_accounts.h"
 #include "ledger/transition.h"
 

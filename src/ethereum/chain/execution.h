@@ -3,7 +3,7 @@
 
 #include "ethereum/block.h"
 #include "ethereum/forks.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "ledger/simulate/overridden_state.h"
 
 namespace holdfast::ethereum {

@@ -9,7 +9,7 @@
 #include "crypto/hash.h"
 #include "env/memory_store.h"
 #include "ethereum/chain/execution.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "ledger/state/live_state.h"
 #include "ledger/testing/test_chain.h"
 #include "ledger/testing/test_store.h"

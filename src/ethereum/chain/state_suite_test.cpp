@@ -6,7 +6,7 @@
 #include "crypto/hash.h"
 #include "env/memory_store.h"
 #include "ledger/contracts/block_hashes.h"
-#include "ledger/simulate/settled_state.h"
+#include "ledger/simulate/commit_state.h"
 #include "ledger/simulate/touched_accounts.h"
 #include "ledger/state/live_state.h"
 #include "ledger/transition.h"

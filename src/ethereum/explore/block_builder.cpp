@@ -7,7 +7,7 @@
 #include "ethereum/chain/execution.h"
 #include "ethereum/receipts.h"
 #include "ledger/ledger.h"
-#include "ledger/simulate/settled_state.h"
+#include "ledger/simulate/commit_state.h"
 #include "ledger/state/live_state.h"
 
 namespace holdfast::ethereum {

@@ -3,7 +3,7 @@
 
 #include "ethereum/block.h"
 #include "ethereum/forks.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 
 namespace holdfast::ethereum {
 

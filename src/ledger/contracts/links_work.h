@@ -18,7 +18,7 @@
 
 #include "chain/genesis_encoding.h"
 #include "chain/storage_proof.h"
-#include "consensus/pow/headers/run.h"
+#include "consensus/pow/headers/header_chain.h"
 #include "ledger/contracts/links_store.h"
 
 namespace holdfast::ledger {

@@ -9,7 +9,7 @@
 
 #include "chain/operator_approval.h"
 #include "ledger/contracts/approvals.h"
-#include "ledger/contracts/decision_harm.h"
+#include "ledger/contracts/decision_risks.h"
 #include "ledger/contracts/validators.h"
 
 namespace holdfast::ledger {

@@ -1,7 +1,7 @@
 // Cheap reads for lists and searches, which need not decode whole blocks.
 #pragma once
 
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 
 namespace holdfast::ledger {
 

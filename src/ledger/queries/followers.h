@@ -3,7 +3,7 @@
 // does not change it.
 #pragma once
 
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 
 namespace holdfast::ledger {
 

@@ -4,7 +4,7 @@
 
 #include "chain/storage_proof.h"
 #include "ledger/contracts/links_store.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 
 namespace holdfast::ledger {
 

@@ -4,7 +4,7 @@
 
 #include "ledger/contracts/fault_reports.h"
 #include "ledger/contracts/member_notes.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 
 namespace holdfast::ledger {
 

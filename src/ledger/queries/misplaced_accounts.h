@@ -1,7 +1,7 @@
 // Finds accounts that have money on this ledger but belong to another part, so it can be moved.
 #pragma once
 
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 
 namespace holdfast::ledger {
 

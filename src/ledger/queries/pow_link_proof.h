@@ -2,8 +2,8 @@
 #pragma once
 
 #include "chain/storage_proof.h"
-#include "consensus/pow/headers/run.h"
-#include "ledger/reader.h"
+#include "consensus/pow/headers/header_chain.h"
+#include "ledger/ledger_view.h"
 
 namespace holdfast::ledger {
 

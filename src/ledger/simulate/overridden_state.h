@@ -38,7 +38,7 @@ class OverriddenState final : public StateSource {
     U256 slot(const Hash32& account_key, const Hash32& slot_key) override;
     Bytes code(const Hash32& code_hash) override;
 
-    /// All changes, to compute the new root or to store them. [settled_state.h]
+    /// All changes, to compute the new root or to store them. [commit_state.h]
     using Slots = std::map<std::pair<Hash32, Hash32>, U256>;
     [[nodiscard]] const std::map<Hash32, chain::Account>& accounts() const { return accounts_; }
     [[nodiscard]] const Slots& slots() const { return slots_; }

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "ethereum/forks.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "ledger/simulate/overridden_state.h"
 #include "ledger/state/live_state.h"
 #include "ledger/transition.h"

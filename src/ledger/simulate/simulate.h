@@ -6,8 +6,8 @@
 #include "chain/genesis.h"
 #include "chain/receipt.h"
 #include "chain/transaction.h"
+#include "ledger/ledger_view.h"
 #include "ledger/overrides.h"
-#include "ledger/reader.h"
 
 namespace holdfast::evm {
 class Tracer;

@@ -12,12 +12,12 @@
 #include "ledger/ledger.h"
 #include "ledger/rules_at.h"
 #include "ledger/senders.h"
+#include "ledger/simulate/commit_state.h"
 #include "ledger/simulate/ethereum_rules.h"
 #include "ledger/simulate/moved_precompiles.h"
 #include "ledger/simulate/overridden_state.h"
 #include "ledger/simulate/payment_logs.h"
 #include "ledger/simulate/replay.h"
-#include "ledger/simulate/settled_state.h"
 #include "ledger/simulate/touched_accounts.h"
 
 namespace holdfast::ledger {

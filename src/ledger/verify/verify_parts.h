@@ -6,7 +6,7 @@
 #include "base/codec.h"
 #include "base/u256.h"
 #include "chain/recovery.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "ledger/verify/verify.h"
 
 namespace holdfast::ledger {

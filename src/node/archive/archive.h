@@ -3,7 +3,7 @@
 #pragma once
 
 #include "node/archive/earlier_blocks.h"
-#include "node/archive/old_places.h"
+#include "node/archive/index_backfill.h"
 #include "node/archive/piece_keeper.h"
 #include "node/archive/sealer.h"
 

@@ -6,8 +6,8 @@
 #include <map>
 
 #include "chain/fault_report.h"
-#include "node/members/contact.h"
 #include "node/members/payer.h"
+#include "node/members/peer_monitor.h"
 
 namespace holdfast::node {
 

@@ -4,7 +4,7 @@
 
 #include <functional>
 
-#include "node/members/contact.h"
+#include "node/members/peer_monitor.h"
 
 namespace holdfast::node {
 

@@ -9,7 +9,7 @@
 
 #include "chain/genesis.h"
 #include "node/shared/config.h"
-#include "node/shared/journal_ending.h"
+#include "node/shared/journal_sync_point.h"
 #include "node/shared/messages.h"
 #include "node/shared/other_nodes.h"
 #include "node/shared/signing.h"

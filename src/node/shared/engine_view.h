@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "consensus/engine.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 
 namespace holdfast::node {
 

@@ -12,7 +12,7 @@
 #include "chain/member_history.h"
 #include "chain/sealed_range.h"
 #include "health/heartbeat.h"
-#include "node/shared/journal_ending.h"
+#include "node/shared/journal_sync_point.h"
 
 namespace holdfast::node {
 
@@ -163,7 +163,7 @@ struct JournalNotice {
     JournalBoot yours;  ///< by its last report to the sender
 };
 
-/// Measures a round trip: see node/members/distances.h.
+/// Measures a round trip: see node/members/latency_tracker.h.
 struct Echo {
     uint64_t number = 0;
     bool is_reply = false;

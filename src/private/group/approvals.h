@@ -7,7 +7,7 @@
 #include <map>
 
 #include "chain/recovery.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 
 namespace holdfast::group {
 

@@ -6,8 +6,8 @@
 #include "crypto/voting_key.h"
 #include "private/engine/messages.h"
 #include "private/group/approvals.h"
-#include "private/group/counting.h"
 #include "private/group/outbox.h"
+#include "private/group/post_validator.h"
 #include "private/group/records.h"
 #include "private/sealing/former_keys.h"
 

@@ -4,7 +4,7 @@
 
 #include "chain/recovery.h"
 #include "ledger/ledger.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "private/group/checkpoint.h"
 #include "private/group/records.h"
 

@@ -22,10 +22,10 @@
 #include "private/sealing/former_keys.h"
 #include "private/sealing/key_post.h"
 #include "private/sealing/key_verdict.h"
-#include "private/service/again_files.h"
 #include "private/service/cards.h"
 #include "private/service/free_port.h"
 #include "private/service/publish_card.h"
+#include "private/service/restart_files.h"
 #include "storage/files.h"
 #include "storage/placed_folder.h"
 

@@ -9,9 +9,9 @@
 #include "app/client/exit_code.h"
 #include "app/config/keys.h"
 #include "node/shared/messages.h"
-#include "private/group/standing.h"
-#include "private/service/again_files.h"
+#include "private/group/member_state.h"
 #include "private/service/inbox_claims.h"
+#include "private/service/restart_files.h"
 #include "storage/files.h"
 
 namespace holdfast::app {

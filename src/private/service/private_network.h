@@ -9,7 +9,7 @@
 #include "app/config/config.h"
 #include "app/config/node_keys.h"
 #include "base/mutex.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "net/network.h"
 #include "private/group/group_client.h"
 #include "private/service/shared_node.h"

@@ -1,7 +1,7 @@
 // A member has all keys that its machine ever created.
 #include "private/sim/member_setup.h"
 
-#include "private/group/standing.h"
+#include "private/group/member_state.h"
 #include "private/sealing/key_post.h"
 #include "sim/plan/fixture.h"
 

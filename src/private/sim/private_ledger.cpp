@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "node/shared/messages.h"
-#include "private/group/standing.h"
+#include "private/group/member_state.h"
 #include "private/sim/atlas.h"
 #include "private/sim/member_setup.h"
 #include "private/sim/order.h"

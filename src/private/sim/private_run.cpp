@@ -6,8 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "private/sim/inbox_spammer.h"
 #include "private/sim/private_ledger.h"
-#include "private/sim/strangers.h"
 #include "sim/plan/private_plans.h"
 #include "sim/run/linked.h"
 

@@ -2,7 +2,7 @@
 // and at the end on every node that was healed.
 #include <fmt/format.h>
 
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "sim/check/checkers.h"
 
 namespace holdfast::sim {

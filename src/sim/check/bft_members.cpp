@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "sim/check/checkers.h"
 
 namespace holdfast::sim {

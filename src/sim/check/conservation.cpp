@@ -9,7 +9,7 @@
 #include "crypto/hash.h"
 #include "ledger/block_records.h"
 #include "ledger/contracts/block_hashes.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "ledger/state/meta.h"
 #include "ledger/state/store_layout.h"
 #include "sim/check/checkers.h"

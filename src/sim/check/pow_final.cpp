@@ -2,7 +2,7 @@
 // each on the one before, which never changes. Keeps the chain that the other checkers read.
 #include <fmt/format.h>
 
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "sim/check/checkers.h"
 
 namespace holdfast::sim {

@@ -3,7 +3,7 @@
 // blocks back, after each block, because a node that was on another branch must not differ.
 #include <fmt/format.h>
 
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "ledger/state/store_layout.h"
 #include "sim/check/checkers.h"
 #include "sim/plan/draw.h"

@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "crypto/verdicts.h"
+#include "crypto/signature_cache.h"
 #include "ledger/contracts/links.h"
 #include "ledger/validators_slots.h"
 #include "sim/combined/audit.h"

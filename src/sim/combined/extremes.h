@@ -5,7 +5,7 @@
 //   block-gas   no block or pool takes more gas than a node can execute, whatever was voted
 #pragma once
 
-#include "sim/combined/governors.h"
+#include "sim/combined/operator_actions.h"
 
 namespace holdfast::sim {
 

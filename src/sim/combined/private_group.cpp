@@ -8,7 +8,7 @@
 #include "chain/recovery_restart.h"
 #include "ledger/recoveries.h"
 #include "private/group/errors.h"
-#include "private/group/standing.h"
+#include "private/group/member_state.h"
 #include "private/sim/member_setup.h"
 
 namespace holdfast::sim {

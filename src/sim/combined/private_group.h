@@ -11,8 +11,8 @@
 
 #include "private/group/loss.h"
 #include "private/sim/group_client_thread.h"
-#include "sim/combined/governors.h"
-#include "sim/combined/promises.h"
+#include "sim/combined/durability_checker.h"
+#include "sim/combined/operator_actions.h"
 
 namespace holdfast::sim {
 

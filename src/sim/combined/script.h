@@ -6,8 +6,8 @@
 
 #include "base/random.h"
 #include "sim/plan/outcome.h"
+#include "sim/world/observer_list.h"
 #include "sim/world/schedule.h"
-#include "sim/world/watch.h"
 
 namespace holdfast::sim {
 

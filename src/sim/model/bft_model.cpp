@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "node/shared/messages.h"
 
 namespace holdfast::sim {

@@ -2,7 +2,7 @@
 #include "sim/model/branches.h"
 
 #include "base/check.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 
 namespace holdfast::sim {
 

@@ -7,7 +7,7 @@
 #include "base/sometimes.h"
 #include "crypto/hash.h"
 #include "ledger/contracts/parameters.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "sim/plan/fixture.h"
 #include "sim/plan/slate.h"
 

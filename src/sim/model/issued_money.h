@@ -9,7 +9,7 @@
 #include <span>
 
 #include "ledger/ledger.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "sim/model/link_model.h"
 
 namespace holdfast::sim {

@@ -7,7 +7,7 @@
 
 #include "crypto/hash.h"
 #include "ledger/contracts/contract.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 
 namespace holdfast::sim {
 namespace {

@@ -4,7 +4,7 @@
 #include <fmt/format.h>
 
 #include "base/check.h"
-#include "crypto/verdicts.h"
+#include "crypto/signature_cache.h"
 #include "sim/payments/search.h"
 
 namespace holdfast::sim {

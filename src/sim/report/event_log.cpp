@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "sim/run/run.h"
 
 namespace holdfast::sim {

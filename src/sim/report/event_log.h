@@ -6,7 +6,7 @@
 #include <set>
 
 #include "sim/plan/observer.h"
-#include "sim/report/stories.h"
+#include "sim/report/equivocations.h"
 #include "sim/report/timeline.h"
 
 namespace holdfast::sim {

@@ -5,7 +5,7 @@
 #include <functional>
 #include <map>
 
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "sim/plan/draw.h"
 #include "sim/plan/observer.h"
 #include "sim/world/machine.h"

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "base/sometimes.h"
-#include "crypto/verdicts.h"
+#include "crypto/signature_cache.h"
 #include "ledger/contracts/links.h"
 #include "ledger/queries/link_proof.h"
 #include "sim/plan/fixture.h"

@@ -4,7 +4,7 @@
 
 #include "chain/epochs.h"
 #include "ledger/contracts/validators.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "ledger/simulate/simulate.h"
 #include "sim/run/fault_atlas.h"
 

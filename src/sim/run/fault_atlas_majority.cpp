@@ -2,7 +2,7 @@
 #include "sim/run/fault_atlas_majority.h"
 
 #include "chain/certificate.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 
 namespace holdfast::sim {
 

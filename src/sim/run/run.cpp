@@ -8,7 +8,7 @@
 #include "base/check.h"
 #include "base/portion.h"
 #include "base/sometimes.h"
-#include "crypto/verdicts.h"
+#include "crypto/signature_cache.h"
 #include "ledger/contracts/staking.h"
 #include "ledger/simulate/simulate.h"
 #include "sim/check/make_checkers.h"

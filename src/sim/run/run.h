@@ -2,8 +2,8 @@
 #pragma once
 
 #include "sim/run/clients.h"
-#include "sim/run/course.h"
-#include "sim/run/outside.h"
+#include "sim/run/external_world.h"
+#include "sim/run/run_script.h"
 #include "sim/run/world.h"
 #include "sim/world/twins.h"
 
@@ -64,7 +64,7 @@ class Run final : public RunView {
     void split_honest_nodes();
     void keep_misbehaving();
 
-    // course.cpp
+    // run_script.cpp
     RunScript course();
     /// The next wait of the course lasts until `until` is true, a rule is broken, or time is up.
     void play(Duration deadline, std::function<bool()> until);

@@ -2,7 +2,7 @@
 // byzantine_node.cpp.
 #include "base/overload.h"
 #include "base/sometimes.h"
-#include "ledger/reader.h"
+#include "ledger/ledger_view.h"
 #include "sim/world/byzantine_node.h"
 
 namespace holdfast::sim {

@@ -11,8 +11,8 @@
 #include "sim/world/byzantine_node.h"
 #include "sim/world/disk.h"
 #include "sim/world/network.h"
+#include "sim/world/observer_list.h"
 #include "sim/world/virtual_clock.h"
-#include "sim/world/watch.h"
 
 namespace holdfast::sim {
 

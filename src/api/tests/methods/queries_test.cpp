@@ -1,6 +1,6 @@
 // Queries with several spellings: filters and their ids, tags, storage keys, fields of objects.
 #include "api/service/block_cache.h"
-#include "api/service/log_places.h"
+#include "api/service/log_locator.h"
 #include "api/testing/test_server.h"
 #include "ledger/contracts/validators.h"
 

@@ -1,5 +1,5 @@
 // Refusals of eth_getLogs, in the words by which indexers know that they should ask for less.
-#include "api/service/log_places.h"
+#include "api/service/log_locator.h"
 #include "api/service/log_query.h"
 #include "api/testing/test_server.h"
 #include "chain/contract_address.h"

@@ -1,0 +1,45 @@
+// The voters of an epoch.
+#include "consensus/bft/pending_state.h"
+
+namespace holdfast::bft {
+
+Epoch::Epoch(uint64_t number_given, const consensus::Members& voters)
+    : number(number_given), members(voters), whole(consensus::total_weight(voters)) {
+    for (const consensus::Voter& one : voters.voters) turns.push_back({one.id, one.weight});
+}
+
+const consensus::Voter* Epoch::voter(NodeId id) const {
+    const auto at = std::ranges::lower_bound(members.voters, id, {}, &consensus::Voter::id);
+    return at != members.voters.end() && at->id == id ? &*at : nullptr;
+}
+
+bool Epoch::has_quorum(const Certificate& certificate) const {
+    consensus::Weight weight = 0;
+    for (const auto& [signer, signature] : certificate.signatures) {
+        const consensus::Voter* one = voter(signer);
+        if (one == nullptr) return false;
+        weight += one->weight;
+    }
+    return consensus::more_than_two_thirds(weight, whole);
+}
+
+bool Epoch::can_exclude(consensus::Weight part) const {
+    const consensus::Weight quorum = whole * 2 / 3 + 1;
+    const consensus::Weight dishonest_max = (whole - 1) / 3;
+    return part + quorum > whole + dishonest_max;
+}
+
+bool Epoch::can_replace_journal_of(NodeId id) const {
+    const consensus::Voter* one = voter(id);
+    return one == nullptr || is_unanimous() ||
+           consensus::more_than_two_thirds(whole - one->weight, whole);
+}
+
+bool Epoch::is_unanimous() const {
+    return members.voters.size() > 1 &&
+           std::ranges::none_of(members.voters, [this](const consensus::Voter& one) {
+               return consensus::more_than_two_thirds(whole - one.weight, whole);
+           });
+}
+
+}  // namespace holdfast::bft

@@ -1,0 +1,90 @@
+// What work proves about a block to a reader that has only the genesis, and what it does not.
+#include "consensus/pow/work_proof.h"
+
+#include "consensus/pow/pow.h"
+#include "consensus/pow/testing/chain_test.h"
+
+namespace holdfast::pow {
+namespace {
+
+constexpr uint64_t depth = 3;
+
+/// Blocks 1 to 8 of a ledger; the one in question is 2.
+class WorkProofTest : public ::testing::Test {
+  protected:
+    WorkProofTest() {
+        genesis_.engine = chain::EngineKind::pow;
+        genesis_.pow = {.hashes = 8,
+                        .hashes_min = 2,
+                        .interval_ms = 1000,
+                        .half_life_ms = 60'000,
+                        .final_depth = depth,
+                        .block_reward = {}};
+        block_.number = Height(2);
+        const Bytes rest = to_bytes(std::string_view("what was ordered"));
+        const Hash32 hash = chain::header_hash(block_);
+        work_.payload = crypto::sha256(rest);
+        Bytes names_it = to_bytes(hash.view());
+        names_it.insert(names_it.end(), rest.begin(), rest.end());
+
+        const Rules rules = config_for(genesis_).rules;
+        Checkpoint checkpoint{.header = genesis_header(rules), .work = {}, .times = {}};
+        Hash32 parent = rules.genesis;
+        for (uint64_t height = 1; height <= 8; ++height) {
+            Checkpoint next{.header = sealed_header(rules, parent, checkpoint.header, 900,
+                                                    height == 3 ? names_it : rest, [](Header&) {}),
+                            .work = checkpoint.work,
+                            .times = checkpoint.times};
+            next.work += work_of(next.header.target);
+            next.times.push_back(checkpoint.header.time_ms);
+            if (next.times.size() >= median_blocks) next.times.erase(next.times.begin());
+            checkpoint = std::move(next);
+            parent = hash_of(checkpoint.header);
+            if (height >= 2) work_.checkpoints.push_back(encoded(checkpoint));
+        }
+    }
+    void expect_refused(std::string_view expected_text) {
+        const auto proven = check_work_proof(genesis_, block_, work_);
+        ASSERT_FALSE(proven) << expected_text;
+        EXPECT_NE(proven.error().detail.find(expected_text), std::string::npos)
+            << describe(proven.error());
+    }
+    chain::Genesis genesis_;
+    chain::Header block_;
+    chain::WorkProof work_;
+};
+
+TEST_F(WorkProofTest, WorkOnTopSpeaksForABlock) {
+    const auto proven = check_work_proof(genesis_, block_, work_);
+    ASSERT_TRUE(proven) << describe(proven.error());
+    EXPECT_EQ(proven->blocks, 6U);
+    EXPECT_GE(proven->hashes, U256(6 * 2));
+}
+
+TEST_F(WorkProofTest, AndForNoOther) {
+    block_.state_root.bytes[0] ^= 1;
+    expect_refused("on top of another block");
+}
+
+TEST_F(WorkProofTest, NorWithAnotherPayload) {
+    work_.payload = {};
+    expect_refused("on top of another block");
+}
+
+TEST_F(WorkProofTest, ItMustBeDeepEnough) {
+    work_.checkpoints.resize(depth);
+    expect_refused("3 are asked for");
+}
+
+TEST_F(WorkProofTest, AndHangTogether) {
+    work_.checkpoints.erase(work_.checkpoints.begin() + 2);
+    expect_refused("no proof of work for");
+}
+
+TEST_F(WorkProofTest, ItIsOfTheBlockInQuestion) {
+    work_.checkpoints.erase(work_.checkpoints.begin());
+    expect_refused("of another block");
+}
+
+}  // namespace
+}  // namespace holdfast::pow

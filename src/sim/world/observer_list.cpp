@@ -1,0 +1,284 @@
+// Passes events on, and keeps the trace and the record of them.
+#include "sim/world/observer_list.h"
+
+#include <fmt/format.h>
+
+#include "sim/plan/draw.h"
+#include "sim/plan/fixture.h"
+#include "sim/world/trace.h"
+
+namespace holdfast::sim {
+namespace {
+
+class Watched final : public consensus::Engine {
+  public:
+    Watched(std::unique_ptr<consensus::Engine> engine, NodeId node, ObserverList& watch,
+            JournalDisk& disk, std::function<bool()> alive)
+        : engine_(std::move(engine)),
+          node_(node),
+          watch_(watch),
+          disk_(disk),
+          alive_(std::move(alive)),
+          misleads_(draw(watch.plan().seed, "misled", node.value)) {}
+
+    void step(Instant now, consensus::Input input, consensus::Effects& out) override {
+        const Plan& plan = watch_.plan();
+        if (plan.misled_percent > 0 && misleads_.below(100) < plan.misled_percent) {
+            consensus::SilentMembers silent;
+            for (uint64_t id = 1; id <= plan.nodes; ++id)
+                if (misleads_.chance(1, 2)) silent.members.emplace_back(id);
+            step_on(now, silent, out);
+        }
+        step_on(now, std::move(input), out);
+    }
+    void step_on(Instant now, consensus::Input input, consensus::Effects& out) {
+        const bool alive = alive_();
+        if (alive) watch_.input(node_, input);
+        const size_t before = out.size();
+        engine_->step(now, std::move(input), out);
+        if (!alive) return;
+        const std::span effects = std::span(out).subspan(before);
+        for (const consensus::Effect& effect : effects)
+            if (const auto* persist = std::get_if<consensus::Persist>(&effect))
+                disk_.expect(*persist);
+        for (const consensus::Effect& effect : effects)
+            if (const auto* timer = std::get_if<consensus::SetTimer>(&effect))
+                watch_.timer(node_, timer->at - now);
+        watch_.effects(node_, *engine_, effects);
+    }
+    [[nodiscard]] consensus::EngineStatus status() const override { return engine_->status(); }
+    [[nodiscard]] NodeId leader() const override { return engine_->leader(); }
+    [[nodiscard]] std::vector<NodeId> counted() const override { return engine_->counted(); }
+    [[nodiscard]] consensus::Probe probe() const override { return engine_->probe(); }
+    [[nodiscard]] std::optional<consensus::Proven> prove(ByteView parent,
+                                                         ByteView checkpoint) const override {
+        return engine_->prove(parent, checkpoint);
+    }
+
+  private:
+    std::unique_ptr<consensus::Engine> engine_;
+    NodeId node_;
+    ObserverList& watch_;
+    JournalDisk& disk_;
+    std::function<bool()> alive_;
+    Random misleads_;
+};
+
+std::string_view to_string(CrashCause why) {
+    switch (why) {
+        case CrashCause::killed:
+            return "killed";
+        case CrashCause::power_lost:
+            return "lost power";
+        case CrashCause::disk_failed:
+            return "disk failed";
+    }
+    return "";
+}
+
+constexpr uint64_t role_is_looked_at_every = 8;  ///< steps of an engine
+
+}  // namespace
+
+std::unique_ptr<consensus::Engine> watched(std::unique_ptr<consensus::Engine> engine, NodeId node,
+                                           ObserverList& watch, JournalDisk& disk,
+                                           std::function<bool()> alive) {
+    return std::make_unique<Watched>(std::move(engine), node, watch, disk, std::move(alive));
+}
+
+void ObserverList::note(uint64_t value) {
+    trace_ = mix(trace_, value);
+}
+
+void ObserverList::violation(std::string_view checker, std::string what) {
+    violations_.push_back(
+        {.checker = std::string(checker), .what = std::move(what), .at = stage_.now()});
+}
+
+void ObserverList::started(NodeId node, const consensus::Base& base,
+                           const std::vector<consensus::JournalRecord>& records,
+                           consensus::JournalHealth health, uint64_t incarnation) {
+    note(mix(node.value, incarnation));
+    up_since_[node] = stage_.now();
+    if (recording())
+        line(node, fmt::format("starts at block {} with {} records", base.applied, records.size()));
+    each_of(node, [&](Checker& it) { it.on_start(node, base, records, health, incarnation); });
+}
+
+void ObserverList::unsynced_start(NodeId node) {
+    each_of(node, [&](Checker& it) { it.on_unsynced_start(node); });
+}
+
+void ObserverList::on_process_end(NodeId node, CrashCause why) {
+    note(mix(node.value, static_cast<uint64_t>(why)));
+    if (recorder_ != nullptr) {
+        recorder_->boots.push_back({.from = up_since_[node],
+                                    .to = stage_.now(),
+                                    .node = node,
+                                    .end = std::string(to_string(why))});
+        line(node, std::string(to_string(why)));
+    }
+    roles_.erase(node);
+    each_of(node, [&](Checker& it) { it.on_end(node, why); });
+}
+
+void ObserverList::journal_lost(NodeId node) {
+    line(node, "its journal is not what it was");
+    each_of(node, [&](Checker& it) { it.on_journal_lost(node); });
+}
+
+void ObserverList::input(NodeId node, const consensus::Input& input) {
+    trace_ = mix(mix(trace_, node.value), input);
+    ++engine_steps;
+    each_of(node, [&](Checker& it) { it.on_input(node, input); });
+}
+
+void ObserverList::effects(NodeId node, const consensus::Engine& engine,
+                           std::span<const consensus::Effect> effects) {
+    for (const consensus::Effect& effect : effects) trace_ = mix(trace_, effect);
+    each_of(node, [&](Checker& it) { it.on_effects(node, engine, effects); });
+    if (engine_steps % role_is_looked_at_every != 0) return;
+    const consensus::EngineStatus status = engine.status();
+    if (status.role == "leader") views_led_.insert(status.view);
+    // Validators take turns, which start again in each epoch.
+    if (status.role == "validator" && status.leader == node)
+        views_led_.insert(mix(status.members_epoch, status.view));
+    if (recorder_ == nullptr) return;
+    auto& known = roles_[node];
+    if (known.first == status.role && known.second == status.view) return;
+    known = {status.role, status.view};
+    recorder_->roles.push_back(
+        {.at = stage_.now(), .node = node, .role = status.role, .view = status.view});
+    line(node, fmt::format("{} in view {}", status.role, status.view));
+}
+
+void ObserverList::timer(NodeId node, Duration wait) {
+    each_of(node, [&](Checker& it) { it.on_timer(node, wait); });
+}
+
+void ObserverList::sent(NodeId from, NodeId to, ByteView message) {
+    if (stage_.plan().lies(from))
+        each([&](Checker& it) { it.on_lie(from, to, message); });
+    else
+        each([&](Checker& it) { it.on_send(from, to, message); });
+}
+
+void ObserverList::session(NodeId node, NodeId peer) {
+    each_of(node, peer, [&](Checker& it) { it.on_session(node, peer); });
+}
+
+void ObserverList::connected(NodeId node, NodeId peer, uint64_t connection) {
+    each_of(node, peer, [&](Checker& it) { it.on_connected(node, peer, connection); });
+}
+
+void ObserverList::queued(NodeId from, NodeId to, env::Priority priority, ByteView message) {
+    each_of(from, to, [&](Checker& it) { it.on_queued(from, to, priority, message); });
+}
+
+void ObserverList::handed(NodeId node, NodeId from, uint64_t connection, ByteView message) {
+    each_of(node, from, [&](Checker& it) { it.on_handed(node, from, connection, message); });
+}
+
+void ObserverList::blamed(NodeId node, NodeId peer, const Error& why) {
+    each_of(node, peer, [&](Checker& it) { it.on_blamed(node, peer, why); });
+}
+
+void ObserverList::disk_synced(NodeId node, consensus::Token token) {
+    each_of(node, [&](Checker& it) { it.on_disk_synced(node, token); });
+}
+
+void ObserverList::block(NodeId node, const ledger::Executed& executed) {
+    for (const uint8_t byte : executed.block.hash.bytes) note(byte);
+    if (recorder_ != nullptr) {
+        recorder_->progress.push_back(
+            {.at = stage_.now(), .node = node, .height = executed.block.header.number});
+        line(node, fmt::format("executes block {} with {} transactions",
+                               executed.block.header.number, executed.block.transactions.size()));
+    }
+    each_of(node, [&](Checker& it) { it.on_block(node, executed); });
+}
+
+void ObserverList::piece_written(NodeId node, const Hash32& name, ByteView bytes) {
+    each_of(node, [&](Checker& it) { it.on_piece_written(node, name, bytes); });
+}
+
+void ObserverList::piece_removed(NodeId node, const Hash32& name) {
+    each_of(node, [&](Checker& it) { it.on_piece_removed(node, name); });
+}
+
+void ObserverList::blocks_erased(NodeId node) {
+    each_of(node, [&](Checker& it) { it.on_blocks_erased(node); });
+}
+
+void ObserverList::store_flushed(NodeId node) {
+    each_of(node, [&](Checker& it) { it.on_store_flushed(node); });
+}
+
+void ObserverList::rolled_back(NodeId node, const ledger::RolledBack& taken) {
+    note(mix(node.value, taken.blocks.size()));
+    if (recording()) line(node, fmt::format("takes {} blocks back", taken.blocks.size()));
+    each_of(node, [&](Checker& it) { it.on_rolled_back(node, taken); });
+}
+
+void ObserverList::stopped(NodeId node, const Error& reason) {
+    line(node, "stopped: " + describe(reason));
+    if (stage_.plan().lies(node) || is_third_dishonest(stage_.plan())) return;
+    violation("stopped", fmt::format("node {} stopped: {}", node, describe(reason)));
+    each_of(node, [&](Checker& it) { it.on_stopped(node, reason); });
+}
+
+void ObserverList::made(const Hash32& transaction) {
+    each([&](Checker& it) { it.on_made(transaction); });
+}
+
+void ObserverList::admitted(NodeId node, const chain::RecoveredTransaction& taken) {
+    each_of(node, [&](Checker& it) { it.on_admitted(node, taken); });
+}
+
+void ObserverList::call(const Call& call) {
+    each([&](Checker& it) { it.on_call(call); });
+}
+
+void ObserverList::responded(const Call& call, const CallResponse& response) {
+    note(mix(call.id, response.height.value));
+    each([&](Checker& it) { it.on_response(call, response); });
+}
+
+void ObserverList::fault(const Fault& fault, std::string why_not) {
+    if (why_not.empty()) ++faults[std::string(sim::to_string(fault.kind))];
+    if (recorder_ == nullptr) return;
+    line(NodeId{}, describe(fault) + (why_not.empty() ? "" : " - not done: " + why_not));
+    recorder_->faults.push_back({.at = stage_.now(),
+                                 .duration = fault.duration,
+                                 .fault = fault,
+                                 .why_not = std::move(why_not)});
+}
+
+void ObserverList::line(NodeId node, std::string text) {
+    if (recorder_ != nullptr) recorder_->line(stage_.now(), node, std::move(text));
+}
+
+void ObserverList::event_is_over() {
+    each([](Checker& it) { it.after_event(); });
+    each([this](Checker& it) {
+        for (std::string& what : it.take_findings()) violation(it.name(), std::move(what));
+    });
+}
+
+std::string ObserverList::waits_for() const {
+    for (const auto& checker : checkers_)
+        if (std::string text = checker->waits_for(); !text.empty()) return text;
+    return {};
+}
+
+void ObserverList::end() {
+    each([](Checker& it) { it.at_end(); });
+    event_is_over();
+    if (recorder_ == nullptr) return;
+    for (const NodeId node : stage_.nodes())
+        if (stage_.view(node).up)
+            recorder_->boots.push_back(
+                {.from = up_since_[node], .to = stage_.now(), .node = node, .end = {}});
+}
+
+}  // namespace holdfast::sim
