@@ -168,7 +168,7 @@ void Network::find_pending(const Hash32& hash,
 }
 
 void Network::pooled_of(const Address& sender,
-                        std::function<void(Result<mempool::Mempool::SenderTransactions>)> done) {
+                        std::function<void(Result<mempool::Mempool::SenderQueue>)> done) {
     done(with_chain([&](Chain& chain) { return chain.pool().of(sender); }));
 }
 

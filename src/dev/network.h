@@ -61,7 +61,7 @@ class Network final : public api::Backend {
     void find_pending(const Hash32& hash,
                       std::function<void(Result<api::PendingTransaction>)> done) override;
     void pooled_of(const Address& sender,
-                   std::function<void(Result<mempool::Mempool::SenderTransactions>)> done) override;
+                   std::function<void(Result<mempool::Mempool::SenderQueue>)> done) override;
     void pooled(std::function<void(Result<mempool::BySender>)> done) override;
     void status(std::function<void(node::NodeStatus)> done) override;
     void subscribe(api::BlockListener listener) override;

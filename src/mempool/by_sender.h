@@ -6,7 +6,7 @@
 namespace holdfast::mempool {
 
 /// All senders with pooled transactions, in the order of their addresses.
-using BySender = std::vector<Mempool::SenderTransactions>;
+using BySender = std::vector<Mempool::SenderQueue>;
 BySender by_sender(const Mempool& pool);
 
 }  // namespace holdfast::mempool

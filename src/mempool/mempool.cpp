@@ -143,10 +143,10 @@ TransactionPtr Mempool::find(const Hash32& hash) const {
     return place->second.sender->entries.at(place->second.nonce).transaction;
 }
 
-Mempool::SenderTransactions Mempool::of(const Address& sender) const {
+Mempool::SenderQueue Mempool::of(const Address& sender) const {
     const auto place = impl_->senders.find(sender);
     if (place == impl_->senders.end()) return {};
-    SenderTransactions result{.transactions = {}, .ready = place->second.ready};
+    SenderQueue result{.transactions = {}, .ready = place->second.ready};
     for (const auto& [nonce, entry] : place->second.entries)
         result.transactions.push_back(entry.transaction);
     return result;

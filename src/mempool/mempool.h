@@ -89,11 +89,11 @@ class Mempool {
 
     [[nodiscard]] TransactionPtr find(const Hash32& hash) const;
     /// In nonce order; the first `ready` of them have no gap before them.
-    struct SenderTransactions {
+    struct SenderQueue {
         std::vector<TransactionPtr> transactions;
         size_t ready = 0;
     };
-    [[nodiscard]] SenderTransactions of(const Address& sender) const;
+    [[nodiscard]] SenderQueue of(const Address& sender) const;
     /// Sets how `gas_waiting` counts, also for pooled transactions. Without it, nothing counts.
     void count_gas(GasCount count);
     /// Of this sender, except for this nonce. Cheap, whatever the number of transactions.

@@ -1,6 +1,7 @@
 // Store and journal on disks of their own, and disks that are new, full or read-only.
 // @engines none
-// @covers src/storage/placed_folder src/storage/disk_space src/app/node/space_ src/app/config/data_folder
+// @covers src/storage/placed_folder src/storage/disk_space src/app/node/space_
+// @covers src/app/config/data_folder
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import * as fs from "node:fs";

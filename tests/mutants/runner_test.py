@@ -53,7 +53,7 @@ class Judges(InFolder):
             self.asked.append(" ".join([*([more["HOLDFAST"]] if more else []), *command]))
             return programs(self.asked[-1]) or PASSES
         units = [Unit(f"x/CMakeFiles/{target}.dir/a.o", (), (source,), frozenset())
-                 for target, source in (("holdfast_low", "a.cpp"), ("high_test", "group_client_test.cpp"))]
+                 for target, source in (("holdfast_low", "a.cpp"), ("high_test", "pool_test.cpp"))]
         links: dict[str, list[str]] = {"high_test": [], "low_test": [], "other_test": []}
         workshop: Any = SimpleNamespace(
             copy=self.folder, tree=self.folder, sound=lambda target: Path("sound", target),
@@ -67,7 +67,7 @@ class Judges(InFolder):
     def test_the_named_judge_is_first_and_none_is_asked_twice(self) -> None:
         words = ("low_test", "high_test", "other_test", "--seeds", "saved", "real")
         for checker, order in (("any", "low_test high_test --seeds saved real"),
-                               ("group_client_test", "high_test low_test --seeds saved real"),
+                               ("pool_test", "high_test low_test --seeds saved real"),
                                ("real.test", "real low_test high_test --seeds saved"),
                                ("agreement", "--seeds saved low_test high_test real")):
             result = self.trial(self.mutant(checker), lambda _: None, ".").by_tests()

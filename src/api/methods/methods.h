@@ -6,76 +6,73 @@
 
 namespace holdfast::api::method {
 
+using ledger::LedgerView;
+
 // state_methods.cpp
-RpcResult get_balance(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult get_transaction_count(Service& service, const Call& call,
-                                const ledger::LedgerView& reader);
-RpcResult get_code(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult get_storage_at(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult get_storage_values(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult get_proof(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult get_account(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult get_account_info(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult get_balance(Service& service, const Call& call, const LedgerView& reader);
+RpcResult get_transaction_count(Service& service, const Call& call, const LedgerView& reader);
+RpcResult get_code(Service& service, const Call& call, const LedgerView& reader);
+RpcResult get_storage_at(Service& service, const Call& call, const LedgerView& reader);
+RpcResult get_storage_values(Service& service, const Call& call, const LedgerView& reader);
+RpcResult get_proof(Service& service, const Call& call, const LedgerView& reader);
+RpcResult get_account(Service& service, const Call& call, const LedgerView& reader);
+RpcResult get_account_info(Service& service, const Call& call, const LedgerView& reader);
 
 // call_methods.cpp
-RpcResult eth_call(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult estimate_gas(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult eth_call(Service& service, const Call& call, const LedgerView& reader);
+RpcResult estimate_gas(Service& service, const Call& call, const LedgerView& reader);
 std::expected<uint64_t, RpcError> estimated_gas(Service& service, const Call& call,
-                                                const ledger::LedgerView& reader,
+                                                const LedgerView& reader,
                                                 const CallRequest& request);
-RpcResult create_access_list(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult create_access_list(Service& service, const Call& call, const LedgerView& reader);
 
 // simulate_methods.cpp
-RpcResult simulate_blocks(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult simulate_blocks(Service& service, const Call& call, const LedgerView& reader);
 
 // fill_method.cpp
 void fill_transaction(Service& service, const Call& call);
 
 // otterscan_methods.cpp
 RpcResult otterscan_api_level(Service& service, const Call& call);
-RpcResult header_by_number(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult has_code(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult internal_operations(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult transaction_error(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult trace_calls(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult block_details(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult block_page(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult header_by_number(Service& service, const Call& call, const LedgerView& reader);
+RpcResult has_code(Service& service, const Call& call, const LedgerView& reader);
+RpcResult internal_operations(Service& service, const Call& call, const LedgerView& reader);
+RpcResult transaction_error(Service& service, const Call& call, const LedgerView& reader);
+RpcResult trace_calls(Service& service, const Call& call, const LedgerView& reader);
+RpcResult block_details(Service& service, const Call& call, const LedgerView& reader);
+RpcResult block_page(Service& service, const Call& call, const LedgerView& reader);
 
 // otterscan_search.cpp
-RpcResult search_before(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult search_after(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult transaction_by_nonce(Service& service, const Call& call,
-                               const ledger::LedgerView& reader);
-RpcResult whole_transaction_by_nonce(Service& service, const Call& call,
-                                     const ledger::LedgerView& reader);
-RpcResult contract_creator(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult search_before(Service& service, const Call& call, const LedgerView& reader);
+RpcResult search_after(Service& service, const Call& call, const LedgerView& reader);
+RpcResult transaction_by_nonce(Service& service, const Call& call, const LedgerView& reader);
+RpcResult whole_transaction_by_nonce(Service& service, const Call& call, const LedgerView& reader);
+RpcResult contract_creator(Service& service, const Call& call, const LedgerView& reader);
 
 // config_method.cpp
-RpcResult config(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult config(Service& service, const Call& call, const LedgerView& reader);
 
 // trace_methods.cpp
-RpcResult trace_transaction(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult trace_block(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult trace_call(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult trace_transaction(Service& service, const Call& call, const LedgerView& reader);
+RpcResult trace_block(Service& service, const Call& call, const LedgerView& reader);
+RpcResult trace_call(Service& service, const Call& call, const LedgerView& reader);
 
 // block_methods.cpp
 RpcResult block_number(Service& service, const Call& call);
-RpcResult get_block(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult get_header(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult get_block_transaction_count(Service& service, const Call& call,
-                                      const ledger::LedgerView& reader);
-RpcResult get_uncle_count(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult get_uncle(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult get_block_receipts(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult get_transaction_in_block(Service& service, const Call& call,
-                                   const ledger::LedgerView& reader);
+RpcResult get_block(Service& service, const Call& call, const LedgerView& reader);
+RpcResult get_header(Service& service, const Call& call, const LedgerView& reader);
+RpcResult get_block_transaction_count(Service& service, const Call& call, const LedgerView& reader);
+RpcResult get_uncle_count(Service& service, const Call& call, const LedgerView& reader);
+RpcResult get_uncle(Service& service, const Call& call, const LedgerView& reader);
+RpcResult get_block_receipts(Service& service, const Call& call, const LedgerView& reader);
+RpcResult get_transaction_in_block(Service& service, const Call& call, const LedgerView& reader);
 RpcResult get_raw_transaction_in_block(Service& service, const Call& call,
-                                       const ledger::LedgerView& reader);
-RpcResult capabilities(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult get_raw_header(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult get_raw_block(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult get_raw_receipts(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult get_logs(Service& service, const Call& call, const ledger::LedgerView& reader);
+                                       const LedgerView& reader);
+RpcResult capabilities(Service& service, const Call& call, const LedgerView& reader);
+RpcResult get_raw_header(Service& service, const Call& call, const LedgerView& reader);
+RpcResult get_raw_block(Service& service, const Call& call, const LedgerView& reader);
+RpcResult get_raw_receipts(Service& service, const Call& call, const LedgerView& reader);
+RpcResult get_logs(Service& service, const Call& call, const LedgerView& reader);
 
 // transaction_methods.cpp
 void get_transaction_count(Service& service, const Call& call);
@@ -93,11 +90,11 @@ void pool_inspect(Service& service, const Call& call);
 void pool_status(Service& service, const Call& call);
 
 // fee_methods.cpp
-RpcResult gas_price(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult gas_price(Service& service, const Call& call, const LedgerView& reader);
 RpcResult max_priority_fee(Service& service, const Call& call);
-RpcResult base_fee(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult base_fee(Service& service, const Call& call, const LedgerView& reader);
 RpcResult blob_base_fee(Service& service, const Call& call);
-RpcResult fee_history(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult fee_history(Service& service, const Call& call, const LedgerView& reader);
 
 // filter_methods.cpp
 RpcResult subscribe(Service& service, const Call& call);
@@ -125,8 +122,8 @@ void hashrate(Service& service, const Call& call);
 void syncing(Service& service, const Call& call);
 void status(Service& service, const Call& call);
 RpcResult peers(Service& service, const Call& call);
-RpcResult certificate(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult members(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult certificate(Service& service, const Call& call, const LedgerView& reader);
+RpcResult members(Service& service, const Call& call, const LedgerView& reader);
 void rules(Service& service, const Call& call);
 RpcResult faults(Service& service, const Call& call);
 RpcResult genesis(Service& service, const Call& call);
@@ -140,25 +137,25 @@ void backup(Service& service, const Call& call);
 void old_blocks(Service& service, const Call& call);
 
 // link_methods.cpp
-RpcResult bundle(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult member_steps(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult bundle(Service& service, const Call& call, const LedgerView& reader);
+RpcResult member_steps(Service& service, const Call& call, const LedgerView& reader);
 RpcResult encoded_genesis(Service& service, const Call& call);
-RpcResult open_bundles(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult linked_ledgers(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult confirming_work(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult parameters(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult parts(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult home(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult misplaced_accounts(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult open_bundles(Service& service, const Call& call, const LedgerView& reader);
+RpcResult linked_ledgers(Service& service, const Call& call, const LedgerView& reader);
+RpcResult confirming_work(Service& service, const Call& call, const LedgerView& reader);
+RpcResult parameters(Service& service, const Call& call, const LedgerView& reader);
+RpcResult parts(Service& service, const Call& call, const LedgerView& reader);
+RpcResult home(Service& service, const Call& call, const LedgerView& reader);
+RpcResult misplaced_accounts(Service& service, const Call& call, const LedgerView& reader);
 
 // source_method.cpp
-RpcResult keep_source(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult keep_source(Service& service, const Call& call, const LedgerView& reader);
 
 // proof_methods.cpp
-RpcResult account_proof(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult slot_proof(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult receipt_proof(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult member_history(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult account_proof(Service& service, const Call& call, const LedgerView& reader);
+RpcResult slot_proof(Service& service, const Call& call, const LedgerView& reader);
+RpcResult receipt_proof(Service& service, const Call& call, const LedgerView& reader);
+RpcResult member_history(Service& service, const Call& call, const LedgerView& reader);
 
 }  // namespace holdfast::api::method
 

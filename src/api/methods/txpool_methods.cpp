@@ -39,8 +39,7 @@ void write_by_nonce(JsonOut& out, std::span<const mempool::TransactionPtr> some,
     out.end_object();
 }
 
-std::span<const mempool::TransactionPtr> part_of(const Mempool::SenderTransactions& of,
-                                                 bool is_ready) {
+std::span<const mempool::TransactionPtr> part_of(const Mempool::SenderQueue& of, bool is_ready) {
     const std::span all(of.transactions);
     return is_ready ? all.first(of.ready) : all.subspan(of.ready);
 }
@@ -51,7 +50,7 @@ RpcResult whole_pool(const BySender& senders, Write write) {
     out.object();
     for (const bool is_ready : {true, false}) {
         out.key(is_ready ? "pending" : "queued").object();
-        for (const Mempool::SenderTransactions& of : senders) {
+        for (const Mempool::SenderQueue& of : senders) {
             const auto some = part_of(of, is_ready);
             if (some.empty()) continue;
             write_by_nonce(out.key(crypto::with_checksum(some.front()->sender)), some, write);
@@ -102,7 +101,7 @@ void pool_inspect(Service& service, const Call& call) {
 void pool_content_from(Service& service, const Call& call) {
     const auto address = call.params().address(0);
     if (!address) return call.reply(std::unexpected(address.error()));
-    service.backend().pooled_of(*address, [call](const Result<Mempool::SenderTransactions>& found) {
+    service.backend().pooled_of(*address, [call](const Result<Mempool::SenderQueue>& found) {
         if (!found) return call.reply(rpc_fail(found.error()));
         JsonOut out;
         out.object();

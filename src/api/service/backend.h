@@ -90,8 +90,8 @@ class Backend {  // NOLINTBEGIN(performance-unnecessary-value-param): others kee
         done(PendingTransaction{});
     }
     virtual void pooled_of(const Address& /*sender*/,
-                           std::function<void(Result<mempool::Mempool::SenderTransactions>)> done) {
-        done(mempool::Mempool::SenderTransactions{});
+                           std::function<void(Result<mempool::Mempool::SenderQueue>)> done) {
+        done(mempool::Mempool::SenderQueue{});
     }
     virtual void pooled(std::function<void(Result<mempool::BySender>)> done) {
         done(mempool::BySender{});

@@ -62,9 +62,8 @@ class TestBackend : public Backend {
         }
         done(pending);
     }
-    void pooled_of(
-        const Address& sender,
-        std::function<void(Result<mempool::Mempool::SenderTransactions>)> done) override {
+    void pooled_of(const Address& sender,
+                   std::function<void(Result<mempool::Mempool::SenderQueue>)> done) override {
         look_at_pool(done, [&] { return pool_.of(sender); });
     }
     void pooled(std::function<void(Result<mempool::BySender>)> done) override {

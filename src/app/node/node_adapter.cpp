@@ -118,8 +118,8 @@ void NodeAdapter::find_pending(const Hash32& hash,
     if (!posted) done(std::unexpected(overloaded()));
 }
 
-void NodeAdapter::pooled_of(
-    const Address& sender, std::function<void(Result<mempool::Mempool::SenderTransactions>)> done) {
+void NodeAdapter::pooled_of(const Address& sender,
+                            std::function<void(Result<mempool::Mempool::SenderQueue>)> done) {
     const bool posted = core_.post(
         Source::call, [this, sender, done] { done(node_->pool().of(sender)); },
         EventPriority::less);

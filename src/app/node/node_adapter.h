@@ -37,7 +37,7 @@ class NodeAdapter final : public api::Backend, public node::Events {
     void find_pending(const Hash32& hash,
                       std::function<void(Result<api::PendingTransaction>)> done) override;
     void pooled_of(const Address& sender,
-                   std::function<void(Result<mempool::Mempool::SenderTransactions>)> done) override;
+                   std::function<void(Result<mempool::Mempool::SenderQueue>)> done) override;
     void pooled(std::function<void(Result<mempool::BySender>)> done) override;
     void linearizable(std::function<void(Result<Height>)> done) override;
     void fetch_range(Height height, std::function<void(Result<Buffer>)> done) override;

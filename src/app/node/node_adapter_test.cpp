@@ -31,8 +31,7 @@ TEST(NodeAdapter, DoesNotGuessWhatThePoolHoldsWhenItCannotAsk) {
     };
     adapter.next_nonce({}, [&](const Result<uint64_t>& nonce) { look(nonce); });
     adapter.find_pending({}, [&](const Result<api::PendingTransaction>& found) { look(found); });
-    adapter.pooled_of(
-        {}, [&](const Result<mempool::Mempool::SenderTransactions>& found) { look(found); });
+    adapter.pooled_of({}, [&](const Result<mempool::Mempool::SenderQueue>& found) { look(found); });
     adapter.pooled([&](const Result<mempool::BySender>& found) { look(found); });
     EXPECT_EQ(refused, 4);
     bool is_gathering = true;

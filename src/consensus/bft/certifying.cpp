@@ -231,7 +231,7 @@ void Core::on_verified(const consensus::Verified& verified) {
         deliveries_.emplace_back(consensus::Accuse{chain::encode(accusation->evidence)});
         HF_SOMETIMES("bft.accused");
     } else if (const auto* checkpoint = std::get_if<CheckpointCheck>(&requested)) {
-        finish_sync(checkpoint->block.position, checkpoint->block.members, checkpoint->checkpoint);
+        end_sync(checkpoint->block.position, checkpoint->block.members, checkpoint->checkpoint);
     }
 }
 

@@ -40,7 +40,7 @@ Core::Core(const Config& config, const consensus::Base& base, RestoredState rest
     const uint64_t epoch = epoch_after(base.applied);
     start_epoch(epoch, base.members,
                 is_placed ? base.applied : Height(epoch * config.epoch_blocks));
-    if (checkpoint) finish_sync(base.applied, base.members, *checkpoint);
+    if (checkpoint) end_sync(base.applied, base.members, *checkpoint);
     if (!is_placed) refuse_checkpoint({base.applied, base.members, base.origin});
 }
 

@@ -46,9 +46,7 @@ class Core final : public consensus::Engine {
     [[nodiscard]] const Slot* slot(View view) const;
     [[nodiscard]] uint64_t epoch_after(Height height) const;
     [[nodiscard]] bool is_closed() const;
-    [[nodiscard]] EpochView place(View view) const {
-        return {.epoch = epoch_.number, .view = view};
-    }
+    [[nodiscard]] EpochView place(View view) const { return {epoch_.number, view}; }
 
     // voting.cpp: R1, R3, R4, R5
     bool advance_view();
@@ -94,8 +92,7 @@ class Core final : public consensus::Engine {
     void certify(const Statement& statement);
     void accept(const Certificate& certificate, NodeId from);
     void adopt(const Certificate& certificate);
-    void add_statement(NodeId signer, const SignedStatement& signed_statement,
-                       SignatureState trust);
+    void add_statement(NodeId signer, const SignedStatement& statement, SignatureState trust);
     void suspect(NodeId signer, const SignedStatement& one, const SignedStatement& other);
     [[nodiscard]] bool is_wanted(const Statement& statement) const;
 
@@ -110,8 +107,7 @@ class Core final : public consensus::Engine {
     void on_synced(const consensus::Synced& synced);
     void on_placed(const CheckpointHint& placed);
     void refuse_checkpoint(const CheckpointBlock& block);
-    void finish_sync(Height position, const consensus::Members& members,
-                     const Checkpoint& checkpoint);
+    void end_sync(Height position, const consensus::Members& members, const Checkpoint& checkpoint);
     void start_epoch(uint64_t number, const consensus::Members& members, Height root);
     void restore_epoch();
 

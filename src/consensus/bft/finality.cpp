@@ -268,8 +268,8 @@ void Core::on_placed(const CheckpointHint& placed) {
         verify(CheckpointCheck{std::move(block), placed.checkpoint}, std::move(*items));
 }
 
-void Core::finish_sync(Height position, const consensus::Members& members,
-                       const Checkpoint& checkpoint) {
+void Core::end_sync(Height position, const consensus::Members& members,
+                    const Checkpoint& checkpoint) {
     const Proposal& proposal = checkpoint.proposal;
     if (proposal.place.epoch != epoch_.number) start_epoch(proposal.place.epoch, members, position);
     if (proposal.place.view <= delivered_view_) return;

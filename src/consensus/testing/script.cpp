@@ -104,7 +104,7 @@ class Run {
     void on_workers(const Words& words);
     void on_read(const Words& words);
     void on_transfer(const Words& words);
-    void on_unreachable(const Words& words);
+    void on_missing(const Words& words);
     void on_copy(const Words& words);
     void on_garbage(const Words& words);
     void on_packets(const Words& words);
@@ -123,40 +123,23 @@ class Run {
 
 const std::map<std::string, Run::Command, std::less<>>& Run::commands() {
     static const std::map<std::string, Command, std::less<>> table{
-        {"cluster", &Run::on_cluster},
-        {"add", &Run::on_add},
-        {"timeout", &Run::on_timeout},
-        {"wait", &Run::on_wait},
-        {"propose", &Run::on_propose},
-        {"deliver", &Run::on_deliver},
-        {"drop", &Run::on_drop},
-        {"repeat", &Run::on_repeat},
-        {"cut", &Run::on_cut},
-        {"heal", &Run::on_heal},
-        {"disk", &Run::on_disk},
-        {"store", &Run::on_store},
-        {"crash", &Run::on_crash},
-        {"restart", &Run::on_restart},
-        {"lose", &Run::on_lose},
-        {"damage", &Run::on_damage},
-        {"members", &Run::on_members},
-        {"read", &Run::on_read},
-        {"transfer", &Run::on_transfer},
-        {"copy", &Run::on_copy},
-        {"unheard", &Run::on_unreachable},
-        {"garbage", &Run::on_garbage},
-        {"packets", &Run::on_packets},
-        {"status", &Run::on_status},
-        {"note", &Run::on_note},
-        {"rollback", &Run::on_rollback},
-        {"run", &Run::on_run},
-        {"workers", &Run::on_workers},
-        {"silent", &Run::on_silent},
-        {"loud", &Run::on_loud},
-        {"seal", &Run::on_seal},
-        {"mine", &Run::on_mine},
-        {"mining", &Run::on_mining},
-        {"probe", &Run::on_probe},
+        {"cluster", &Run::on_cluster},   {"add", &Run::on_add},
+        {"timeout", &Run::on_timeout},   {"wait", &Run::on_wait},
+        {"propose", &Run::on_propose},   {"deliver", &Run::on_deliver},
+        {"drop", &Run::on_drop},         {"repeat", &Run::on_repeat},
+        {"cut", &Run::on_cut},           {"heal", &Run::on_heal},
+        {"disk", &Run::on_disk},         {"store", &Run::on_store},
+        {"crash", &Run::on_crash},       {"restart", &Run::on_restart},
+        {"lose", &Run::on_lose},         {"damage", &Run::on_damage},
+        {"members", &Run::on_members},   {"read", &Run::on_read},
+        {"transfer", &Run::on_transfer}, {"copy", &Run::on_copy},
+        {"unheard", &Run::on_missing},   {"garbage", &Run::on_garbage},
+        {"packets", &Run::on_packets},   {"status", &Run::on_status},
+        {"note", &Run::on_note},         {"rollback", &Run::on_rollback},
+        {"run", &Run::on_run},           {"workers", &Run::on_workers},
+        {"silent", &Run::on_silent},     {"loud", &Run::on_loud},
+        {"seal", &Run::on_seal},         {"mine", &Run::on_mine},
+        {"mining", &Run::on_mining},     {"probe", &Run::on_probe},
     };
     return table;
 }
@@ -420,7 +403,7 @@ void Run::on_read(const Words& words) {
     cluster_->read(node(words.at(1)), ReadId(number(words.at(2))));
 }
 
-void Run::on_unreachable(const Words& words) {
+void Run::on_missing(const Words& words) {
     SilentMembers silent;
     for (size_t i = 1; i < words.size(); ++i) silent.members.push_back(node(words.at(i)));
     for (auto& [id, machine] : cluster_->machines()) cluster_->feed(id, silent);

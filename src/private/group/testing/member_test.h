@@ -14,8 +14,7 @@
 
 namespace holdfast::group {
 
-/// One member's node. Its transactions are executed once each. "add 4" and "remove 3" change the
-/// members.
+/// One member's node. It executes each transaction once. "add 4" and "remove 3" change members.
 class TestMember {
   public:
     TestMember(SharedLedger& shared, const chain::Genesis& genesis, uint64_t id)
