@@ -1,4 +1,4 @@
-# holdfast_module(NAME DEPS ... [TEST_DEPS ...] [LIBRARIES ...] [APART ...] [EXCEPTIONS] [COLD])
+# holdfast_module(NAME DEPS ... [TEST_DEPS ...] [LIBRARIES ...] [EXCEPTIONS] [COLD])
 #
 # Makes the static library holdfast_NAME of every *.cpp in the calling folder, and the test program
 # NAME_test of every *_test.cpp beside it. DEPS are the only modules whose headers it may include
@@ -6,12 +6,11 @@
 # Modules in subfolders can share this program: their tests are then in tests/SUBFOLDER.
 # LIBRARIES are from outside, private to the module.
 # Only modules that do I/O say EXCEPTIONS: everywhere else an exception is a crash, by intent.
-# APART are the sources that include Beast or Asio: they form one unit, so that the others do
-# not pay for those headers. A COLD module never limits the speed of a node, and is optimised less.
+# A COLD module never limits the speed of a node, and is optimised less.
 include(HoldfastUnits)
 
 function(holdfast_module name)
-    cmake_parse_arguments(ARG "EXCEPTIONS;COLD" "" "DEPS;TEST_DEPS;LIBRARIES;APART" ${ARGN})
+    cmake_parse_arguments(ARG "EXCEPTIONS;COLD" "" "DEPS;TEST_DEPS;LIBRARIES" ${ARGN})
     file(GLOB sources CONFIGURE_DEPENDS *.cpp)
     file(GLOB tests CONFIGURE_DEPENDS *_test.cpp tests/*/*_test.cpp)
     list(FILTER sources EXCLUDE REGEX "_test\\.cpp$")
@@ -21,7 +20,7 @@ function(holdfast_module name)
         add_library(${target} STATIC ${sources})
         set(scope PUBLIC)
         target_compile_options(${target} PRIVATE ${HOLDFAST_WARNINGS})
-        holdfast_units(${target} "${sources}" "${ARG_APART}")
+        holdfast_units(${target} "${sources}")
         if(NOT ARG_EXCEPTIONS)
             holdfast_kind(${target} core)
         elseif(ARG_COLD)

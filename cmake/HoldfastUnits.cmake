@@ -1,15 +1,11 @@
 # What keeps the build short: sources are compiled in groups, and the usual headers only once.
 
 # Groups of CMAKE_UNITY_BUILD_BATCH_SIZE sources. A few that are left join the last group.
-function(holdfast_units target sources apart)
+function(holdfast_units target sources)
     if(NOT CMAKE_UNITY_BUILD)
         return()
     endif()
     set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
-    foreach(source ${apart})
-        set_source_files_properties(${source} PROPERTIES UNITY_GROUP apart)
-        list(REMOVE_ITEM sources ${CMAKE_CURRENT_SOURCE_DIR}/${source})
-    endforeach()
     set(size ${CMAKE_UNITY_BUILD_BATCH_SIZE})
     list(LENGTH sources count)
     math(EXPR last "(${count} - ${size} / 2) / ${size}")

@@ -78,7 +78,7 @@ def modules_of(root):
             words = body.split()
             deps, test_deps, into = [], [], None
             for word in words:
-                if word in ("DEPS", "TEST_DEPS", "LIBRARIES", "APART", "EXCEPTIONS", "COLD"):
+                if word in ("DEPS", "TEST_DEPS", "LIBRARIES", "EXCEPTIONS", "COLD"):
                     into = word
                 elif into == "DEPS":
                     deps.append(word)
