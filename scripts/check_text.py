@@ -225,9 +225,9 @@ def self_test() -> list[str]:
         "odd fuzzer": {"tests/fuzz/x.cpp": "// A.\n"},
         "no newline": {"src/base/a.cpp": "// A."},
         "a person": {"docs/x.md": "Whoever reads this.\n"},
-        "more persons": {"scripts/plain_words.txt": "base 1\n",
-                         "src/base/a.cpp": "// For whoever, and nobody.\n"},
-        "fewer persons": {"scripts/plain_words.txt": "base 1\n"},
+        "a person in code": {"src/base/a.cpp": "// For whoever.\n"},
+        "a retired name": {"src/base/a.cpp": "// A.\nint last_heard_;\n"},
+        "a retired type": {"src/base/a.cpp": "// A.\nstruct HTTPDoor;\n"},
         "registry": {"package-lock.json": '{"resolved": "http://npm.corp.example/x"}\n'},
     }
 

@@ -167,19 +167,19 @@ json::array merge_logs(std::vector<json::array> logs) {
 }
 
 uint64_t NewestNumbers::publish(std::span<const uint64_t> numbers, Clock::time_point now) {
-    while (told_.size() > 1 && told_.front().until <= now) told_.pop_front();
-    uint64_t newest = told_.empty() ? 0 : told_.back().number;
+    while (reported_.size() > 1 && reported_.front().until <= now) reported_.pop_front();
+    uint64_t newest = reported_.empty() ? 0 : reported_.back().number;
     for (const uint64_t number : numbers) newest = std::max(newest, number);
-    if (!told_.empty() && told_.back().number == newest) return newest;
-    if (!told_.empty()) told_.back().until = now + memory;
-    told_.push_back({.number = newest, .until = Clock::time_point::max()});
+    if (!reported_.empty() && reported_.back().number == newest) return newest;
+    if (!reported_.empty()) reported_.back().until = now + memory;
+    reported_.push_back({.number = newest, .until = Clock::time_point::max()});
     return newest;
 }
 
 bool NewestNumbers::means_latest(uint64_t number, Clock::time_point now) const {
     const auto first = std::ranges::find_if(
-        told_, [&](const BundleDetail& returned) { return returned.until > now; });
-    return first != told_.end() && number >= first->number;
+        reported_, [&](const Reported& returned) { return returned.until > now; });
+    return first != reported_.end() && number >= first->number;
 }
 
 }  // namespace holdfast::gateway

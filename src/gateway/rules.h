@@ -85,11 +85,11 @@ class NewestNumbers {
     [[nodiscard]] bool means_latest(uint64_t number, Clock::time_point now) const;
 
   private:
-    struct BundleDetail {
+    struct Reported {
         uint64_t number;
         Clock::time_point until;  ///< `memory` after the next number; for the newest: no limit
     };
-    std::deque<BundleDetail> told_;  ///< ascending
+    std::deque<Reported> reported_;  ///< ascending
 };
 
 }  // namespace holdfast::gateway

@@ -270,7 +270,7 @@ TEST(PlanText, NamesLineAndWordOfWhatIsWrong) {
         {"1s kill\n", "line 1: ''"},
         {"1s kill 4\n", "line 1: '4'"},
         {"1s kill 0\n", "line 1: '0'"},
-        {"1s kill 1 for ever\n", "line 1: 'ever'"},
+        {"1s kill 1 for long\n", "line 1: 'long'"},
         {"1s kill 1 again\n", "line 1: 'again'"},
         {"1s cut 1->9 for 1s\n", "line 1: '1->9'"},
         {"1s loss 1 for 1s\n", "line 1: 'for'"},
