@@ -60,12 +60,8 @@ Bytes encode_rules_vote(const RulesVote& vote) {
     Bytes approvals;
     for (const crypto::RecoverableSignature& one : vote.approvals)
         append(approvals, encode_approval(one));
-    abi::Encoder out;
-    out.raw(abi::selector(adopt_signature))
-        .word(vote.rules.number)
-        .word(vote.until.value)
-        .word(3 * abi::word_bytes)
-        .bytes(approvals);
+    abi::Encoder out = abi::call_to(adopt_signature);
+    out.word(vote.rules.number).word(vote.until.value).word(3 * abi::word_bytes).bytes(approvals);
     return out.take();
 }
 

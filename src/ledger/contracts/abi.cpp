@@ -107,9 +107,7 @@ ByteView Decoder::bytes(size_t bytes_max) {
 }
 
 Bytes encode_revert(std::string_view reason) {
-    Encoder out;
-    out.raw(selector(error_signature)).word(word_bytes).bytes(view_of(reason));
-    return out.take();
+    return call_to(error_signature).word(word_bytes).bytes(view_of(reason)).take();
 }
 
 std::optional<std::string> decode_revert(ByteView output) {

@@ -38,6 +38,13 @@ class Encoder {
     Bytes out_;
 };
 
+/// The start of a call's data: the function's selector. Its arguments follow.
+inline Encoder call_to(std::string_view signature) {
+    Encoder out;
+    out.raw(selector(signature));
+    return out;
+}
+
 /// Reads words in order. After a value too large for its type, or a read past the end, all reads
 /// fail.
 class Decoder {

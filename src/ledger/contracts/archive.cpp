@@ -136,8 +136,7 @@ Reason Archive::on_seal(abi::Decoder& in) {
 
 Bytes encode_seal_range(const chain::SealedRange& range,
                         std::span<const chain::MemberSignature> signatures) {
-    return abi::Encoder()
-        .raw(abi::selector(seal_range_signature))
+    return abi::call_to(seal_range_signature)
         .word(range.number)
         .word(range.from.value)
         .word(range.upto.value)
@@ -148,7 +147,7 @@ Bytes encode_seal_range(const chain::SealedRange& range,
 }
 
 Bytes encode_place_pieces() {
-    return abi::Encoder().raw(abi::selector(place_pieces_signature)).take();
+    return abi::call_to(place_pieces_signature).take();
 }
 
 ArchiveCounts read_archive_counts(const ReadSlot& read) {

@@ -12,8 +12,7 @@ constexpr std::string_view arrived_event = "MemberArrived(uint64,address)";
 }  // namespace
 
 Bytes encode_arrive(const chain::Arrival& arrival, const crypto::NodeSignature& signature) {
-    return abi::Encoder()
-        .raw(abi::selector(arrive_signature))
+    return abi::call_to(arrive_signature)
         .word(arrival.id.value)
         .word(arrival.height.value)
         .word(3 * abi::word_bytes)
@@ -22,7 +21,7 @@ Bytes encode_arrive(const chain::Arrival& arrival, const crypto::NodeSignature& 
 }
 
 Bytes encode_expected_call() {
-    return abi::Encoder().raw(abi::selector(expected_signature)).take();
+    return abi::call_to(expected_signature).take();
 }
 
 std::vector<chain::Member> expected_members(Storage& storage) {

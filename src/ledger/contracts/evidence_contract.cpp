@@ -110,24 +110,18 @@ Reason Faults::on_offences(abi::Decoder& in) {
 }  // namespace
 
 Bytes encode_accuse(const chain::Evidence& evidence) {
-    return abi::Encoder()
-        .raw(abi::selector(accuse_signature))
+    return abi::call_to(accuse_signature)
         .word(abi::word_bytes)
         .bytes(chain::encode(evidence))
         .take();
 }
 
 Bytes encode_was_proven_call(NodeId id, uint64_t epoch, uint64_t view) {
-    return abi::Encoder()
-        .raw(abi::selector(was_proven_signature))
-        .word(id.value)
-        .word(epoch)
-        .word(view)
-        .take();
+    return abi::call_to(was_proven_signature).word(id.value).word(epoch).word(view).take();
 }
 
 Bytes encode_offences_call(NodeId id) {
-    return abi::Encoder().raw(abi::selector(offences_signature)).word(id.value).take();
+    return abi::call_to(offences_signature).word(id.value).take();
 }
 
 RunResult call_faults(Host& host, const NativeCall& call, const Rules& rules) {

@@ -14,8 +14,7 @@ constexpr size_t fault_words = 3;
 
 Bytes encode_report(const chain::FaultReport& report,
                     std::span<const chain::MemberSignature> signatures) {
-    return abi::Encoder()
-        .raw(abi::selector(report_signature))
+    return abi::call_to(report_signature)
         .word(report.about.value)
         .word(static_cast<uint64_t>(report.condition))
         .word(report.number)
@@ -25,7 +24,7 @@ Bytes encode_report(const chain::FaultReport& report,
 }
 
 Bytes encode_faults_call() {
-    return abi::Encoder().raw(abi::selector(faults_signature)).take();
+    return abi::call_to(faults_signature).take();
 }
 
 Hash32 member_faults_slot(NodeId id) {

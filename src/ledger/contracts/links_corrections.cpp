@@ -18,8 +18,7 @@ constexpr std::string_view repaid_event = "Repaid(bytes32,bytes32,address,uint25
                            reopened_event = "Reopened(bytes32,bytes32)";
 
 abi::Encoder correction_call(std::string_view signature, const Correction& correction) {
-    abi::Encoder out;
-    out.raw(abi::selector(signature));
+    abi::Encoder out = abi::call_to(signature);
     out.hash(correction.ledger).hash(correction.asset).word(correction.number);
     return out;
 }
@@ -109,8 +108,7 @@ std::string reopen_text(const Hash32& here, const Hash32& ledger, const Link& kn
 
 Bytes encode_reopen(const Hash32& ledger, const Link& next,
                     const std::vector<crypto::RecoverableSignature>& approvals) {
-    abi::Encoder out;
-    out.raw(abi::selector(reopen_signature));
+    abi::Encoder out = abi::call_to(reopen_signature);
     out.hash(ledger).word(next.height.value).hash(next.members).hash(next.instance);
     return out.word(5 * abi::word_bytes).bytes(join_approvals(approvals)).take();
 }

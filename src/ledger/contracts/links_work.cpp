@@ -132,9 +132,7 @@ std::optional<TrackedChain> read_tracked_chain(const ReadSlot& read, const Hash3
 }
 
 Bytes encode_follow_work(const Hash32& ledger, ByteView run) {
-    abi::Encoder out;
-    out.raw(abi::selector(follow_signature));
-    return out.hash(ledger).word(2 * abi::word_bytes).bytes(run).take();
+    return abi::call_to(follow_signature).hash(ledger).word(2 * abi::word_bytes).bytes(run).take();
 }
 
 Reason admit_work(LinksStore& store, const Hash32& ledger, const chain::TrustAnchor& founding) {

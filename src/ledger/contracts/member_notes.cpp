@@ -47,27 +47,19 @@ void emit_note(Storage& storage, const Address& caller, const MemberNote& note) 
 }  // namespace
 
 Bytes encode_set_zone(NodeId id, std::string_view zone) {
-    return abi::Encoder()
-        .raw(abi::selector(set_zone_signature))
-        .word(id.value)
-        .hash(word_of_zone(zone))
-        .take();
+    return abi::call_to(set_zone_signature).word(id.value).hash(word_of_zone(zone)).take();
 }
 
 Bytes encode_set_away(NodeId id, uint64_t until) {
-    return abi::Encoder().raw(abi::selector(set_away_signature)).word(id.value).word(until).take();
+    return abi::call_to(set_away_signature).word(id.value).word(until).take();
 }
 
 Bytes encode_set_capacity(NodeId id, uint64_t gigabytes) {
-    return abi::Encoder()
-        .raw(abi::selector(set_capacity_signature))
-        .word(id.value)
-        .word(gigabytes)
-        .take();
+    return abi::call_to(set_capacity_signature).word(id.value).word(gigabytes).take();
 }
 
 Bytes encode_notes_call() {
-    return abi::Encoder().raw(abi::selector(notes_signature)).take();
+    return abi::call_to(notes_signature).take();
 }
 
 std::optional<std::vector<MemberNote>> read_notes(ByteView response) {

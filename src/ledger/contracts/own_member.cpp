@@ -68,8 +68,7 @@ bool are_keys_taken(ValidatorsStore& store, const Rules& rules, const chain::Key
 }  // namespace
 
 Bytes encode_move_member(NodeId id, std::string_view endpoint) {
-    return abi::Encoder()
-        .raw(abi::selector(move_signature))
+    return abi::call_to(move_signature)
         .word(id.value)
         .word(2 * abi::word_bytes)
         .bytes(view_of(endpoint))
@@ -77,8 +76,7 @@ Bytes encode_move_member(NodeId id, std::string_view endpoint) {
 }
 
 Bytes encode_change_keys(const chain::KeyChange& change, const chain::KeyProof& proof) {
-    return abi::Encoder()
-        .raw(abi::selector(change_keys_signature))
+    return abi::call_to(change_keys_signature)
         .word(change.id.value)
         .raw(change.voting_key.view())
         .raw(change.transport_key.view())

@@ -228,8 +228,7 @@ Bytes encode_adopt(uint64_t number, const Decision& decision,
                    const std::vector<crypto::RecoverableSignature>& approvals) {
     constexpr uint64_t first_offset = 4 * abi::word_bytes;
     const Bytes changes = encode_changes(decision.changes);
-    return abi::Encoder()
-        .raw(abi::selector(change_signature))
+    return abi::call_to(change_signature)
         .word(number)
         .word(decision.from.value)
         .word(first_offset)

@@ -257,7 +257,7 @@ Reason Rights::on_holders(abi::Decoder& in) {
 }
 
 Bytes encode_about(std::string_view signature, const Address& account, uint64_t number) {
-    return abi::Encoder().raw(abi::selector(signature)).address(account).word(number).take();
+    return abi::call_to(signature).address(account).word(number).take();
 }
 
 }  // namespace
@@ -276,11 +276,10 @@ Bytes encode_allow(const Address& account, uint64_t gas) {
     return encode_about(allow_signature, account, gas);
 }
 Bytes encode_demand(Roles roles) {
-    return abi::Encoder().raw(abi::selector(demand_signature)).word(roles).take();
+    return abi::call_to(demand_signature).word(roles).take();
 }
 Bytes encode_limit(const Quota& quota) {
-    return abi::Encoder()
-        .raw(abi::selector(limit_signature))
+    return abi::call_to(limit_signature)
         .word(quota.gas)
         .word(quota.period_s)
         .word(quota.hashes_per_gas)
@@ -288,8 +287,7 @@ Bytes encode_limit(const Quota& quota) {
 }
 Bytes encode_appoint(uint64_t decision, const Address& account,
                      const std::vector<crypto::RecoverableSignature>& approvals) {
-    return abi::Encoder()
-        .raw(abi::selector(appoint_signature))
+    return abi::call_to(appoint_signature)
         .word(decision)
         .address(account)
         .word(3 * abi::word_bytes)
@@ -297,13 +295,13 @@ Bytes encode_appoint(uint64_t decision, const Address& account,
         .take();
 }
 Bytes encode_rules_call() {
-    return abi::Encoder().raw(abi::selector(rules_signature)).take();
+    return abi::call_to(rules_signature).take();
 }
 Bytes encode_rights_of(const Address& account) {
-    return abi::Encoder().raw(abi::selector(rights_of_signature)).address(account).take();
+    return abi::call_to(rights_of_signature).address(account).take();
 }
 Bytes encode_holders(uint64_t from, uint64_t count) {
-    return abi::Encoder().raw(abi::selector(holders_signature)).word(from).word(count).take();
+    return abi::call_to(holders_signature).word(from).word(count).take();
 }
 
 std::string appointment_text(const Hash32& ledger, uint64_t decision, const Address& account) {

@@ -37,8 +37,7 @@ constexpr uint64_t bond_head_words = 4;
 const U256 everything(UINT64_MAX, UINT64_MAX, UINT64_MAX, UINT64_MAX);
 
 Bytes call_of(std::string_view signature, std::initializer_list<U256> words) {
-    abi::Encoder out;
-    out.raw(abi::selector(signature));
+    abi::Encoder out = abi::call_to(signature);
     for (const U256& word : words) out.word(word);
     return out.take();
 }
@@ -241,8 +240,7 @@ Reason Staking::on_redelegate(abi::Decoder& in) {
 
 Bytes encode_bond(NodeId id, const crypto::NodePublicKey& voting_key,
                   const crypto::NodePublicKey& transport_key, std::string_view endpoint) {
-    return abi::Encoder()
-        .raw(abi::selector(bond_signature))
+    return abi::call_to(bond_signature)
         .word(id.value)
         .raw(voting_key.view())
         .raw(transport_key.view())

@@ -440,27 +440,27 @@ Reason Validators::on_faults(abi::Decoder& in) {
 }  // namespace
 
 Bytes encode_add_member(const chain::Member& member) {
-    return abi::Encoder().raw(abi::selector(add_signature)).raw(member_tuple(member)).take();
+    return abi::call_to(add_signature).raw(member_tuple(member)).take();
 }
 
 Bytes encode_remove_member(NodeId id) {
-    return abi::Encoder().raw(abi::selector(remove_signature)).word(id.value).take();
+    return abi::call_to(remove_signature).word(id.value).take();
 }
 
 Bytes encode_members_call() {
-    return abi::Encoder().raw(abi::selector(members_signature)).take();
+    return abi::call_to(members_signature).take();
 }
 
 Bytes encode_proposals_call() {
-    return abi::Encoder().raw(abi::selector(proposals_signature)).take();
+    return abi::call_to(proposals_signature).take();
 }
 
 Bytes encode_next_members_call() {
-    return abi::Encoder().raw(abi::selector(next_members_signature)).take();
+    return abi::call_to(next_members_signature).take();
 }
 
 Bytes encode_pending_call() {
-    return abi::Encoder().raw(abi::selector(pending_signature)).take();
+    return abi::call_to(pending_signature).take();
 }
 
 RunResult call_validators(Host& host, const NativeCall& call, const Rules& rules) {
