@@ -12,13 +12,6 @@ Bloom bloom_of_everything() {
     return bloom;
 }
 
-std::vector<Bytes> encoded_receipts(const std::vector<Receipt>& receipts) {
-    std::vector<Bytes> items;
-    items.reserve(receipts.size() + 1);
-    for (const Receipt& receipt : receipts) items.push_back(encode_receipt(receipt));
-    return items;
-}
-
 /// With 32 bytes, its leaf is so long that a proof of another item has only the leaf's hash.
 Bytes receipts_secret(const BlockBody& body) {
     Bytes text = to_bytes("holdfast/receipts secret/v1");

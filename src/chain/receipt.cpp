@@ -139,11 +139,15 @@ Hash32 transactions_root(
     return ordered_trie_root(items);
 }
 
-Hash32 receipts_root(const std::vector<Receipt>& receipts) {
+std::vector<Bytes> encoded_receipts(const std::vector<Receipt>& receipts) {
     std::vector<Bytes> items;
-    items.reserve(receipts.size());
+    items.reserve(receipts.size() + 1);  // hide_logs adds one
     for (const Receipt& receipt : receipts) items.push_back(encode_receipt(receipt));
-    return ordered_root(items);
+    return items;
+}
+
+Hash32 receipts_root(const std::vector<Receipt>& receipts) {
+    return ordered_root(encoded_receipts(receipts));
 }
 
 Hash32 ordered_root(const std::vector<Bytes>& items) {

@@ -26,6 +26,7 @@ struct Receipt {
 };
 
 Bytes encode_receipt(const Receipt& receipt);  ///< [EIP-2718]
+std::vector<Bytes> encoded_receipts(const std::vector<Receipt>& receipts);
 Result<Receipt> decode_receipt(ByteView bytes);
 /// [YP §4.4.3]
 Bloom bloom_of(const std::vector<Log>& logs);

@@ -72,18 +72,6 @@ chain::Header blank_header(const chain::Genesis& genesis) {
     return header;
 }
 
-BlockContext context_of(const chain::Genesis& genesis, const chain::Header& header,
-                        WallMillis time_ms) {
-    return {.chain_id = genesis.chain_id,
-            .number = header.number,
-            .timestamp = header.timestamp,
-            .time_ms = time_ms,
-            .beneficiary = header.beneficiary,
-            .gas_limit = header.gas_limit,
-            .base_fee = header.base_fee_per_gas,
-            .prev_randao = header.prev_randao};
-}
-
 /// The accounts that payments read.
 std::vector<Address> touched_by(const std::vector<TransactionPtr>& transactions) {
     std::vector<Address> touched;

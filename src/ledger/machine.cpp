@@ -46,6 +46,18 @@ Hash32 existing_block_hash(Host& host, const PastBlocks& existing, Height height
 
 }  // namespace
 
+BlockContext context_of(const chain::Genesis& genesis, const chain::Header& header,
+                        WallMillis time_ms) {
+    return {.chain_id = genesis.chain_id,
+            .number = header.number,
+            .timestamp = header.timestamp,
+            .time_ms = time_ms,
+            .beneficiary = header.beneficiary,
+            .gas_limit = header.gas_limit,
+            .base_fee = header.base_fee_per_gas,
+            .prev_randao = header.prev_randao};
+}
+
 evm::Execution begin_execution(Host& host, const EvmContext& machine, const Rules& rules,
                                const Payer& payer, std::vector<Hash32> blob_hashes) {
     const PastBlocks* past = machine.past;

@@ -31,6 +31,10 @@ struct Payer {
     U256 gas_price;
 };
 
+/// The block as its code sees it. The header need not be complete: its extra data is not read.
+BlockContext context_of(const chain::Genesis& genesis, const chain::Header& header,
+                        WallMillis time_ms);
+
 /// All arguments must outlive the result.
 evm::Execution begin_execution(Host& host, const EvmContext& machine, const Rules& rules,
                                const Payer& payer, std::vector<Hash32> blob_hashes = {});

@@ -4,15 +4,14 @@
 #include "ledger/recoveries.h"
 #include "ledger/rules_vote.h"
 #include "ledger/state/meta.h"
+#include "ledger/validators_slots.h"
 
 namespace holdfast::ledger {
 
 std::vector<Decision> decisions(const LedgerView& reader) {
     // A development network that continues another ledger is none of its members.
     if (is_forked(reader.view())) return {};
-    return read_decisions([&reader, head = reader.head()](const Hash32& key) {
-        return reader.slot(parameters_address(), key, head).value_or(U256{});
-    });
+    return read_decisions(slots_of(reader, parameters_address()));
 }
 
 chain::ChainParams terms_at(const LedgerView& reader, const chain::Genesis& genesis,

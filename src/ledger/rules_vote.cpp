@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "ledger/contracts/abi.h"
+#include "ledger/contracts/contract.h"
 #include "ledger/contracts/links_calls.h"
 #include "ledger/ledger.h"
 #include "ledger/state/store_layout.h"
@@ -53,7 +54,7 @@ chain::RuleSet recorded_after(Height height, const LedgerView& reader) {
 }  // namespace
 
 Address rules_address() {
-    return {{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0x48, 0x6f, 0x6c, 0x64, 0, 0, 0, 4}};
+    return native_address(4);
 }
 
 Bytes encode_rules_vote(const RulesVote& vote) {

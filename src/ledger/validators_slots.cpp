@@ -3,15 +3,11 @@
 
 namespace holdfast::ledger {
 
-namespace {
-
 ReadSlot slots_of(const LedgerView& reader, const Address& contract) {
     return [&reader, contract, head = reader.head()](const Hash32& key) {
         return reader.slot(contract, key, head).value_or(U256{});
     };
 }
-
-}  // namespace
 
 ReadSlot validators_slots(const LedgerView& reader) {
     return slots_of(reader, validators_address());

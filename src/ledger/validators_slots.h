@@ -7,6 +7,7 @@
 namespace holdfast::ledger {
 
 /// The contract's storage at the reader's head. The reader must outlive the result.
+ReadSlot slots_of(const LedgerView& reader, const Address& contract);
 ReadSlot validators_slots(const LedgerView& reader);
 ReadSlot links_slots(const LedgerView& reader);
 

@@ -13,10 +13,6 @@
 namespace holdfast::ledger {
 namespace {
 
-Address numbered(uint8_t number) {
-    return {{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0x48, 0x6f, 0x6c, 0x64, 0, 0, 0, number}};
-}
-
 void put_big_endian(Hash32& key, size_t at, uint64_t number) {
     for (size_t i = 0; i < 8; ++i) key.bytes[at + i] = static_cast<uint8_t>(number >> (56 - 8 * i));
 }
@@ -28,17 +24,21 @@ void put_field(Hash32& key, uint16_t field) {
 
 }  // namespace
 
+Address native_address(uint8_t number) {
+    return {{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0x48, 0x6f, 0x6c, 0x64, 0, 0, 0, number}};
+}
+
 Address validators_address() {
-    return numbered(1);
+    return native_address(1);
 }
 Address staking_address() {
-    return numbered(2);
+    return native_address(2);
 }
 Address faults_address() {
-    return numbered(3);
+    return native_address(3);
 }
 Address links_address() {
-    return numbered(4);
+    return native_address(4);
 }
 
 void put_native_code(Host& host, const Address& contract) {
@@ -113,6 +113,12 @@ Hash32 slot_key(uint8_t area, uint64_t high, uint64_t low, uint16_t field) {
     put_big_endian(key, 8, high);
     put_big_endian(key, 16, low);
     put_field(key, field);
+    return key;
+}
+
+Hash32 hashed_slot(uint8_t area, const Hash32& hash, uint16_t field) {
+    Hash32 key = slot_key(area, 0, field);
+    std::copy_n(hash.bytes.begin(), Hash32::size_bytes - 3, key.bytes.begin() + 1);
     return key;
 }
 

@@ -12,6 +12,7 @@
 namespace holdfast::ledger {
 
 /// 0x...486f6c6400000001: "Hold", then 1 for the validators contract, 2 staking, 3 faults, 4 links.
+Address native_address(uint8_t number);
 Address validators_address();
 Address staking_address();
 Address faults_address();
@@ -89,6 +90,8 @@ inline Hash32 slot_key(uint8_t area, uint64_t index, uint16_t field) {
 }
 /// {area, account (20), number (8), a zero byte, field (2)}
 Hash32 account_slot_key(uint8_t area, const Address& account, uint64_t number, uint16_t field);
+/// {area, the start of the hash (29), field (2)}
+Hash32 hashed_slot(uint8_t area, const Hash32& hash, uint16_t field = 0);
 inline uint16_t field_after(uint16_t first, size_t offset) {
     return static_cast<uint16_t>(first + offset);
 }

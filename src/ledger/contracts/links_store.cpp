@@ -18,12 +18,6 @@ constexpr unsigned places_bits = 32;
 constexpr uint64_t places_mask = (uint64_t{1} << places_bits) - 1;
 static_assert(2 * chain::bundle_moves_max <= places_bits, "a bit for each ledger of a bundle");
 
-Hash32 hashed_slot(uint8_t area, const Hash32& hash, uint16_t field = 0) {
-    Hash32 key = slot_key(area, 0, field);
-    std::copy_n(hash.bytes.begin(), Hash32::size_bytes - 3, key.bytes.begin() + 1);
-    return key;
-}
-
 template <class First, class Second>
 Hash32 slot_of_both(uint8_t area, const First& first, const Second& second, uint16_t field = 0) {
     ByteWriter both;

@@ -16,9 +16,7 @@ constexpr uint16_t total_field = 2, milestones_field = 3;
 constexpr uint64_t ahead_ms_max = 60'000;
 
 Hash32 work_slot(const Hash32& ledger, uint16_t field) {
-    Hash32 key = slot_key(work_area, 0, field);
-    std::copy_n(ledger.bytes.begin(), Hash32::size_bytes - 3, key.bytes.begin() + 1);
-    return key;
+    return hashed_slot(work_area, ledger, field);
 }
 
 uint16_t milestone_field(size_t place) {

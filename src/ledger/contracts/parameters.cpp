@@ -221,7 +221,7 @@ Reason ParametersContract::on_decision_at(abi::Decoder& in) {
 }  // namespace
 
 Address parameters_address() {
-    return {{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0x48, 0x6f, 0x6c, 0x64, 0, 0, 0, 6}};
+    return native_address(6);
 }
 
 Bytes encode_adopt(uint64_t number, const Decision& decision,

@@ -263,7 +263,7 @@ Bytes encode_about(std::string_view signature, const Address& account, uint64_t 
 }  // namespace
 
 Address rights_address() {
-    return {{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0x48, 0x6f, 0x6c, 0x64, 0, 0, 0, 5}};
+    return native_address(5);
 }
 
 Bytes encode_grant(const Address& account, Roles roles) {

@@ -12,14 +12,7 @@ namespace holdfast::ledger {
 
 BlockContext context_of(const chain::Genesis& genesis, const chain::Header& header) {
     const auto extra = chain::extra_of(header);
-    return {.chain_id = genesis.chain_id,
-            .number = header.number,
-            .timestamp = header.timestamp,
-            .time_ms = extra ? extra->time_ms : header.timestamp * 1000,
-            .beneficiary = header.beneficiary,
-            .gas_limit = header.gas_limit,
-            .base_fee = header.base_fee_per_gas,
-            .prev_randao = header.prev_randao};
+    return context_of(genesis, header, extra ? extra->time_ms : header.timestamp * 1000);
 }
 
 Result<std::unique_ptr<Replay>> Replay::begin(const LedgerView& reader,
