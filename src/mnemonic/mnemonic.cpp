@@ -80,9 +80,8 @@ Result<Node> child_of(const Node& parent, uint32_t number) {
         data.push_back(0);
         append(data, parent.key.view());
     } else {
-        const auto key = crypto::public_key(parent.key);
-        if (!key) return std::unexpected(key.error());
-        data = compressed(*key);
+        const auto key = TRY(crypto::public_key(parent.key));
+        data = compressed(key);
     }
     for (const unsigned shift : {24U, 16U, 8U, 0U})
         data.push_back(static_cast<uint8_t>(number >> shift));
@@ -95,13 +94,10 @@ Result<Node> child_of(const Node& parent, uint32_t number) {
 }
 
 Result<crypto::SecretKey> account_key(const Seed& seed, uint32_t index) {
-    auto node = root_of(seed.view());
-    for (const uint32_t number : {44 + hardened, 60 + hardened, hardened, 0U, index}) {
-        if (!node) return std::unexpected(node.error());
-        node = child_of(*node, number);
-    }
-    if (!node) return std::unexpected(node.error());
-    return node->key;
+    Node node = TRY(root_of(seed.view()));
+    for (const uint32_t number : {44 + hardened, 60 + hardened, hardened, 0U, index})
+        node = TRY(child_of(node, number));
+    return node.key;
 }
 
 }  // namespace holdfast::mnemonic

@@ -163,19 +163,17 @@ Result<std::optional<ByteView>> FrameSplitter::next(ByteView& in) {
     };
     if (partial_.empty() && in.size() >= length_bytes) {
         // Optimization: a complete frame is not copied.
-        auto size = body_bytes(in);
-        if (!size) return std::unexpected(size.error());
-        if (in.size() - length_bytes >= *size) {
-            const ByteView body = in.subspan(length_bytes, *size);
-            in = in.subspan(length_bytes + *size);
+        const auto size = TRY(body_bytes(in));
+        if (in.size() - length_bytes >= size) {
+            const ByteView body = in.subspan(length_bytes, size);
+            in = in.subspan(length_bytes + size);
             return body;
         }
     }
     if (partial_.size() < length_bytes && !take(length_bytes)) return std::nullopt;
-    auto size = body_bytes(partial_);
-    if (!size) return std::unexpected(size.error());
-    partial_.reserve(length_bytes + *size);
-    if (!take(length_bytes + *size)) return std::nullopt;
+    const auto size = TRY(body_bytes(partial_));
+    partial_.reserve(length_bytes + size);
+    if (!take(length_bytes + size)) return std::nullopt;
     handed_out_ = true;
     return ByteView(partial_).subspan(length_bytes);
 }

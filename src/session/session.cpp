@@ -150,7 +150,7 @@ Status Session::on_hello(const Hello& hello, Output& out) {
         if (got < acked_)
             return fail(errc::unexpected,
                         fmt::format("got {} of which {} were acknowledged", got, acked_));
-        if (Status status = on_ack(got); !status) return status;
+        TRY(on_ack(got));
     } else {
         // Numbering also continues from the count of a new peer. It is 0, unless a hello of another
         // incarnation came in between. With a number that the peer has already received, a message
@@ -207,7 +207,7 @@ Status Session::on_ack(uint64_t upto) {
 }
 
 Status Session::on_fragment(Instant now, const Fragment& fragment, Output& out) {
-    if (Status status = on_ack(fragment.ack); !status) return status;
+    TRY(on_ack(fragment.ack));
     if (fragment.sequence <= peer_->received) {
         ++counters_.repeated;
         return {};

@@ -161,7 +161,7 @@ Result<Verified> verify(const CompilerInput& input, std::string_view output, Byt
                         std::string_view name) {
     // The compiler from npm may print a remark first.
     const json::value all = parse_json(output.substr(std::min(output.find("{\""), output.size())));
-    if (auto compiled = check_compiled(all); !compiled) return std::unexpected(compiled.error());
+    TRY(check_compiled(all));
     std::optional<Verified> best;
     const json::value* best_contract = nullptr;
     std::string compiler;

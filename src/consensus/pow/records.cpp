@@ -72,7 +72,7 @@ Result<Record> decode_record(ByteView bytes) {
         const bool fits = consensus::payload_digest(*record.payload) == record.header->payload;
         if (!fits || !is_sealed(*record.header)) in.fail_with(codec_errc::bad_value);
     }
-    if (Status status = in.finish(); !status) return std::unexpected(status.error());
+    TRY(in.finish());
     return record;
 }
 

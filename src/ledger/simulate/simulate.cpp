@@ -64,8 +64,7 @@ CallResult run(JournaledState& state, const Call& call, const chain::Transaction
 
 Result<CallResult> run_without_contracts(JournaledState& state, const Call& call,
                                          const chain::Transaction& shape, const Rules& rules) {
-    if (auto target = check_target(state, call.to, rules); !target)
-        return std::unexpected(target.error());
+    TRY(check_target(state, call.to, rules));
     const uint64_t intrinsic = chain::intrinsic_gas(shape);
     RunResult run = run_call(state, call.from, *call.to, call.value, call.data,
                              shape.gas_limit - intrinsic, rules);
@@ -83,11 +82,10 @@ Result<CallResult> run_without_contracts(JournaledState& state, const Call& call
 Result<CallResult> simulate(const LedgerView& reader, const chain::Genesis& genesis, Height height,
                             const Call& call, evm::Tracer* tracer, const StateDiffHook& look) {
     // Also checks that the state of this height is kept.
-    const auto from = reader.account(call.from, height);
-    if (!from) return std::unexpected(from.error());
+    TRY(reader.account(call.from, height));
     const auto header = reader.header(height);
     if (!header) return fail(errc::unknown_height, "no such block here");
-    if (auto ok = MoneySupply(genesis).add(call.overrides); !ok) return std::unexpected(ok.error());
+    TRY(MoneySupply(genesis).add(call.overrides));
 
     PastState past(reader.view(), height, reader.head());
     OverriddenState source(past, StoredAccounts{reader.view(), height, reader.head()});
@@ -105,13 +103,10 @@ Result<CallResult> simulate(const LedgerView& reader, const chain::Genesis& gene
     if (call.gas_price.is_zero() && !call.block.base_fee && !is_native) block.base_fee = {};
     JournaledState state(source, block);
     if (!forks) {
-        if (auto ok = check_overrides(call.overrides, rules); !ok)
-            return std::unexpected(ok.error());
-        if (auto ok = check_payer(call.from, call.value, rules); !ok)
-            return std::unexpected(ok.error());
+        TRY(check_overrides(call.overrides, rules));
+        TRY(check_payer(call.from, call.value, rules));
     }
-    const auto moved = move_precompiles(call.overrides, rules);
-    if (!moved) return std::unexpected(moved.error());
+    const auto moved = TRY(move_precompiles(call.overrides, rules));
     const chain::Account sender = state.account(call.from);
     if (sender.balance < call.value) {
         return fail(
@@ -133,7 +128,7 @@ Result<CallResult> simulate(const LedgerView& reader, const chain::Genesis& gene
     TouchedAccounts touched(source, tracer);
     const bool creates_touched = rules.revision < chain::Revision::spurious_dragon;
     const EvmContext machine{codes, creates_touched ? &touched : tracer, forks ? &blocks : nullptr,
-                             &*moved, call.block.number ? &blocks : nullptr};
+                             &moved, call.block.number ? &blocks : nullptr};
     auto result = rules.set.runs_contracts() ? run(state, call, shape, rules, machine)
                                              : run_without_contracts(state, call, shape, rules);
     if (result) result->logs = state.end_transaction();

@@ -38,8 +38,7 @@ class BlockPlan {
                         fmt::format("block numbers must be in order: {} <= {}", number, number_));
         if (number - base_ > simulated_blocks_max)
             return fail(errc::too_many_simulated, "too many blocks");
-        while (number_ + 1 < number)
-            if (auto ok = put({}); !ok) return ok;
+        while (number_ + 1 < number) TRY(put({}));
         return put(std::move(block));
     }
     std::vector<BlockToSimulate> take() { return std::move(blocks_); }
@@ -180,14 +179,12 @@ void Simulation::end_ethereum(chain::Header& header, const std::vector<chain::Re
 }
 
 Result<SimulatedBlock> Simulation::next(const BlockToSimulate& requested) {
-    if (auto ok = check_accounts(requested.accounts); !ok) return std::unexpected(ok.error());
-    if (auto ok = money_.add(requested.accounts); !ok) return std::unexpected(ok.error());
+    TRY(check_accounts(requested.accounts));
+    TRY(money_.add(requested.accounts));
     SimulatedBlock block;
     chain::Header& header = block.block.header = begin_header(requested.block);
     if (forks_) rules_ = rules_of(*forks_, header);
-    auto moved = move_precompiles(requested.accounts, rules_);
-    if (!moved) return std::unexpected(moved.error());
-    moved_ = std::move(*moved);
+    moved_ = TRY(move_precompiles(requested.accounts, rules_));
     context_ = forks_ ? context_of(*forks_, header) : context_of(genesis_, header);
     context_.blob_base_fee = requested.block.blob_base_fee.value_or(context_.blob_base_fee);
     next_log_ = 0;
@@ -196,7 +193,7 @@ Result<SimulatedBlock> Simulation::next(const BlockToSimulate& requested) {
     begin(header);
     std::vector<chain::Receipt> receipts;
     for (const SimulatedTransaction& transaction : requested.transactions)
-        if (auto ok = run(transaction, block, receipts); !ok) return std::unexpected(ok.error());
+        TRY(run(transaction, block, receipts));
     if (forks_) end_ethereum(header, receipts);
     seal(block, receipts);
     return block;
@@ -241,9 +238,7 @@ Result<U256> Simulation::check(JournaledState& state, const SimulatedTransaction
         return refuse(errc::insufficient_funds,
                       fmt::format("{} have {} want {}", who, sender.balance.to_decimal(),
                                   cost ? cost->to_decimal() : "more than any account can hold"));
-    if (!forks_)
-        if (auto ok = check_payer(requested.from, *cost, rules_); !ok)
-            return std::unexpected(ok.error());
+    if (!forks_) TRY(check_payer(requested.from, *cost, rules_));
     const uint64_t least = std::max(chain::intrinsic_gas(shape, rules_.revision),
                                     chain::floor_gas(shape, rules_.revision));
     if (shape.gas_limit < least)
@@ -253,9 +248,7 @@ Result<U256> Simulation::check(JournaledState& state, const SimulatedTransaction
     if (!shape.to && shape.data.size() > init_code_max)
         return refuse(chain::errc::tx_init_code_too_large,
                       fmt::format("code size {} limit {}", shape.data.size(), init_code_max));
-    if (!rules_.set.runs_contracts())
-        if (auto target = check_target(state, shape.to, rules_); !target)
-            return std::unexpected(target.error());
+    if (!rules_.set.runs_contracts()) TRY(check_target(state, shape.to, rules_));
     return *price;
 }
 
@@ -279,8 +272,7 @@ Status Simulation::run(const SimulatedTransaction& requested, SimulatedBlock& in
     JournaledState state(state_, context);
     const uint64_t nonce = nonce_of(state, requested.from);
     if (!requested.names_nonce) shape.nonce = nonce;
-    const auto price = check(state, requested, shape);
-    if (!price) return std::unexpected(price.error());
+    const auto price = TRY(check(state, requested, shape));
     shown.raw = chain::encode_transaction(shape);
     shown.hash = crypto::keccak256(shown.raw);
 
@@ -289,7 +281,7 @@ Status Simulation::run(const SimulatedTransaction& requested, SimulatedBlock& in
     PaymentLogs payments(state, how_.logs_payments, next_log_);
     TouchedAccounts touched(state_, &payments);
     evm::Tracer* const tracer = forks_ ? static_cast<evm::Tracer*>(&touched) : &payments;
-    Applied applied = execute_transaction(state, counted, *price, rules_, machine(tracer));
+    Applied applied = execute_transaction(state, counted, price, rules_, machine(tracer));
     state_.lay(state);
     if (forks_) touched.apply_touches(context_.beneficiary, rules_.revision);
     if (rules_.revision < chain::Revision::byzantium)
@@ -339,15 +331,10 @@ Result<std::vector<SimulatedBlock>> simulate_blocks(const LedgerView& reader,
     if (!base || height < reader.oldest_state())
         return fail(errc::unknown_height, "no such block here, or not its state");
     BlockPlan plan(*base);
-    for (BlockToSimulate& block : blocks)
-        if (auto ok = plan.add(std::move(block)); !ok) return std::unexpected(ok.error());
+    for (BlockToSimulate& block : blocks) TRY(plan.add(std::move(block)));
     Simulation simulation(reader, genesis, *base, rules);
     std::vector<SimulatedBlock> result;
-    for (const BlockToSimulate& block : plan.take()) {
-        auto done = simulation.next(block);
-        if (!done) return std::unexpected(done.error());
-        result.push_back(std::move(*done));
-    }
+    for (const BlockToSimulate& block : plan.take()) result.push_back(TRY(simulation.next(block)));
     return result;
 }
 
