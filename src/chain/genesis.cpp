@@ -11,7 +11,6 @@
 #include "chain/genesis_lists.h"
 #include "chain/genesis_pow.h"
 #include "chain/term_limits.h"
-#include "crypto/hash.h"
 
 namespace holdfast::chain {
 namespace {

@@ -2,7 +2,6 @@
 // [EIP-155, EIP-2718, EIP-2930, EIP-1559, EIP-4844, EIP-7702]
 #include "chain/transaction.h"
 
-#include "base/check.h"
 #include "chain/errors.h"
 #include "chain/recover_transactions.h"
 #include "chain/transaction_fields.h"

@@ -7,7 +7,6 @@
 
 #include "base/check.h"
 #include "chain/rlp.h"
-#include "crypto/hash.h"
 
 namespace holdfast::chain::trie {
 namespace {

@@ -1,7 +1,6 @@
 // Reads blocks, state and proofs from one view.
 #include "ledger/ledger_view.h"
 
-#include "chain/rlp.h"
 #include "chain/trie.h"
 #include "crypto/hash.h"
 #include "ledger/block_records.h"

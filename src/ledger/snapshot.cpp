@@ -1,9 +1,6 @@
 // Writes a snapshot's stream from a view, and checks a stream by its roots.
 #include "ledger/snapshot.h"
 
-#include "base/check.h"
-#include "chain/errors.h"
-#include "chain/rlp.h"
 #include "crypto/hash.h"
 #include "ledger/ledger.h"
 #include "ledger/state/live_state.h"

@@ -4,7 +4,6 @@
 
 #include "base/check.h"
 #include "base/portion.h"
-#include "chain/errors.h"
 #include "crypto/hash.h"
 #include "ledger/block_records.h"
 #include "ledger/contracts/staking_store.h"

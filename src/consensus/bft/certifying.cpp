@@ -1,6 +1,5 @@
 // R7: makes certificates from votes, and checks each signature once, and only if it is needed.
 // Finds evidence where signatures contradict each other.
-#include "base/check.h"
 #include "base/sometimes.h"
 #include "consensus/bft/core.h"
 

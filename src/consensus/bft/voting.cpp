@@ -1,5 +1,4 @@
 // R1, R3, R4, R5: the current view, and what this node signs in it. [Simplex §2]
-#include "base/check.h"
 #include "base/sometimes.h"
 #include "consensus/bft/core.h"
 

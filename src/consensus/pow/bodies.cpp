@@ -2,7 +2,6 @@
 // download anything. If a peer does not send one in time, the next peer is asked.
 #include "base/sometimes.h"
 #include "consensus/pow/core.h"
-#include "crypto/hash.h"
 
 namespace holdfast::pow {
 namespace {

@@ -1,8 +1,6 @@
 // Journal records, and how store and journal become a tree again.
 #include "consensus/pow/records.h"
 
-#include "crypto/hash.h"
-
 namespace holdfast::pow {
 namespace {
 

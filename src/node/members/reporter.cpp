@@ -2,7 +2,6 @@
 // each waits its turn, and looks whether the ledger knows already.
 #include "node/members/reporter.h"
 
-#include "chain/epochs.h"
 #include "ledger/contracts/evidence_contract.h"
 #include "ledger/queries/evidence.h"
 
