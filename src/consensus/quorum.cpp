@@ -30,24 +30,4 @@ Outcome joint_outcome(Outcome incoming, Outcome outgoing) {
     return Outcome::pending;
 }
 
-WeightTally::WeightTally(const Members& members)
-    : voters_(members.voters),
-      counted_(members.voters.size(), false),
-      whole_(total_weight(members)) {}
-
-const Voter* WeightTally::voter(NodeId id) const {
-    const auto found = std::ranges::lower_bound(voters_, id, {}, &Voter::id);
-    return found != voters_.end() && found->id == id ? &*found : nullptr;
-}
-
-bool WeightTally::add(NodeId id) {
-    const Voter* found = voter(id);
-    if (found == nullptr) return false;
-    const auto seat = static_cast<size_t>(found - voters_.data());
-    if (counted_[seat]) return false;
-    counted_[seat] = true;
-    gathered_ += found->weight;
-    return true;
-}
-
 }  // namespace holdfast::consensus

@@ -51,20 +51,6 @@ T reached_by_both(std::vector<T> incoming, std::vector<T> outgoing, T if_empty) 
                     reached_by_majority(std::move(outgoing), if_empty));
 }
 
-/// The highest value reached by more than two thirds of the weight; `if_none` without voters.
-template <class T>
-T reached_by_two_thirds(std::vector<std::pair<T, uint64_t>> values, T if_none) {
-    std::ranges::sort(values, std::greater<>(), &std::pair<T, uint64_t>::first);
-    Weight whole = 0;
-    for (const auto& [value, weight] : values) whole += weight;
-    Weight part = 0;
-    for (const auto& [value, weight] : values) {
-        part += weight;
-        if (more_than_two_thirds(part, whole)) return value;
-    }
-    return if_none;
-}
-
 enum class Outcome : uint8_t { pending, won, lost };
 
 /// A vote with equal weights. Only the first answer of each seat counts.
@@ -84,26 +70,5 @@ class VoteTally {
 
 /// Both sides must win; one lost side loses. An election without voters is never won.
 Outcome joint_outcome(Outcome incoming, Outcome outgoing);
-
-/// The weight of the voters for one statement. Each voter counts once, however often it votes.
-class WeightTally {
-  public:
-    explicit WeightTally(const Members& members);
-
-    /// Null if the node is no voter.
-    [[nodiscard]] const Voter* voter(NodeId id) const;
-    /// False if the node is no voter or was counted before.
-    bool add(NodeId id);
-    [[nodiscard]] Weight gathered() const { return gathered_; }
-    [[nodiscard]] Weight whole() const { return whole_; }
-    [[nodiscard]] bool has_two_thirds() const { return more_than_two_thirds(gathered_, whole_); }
-    [[nodiscard]] bool has_honest_third() const { return includes_honest_voter(gathered_, whole_); }
-
-  private:
-    std::vector<Voter> voters_;
-    std::vector<bool> counted_;
-    Weight gathered_ = 0;
-    Weight whole_ = 0;
-};
 
 }  // namespace holdfast::consensus

@@ -13,6 +13,60 @@
 namespace holdfast::consensus {
 namespace {
 
+/// The highest value reached by more than two thirds of the weight; `if_none` without voters.
+template <class T>
+T reached_by_two_thirds(std::vector<std::pair<T, uint64_t>> values, T if_none) {
+    std::ranges::sort(values, std::greater<>(), &std::pair<T, uint64_t>::first);
+    Weight whole = 0;
+    for (const auto& [value, weight] : values) whole += weight;
+    Weight part = 0;
+    for (const auto& [value, weight] : values) {
+        part += weight;
+        if (more_than_two_thirds(part, whole)) return value;
+    }
+    return if_none;
+}
+
+/// The weight of the voters for one statement. Each voter counts once, however often it votes.
+class WeightTally {
+  public:
+    explicit WeightTally(const Members& members);
+
+    /// Null if the node is no voter.
+    [[nodiscard]] const Voter* voter(NodeId id) const;
+    /// False if the node is no voter or was counted before.
+    bool add(NodeId id);
+    [[nodiscard]] Weight gathered() const { return gathered_; }
+    [[nodiscard]] bool has_two_thirds() const { return more_than_two_thirds(gathered_, whole_); }
+    [[nodiscard]] bool has_honest_third() const { return includes_honest_voter(gathered_, whole_); }
+
+  private:
+    std::vector<Voter> voters_;
+    std::vector<bool> counted_;
+    Weight gathered_ = 0;
+    Weight whole_ = 0;
+};
+
+WeightTally::WeightTally(const Members& members)
+    : voters_(members.voters),
+      counted_(members.voters.size(), false),
+      whole_(total_weight(members)) {}
+
+const Voter* WeightTally::voter(NodeId id) const {
+    const auto found = std::ranges::lower_bound(voters_, id, {}, &Voter::id);
+    return found != voters_.end() && found->id == id ? &*found : nullptr;
+}
+
+bool WeightTally::add(NodeId id) {
+    const Voter* found = voter(id);
+    if (found == nullptr) return false;
+    const auto seat = static_cast<size_t>(found - voters_.data());
+    if (counted_[seat]) return false;
+    counted_[seat] = true;
+    gathered_ += found->weight;
+    return true;
+}
+
 // The highest value that more than half have reached: tries each.
 uint64_t naive_majority(const std::vector<uint64_t>& values) {
     uint64_t best = 0;
