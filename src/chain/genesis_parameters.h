@@ -80,7 +80,7 @@ struct PowParameters {
     bool operator==(const PowParameters&) const = default;
 };
 
-/// Parameters that only count if the engine is hosted.
+/// Parameters that only count on a private ledger.
 struct HostedParameters {
     Hash32 ledger;  ///< that orders the payloads: the hash of its block 0
     Address inbox;  ///< the contract there that all of them are sent to

@@ -16,7 +16,7 @@ class Keys {
         return all_.at(chosen_).public_key();
     }
 
-    /// Null if a device has to sign: then `request_id` requests it, unless it was requested before.
+    /// Null if a device has to sign: then `request_signature` asks it, unless it was asked before.
     std::optional<crypto::NodeSignature> sign(const Statement& statement);
     std::optional<consensus::Sign> request_signature(const Statement& statement,
                                                      consensus::RequestId request_id, Instant now);

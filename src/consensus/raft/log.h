@@ -1,6 +1,6 @@
-// The log in memory: a start checkpoint, the entries after it, and which of them are on disk. [Raft
-// §5.3] It makes no promises itself, and refuses gaps. Messages and the ledger share the payload
-// bytes.
+// The log in memory: a start checkpoint, the entries after it, and which of them are on disk.
+// [Raft §5.3] It makes no promises itself, and refuses gaps. Messages and the ledger share the
+// payload bytes.
 #pragma once
 
 #include <deque>

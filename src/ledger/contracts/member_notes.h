@@ -1,4 +1,4 @@
-// What operators report about their members: the zone, times when it is away, and its capacity for
+// What an operator reports about a member: its zone, times when it is away, and its capacity for
 // the archive. From rules 4 on.
 //
 // Slots by id: area 12 the zone's name; 13 {away since, until}; 16 capacity + 1.

@@ -1,4 +1,4 @@
-// The codec of vitals. Their tag is the last one, far from those of the node's own messages.
+// The codec of MachineReport. Its tag is the last, far from those of the node's own messages.
 #include "node/shared/machine_report.h"
 
 #include "base/codec.h"
