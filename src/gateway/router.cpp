@@ -193,13 +193,13 @@ UpstreamCall GatewayRouter::upstream_call_of(const RoutedCall& routed) const {
     const api::Params& params = routed.call.params();
     const size_t place = routed.row->place;
     const json::value* block = place == 0 ? nullptr : params.at(place);
-    const bool was_published = block != nullptr && params.block(place) &&
-                               params.block(place)->kind == api::BlockRef::Kind::number &&
-                               block_of(routed) == Block::newest;
+    const bool is_newest_block = block != nullptr && params.block(place) &&
+                                 params.block(place)->kind == api::BlockRef::Kind::number &&
+                                 block_of(routed) == Block::newest;
     api::JsonOut out;
     out.array();
     for (size_t i = 0; i < params.size(); ++i) {
-        if (was_published && i == place)
+        if (is_newest_block && i == place)
             out.text("latest");
         else
             out.raw(params.at(i) == nullptr ? "null" : json::serialize(*params.at(i)));

@@ -177,8 +177,8 @@ uint64_t NewestNumbers::publish(std::span<const uint64_t> numbers, Clock::time_p
 }
 
 bool NewestNumbers::means_latest(uint64_t number, Clock::time_point now) const {
-    const auto first = std::ranges::find_if(
-        reported_, [&](const Reported& returned) { return returned.until > now; });
+    const auto first =
+        std::ranges::find_if(reported_, [&](const Reported& one) { return one.until > now; });
     return first != reported_.end() && number >= first->number;
 }
 

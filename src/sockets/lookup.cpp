@@ -29,7 +29,7 @@ std::optional<tcp::endpoint> as_address(const Endpoint& endpoint) {
 }
 
 void start_lookup(const Resolve& resolve, const Endpoint& endpoint,
-                  const std::function<void(Result<Addresses>)>& responded) {
+                  const std::function<void(Result<Addresses>)>& on_result) {
     // Without a free thread or file, a later lookup may succeed.
     const auto lacking = [](const std::exception& error) {
         return fail(errc::unreachable, std::string("name lookup: ") + error.what());
@@ -42,10 +42,10 @@ void start_lookup(const Resolve& resolve, const Endpoint& endpoint,
             } catch (const std::runtime_error& error) {
                 found = lacking(error);
             }
-            responded(std::move(found));
+            on_result(std::move(found));
         }).detach();
     } catch (const std::system_error& error) {
-        responded(lacking(error));
+        on_result(lacking(error));
     }
 }
 

@@ -25,9 +25,9 @@ Result<Addresses> resolve_name(const Endpoint& endpoint);
 
 /// Null if the host is a name.
 std::optional<tcp::endpoint> as_address(const Endpoint& endpoint);
-/// Calls `responded` once, on any thread, perhaps long after the caller has given up.
+/// Calls `on_result` once, on any thread, perhaps long after the caller has given up.
 void start_lookup(const Resolve& resolve, const Endpoint& endpoint,
-                  const std::function<void(Result<Addresses>)>& responded);
+                  const std::function<void(Result<Addresses>)>& on_result);
 /// For a caller that has given up.
 Error late_lookup();
 

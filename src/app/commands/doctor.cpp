@@ -114,7 +114,7 @@ class Examination {
     void check_listeners();
     void report_port_user(std::string_view listener, const std::string& where, uint16_t port);
     void check_process();
-    void probe_system_limits();
+    void check_system_limits();
     void compare_with(const std::string& rpc);
     void compare_clocks(const boost::json::value& status, int64_t requested_ms);
 
@@ -381,11 +381,11 @@ void Examination::report_port_user(std::string_view listener, const std::string&
         fmt::format("kill {}", other->pid));
 }
 
-void Examination::probe_system_limits() {
+void Examination::check_system_limits() {
     Config fitted = config_;
     const size_t peers =
         std::max(genesis_ ? genesis_->members.members.size() : 0, config_.bootstrap.members.size());
-    const SystemLimits machine = app::probe_system_limits(threads_of(config_));
+    const SystemLimits machine = probe_system_limits(threads_of(config_));
     const auto shares = fit_to_machine(machine, peers, fitted);
     if (!shares) return bad("machine", shares.error());
     if (shares->note.empty())
@@ -465,7 +465,7 @@ std::vector<Diagnosis> Examination::run(const std::string& rpc) {
     look_at_seat();
     look_at_disk();
     check_listeners();
-    probe_system_limits();
+    check_system_limits();
     if (is_private_ledger()) look_at_shared_ledger();
     if (running_)
         std::ranges::move(examine_running(config_, file_, *running_), std::back_inserter(all_));

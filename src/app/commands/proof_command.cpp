@@ -37,7 +37,7 @@ struct ProofArguments {
     bool json = false;
 };
 
-/// The requested proof, parsed from the command line.
+/// The client_index proof, parsed from the command line.
 struct ProofQuery {
     Address address;
     Hash32 slot;
@@ -120,12 +120,12 @@ RpcResponse wait_evidence(RpcClient& client, const ProofQuery& query, uint64_t w
 /// together.
 Result<json::array> fetch_history(std::vector<std::unique_ptr<RpcClient>>& clients, Height upto) {
     json::array newest_first;
-    size_t requested = 0;
+    size_t client_index = 0;
     while (true) {
         const auto page =
-            clients[requested]->call("holdfast_memberHistory", {hex_number(upto.value)});
+            clients[client_index]->call("holdfast_memberHistory", {hex_number(upto.value)});
         if (!page) {
-            if (++requested < clients.size()) continue;
+            if (++client_index < clients.size()) continue;
             return std::unexpected(page.error());
         }
         const json::array* list = page->if_array();

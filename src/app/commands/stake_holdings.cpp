@@ -52,21 +52,21 @@ Result<Holdings> fetch_holdings(RpcClient& client, const Address& account) {
     const auto candidates = TRY(fetch_candidates(client));
     std::set<NodeId> ids = once_left(client, account);
     for (const ledger::Candidate& one : candidates.all) ids.insert(one.member.id);
-    const std::vector<NodeId> requested(ids.begin(), ids.end());
+    const std::vector<NodeId> ordered_ids(ids.begin(), ids.end());
     std::vector<Bytes> calls;
-    for (const NodeId id : requested) {
+    for (const NodeId id : ordered_ids) {
         calls.push_back(ledger::encode_holding_call(id, account));
         calls.push_back(ledger::encode_withdrawals_call(id, account));
     }
     const auto responses = TRY(query_contract(client, ledger::staking_address(), calls));
     Holdings holdings{.epoch = candidates.epoch, .all = {}};
-    for (size_t i = 0; i < requested.size(); ++i) {
+    for (size_t i = 0; i < ordered_ids.size(); ++i) {
         const auto worth = ledger::read_holding(responses[2 * i]);
         auto leaving = ledger::read_withdrawals(responses[2 * i + 1]);
         if (!worth || !leaving) return fail(errc::rpc_malformed, client.url());
         if (!worth->is_zero() || !leaving->empty())
             holdings.all.push_back(
-                {.candidate = requested[i], .worth = *worth, .leaving = std::move(*leaving)});
+                {.candidate = ordered_ids[i], .worth = *worth, .leaving = std::move(*leaving)});
     }
     return holdings;
 }

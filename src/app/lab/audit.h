@@ -34,7 +34,7 @@ class Audit {
     /// What to ask a member next, whose blocks up to `height` are final.
     Queries queries(uint64_t member, uint64_t height) const;
     enum class Finding : uint8_t { found, missing, block_deleted };
-    /// One for each question. Ignored if `recheck` came in between.
+    /// One for each query. Ignored if `recheck` came in between.
     void record_findings(uint64_t member, uint64_t first, const std::vector<Finding>& findings);
     /// The member has restarted: it has to show all transfers again.
     void recheck(uint64_t member);

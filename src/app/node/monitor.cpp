@@ -7,8 +7,8 @@ namespace holdfast::app {
 namespace {
 
 constexpr Duration look_interval = 1s, first_look_after = 200ms;
-/// A program that does not know vitals counts each as a refused message. So a peer that sends none
-/// gets them only when it connects, and then rarely.
+/// A program that does not know machine reports counts each as a refused message. So a peer that
+/// sends none gets them only when it connects, and then rarely.
 constexpr Duration greeting_interval = 10min;
 constexpr uint64_t responded_within_ms = 30'000;
 /// While the disk hangs, further records are kept only in memory.

@@ -1,6 +1,6 @@
 // Looks at a running node once a second, for the console: it takes samples, finds events, keeps
-// both in the folder `history`, and exchanges vitals with the peers. It never stops or delays the
-// node.
+// both in the folder `history`, and exchanges machine reports with the peers. It never stops or
+// delays the node.
 #pragma once
 
 #include <atomic>

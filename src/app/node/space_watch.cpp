@@ -50,8 +50,8 @@ Status SpaceWatch::look() {
     // A store grows and shrinks, so it takes a quarter more to end the warning.
     const auto to_end = [](uint64_t limit) { return limit + limit / 4; };
     node::FreeSpace least{.free_bytes = UINT64_MAX, .full_in_seconds = {}};
-    SpaceShortage need;
-    Status has_capacity;
+    SpaceShortage shortage;
+    Status status;
     for (Disk& disk : disks_) {
         const auto space = storage::disk_space_at(disk.folder);
         if (!space) continue;
@@ -64,14 +64,14 @@ Status SpaceWatch::look() {
         least.free_bytes = std::min(least.free_bytes, free);
         if (full_in < least.full_in_seconds.value_or(UINT64_MAX)) {
             least.full_in_seconds = full_in;
-            need.fills_first = disk.folder;
+            shortage.fills_first = disk.folder;
         }
-        need.is_low = need.is_low || disk.is_low;
-        need.lacking_bytes = std::max(need.lacking_bytes, wanted - std::min(free, wanted));
-        if (has_capacity) has_capacity = has_reserve(disk.folder, *space, bytes_);
+        shortage.is_low = shortage.is_low || disk.is_low;
+        shortage.lacking_bytes = std::max(shortage.lacking_bytes, wanted - std::min(free, wanted));
+        if (status) status = has_reserve(disk.folder, *space, bytes_);
     }
-    if (least.free_bytes != UINT64_MAX) hooks_.space(least, need);
-    return has_capacity;
+    if (least.free_bytes != UINT64_MAX) hooks_.space(least, shortage);
+    return status;
 }
 
 void SpaceWatch::watch(const std::stop_token& stop) {

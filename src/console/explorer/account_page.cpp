@@ -132,7 +132,7 @@ Page account_page(const Context& context, const Address& address) {
     Page page = page_of(kind + " " + shortened(whole),
                         fmt::format(R"({}<h1>{} {}</h1><p class="lead"><code>{}</code></p>)"
                                     R"(<ul class="figures">{}</ul>{})",
-                                    names.tracked({kind}), name.empty() ? kind : name,
+                                    names.breadcrumbs({kind}), name.empty() ? kind : name,
                                     shortened(whole), whole, figures, columns(wide, narrow)));
     page.frame.styles.emplace_back("proof.css");
     page.frame.scripts.emplace_back("proof.js");

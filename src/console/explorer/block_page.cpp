@@ -96,7 +96,7 @@ Page block_page(const Context& context, Height height) {
         title,
         fmt::format(
             R"({}{}<div class="top"><h1>{}</h1>{}</div>{}{})",
-            names.tracked({grouped(height.value)}),
+            names.breadcrumbs({grouped(height.value)}),
             notice(replaces ? names.translate("explorer.rolled_back.block") : ""), title,
             names.neighbours(height, head), height == Height{} ? "" : steps_line(steps),
             columns(

@@ -89,8 +89,8 @@ Page contract_page(const Context& context, const Address& address) {
         return names.nothing(names.translate("explorer.nothing.code", {names.address(address)}));
     if (!names.native(address).empty()) return account_page(context, address);
     const std::string whole = crypto::with_checksum(address);
-    const std::string tracked =
-        names.tracked({names.address(address), names.translate("explorer.source")});
+    const std::string breadcrumbs =
+        names.breadcrumbs({names.address(address), names.translate("explorer.source")});
     const std::string title = names.translate("explorer.source") + " " + shortened(whole);
     if (!context.is_node) return names.nothing(names.translate("explorer.nothing.sources"));
     const solidity::Verified* source = names.verified(address);
@@ -99,11 +99,11 @@ Page contract_page(const Context& context, const Address& address) {
             title, fmt::format(R"({}<h1>{}</h1><p class="lead">{}</p><div class="command"><code>)"
                                "holdfast contract verify {} --input BUILD_INFO.json --solc solc "
                                R"(--config config.toml</code></div>)",
-                               tracked, names.translate("explorer.unverified"),
+                               breadcrumbs, names.translate("explorer.unverified"),
                                names.translate("explorer.unverified.text"), whole));
     return page_of(
         title,
-        fmt::format(R"({}<h1>{}</h1><p class="lead checked">{}{}</p>{}{}{})", tracked,
+        fmt::format(R"({}<h1>{}</h1><p class="lead checked">{}{}</p>{}{}{})", breadcrumbs,
                     names.account(address), icon(Level::well), names.translate("explorer.verified"),
                     facts_panel(names, *source, address), interface_panel(names, source->abi),
                     source_panel(names, *source)));

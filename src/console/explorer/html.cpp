@@ -141,7 +141,7 @@ std::string Html::panel(std::string_view key, std::string_view body, std::string
     return panel_of(translate(key), body, aside);
 }
 
-std::string Html::tracked(const std::vector<std::string>& steps) const {
+std::string Html::breadcrumbs(const std::vector<std::string>& steps) const {
     std::string items = "<li>" + link("/console/blocks", translate("explorer.blocks")) + "</li>";
     for (const std::string& step : steps) items += "<li>" + step + "</li>";
     return fmt::format(R"(<ol class="trail">{}</ol>)", items);
@@ -170,8 +170,9 @@ std::string Html::neighbours(Height height, Height head) const {
 
 Page Html::nothing(std::string_view why) const {
     const std::string title = translate("explorer.nothing");
-    Page page = page_of(title, fmt::format(R"({}<h1>{}</h1><p class="lead">{}</p>)",
-                                           tracked({translate("explorer.search")}), title, why));
+    Page page =
+        page_of(title, fmt::format(R"({}<h1>{}</h1><p class="lead">{}</p>)",
+                                   breadcrumbs({translate("explorer.search")}), title, why));
     page.status = 404;
     return page;
 }

@@ -44,7 +44,7 @@ class Html {
     [[nodiscard]] std::string panel(std::string_view key, std::string_view body,
                                     std::string_view aside = {}) const;
     /// Links to the list of blocks and to `steps`, then the name of this page.
-    [[nodiscard]] std::string tracked(const std::vector<std::string>& steps) const;
+    [[nodiscard]] std::string breadcrumbs(const std::vector<std::string>& steps) const;
     /// The two overview pages.
     [[nodiscard]] std::string tabs(bool is_blocks) const;
     /// Links to the blocks before and after.

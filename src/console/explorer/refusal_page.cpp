@@ -30,7 +30,7 @@ Page failure_page(const Error& error, const Texts& texts, const Links& links) {
         title,
         fmt::format(
             R"({}<h1>{}</h1><p class="lead">{}</p><p class="lead"><code>{}</code></p>)",
-            html.tracked({}), title,
+            html.breadcrumbs({}), title,
             html.translate(is_archive ? "explorer.failure.archive.text" : "explorer.failure.text"),
             user_text(describe(error))));
     page.status = 503;

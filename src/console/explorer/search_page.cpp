@@ -159,7 +159,7 @@ Page matches_page(const Context& context, std::string_view typed, const Pattern&
         count > matches_shown ? paragraph(names.translate("explorer.matches.more")) : "";
     return page_of(
         names.translate("explorer.search"),
-        fmt::format("{}<h1>{}</h1>{}", names.tracked({names.translate("explorer.search")}),
+        fmt::format("{}<h1>{}</h1>{}", names.breadcrumbs({names.translate("explorer.search")}),
                     names.translate("explorer.matches.for", {user_text(typed)}),
                     names.panel("explorer.matches", rows(all) + rest)));
 }

@@ -232,8 +232,8 @@ Page executed_page(const Context& context, const chain::Block& block,
         title_of(names, recovered.hash),
         fmt::format(
             "{}{}<h1>{}</h1>{}{}",
-            names.tracked({names.block(height),
-                           names.translate("explorer.transaction.number", {grouped(index)})}),
+            names.breadcrumbs({names.block(height),
+                               names.translate("explorer.transaction.number", {grouped(index)})}),
             notice(moved),
             receipt.success ? summary_text : names.translate("explorer.was.failed", {summary_text}),
             steps_line(steps), columns(wide, proof + block_panel(context, block))),
@@ -291,7 +291,7 @@ Page unconfirmed_page(const Context& context, const Hash32& hash, const Unconfir
             ? names.translate("explorer.rolled_back.from", {grouped(known.rolled_back->value)})
             : "";
     return page_of(title_of(names, hash),
-                   fmt::format("{}{}<h1>{}</h1>{}{}", names.tracked({title_of(names, hash)}),
+                   fmt::format("{}{}<h1>{}</h1>{}{}", names.breadcrumbs({title_of(names, hash)}),
                                notice(moved), heading, steps_line(steps), columns(wide, "")),
                    true);
 }

@@ -1,5 +1,5 @@
-// What the engine and the shared ledger send to each other. On the shared ledger's side, `group`
-// speaks. The messages never leave the node.
+// What the engine and the shared ledger send to each other. The group client stands for the shared
+// ledger. The messages never leave the node.
 #pragma once
 
 #include <variant>

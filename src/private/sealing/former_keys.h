@@ -28,7 +28,7 @@ class KeySearch {
   public:
     explicit KeySearch(std::vector<SealingKey> own) : own_(std::move(own)) {}
 
-    /// One trail for each genesis. `posts`: key posts in the order of the shared ledger, without
+    /// One chain for each genesis. `posts`: key posts in the order of the shared ledger, without
     /// copies, also those of others. Call it again when there are more: to find out that a post
     /// does not open takes much longer than to remember it.
     std::vector<KeyChain> find(std::span<const Bytes> posts);

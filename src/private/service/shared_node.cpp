@@ -284,9 +284,9 @@ Status SharedNode::send(uint64_t nonce, const Bytes& data) {
 // A ledger without the rights contract answers with no bytes, which are read as zeros.
 Result<size_t> SharedNode::post_bytes_max() {
     const auto second_word = [this](const Bytes& query) -> Result<uint64_t> {
-        const json::object requested{{"to", to_hex0x(ledger::rights_address().view())},
+        const json::object view_call{{"to", to_hex0x(ledger::rights_address().view())},
                                      {"data", to_hex0x(query)}};
-        const auto response = TRY(call("eth_call", {requested, "latest"}));
+        const auto response = TRY(call("eth_call", {view_call, "latest"}));
         const Bytes words = from_hex(text_at(response, "")).value_or(Bytes{});
         ledger::abi::Decoder in(words);
         in.number64();
