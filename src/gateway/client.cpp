@@ -27,7 +27,7 @@ constexpr std::chrono::milliseconds connect_timeout_max{1'000};
 
 api::RpcResult result_in(const rpc_client::Response& response) {
     if (response) return json::serialize(*response);
-    const rpc_client::CallError& error = response.error();
+    const auto& error = response.error();
     if (error.code != rpc_client::errc::rpc_refused) return api::rpc_fail(error);
     return api::rpc_fail(error.rpc_code, error.message, error.data_json);
 }

@@ -26,6 +26,7 @@ enum class Failure : uint8_t {
 };
 
 /// Converts to and from Error, so TRY works both ways. Passing through a Result drops the fields.
+/// So a function that reads them deletes its overload for Error.
 struct CallError : Error {
     CallError(Error error) : Error(std::move(error)) {}  // NOLINT(google-explicit-constructor)
 

@@ -52,6 +52,7 @@ Error explain_refusal(const CallError& error, const std::string& endpoint) {
                 : "this node is older than `holdfast backup`; stop it, and give --config "
                   "to copy from its folder")};
 }
+Error explain_refusal(const Error&, const std::string&) = delete;
 
 /// The pieces of one copy, one call each.
 class RunningPieces {
@@ -120,7 +121,7 @@ Result<Bytes> fetch_old_blocks(RpcClient& client, Height height) {
     for (int attempt = 1;; ++attempt) {
         auto range = request_range(client, height);
         if (range) return range;
-        const CallError& error = range.error();
+        const auto& error = range.error();
         if (error.is(RpcFailure::unknown_method))
             return fail(error.code,
                         "this node's program is too old to send earlier ones; install this version "

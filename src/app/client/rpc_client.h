@@ -22,6 +22,7 @@ using RpcResponse = rpc_client::Response;
 
 /// The node answers this only with a valid pass.
 bool requires_pass(const CallError& refusal);
+bool requires_pass(const Error&) = delete;  ///< it has lost the name
 
 class RpcClient {
   public:

@@ -33,6 +33,7 @@ Result<ExitCode> add(const LinkArguments& options) {
 bool lacks_old_block(const CallError& error) {
     return error.is(node::errc::not_archived) || error.is(node::errc::out_of_reach);
 }
+bool lacks_old_block(const Error&) = delete;
 
 bool any_lacks_old_block(const LinkedNodes& nodes) {
     return std::ranges::any_of(nodes, [](const auto& node) {

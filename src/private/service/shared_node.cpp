@@ -271,7 +271,7 @@ Status SharedNode::send(uint64_t nonce, const Bytes& data) {
         }
         return {};
     }
-    const CallError& why = sent.error();
+    const auto& why = sent.error();
     // It may have been accepted. The inbox will tell.
     if (why.code == errc::shared_unreachable || why.is(RpcFailure::already_known) ||
         why.is(RpcFailure::timeout))
