@@ -26,6 +26,26 @@ struct stat owner_of(const Config& config) {
     return found;
 }
 
+void give_to(const struct stat& owner, const fs::path& path) {
+    if (::lchown(path.c_str(), owner.st_uid, owner.st_gid) == 0) return;
+    fmt::print(stderr,
+               "holdfast: cannot change the owner of {}: give it to the node's user with chown\n",
+               path.string());
+}
+
+/// A linked folder may also have files of other programs. They keep their owner.
+void give_content_to(const struct stat& owner, const fs::path& folder, bool is_linked) {
+    std::error_code error;
+    for (fs::recursive_directory_iterator at(folder, error), end; !error && at != end;
+         at.increment(error)) {
+        const std::string name = at->path().filename();
+        if (name == "lost+found" || (is_linked && at.depth() == 0 && !storage::is_own_name(name)))
+            at.disable_recursion_pending();
+        else
+            give_to(owner, at->path());
+    }
+}
+
 }  // namespace
 
 std::string start_command(const fs::path& config_file) {
@@ -41,35 +61,18 @@ void restore_owner(const Config& config) {
     const struct stat owner = owner_of(config);
     if (owner.st_uid == 0) return;
     const fs::path data = config.path(config.data);
-    const auto give = [&owner](const fs::path& one) {
-        if (::lchown(one.c_str(), owner.st_uid, owner.st_gid) != 0)
-            fmt::print(
-                stderr,
-                "holdfast: cannot change the owner of {}: give it to the node's user with chown\n",
-                one.string());
-    };
     std::error_code error;
-    if (fs::exists(data, error)) give(data);
-    for (const fs::path& folder : {data, store_folder(data), journal_folder(data)}) {
-        const bool is_linked = folder != data;
+    if (fs::exists(data, error)) give_to(owner, data);
+    give_content_to(owner, data, /*is_linked=*/false);
+    for (const fs::path& folder : {store_folder(data), journal_folder(data)}) {
         struct stat target{};
-        if (is_linked && (!fs::is_symlink(folder, error) || ::stat(folder.c_str(), &target) != 0))
-            continue;
+        if (!fs::is_symlink(folder, error) || ::stat(folder.c_str(), &target) != 0) continue;
         // The node's user can make a link to any folder, so it must own that one already.
-        if (is_linked && target.st_uid != owner.st_uid) {
+        if (target.st_uid == owner.st_uid)
+            give_content_to(owner, folder, /*is_linked=*/true);
+        else
             fmt::print(stderr, "holdfast: give {}/ and its files to the node's user: chown -R\n",
                        folder.string());
-            continue;
-        }
-        for (fs::recursive_directory_iterator at(folder, error), end; !error && at != end;
-             at.increment(error)) {
-            const std::string name = at->path().filename();
-            if (name == "lost+found" ||
-                (is_linked && at.depth() == 0 && !storage::is_own_name(name)))
-                at.disable_recursion_pending();
-            else
-                give(at->path());
-        }
     }
 }
 

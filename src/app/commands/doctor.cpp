@@ -29,7 +29,6 @@
 #include "ledger/ledger_view.h"
 #include "node/members/readiness.h"
 #include "sockets/listen.h"
-#include "storage/disk_space.h"
 #include "storage/placed_folder.h"
 #include "storage/rocks_store.h"
 
@@ -302,14 +301,11 @@ void Examination::look_at_store(const fs::path& data) {
 
 void Examination::look_at_disk() {
     const fs::path data = config_.path(config_.data);
-    std::optional<uint64_t> least;
-    for (const fs::path& one : written_folders(data))
-        if (const auto space = storage::disk_space_at(present(one)))
-            least = std::min(least.value_or(UINT64_MAX), space->free_bytes);
-    if (auto ok = SpaceWatch::check(present(data), 2 * config_.store.write_buffer_bytes); !ok)
-        bad("room", ok.error());
-    else if (least)
-        good("room", fmt::format("{:.1f} GB free", static_cast<double>(*least) / 1e9));
+    const auto least = SpaceWatch::check(present(data), 2 * config_.store.write_buffer_bytes);
+    if (!least)
+        bad("room", least.error());
+    else if (least->has_value())
+        good("room", fmt::format("{:.1f} GB free", static_cast<double>(**least) / 1e9));
 
     // Votes wait for the disk of the journal.
     const fs::path journal = journal_folder(data);

@@ -20,6 +20,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
+constexpr std::string_view restart_note_name = "restart";
+
 Status create_journal_in(const fs::path& folder, const journal::Identity& identity,
                          journal::JoinMode join_mode) {
     TRY(make_folder(folder));
@@ -36,10 +38,6 @@ bool is_journal_of(const fs::path& folder, const Hash32& instance) {
     const auto device = storage::open_journal_folder(folder, storage::LockMode::read);
     return device && journal::scan(**device, {.genesis = instance, .node = {}}).finding ==
                          journal::Finding::wrong_node;  // right ledger; the node does not matter
-}
-
-fs::path restart_note(const fs::path& data) {
-    return data / "restart";
 }
 
 Result<Hash32> stored_instance(const fs::path& data, const chain::Genesis& genesis) {
@@ -108,10 +106,11 @@ Status create_journal(const fs::path& data, const journal::Identity& identity,
 
 Status set_aside_all_but_store(const fs::path& data) {
     TRY(storage::set_aside(journal_folder(data)));
-    for (const std::string_view name : {"shared", "restart-plan", "restart-approval", "restart",
-                                        "log_index", "history", "contracts"})
+    for (const std::string_view name :
+         {shared_records_name, restart_plan_name, restart_approval_name, restart_note_name,
+          log_index_name, history_folder_name, contract_sources_name, manifest_name})
         TRY(storage::rename_aside(data / name));
-    return storage::rename_aside(data / manifest_name);
+    return {};
 }
 
 Hash32 instance_of(const fs::path& data, const chain::Genesis& genesis) {
@@ -123,17 +122,17 @@ Status prepare_restart(const fs::path& data, const journal::Identity& identity,
                        const Hash32& instance) {
     TRY(storage::set_aside(journal_folder(data)));
     TRY(create_journal(data, identity, journal::JoinMode::rejoin));
-    return storage::write_file(restart_note(data), view_of(to_hex0x(instance.view())), 0644);
+    return storage::write_file(data / restart_note_name, view_of(to_hex0x(instance.view())), 0644);
 }
 
 void forget_restart(const fs::path& data) {
     std::error_code ignored;
-    fs::remove(restart_note(data), ignored);
+    fs::remove(data / restart_note_name, ignored);
 }
 
 std::optional<Hash32> prepared_restart(const fs::path& data) {
     constexpr size_t bytes_max = 100;
-    const auto note = storage::read_file(restart_note(data), bytes_max);
+    const auto note = storage::read_file(data / restart_note_name, bytes_max);
     return note ? fixed_from_hex<Hash32>(text_of(*note)) : std::nullopt;
 }
 

@@ -22,6 +22,13 @@ Status check_links(const std::filesystem::path& data);
 
 /// The file next to the store that describes the backup.
 inline constexpr std::string_view manifest_name = "backup.json";
+// Other entries that follow from the store: see set_aside_all_but_store.
+inline constexpr std::string_view shared_records_name = "shared";
+inline constexpr std::string_view restart_plan_name = "restart-plan";
+inline constexpr std::string_view restart_approval_name = "restart-approval";
+inline constexpr std::string_view log_index_name = "log_index";
+inline constexpr std::string_view history_folder_name = "history";
+inline constexpr std::string_view contract_sources_name = "contracts";
 
 /// There is a backup's store, and no journal.
 bool is_restored(const std::filesystem::path& data);

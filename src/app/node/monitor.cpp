@@ -2,6 +2,7 @@
 #include "app/node/monitor.h"
 
 #include "api/methods/overview_methods.h"
+#include "app/config/data_folder.h"
 
 namespace holdfast::app {
 namespace {
@@ -35,9 +36,9 @@ Monitor::Monitor(const Config& config, api::Telemetry& telemetry, const env::Clo
       logger_(std::move(logger)),
       config_file_(whole_path(config.path(config.file_name))),
       data_folder_(whole_path(config.path(config.data))),
-      samples_file_(config.path(config.data) / "history" / "samples",
+      samples_file_(config.path(config.data) / history_folder_name / "samples",
                     encoded(console::Sample{}).size(), console::samples_max),
-      events_file_(config.path(config.data) / "history" / "events",
+      events_file_(config.path(config.data) / history_folder_name / "events",
                    encoded(console::Event{}).size(), console::events_max) {
     for (const Bytes& record : samples_file_.read())
         if (const auto sample = decoded<console::Sample>(record)) telemetry_.add(*sample);

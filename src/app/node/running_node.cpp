@@ -157,7 +157,8 @@ Status RunningNode::fit() {
         (genesis_.traits().is_open ? strangers_max : 0);
     shares_ = TRY(fit_to_machine(probe_system_limits(threads_of(config_)), peers, config_));
     if (!shares_.note.empty()) logger_.warn("app", "less than configured: {}", shares_.note);
-    return SpaceWatch::check(config_.path(config_.data), space_needed_bytes());
+    TRY(SpaceWatch::check(config_.path(config_.data), space_needed_bytes()));
+    return {};
 }
 
 Status RunningNode::open_storage() {
@@ -410,10 +411,10 @@ Status RunningNode::open_node(const EngineMaker& maker) {
 
 Status RunningNode::open_api() {
     auto settings = TRY(api_settings(config_));
-    log_locator_.emplace(config_.path(config_.data) / "log_index");
+    log_locator_.emplace(config_.path(config_.data) / log_index_name);
     log_follower_.emplace(*log_locator_, [this] { return adapter_->reader(); }, logger_);
     settings.log_locator = &*log_locator_;
-    settings.sources = &sources_.emplace(config_.path(config_.data) / "contracts");
+    settings.sources = &sources_.emplace(config_.path(config_.data) / contract_sources_name);
     settings.telemetry = telemetry_;
     offer_lab(genesis_);
     if (certificate_) settings.tls = certificate_->tls();

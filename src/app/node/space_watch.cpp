@@ -30,11 +30,15 @@ Status has_reserve(const fs::path& folder, const storage::DiskSpace& space, uint
 
 }  // namespace
 
-Status SpaceWatch::check(const fs::path& data, uint64_t bytes) {
-    for (const fs::path& folder : written_folders(data))
-        if (const auto space = storage::disk_space_at(folder))
-            TRY(has_reserve(folder, *space, bytes));
-    return {};
+Result<std::optional<uint64_t>> SpaceWatch::check(const fs::path& data, uint64_t bytes) {
+    std::optional<uint64_t> least;
+    for (const fs::path& folder : written_folders(data)) {
+        const auto space = storage::disk_space_at(folder);
+        if (!space) continue;
+        TRY(has_reserve(folder, *space, bytes));
+        least = std::min(least.value_or(UINT64_MAX), space->free_bytes);
+    }
+    return least;
 }
 
 SpaceWatch::SpaceWatch(const fs::path& data, uint64_t bytes, Hooks hooks)

@@ -5,6 +5,7 @@
 #include <condition_variable>
 #include <filesystem>
 #include <functional>
+#include <optional>
 #include <thread>
 #include <vector>
 
@@ -18,9 +19,9 @@ namespace holdfast::app {
 
 class SpaceWatch {
   public:
-    /// Whether `bytes` are free, or, on a small disk, a sixteenth of it. Errors:
-    /// storage::errc::no_space.
-    static Status check(const std::filesystem::path& data, uint64_t bytes);
+    /// Whether `bytes` are free, or, on a small disk, a sixteenth of it. Returns the free bytes of
+    /// the fullest disk; null if none can be read. Errors: storage::errc::no_space.
+    static Result<std::optional<uint64_t>> check(const std::filesystem::path& data, uint64_t bytes);
 
     struct SpaceShortage {
         bool is_low = false;                ///< an operator should free space now
@@ -42,7 +43,7 @@ class SpaceWatch {
         bool is_low = false;
     };
     void watch(const std::stop_token& stop);
-    /// Reports the free space, and returns what `check` does.
+    /// Reports the free space. Errors: as `check`.
     Status look();
 
     std::vector<Disk> disks_;

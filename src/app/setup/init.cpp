@@ -216,7 +216,7 @@ Status begin_journal(const fs::path& data, const journal::Identity& identity) {
     // An empty folder may be a disk that is not mounted. Only a node that has run has a history.
     std::error_code error;
     const bool has_run =
-        fs::exists(store_folder(data), error) && fs::exists(data / "history", error);
+        fs::exists(store_folder(data), error) && fs::exists(data / history_folder_name, error);
     if (found.finding != journal::Finding::missing || storage::has_content(store_folder(data)) ||
         has_run)
         return fail_founded(data);

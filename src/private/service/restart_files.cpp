@@ -1,6 +1,7 @@
 // What must outlast a new data folder is next to the settings.
 #include "private/service/restart_files.h"
 
+#include "app/config/data_folder.h"
 #include "app/config/first_store.h"
 #include "base/codec.h"
 #include "storage/files.h"
@@ -75,7 +76,7 @@ void forget_loss(const Config& config) {
 }
 
 fs::path restart_plan_file(const Config& config) {
-    return config.path(config.data) / "restart-plan";
+    return config.path(config.data) / restart_plan_name;
 }
 
 std::optional<chain::Recovery> read_restart_plan(const Config& config) {
@@ -86,11 +87,11 @@ std::optional<chain::Recovery> read_restart_plan(const Config& config) {
 }
 
 fs::path restart_approval_file(const Config& config) {
-    return config.path(config.data) / "restart-approval";
+    return config.path(config.data) / restart_approval_name;
 }
 
 fs::path records_folder(const fs::path& data) {
-    return data / "shared";
+    return data / shared_records_name;
 }
 
 group::Records records_in(const fs::path& data) {
