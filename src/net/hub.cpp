@@ -51,7 +51,7 @@ Status Hub::open(std::vector<Peer> peers) {
         Tls::create(shared_.config.transport_seed, is_known,
                     {.records = shared_.config.key_records_max, .age = shared_.config.key_age_max},
                     shared_.config.other_seeds));
-    if (Status status = listener_.listen(shared_.config.listen); !status) return status;
+    TRY(listener_.listen(shared_.config.listen));
     port_ = listener_.port();
     apply_peers(std::move(peers));
     dial_addresses();

@@ -9,6 +9,8 @@
 #include <rocksdb/db.h>
 #include <rocksdb/version.h>
 
+#include "base/bytes.h"
+
 namespace holdfast::storage {
 
 struct OpenedDatabase {
@@ -32,6 +34,10 @@ inline OpenedDatabase open_database(const rocksdb::DBOptions& options, const std
             : rocksdb::DB::Open(options, folder, columns, &opened.handles, &found);
     opened.database = std::unique_ptr<rocksdb::DB>(std::exchange(found, nullptr));
     return opened;
+}
+
+inline rocksdb::Slice slice(ByteView bytes) {
+    return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
 }
 
 }  // namespace holdfast::storage

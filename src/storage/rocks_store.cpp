@@ -53,9 +53,6 @@ constexpr size_t flushed_bytes_max = 64;
 /// In addition to the size of the logs.
 constexpr uint64_t space_to_open_bytes = 8 << 20;
 
-rocksdb::Slice slice(ByteView bytes) {
-    return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
-}
 ByteView view(const rocksdb::Slice& bytes) {
     return view_of(std::string_view(bytes.data(), bytes.size()));
 }

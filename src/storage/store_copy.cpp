@@ -31,10 +31,6 @@ constexpr RocksOptions small{.cache_bytes = 8 << 20, .write_buffer_bytes = 4 << 
 /// Otherwise, RocksDB keeps every imported table open, and there may be thousands.
 constexpr int open_tables_max = 32;
 
-rocksdb::Slice slice_of(ByteView bytes) {
-    return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
-}
-
 Error error_from(const fs::path& path, const rocksdb::Status& status) {
     const std::string text = fmt::format("{}: {}", path.native(), status.ToString());
     return {.code = status.IsNoSpace() ? errc::no_space : errc::cannot_write, .detail = text};
@@ -117,7 +113,7 @@ class TableCopy final : public StoreCopy {
             const auto opened = table_->Open(files.back());
             if (!opened.ok()) return std::unexpected(error_from(files.back(), opened));
         }
-        const auto put = table_->Put(slice_of(key), slice_of(value));
+        const auto put = table_->Put(slice(key), slice(value));
         if (put.IsInvalidArgument()) return fail(errc::bad_copy, put.ToString());
         if (!put.ok()) return std::unexpected(error_from(files_[column].back(), put));
         return {};

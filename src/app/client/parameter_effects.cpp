@@ -4,6 +4,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "app/client/json_at.h"
 #include "app/client/sender.h"
 #include "chain/block_gas.h"
 #include "chain/term_limits.h"
@@ -15,10 +16,6 @@ std::optional<U256> parameter_number(const boost::json::value& value) {
     if (value.is_bool()) return U256(value.get_bool() ? 1U : 0U);
     return U256::parse(value.is_string() ? std::string(value.get_string())
                                          : boost::json::serialize(value));
-}
-
-const boost::json::value* field_of(const boost::json::value& object, std::string_view name) {
-    return object.is_object() ? object.get_object().if_contains(name) : nullptr;
 }
 
 Error malformed_parameters() {
@@ -76,15 +73,15 @@ std::vector<ParameterEffect> parameter_effects(const chain::ChainParams& terms,
 Result<LedgerTerms> read_ledger_terms(const boost::json::value& response,
                                       chain::EngineKind engine) {
     LedgerTerms terms;
-    const auto now = TRY(parameter_values(field_of(response, "now"), engine));
+    const auto now = TRY(parameter_values(field_at(response, "/now"), engine));
     for (const chain::NamedValue& value : now) chain::set_value(terms.now, value, engine);
-    const boost::json::value* later = field_of(response, "later");
+    const boost::json::value* later = field_at(response, "/later");
     if (later == nullptr || !later->is_array()) return std::unexpected(malformed_parameters());
     for (const boost::json::value& one : later->get_array()) {
-        const boost::json::value* block = field_of(one, "fromBlock");
+        const boost::json::value* block = field_at(one, "/fromBlock");
         const auto from = block == nullptr ? std::nullopt : parameter_number(*block);
         if (!from) return std::unexpected(malformed_parameters());
-        auto changes = TRY(parameter_values(field_of(one, "parameters"), engine));
+        auto changes = TRY(parameter_values(field_at(one, "/parameters"), engine));
         terms.later.push_back({.from = Height(from->low64()), .changes = std::move(changes)});
     }
     return terms;

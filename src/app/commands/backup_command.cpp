@@ -16,6 +16,7 @@
 #include "app/backup/vault.h"
 #include "app/backup/verify.h"
 #include "app/commands/verbs.h"
+#include "app/config/clocks.h"
 #include "app/config/keys.h"
 #include "base/utc.h"
 #include "storage/disk_space.h"
@@ -163,15 +164,11 @@ Result<ExitCode> back_up_in_child(const BackupArguments& options) {
             ": the reason is above. The incomplete backup was deleted, and no node was affected");
 }
 
-WallMillis now_ms() {
-    const auto since = std::chrono::system_clock::now().time_since_epoch();
-    return static_cast<WallMillis>(since / std::chrono::milliseconds(1));
-}
-
 Result<AddedBackup> add_to(storage::Objects& vault, BackupOrigin& origin,
                            const PartCipher* cipher) {
     Progress progress(origin.name, origin.store_bytes);
-    return add_backup(vault, origin, now_ms(), [&](uint64_t read) { progress.show(read); }, cipher);
+    return add_backup(
+        vault, origin, unix_time_ms(), [&](uint64_t read) { progress.show(read); }, cipher);
 }
 
 ExitCode print_added(const BackupArguments& options, const AddedBackup& added,
@@ -228,7 +225,7 @@ Result<ExitCode> back_up_increment(const BackupArguments& options) {
 /// With recipients, a single backup is one file: so none of it is ever on the disk unencrypted.
 Result<ExitCode> back_up_to_file(const BackupArguments& options) {
     const auto recipients = TRY(read_recipients(options.recipients));
-    BackupFile file(TRY(NewFile::create(options.folder, recipients)), now_ms());
+    BackupFile file(TRY(NewFile::create(options.folder, recipients)), unix_time_ms());
     auto origin = TRY(find_origin(options));
     TRY(file.put("README.txt", view_of(unpacked_notice)));
     const auto added = TRY(add_to(file, origin, nullptr));

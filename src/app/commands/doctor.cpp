@@ -2,7 +2,6 @@
 #include "app/commands/doctor.h"
 
 #include <algorithm>
-#include <chrono>
 #include <list>
 #include <optional>
 
@@ -18,6 +17,7 @@
 #include "app/client/operators_line.h"
 #include "app/client/own_endpoint.h"
 #include "app/commands/try_machine.h"
+#include "app/config/clocks.h"
 #include "app/config/data_folder.h"
 #include "app/config/development.h"
 #include "app/config/encrypted_key.h"
@@ -40,11 +40,6 @@ namespace fs = std::filesystem;
 constexpr double sync_ms_good = 20;  ///< a hard disk takes ten
 constexpr int64_t clock_ms_good = 1000;
 constexpr uint64_t response_ms_max = 5000;
-
-int64_t wall_ms() {
-    const auto since = std::chrono::system_clock::now().time_since_epoch();
-    return since / std::chrono::milliseconds(1);
-}
 
 class Examination {
   public:
@@ -401,7 +396,7 @@ void Examination::compare_clocks(const boost::json::value& status, int64_t reque
     };
     const auto clock = number("/clockMs");
     if (!clock) return;  // the other node has an earlier version
-    const int64_t responded_ms = wall_ms(), there_ms = *clock;
+    const int64_t responded_ms = static_cast<int64_t>(unix_time_ms()), there_ms = *clock;
     const int64_t apart = there_ms < requested_ms   ? requested_ms - there_ms
                           : there_ms > responded_ms ? there_ms - responded_ms
                                                     : 0;
@@ -417,7 +412,7 @@ void Examination::compare_clocks(const boost::json::value& status, int64_t reque
 
 void Examination::compare_with(const std::string& rpc) {
     RpcClient client(rpc, response_ms_max);
-    const int64_t requested_ms = wall_ms();
+    const auto requested_ms = static_cast<int64_t>(unix_time_ms());
     const auto status = client.call("holdfast_status");
     if (!status)
         return add("other node", Health::warning, status.error().detail,

@@ -47,15 +47,11 @@ Result<chain::Genesis> new_genesis(const NewGenesisArguments& options, ImportedS
                     fmt::format("{} already exists, and a genesis cannot be changed. Nothing was "
                                 "written: choose another name with --out",
                                 options.out));
-    auto members = read_founders({options.files.begin(), options.files.end()});
-    if (!members) return std::unexpected(members.error());
+    auto members = TRY(read_founders({options.files.begin(), options.files.end()}));
     imported = TRY(import_for_root(options));
     const auto named = imported.accounts == 0 ? std::nullopt : std::optional(imported.in_genesis);
-    auto genesis = make_genesis(options.ledger, std::move(*members), named);
-    if (!genesis) return genesis;
-    if (auto ok = storage::write_file(options.out, view_of(chain::genesis_to_json(*genesis)), 0644);
-        !ok)
-        return std::unexpected(ok.error());
+    auto genesis = TRY(make_genesis(options.ledger, std::move(members), named));
+    TRY(storage::write_file(options.out, view_of(chain::genesis_to_json(genesis)), 0644));
     return genesis;
 }
 
@@ -107,13 +103,12 @@ ExitCode run_new(NewGenesisArguments options) {
     if (options.prompts)
         options.ledger.engine = prompt_for_engine(std::cin, std::cout, options.files.size());
     ImportedState imported;
-    const auto genesis = new_genesis(options, imported);
-    if (!genesis) return report(genesis.error());
+    const auto genesis = TRY(new_genesis(options, imported));
     auto warnings = warnings_about(options.ledger, options.files.size());
-    for (std::string& warning : warnings_about(genesis->members))
+    for (std::string& warning : warnings_about(genesis.members))
         warnings.push_back(std::move(warning));
     print_warnings(warnings);
-    print_genesis(*genesis, imported, options);
+    print_genesis(genesis, imported, options);
     return ExitCode::ok;
 }
 

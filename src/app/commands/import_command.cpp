@@ -76,7 +76,7 @@ Status add_all(ethereum::Import& import, const std::string& path) {
                         fmt::format("{}, after block {}", block.error().detail, import.head()));
         if (block->empty()) return {};
         const Height before = import.head();
-        if (auto ok = import.add(*block); !ok) return ok;
+        TRY(import.add(*block));
         if (import.head() != before && import.head().value % progress_interval == 0)
             fmt::print(stderr, "holdfast: block {}\n", import.head());
     }

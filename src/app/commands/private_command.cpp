@@ -115,14 +115,13 @@ Result<ExitCode> turn_on(const PrivateArguments& options) {
 }
 
 Result<ExitCode> create(const PrivateArguments& options, PrivateMember& member) {
-    const auto alloc = typed_alloc(options.alloc);
-    if (!alloc) return std::unexpected(alloc.error());
+    const auto alloc = TRY(typed_alloc(options.alloc));
     const auto inbox = typed_inbox(options.inbox);
     if (!inbox) return refuse_option(inbox.error().detail);
     const auto joined = TRY(member.create({.name = options.name,
                                            .others = options.others,
                                            .chain_id = options.chain_id,
-                                           .alloc = {alloc->begin(), alloc->end()},
+                                           .alloc = {alloc.begin(), alloc.end()},
                                            .inbox = *inbox,
                                            .port = options.port}));
     fmt::print("the private ledger \"{}\" is there\n", options.name);

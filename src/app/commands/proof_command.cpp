@@ -163,9 +163,7 @@ Result<chain::Proof> from_nodes(const ProofArguments& options, const ProofQuery&
     auto proof = chain::parse_proof(json::serialize(file), chain::Form::any);
     const Height height = proof ? proof->block.header.number : Height(0);
     if (!proof || height == Height(0) || !proof->genesis.traits().members_sign) return proof;
-    auto history = fetch_history(clients, height.previous());
-    if (!history) return std::unexpected(history.error());
-    file["history"] = std::move(*history);
+    file["history"] = TRY(fetch_history(clients, height.previous()));
     if (const auto before = chain::before(TRY(recoveries_in(genesis)), height); !before.empty())
         file["continuations"] = to_hex0x(chain::encode_recoveries(before));
     return chain::parse_proof(json::serialize(file), chain::Form::any);

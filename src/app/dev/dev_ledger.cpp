@@ -1,6 +1,7 @@
 // The genesis of a kept ledger cannot change, so its own values count, not the options.
 #include "app/dev/dev_ledger.h"
 
+#include "app/config/clocks.h"
 #include "app/config/data_folder.h"
 #include "app/config/deployer.h"
 #include "app/config/genesis_file.h"
@@ -16,15 +17,12 @@ namespace {
 namespace fs = std::filesystem;
 
 Result<std::vector<DevelopmentAccount>> accounts_of(const DevLedgerOptions& options) {
-    const auto seed = mnemonic::seed_of(options.phrase);
-    if (!seed) return std::unexpected(seed.error());
+    const auto seed = TRY(mnemonic::seed_of(options.phrase));
     std::vector<DevelopmentAccount> accounts;
     for (uint32_t i = 0; i < options.accounts; ++i) {
-        const auto key = mnemonic::account_key(*seed, i);
-        if (!key) return std::unexpected(key.error());
-        const auto signer = crypto::public_key(*key);
-        if (!signer) return std::unexpected(signer.error());
-        accounts.push_back({.address = crypto::address_of(*signer), .key = *key});
+        const auto key = TRY(mnemonic::account_key(seed, i));
+        const auto signer = TRY(crypto::public_key(key));
+        accounts.push_back({.address = crypto::address_of(signer), .key = key});
     }
     return accounts;
 }
@@ -35,8 +33,7 @@ Result<chain::Genesis> new_genesis(const DevLedgerOptions& options,
     chain::Genesis genesis;
     genesis.chain_id = options.chain_id;
     genesis.gas_limit = options.gas_limit;
-    const auto now = std::chrono::system_clock::now().time_since_epoch();
-    genesis.timestamp = static_cast<uint64_t>(now / std::chrono::seconds(1));
+    genesis.timestamp = unix_time_ms() / 1000;
     genesis.rules = chain::final_rules;
     genesis.dev = true;
     // Transactions that create a contract at the same address everywhere have no chain id.
@@ -62,9 +59,8 @@ Result<chain::Genesis> new_genesis(const DevLedgerOptions& options,
 /// A new ledger can continue from a block of another network.
 Result<dev::fork::RemotePtr> fork_from(const DevLedgerOptions& options, chain::Genesis& genesis) {
     if (options.fork.http.url.empty()) return nullptr;
-    auto remote = dev::fork::connect(options.fork, genesis);
-    if (!remote) return remote;
-    const ledger::ForkPoint& point = (*remote)->point();
+    auto remote = TRY(dev::fork::connect(options.fork, genesis));
+    const ledger::ForkPoint& point = remote->point();
     dev::fork::adapt(genesis, point);
     if (!options.has_chain_id) genesis.chain_id = point.chain_id;
     if (!options.has_gas_limit)
@@ -85,30 +81,20 @@ Result<std::unique_ptr<env::StateStore>> open_store(const fs::path& folder, bool
 }  // namespace
 
 Result<DevLedger> open_dev_ledger(const DevLedgerOptions& options) {
-    auto accounts = accounts_of(options);
-    if (!accounts) return std::unexpected(accounts.error());
+    auto accounts = TRY(accounts_of(options));
     const fs::path folder = options.folder, file = folder / "genesis.json";
     const bool is_new = folder.empty() || !fs::exists(file);
-    auto genesis = is_new ? new_genesis(options, *accounts) : read_genesis(file);
-    if (!genesis) return std::unexpected(genesis.error());
+    auto genesis = TRY(is_new ? new_genesis(options, accounts) : read_genesis(file));
     dev::fork::RemotePtr remote;
-    if (is_new) {
-        auto forked = fork_from(options, *genesis);
-        if (!forked) return std::unexpected(forked.error());
-        remote = std::move(*forked);
-    }
-    auto opened = open_store(folder, is_new);
-    if (!opened) return std::unexpected(opened.error());
-    auto store = std::make_unique<dev::fork::ForkedStore>(std::move(*opened));
-    Status begun;
-    if (remote != nullptr) begun = dev::fork::create(*store, *genesis, remote);
-    if (!is_new) begun = dev::fork::resume(*store, *genesis, options.fork);
-    if (begun && is_new && !folder.empty())
-        begun = storage::write_file(file, view_of(chain::genesis_to_json(*genesis)), 0644);
-    if (!begun) return std::unexpected(begun.error());
+    if (is_new) remote = TRY(fork_from(options, genesis));
+    auto store = std::make_unique<dev::fork::ForkedStore>(TRY(open_store(folder, is_new)));
+    if (remote != nullptr) TRY(dev::fork::create(*store, genesis, remote));
+    if (!is_new) TRY(dev::fork::resume(*store, genesis, options.fork));
+    if (is_new && !folder.empty())
+        TRY(storage::write_file(file, view_of(chain::genesis_to_json(genesis)), 0644));
     return DevLedger{.store = std::move(store),
-                     .genesis = std::move(*genesis),
-                     .accounts = std::move(*accounts),
+                     .genesis = std::move(genesis),
+                     .accounts = std::move(accounts),
                      .is_new = is_new};
 }
 

@@ -3,15 +3,13 @@
 
 #include <fmt/format.h>
 
+#include "app/config/clocks.h"
 #include "app/config/keys.h"
 
 namespace holdfast::app {
 
 RunLog::RunLog(boost::json::object header, RunLimits limits)
-    : limits_(limits),
-      header_(std::move(header)),
-      started_wall_ms_(static_cast<uint64_t>(std::chrono::system_clock::now().time_since_epoch() /
-                                             std::chrono::milliseconds(1))) {
+    : limits_(limits), header_(std::move(header)), started_wall_ms_(unix_time_ms()) {
     header_["format"] = "holdfast-run";
     header_["version"] = 1;
     header_["source"] = "local";

@@ -89,11 +89,6 @@ std::vector<std::string> new_problems(std::set<std::string>& last,
     return fresh;
 }
 
-Instant time_now() {
-    const auto time = std::chrono::steady_clock::now().time_since_epoch();
-    return Instant(std::chrono::duration_cast<Duration>(time));
-}
-
 std::vector<links::Ledgers::Connector> LinkService::places_of(
     const Setup& setup, const std::shared_ptr<Shared>& shared) {
     links::LocalLedger::Access access{

@@ -7,6 +7,7 @@
 #include <memory>
 #include <thread>
 
+#include "app/config/clocks.h"
 #include "app/config/config.h"
 #include "app/links/linked_node.h"
 #include "base/log.h"
@@ -26,8 +27,6 @@ std::string problem_text(const links::Problem& problem);
 std::vector<std::string> new_problems(std::set<std::string>& last,
                                       const links::AccountMover::Round& moves,
                                       const links::Relayer::Round& round);
-/// For relayers.
-Instant time_now();
 
 /// The node's own ledger, on the node's terms. Each call is thread-safe.
 struct OwnLedger {

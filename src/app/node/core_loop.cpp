@@ -7,6 +7,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include "app/config/clocks.h"
 #include "base/check.h"
 
 namespace holdfast::app {
@@ -37,9 +38,7 @@ Instant SystemClock::now() const {
 }
 
 WallMillis SystemClock::wall_millis() const {
-    const auto since_epoch = std::chrono::system_clock::now().time_since_epoch();
-    return static_cast<WallMillis>(
-        std::chrono::duration_cast<std::chrono::milliseconds>(since_epoch).count());
+    return unix_time_ms();
 }
 
 // ------------------------------------------------------------------------------------- lanes

@@ -100,13 +100,10 @@ Status join_family(chain::Genesis& genesis, const InitOptions& options) {
 
 Result<chain::Genesis> make_genesis(const InitOptions& options, std::vector<chain::Member> members,
                                     const std::optional<chain::ImportedAccounts>& imported) {
-    const auto amounts = typed_alloc(options.alloc);
-    if (!amounts) return std::unexpected(amounts.error());
-    auto contracts = typed_contracts(options.contracts);
-    if (!contracts) return std::unexpected(contracts.error());
+    const auto amounts = TRY(typed_alloc(options.alloc));
+    auto contracts = TRY(typed_contracts(options.contracts));
     chain::Genesis genesis;
-    if (auto ok = set_engine(genesis, options, members.size()); !ok)
-        return std::unexpected(ok.error());
+    TRY(set_engine(genesis, options, members.size()));
     genesis.imported = imported;
     genesis.rules = {options.rules};
     genesis.chain_id = options.chain_id;
@@ -123,15 +120,15 @@ Result<chain::Genesis> make_genesis(const InitOptions& options, std::vector<chai
     else if (options.stake_ether != 0)
         genesis.bft.stake_per_weight = ether(options.stake_ether);
     genesis.members.members = std::move(members);
-    for (const auto& [account, amount] : *amounts) genesis.alloc[account].balance = amount;
+    for (const auto& [account, amount] : amounts) genesis.alloc[account].balance = amount;
     genesis.parameters.part = options.part;
     if (options.is_gas_free) genesis.fees.base_fee_initial = genesis.fees.base_fee_min = {};
-    if (auto ok = join_family(genesis, options); !ok) return std::unexpected(ok.error());
-    for (auto& [address, code] : *contracts) {
+    TRY(join_family(genesis, options));
+    for (auto& [address, code] : contracts) {
         genesis.alloc[address].nonce = 1;  // as a contract that was created later has it
         genesis.alloc[address].code = std::move(code);
     }
-    if (auto ok = check_no_well_known(genesis); !ok) return std::unexpected(ok.error());
+    TRY(check_no_well_known(genesis));
     // Parses the file as every node will: a ledger must not start with a genesis that its own nodes
     // refuse.
     return chain::parse_genesis(chain::genesis_to_json(genesis));

@@ -19,12 +19,6 @@ constexpr Duration key_turn = 2s;
 /// is older than this, it has to prove that it is not.
 constexpr uint64_t fresh_s = 60;
 
-const sealing::GroupMember* find_member(const std::vector<sealing::GroupMember>& members,
-                                        NodeId id) {
-    const auto found = std::ranges::find(members, id, &sealing::GroupMember::id);
-    return found == members.end() ? nullptr : &*found;
-}
-
 }  // namespace
 
 void GroupClient::note_landed(const Post& post, bool counts) {
@@ -46,7 +40,7 @@ void GroupClient::give_back() {
 // Not an auditor, nor a new member before there is a key for it.
 bool GroupClient::may_write() const {
     const auto* self =
-        find_member(post_validator_.key()->record.members, setup_.post_validator.self);
+        sealing::find_member(post_validator_.key()->record.members, setup_.post_validator.self);
     return self != nullptr && self->has_vote;
 }
 
@@ -90,7 +84,7 @@ Status GroupClient::write(Instant now) {
 
 Result<crypto::NodeSignature> GroupClient::sign(const std::vector<sealing::GroupMember>& members,
                                                 ByteView message) const {
-    const auto* self = find_member(members, setup_.post_validator.self);
+    const auto* self = sealing::find_member(members, setup_.post_validator.self);
     for (const crypto::VotingKey& key : setup_.voting_keys)
         if (self != nullptr && key.public_key() == self->voting_key) return key.sign(message);
     return fail(sealing::errc::no_key, "the private ledger names another voting key for this node");
@@ -99,12 +93,12 @@ Result<crypto::NodeSignature> GroupClient::sign(const std::vector<sealing::Group
 Status GroupClient::write_key(Instant now, const sealing::Group& group) {
     if (!key_differs_since_) key_differs_since_ = now;
     const auto& key = *post_validator_.key();
-    const auto* self = find_member(group.members, setup_.post_validator.self);
+    const auto* self = sealing::find_member(group.members, setup_.post_validator.self);
     if (self == nullptr) return {};
     // Those that have the former key take turns.
     const auto place = std::ranges::count_if(group.members, [&](const sealing::GroupMember& one) {
         return one.id < self->id && one.has_vote &&
-               find_member(key.record.members, one.id) != nullptr;
+               sealing::find_member(key.record.members, one.id) != nullptr;
     });
     if (now < *key_differs_since_ + place * key_turn) return {};
     const auto& own = setup_.post_validator.sealing_keys;

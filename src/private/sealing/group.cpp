@@ -1,6 +1,8 @@
 // The members of a private ledger, from its member list.
 #include "private/sealing/group.h"
 
+#include <algorithm>
+
 namespace holdfast::sealing {
 
 std::vector<GroupMember> group_members(const chain::MemberSet& members) {
@@ -11,6 +13,11 @@ std::vector<GroupMember> group_members(const chain::MemberSet& members) {
                           .sealing_key = one.transport_key,
                           .has_vote = one.weight > 0});
     return result;
+}
+
+const GroupMember* find_member(std::span<const GroupMember> members, NodeId id) {
+    const auto found = std::ranges::find(members, id, &GroupMember::id);
+    return found == members.end() ? nullptr : &*found;
 }
 
 }  // namespace holdfast::sealing

@@ -1,6 +1,7 @@
 // What decides which posts count: the members of a private ledger, and its key in force.
 #pragma once
 
+#include <span>
 #include <vector>
 
 #include "base/codec.h"
@@ -23,6 +24,7 @@ void fields(auto& codec, Like<GroupMember> auto& it) {
     codec(it.id, it.voting_key, it.sealing_key, it.has_vote);
 }
 std::vector<GroupMember> group_members(const chain::MemberSet& members);
+const GroupMember* find_member(std::span<const GroupMember> members, NodeId id);
 
 /// The private ledger after all payload posts before the post in question.
 struct Group {

@@ -36,11 +36,6 @@ std::vector<ReceiverKey> receivers_of(std::span<const GroupMember> members) {
     return receivers;
 }
 
-const GroupMember* find_member(std::span<const GroupMember> members, NodeId id) {
-    const auto found = std::ranges::find(members, id, &GroupMember::id);
-    return found == members.end() ? nullptr : &*found;
-}
-
 /// Together they would fill the next key post.
 constexpr size_t readers_max = 64;
 

@@ -7,6 +7,7 @@
 #include <pthread.h>
 
 #include "app/client/exit_code.h"
+#include "app/config/clocks.h"
 #include "app/config/keys.h"
 #include "node/shared/messages.h"
 #include "private/group/member_state.h"
@@ -16,16 +17,6 @@
 
 namespace holdfast::app {
 namespace {
-
-Instant moment_now() {
-    const auto time = std::chrono::steady_clock::now().time_since_epoch();
-    return Instant(std::chrono::duration_cast<Duration>(time));
-}
-
-uint64_t clock_s() {
-    const auto time = std::chrono::system_clock::now().time_since_epoch();
-    return static_cast<uint64_t>(time / std::chrono::seconds(1));
-}
 
 /// A problem begins with the name of its error.
 std::string repair_of_problem(std::string_view problem) {
@@ -87,12 +78,12 @@ void PrivateNetwork::work() {
         if (is_ending_) return;
         QueuedInput waiting = std::exchange(waiting_, {});
         lock.unlock();
-        const Instant now = moment_now();
+        const Instant now = time_now();
         for (private_engine::ToShared& message : waiting.from_engine)
             client_.on_engine(std::move(message));
         for (Buffer& message : waiting.messages) client_.queue_message(now, std::move(message));
         if (plan_) pass_approval();
-        group::GroupClient::Round round = client_.work(now, clock_s());
+        group::GroupClient::Round round = client_.work(now, unix_time_ms() / 1000);
         for (const private_engine::FromShared& message : round.to_engine) {
             if (const auto* condition = std::get_if<private_engine::Condition>(&message))
                 log_problem(*condition);
