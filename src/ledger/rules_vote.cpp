@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "ledger/contracts/abi.h"
+#include "ledger/contracts/approvals.h"
 #include "ledger/contracts/contract.h"
 #include "ledger/contracts/links_calls.h"
 #include "ledger/ledger.h"
@@ -58,12 +59,12 @@ Address rules_address() {
 }
 
 Bytes encode_rules_vote(const RulesVote& vote) {
-    Bytes approvals;
-    for (const crypto::RecoverableSignature& one : vote.approvals)
-        append(approvals, encode_approval(one));
-    abi::Encoder out = abi::call_to(adopt_signature);
-    out.word(vote.rules.number).word(vote.until.value).word(3 * abi::word_bytes).bytes(approvals);
-    return out.take();
+    return abi::call_to(adopt_signature)
+        .word(vote.rules.number)
+        .word(vote.until.value)
+        .word(3 * abi::word_bytes)
+        .bytes(join_approvals(vote.approvals))
+        .take();
 }
 
 std::optional<RulesVote> decode_rules_vote(ByteView data) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "chain/operator_approval.h"
+#include "ledger/contracts/approvals.h"
 #include "ledger/contracts/validators.h"
 
 namespace holdfast::ledger {
@@ -58,16 +59,9 @@ Reason decide_spread(LinksStore& store, LinkAccounts& accounts, const Rules& rul
     if (std::ranges::find(spread->parts, rules.ledger, &Part::ledger) == spread->parts.end())
         return "this ledger is no part of it";
 
-    std::vector<crypto::RecoverableSignature> signatures;
-    for (size_t at = 0; at < approvals.size(); at += chain::approval_bytes)
-        signatures.push_back(*chain::decode_approval(approvals.subspan(at, chain::approval_bytes)));
-    store.storage().meter().charge(signatures.size() * contract_gas::signature);
-    if (store.storage().out_of_gas()) return std::nullopt;
-    const chain::MemberSet members = load_members(store.host());
-    const auto operators = chain::approving_operators(chain::digest_of_text(spread_text(*spread)),
-                                                      signatures, members);
-    if (!chain::is_operator_quorum(operators, members, chain::quorum_rule_of(rules.engine)))
-        return "not approved by enough operators";
+    if (const Reason why =
+            refuse_approvals(store.storage(), rules, approvals, spread_text(*spread)))
+        return why;
 
     HomesStore homes(store.storage());
     for (const Part& part : spread->parts)
