@@ -103,12 +103,13 @@ ExitCode run_new(NewGenesisArguments options) {
     if (options.prompts)
         options.ledger.engine = prompt_for_engine(std::cin, std::cout, options.files.size());
     ImportedState imported;
-    const auto genesis = TRY(new_genesis(options, imported));
+    const auto genesis = new_genesis(options, imported);
+    if (!genesis) return report(genesis.error());
     auto warnings = warnings_about(options.ledger, options.files.size());
-    for (std::string& warning : warnings_about(genesis.members))
+    for (std::string& warning : warnings_about(genesis->members))
         warnings.push_back(std::move(warning));
     print_warnings(warnings);
-    print_genesis(genesis, imported, options);
+    print_genesis(*genesis, imported, options);
     return ExitCode::ok;
 }
 

@@ -37,7 +37,7 @@ struct ProofArguments {
     bool json = false;
 };
 
-/// The client_index proof, parsed from the command line.
+/// The requested proof, parsed from the command line.
 struct ProofQuery {
     Address address;
     Hash32 slot;
