@@ -5,6 +5,7 @@
 
 #include <array>
 #include <optional>
+#include <string_view>
 
 #include "base/bytes.h"
 
@@ -35,5 +36,9 @@ std::optional<uint64_t> find_nonce(Bytes header, const Target& target, uint64_t 
 inline constexpr uint64_t nonces_together = 256;
 /// The nonce with these lower seven bytes that seals the header.
 std::optional<uint64_t> find_nonce_above(Bytes& header, const Target& target, uint64_t low);
+
+/// The note in the status of a node that cannot follow the heaviest chain. The lab looks for it.
+inline constexpr std::string_view outweighed_note =
+    "more work is done below what is final here: ask others, or `holdfast init --rejoin --discard`";
 
 }  // namespace holdfast::consensus

@@ -2,6 +2,7 @@
 #include "node/work_finality.h"
 
 #include "base/check.h"
+#include "consensus/proof_of_work.h"
 #include "ledger/rules_vote.h"
 #include "node/shared/engine_view.h"
 
@@ -151,9 +152,7 @@ void WorkFinality::describe(NodeStatus& status) const {
     status.queues.emplace_back("uncertified", 0);
     if (!left_behind().empty()) status.agreement.note = left_behind();
     if (work_sync_.finding() == WorkSync::Finding::outweighed)
-        status.agreement.note =
-            "more work is done below what is final here: ask others, or `holdfast "
-            "init --rejoin --discard`";
+        status.agreement.note = consensus::outweighed_note;
 }
 
 std::string_view WorkFinality::left_behind() const {

@@ -131,7 +131,7 @@ Status check_link(const fs::path& folder) {
     std::error_code is_no_link;
     const fs::path target = fs::read_symlink(folder, is_no_link);
     if (is_no_link || ::access(folder.c_str(), F_OK) == 0) return {};
-    return fail(errc::cannot_write, fmt::format("{} is a link to {}: {}", folder.string(),
+    return fail(errc::cannot_write, fmt::format("{}{}{}: {}", folder.string(), broken_link_text,
                                                 target.string(), errno_text()));
 }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 
+#include "storage/placed_folder.h"
 #include "storage/posix.h"
 
 namespace holdfast::app {
@@ -229,7 +230,9 @@ std::string_view repair_of_file_error(std::string_view detail) {
         {ENFILE, "allow the machine more open files: sysctl fs.file-max"}};
     for (const auto& [number, repair] : by_number)
         if (detail.contains(": " + storage::errno_text(number))) return repair;
-    return detail.contains(" is a link to ") ? "mount that disk, or create the folder there" : "";
+    return detail.contains(storage::broken_link_text)
+               ? "mount that disk, or create the folder there"
+               : "";
 }
 
 }  // namespace holdfast::app

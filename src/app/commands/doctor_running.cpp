@@ -16,6 +16,7 @@
 #include "app/node/restored.h"
 #include "app/node/space_trend.h"
 #include "base/utc.h"
+#include "ledger/queries/followers.h"
 #include "ledger/recoveries.h"
 #include "node/shared/context.h"
 #include "session/session.h"
@@ -187,7 +188,7 @@ Diagnosis diagnose_node(const NodeState& state, const std::string& command,
     if (!command.empty())  // a miner keeps running
         node.command =
             (command.starts_with("holdfast mine ") ? "" : stop(process.pid) + " && ") + command;
-    const bool was_removed = how.contains("stop this node");
+    const bool was_removed = how.contains(ledger::stop_advice);
     if (was_removed) node.command = fmt::format("kill {}", process.pid);
     if (node.health == Health::bad && command.empty() && !was_removed && misses_some)
         node.repair = "repair the problems below";

@@ -7,6 +7,7 @@
 #include "app/config/data_folder.h"
 #include "app/config/development.h"
 #include "chain/block.h"
+#include "consensus/proof_of_work.h"
 
 namespace holdfast::app {
 namespace {
@@ -162,7 +163,7 @@ void MemberPoller::take_facts(uint64_t id, const boost::json::value& status) {
     const uint64_t before = std::exchange(member.taken_back, taken_back).value_or(taken_back);
     if (taken_back > before) fact("taken_back", "blocks", taken_back - before, false);
     const std::string note = text_at(status, "/agreement/note");
-    const bool is_split = note.contains("is final here");
+    const bool is_split = note.contains(consensus::outweighed_note);
     if (!std::exchange(member.is_split, is_split) && is_split)
         fact("split", "note", boost::json::string(note), false);
 }

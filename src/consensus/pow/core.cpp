@@ -3,6 +3,7 @@
 
 #include "base/check.h"
 #include "base/overload.h"
+#include "consensus/proof_of_work.h"
 
 namespace holdfast::pow {
 
@@ -204,8 +205,7 @@ consensus::EngineStatus Core::status() const {
 std::string Core::note() const {
     const auto is_parted = [](const Block& one) { return one.parted; };
     if (tree_.heaviest(delivered_->work, is_parted, &Block::header_order) != nullptr)
-        return "more work is done below what is final here: ask others, or `holdfast init --rejoin "
-               "--discard`";
+        return std::string(consensus::outweighed_note);
     if (!miner_note_.empty()) return miner_note_;
     const std::chrono::milliseconds timeout(config_.rules.final_depth * config_.rules.interval_ms);
     if (old_since_ && now_ >= *old_since_ + timeout)

@@ -99,7 +99,8 @@ std::string why_barred(const LedgerView& reader, const chain::Genesis& genesis, 
     if (!genesis.has_stakes()) return {};
     StateAtHead at_head(reader);
     const CandidateState standing = StakingStore(at_head.state, at_head.meter).standing(id);
-    if (standing.tombstoned) return "barred permanently, for an offence: stop this node";
+    if (standing.tombstoned)
+        return fmt::format("barred permanently, for an offence: {}", stop_advice);
     if (!standing.jailed) return {};
     return fmt::format(
         "in jail: after block {} its operator can call it back with `holdfast "

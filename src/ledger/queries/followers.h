@@ -27,6 +27,9 @@ std::vector<chain::Member> expected_members(const LedgerView& reader);
 std::optional<chain::Member> expected_member(const LedgerView& reader,
                                              const chain::Genesis& genesis, NodeId id);
 
+/// Ends the note of a node that will never have a seat again. `holdfast doctor` looks for it, also
+/// in the notes of released nodes, so it cannot change.
+inline constexpr std::string_view stop_advice = "stop this node";
 /// Why this candidate cannot get a seat now, and what to do; empty if it can.
 std::string why_barred(const LedgerView& reader, const chain::Genesis& genesis, NodeId id);
 

@@ -284,7 +284,7 @@ Readiness::Verdict Readiness::judge_outsider(const Facts& facts) const {
                                *removed_at_)};
     if (removed_at_)
         return {.reason = NotReadyReason::removed,
-                .why = fmt::format("removed at block {}: stop this node", *removed_at_)};
+                .why = fmt::format("removed at block {}: {}", *removed_at_, ledger::stop_advice)};
     if (auto verdict = judge_distance(facts)) return *verdict;
     if (context_.is_let_in())
         return {.reason = NotReadyReason::not_a_member, .why = why_it_waits_for_its_seat()};
