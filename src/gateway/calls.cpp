@@ -4,7 +4,6 @@
 
 #include "api/methods/methods.h"
 #include "api/service/sending.h"
-#include "api/wire/params_calls.h"
 #include "chain/genesis.h"
 #include "chain/transaction.h"
 #include "crypto/hash.h"
@@ -12,20 +11,6 @@
 #include "ledger/contracts/abi.h"
 
 namespace holdfast::gateway {
-namespace {
-
-/// Only to find the ledger: that one judges the call.
-std::expected<api::CallRequest, api::RpcError> call_in(const api::Params& params) {
-    const boost::json::value* given = params.at(0);
-    api::CallRequest request;
-    const std::string problem = given != nullptr && given->is_object()
-                                    ? api::read_call(given->get_object(), request)
-                                    : "expected a transaction call object";
-    if (!problem.empty()) return api::bad_param(0, problem);
-    return request;
-}
-
-}  // namespace
 
 boost::asio::awaitable<CodeLocations> GatewayRouter::code_of(Address address,
                                                              bool is_linearizable) {
@@ -58,7 +43,7 @@ boost::asio::awaitable<std::optional<api::RpcError>> GatewayRouter::refusal(Addr
 
 // If several ledgers have the contract, the one on the caller's home ledger is meant.
 boost::asio::awaitable<api::RpcResult> GatewayRouter::simulate(RoutedCall routed) {
-    const auto wanted = call_in(routed.call.params());
+    const auto wanted = routed.call.params().call(0, std::nullopt);
     if (!wanted) co_return std::unexpected(wanted.error());
     if (block_of(routed) == Block::hashed) co_return co_await by_hash(routed);
     const bool waits = is_linearizable(routed);
@@ -77,7 +62,7 @@ boost::asio::awaitable<api::RpcResult> GatewayRouter::simulate(RoutedCall routed
 }
 
 boost::asio::awaitable<api::RpcResult> GatewayRouter::estimate_at_home(RoutedCall routed) {
-    const auto wanted = call_in(routed.call.params());
+    const auto wanted = routed.call.params().call(0, std::nullopt);
     if (!wanted) co_return std::unexpected(wanted.error());
     if (!wanted->has_from) co_return co_await simulate(routed);
     if (block_of(routed) == Block::hashed) co_return co_await by_hash(routed);

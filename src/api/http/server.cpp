@@ -109,11 +109,10 @@ class RealServer final : public Server {
         auto endpoint = sockets::parse_endpoint(where);
         if (!endpoint) return fail(errc::cannot_listen, endpoint.error().detail);
         if (endpoint->host.empty()) endpoint->host = "localhost";
-        // What has public keys or private data is opened to others only by an address.
         const chain::Genesis& genesis = service_->backend().genesis();
         const bool is_for_others = trust == Trust::anyone &&
-                                   !service_->config().config_file.empty() && !genesis.dev &&
-                                   !genesis.traits().is_private;
+                                   !service_->config().config_file.empty() &&
+                                   opens_by_hostname(genesis);
         auto open = sockets::listen_at(loop_->context(), *endpoint,
                                        is_for_others ? sockets::HostnameBinding::everywhere
                                                      : sockets::HostnameBinding::as_found);
@@ -163,7 +162,7 @@ Result<std::unique_ptr<Server>> Server::start(ServerConfig config, Backend& back
          unmatchable_entries(config.hosts_allowed, config.origins_allowed))
         logger.warn("api", "{}", entry);
     auto server = std::make_unique<RealServer>(std::move(config), backend, std::move(logger));
-    if (auto status = server->open(); !status) return std::unexpected(status.error());
+    TRY(server->open());
     return server;
 }
 

@@ -8,6 +8,7 @@
 #include "api/service/server_config.h"
 #include "api/wire/errors.h"
 #include "base/log.h"
+#include "chain/genesis.h"
 
 namespace holdfast::api {
 
@@ -23,5 +24,11 @@ class Server {
     /// After it returns, the server does not use the backend.
     virtual void stop() = 0;
 };
+
+/// Whether the machine's own name opens a listener for clients to other hosts. What has public keys
+/// or private data is opened to others only by an address.
+inline bool opens_by_hostname(const chain::Genesis& genesis) {
+    return !genesis.dev && !genesis.traits().is_private;
+}
 
 }  // namespace holdfast::api

@@ -96,7 +96,9 @@ class Params {
     [[nodiscard]] std::expected<std::vector<SlotKey>, RpcError> slot_keys(size_t index) const;
     /// Number, tag, hash or the object of [EIP-1898]. Absent: latest.
     [[nodiscard]] std::expected<BlockRef, RpcError> block(size_t index) const;
-    [[nodiscard]] std::expected<CallRequest, RpcError> call(size_t index, uint64_t chain_id) const;
+    /// Without `chain_id`, only the form is checked: the ledger that runs the call judges it.
+    [[nodiscard]] std::expected<CallRequest, RpcError> call(size_t index,
+                                                            std::optional<uint64_t> chain_id) const;
     /// Changes to accounts for a simulation. Absent: none.
     [[nodiscard]] std::expected<std::vector<ledger::AccountOverride>, RpcError> overrides(
         size_t index) const;

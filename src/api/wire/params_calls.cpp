@@ -182,9 +182,7 @@ std::expected<std::vector<ledger::AccountOverride>, RpcError> read_overrides(
     if (value->get_object().size() > overrides_max)
         return bad_param(index, fmt::format("more than {} overrides", overrides_max));
     for (const auto& [name, wish] : value->get_object()) {
-        auto one = read_override(index, {name.data(), name.size()}, wish);
-        if (!one) return std::unexpected(one.error());
-        result.push_back(std::move(*one));
+        result.push_back(TRY(read_override(index, {name.data(), name.size()}, wish)));
     }
     return result;
 }
@@ -229,13 +227,14 @@ std::string read_flag(const json::object& object, std::string_view name, bool& i
     return {};
 }
 
-std::expected<CallRequest, RpcError> Params::call(size_t index, uint64_t chain_id) const {
+std::expected<CallRequest, RpcError> Params::call(size_t index,
+                                                  std::optional<uint64_t> chain_id) const {
     const json::value* value = at(index);
     if (value == nullptr || !value->is_object())
         return bad_param(index, "expected a transaction call object");
     CallRequest request;
     std::string problem = read_call(value->get_object(), request);
-    if (problem.empty()) problem = request.refusal(chain_id);
+    if (problem.empty() && chain_id) problem = request.refusal(*chain_id);
     if (!problem.empty()) return bad_param(index, problem);
     return request;
 }

@@ -10,6 +10,7 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
+#include "api/http/server.h"
 #include "app/client/bootstrap.h"
 #include "app/client/exit_code.h"
 #include "app/client/json_at.h"
@@ -332,7 +333,7 @@ void Examination::check_listeners() {
         if (is_private_ledger() && name == "listen.peers") continue;
         const bool is_for_others =
             name == "listen.peers" ||
-            (name != "listen.operator" && !is_private_ledger() && genesis_ && !genesis_->dev);
+            (name != "listen.operator" && genesis_ && api::opens_by_hostname(*genesis_));
         const auto& found = open.emplace_back(
             sockets::listen_at(io, *endpoint,
                                is_for_others ? sockets::HostnameBinding::everywhere
