@@ -61,8 +61,7 @@ Result<std::unique_ptr<Chain>> Chain::open(env::StateStore& store, const chain::
                                            const env::Clock& clock, Events events) {
     auto ledger = ledger::Ledger::open(store, genesis, chain::newest_rules, cache_bytes);
     if (!ledger && ledger.error().code == ledger::errc::no_ledger) {
-        if (auto made = ledger::Ledger::create(store, genesis); !made)
-            return std::unexpected(made.error());
+        TRY(ledger::Ledger::create(store, genesis));
         ledger = ledger::Ledger::open(store, genesis, chain::newest_rules, cache_bytes);
     }
     if (!ledger) return std::unexpected(ledger.error());
@@ -148,13 +147,13 @@ Status Chain::check_time(uint64_t timestamp) const {
 }
 
 Status Chain::set_next_timestamp(uint64_t timestamp) {
-    if (auto ok = check_time(timestamp); !ok) return ok;
+    TRY(check_time(timestamp));
     settings_.next_timestamp = timestamp;
     return {};
 }
 
 Result<int64_t> Chain::set_time(uint64_t timestamp) {
-    if (auto ok = check_time(timestamp); !ok) return std::unexpected(ok.error());
+    TRY(check_time(timestamp));
     const int64_t before =
         std::exchange(settings_.ahead_s, static_cast<int64_t>(timestamp) - now_s());
     settings_.next_timestamp.reset();
@@ -265,7 +264,7 @@ std::shared_ptr<const ledger::Executed> Chain::mine() {
 }
 
 Status Chain::mine_many(const BlockSeries& several) {
-    if (auto ok = check_times(several); !ok) return ok;
+    TRY(check_times(several));
     for (uint64_t i = 0; i < several.count; ++i) {
         const uint64_t last = head().header.timestamp;
         if (several.interval_s > 0 && (i > 0 || several.begins_later))

@@ -25,23 +25,19 @@ RpcResult accounts(const Request& request) {
 }
 
 RpcResult impersonate(const Request& request) {
-    const auto address = request.params.address(0);
-    if (!address) return std::unexpected(address.error());
-    request.context.wallet.impersonate(*address);
+    const auto address = TRY(request.params.address(0));
+    request.context.wallet.impersonate(address);
     return request.done();
 }
 
 RpcResult stop_impersonating(const Request& request) {
-    const auto address = request.params.address(0);
-    if (!address) return std::unexpected(address.error());
-    const bool did = request.context.wallet.stop_impersonating(*address);
+    const auto address = TRY(request.params.address(0));
+    const bool did = request.context.wallet.stop_impersonating(address);
     return did || request.is_anvil_call ? request.done() : "false";
 }
 
 RpcResult set_impersonate_all(const Request& request) {
-    const auto on = request.params.boolean(0, true);
-    if (!on) return std::unexpected(on.error());
-    request.context.wallet.impersonates_all = *on;
+    request.context.wallet.impersonates_all = TRY(request.params.boolean(0, true));
     return request.done();
 }
 
@@ -52,20 +48,19 @@ Error dropped() {
 }
 
 RpcResult drop_transaction(const Request& request) {
-    const auto hash = request.params.hash(0);
-    if (!hash) return std::unexpected(hash.error());
-    if (request.context.network.reader().place_of(*hash))
+    const auto hash = TRY(request.params.hash(0));
+    if (request.context.network.reader().place_of(hash))
         return api::rpc_fail(rpc_code::invalid_params,
                              fmt::format("Transaction {} cannot be dropped because it's already "
                                          "mined",
-                                         to_hex0x(hash->view())));
+                                         to_hex0x(hash.view())));
     const bool was_there = request.context.network.with_chain([&](Chain& chain) {
-        const bool found = chain.pool().find(*hash) != nullptr;
-        if (found) chain.pool().drop(*hash, dropped());
+        const bool found = chain.pool().find(hash) != nullptr;
+        if (found) chain.pool().drop(hash, dropped());
         return found;
     });
     if (!request.is_anvil_call) return was_there ? "true" : "false";
-    return was_there ? api::json_data(hash->view()) : "null";
+    return was_there ? api::json_data(hash.view()) : "null";
 }
 
 /// Drops what `wanted` returns from the pool.
@@ -83,9 +78,8 @@ RpcResult drop_all_transactions(const Request& request) {
 }
 
 RpcResult remove_pool_transactions(const Request& request) {
-    const auto address = request.params.address(0);
-    if (!address) return std::unexpected(address.error());
-    return drop_all(request, [&](Chain& chain) { return chain.pool().of(*address).transactions; });
+    const auto address = TRY(request.params.address(0));
+    return drop_all(request, [&](Chain& chain) { return chain.pool().of(address).transactions; });
 }
 
 // --------------------------------------------------------------------------------- the network
@@ -137,16 +131,14 @@ RpcResult node_info(const Request& request) {
 }
 
 RpcResult set_logging(const Request& request) {
-    const auto on = request.params.boolean(0, true);
-    if (!on) return std::unexpected(on.error());
-    request.context.network.report().is_on = *on;
+    const auto on = TRY(request.params.boolean(0, true));
+    request.context.network.report().is_on = on;
     return request.done();
 }
 
 /// Returns at once: what is kept of it is only used when something fails.
 RpcResult add_compilation(const Request& request) {
-    const auto version = request.params.text(0);
-    if (!version) return std::unexpected(version.error());
+    TRY(request.params.text(0));
     const json::value *const input = request.params.at(1), *const output = request.params.at(2);
     if (input == nullptr) return api::bad_param(1, "expected the compiler's input");
     if (output == nullptr) return api::bad_param(2, "expected the compiler's output");

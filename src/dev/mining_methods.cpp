@@ -17,9 +17,8 @@ constexpr uint64_t blocks_shown_max = 1'000;  ///< with all their fields
 /// Reads the only parameter of a setter, and applies it.
 template <auto read, class Set>
 RpcResult set(const Request& request, Set into) {
-    const auto value = (request.params.*read)(0);
-    if (!value) return std::unexpected(value.error());
-    request.context.network.with_chain([&](Chain& chain) { into(chain, *value); });
+    const auto value = TRY((request.params.*read)(0));
+    request.context.network.with_chain([&](Chain& chain) { into(chain, value); });
     return request.done();
 }
 
@@ -43,9 +42,7 @@ std::expected<Wanted, api::RpcError> read_wanted(const api::Params& params) {
     const json::value* wish = params.at(0);
     if (wish == nullptr) return wanted;
     if (!wish->is_object()) {
-        const auto value = params.quantity(0);
-        if (!value) return std::unexpected(value.error());
-        wanted.timestamp = *value;
+        wanted.timestamp = TRY(params.quantity(0));
         return wanted;
     }
     const json::object& object = wish->get_object();
@@ -66,9 +63,8 @@ std::expected<void, api::RpcError> mine_wanted(const Request& request, const Wan
         return chain.set_next_timestamp(*timestamp);
     });
     if (!ok) return api::rpc_fail(ok.error());
-    const auto mined = mine_blocks(request, {.count = wanted.count});
-    if (!mined) return std::unexpected(mined.error());
-    if (!*mined) return api::rpc_fail(mined->error());
+    const auto mined = TRY(mine_blocks(request, {.count = wanted.count}));
+    if (!mined) return api::rpc_fail(mined.error());
     return {};
 }
 
@@ -81,32 +77,28 @@ RpcResult mine(const Request& request) {
     Chain::BlockSeries several{.begins_later = request.is_anvil_call};
     for (const auto& [index, into] :
          {std::pair{size_t{0}, &several.count}, {size_t{1}, &several.interval_s}}) {
-        const auto value = request.params.quantity_or(index, *into);
-        if (!value) return std::unexpected(value.error());
-        *into = *value;
+        const auto value = TRY(request.params.quantity_or(index, *into));
+        *into = value;
     }
     const auto mined = mine_blocks(request, several);
     return mined ? request.to_result(*mined) : std::unexpected(mined.error());
 }
 
 RpcResult evm_mine(const Request& request) {
-    const auto wanted = read_wanted(request.params);
-    if (!wanted) return std::unexpected(wanted.error());
-    const auto mined = mine_wanted(request, *wanted);
+    const auto wanted = TRY(read_wanted(request.params));
+    const auto mined = mine_wanted(request, wanted);
     return mined ? RpcResult(api::json_text("0x0")) : std::unexpected(mined.error());
 }
 
 RpcResult mine_detailed(const Request& request) {
-    const auto wanted = read_wanted(request.params);
-    if (!wanted) return std::unexpected(wanted.error());
-    if (wanted->count > blocks_shown_max)
+    const auto wanted = TRY(read_wanted(request.params));
+    if (wanted.count > blocks_shown_max)
         return api::bad_param(0, fmt::format("more than {} blocks", blocks_shown_max));
-    const auto mined = mine_wanted(request, *wanted);
-    if (!mined) return std::unexpected(mined.error());
+    TRY(mine_wanted(request, wanted));
     const ledger::LedgerView reader = request.context.network.reader();
     api::JsonOut out;
     out.array();
-    for (Height height = Height(reader.head().value - wanted->count + 1); height <= reader.head();
+    for (Height height = Height(reader.head().value - wanted.count + 1); height <= reader.head();
          ++height) {
         const auto block = reader.block(height);
         if (block) out.raw(api::block_json(*block, api::Transactions::whole));
@@ -120,22 +112,20 @@ RpcResult get_automine(const Request& request) {
 
 // Anvil has one way to make blocks at a time: each of its two setters ends the other way.
 RpcResult set_automine(const Request& request) {
-    const auto on = request.params.boolean(0, true);
-    if (!on) return std::unexpected(on.error());
-    request.context.network.mines_at_once = *on;
-    if (request.is_anvil_call && *on) request.context.network.mine_each(Duration{});
+    const auto on = TRY(request.params.boolean(0, true));
+    request.context.network.mines_at_once = on;
+    if (request.is_anvil_call && on) request.context.network.mine_each(Duration{});
     return request.done();
 }
 
 // The unit is milliseconds with Hardhat and seconds with anvil, under the same method name.
 RpcResult set_interval_mining(const Request& request) {
     constexpr uint64_t seconds_below = 100;  // no test needs a block each few milliseconds
-    const auto interval = request.params.quantity(0);
-    if (!interval) return std::unexpected(interval.error());
-    const bool is_seconds = request.is_anvil_call || *interval < seconds_below;
+    const auto interval = TRY(request.params.quantity(0));
+    const bool is_seconds = request.is_anvil_call || interval < seconds_below;
     if (request.is_anvil_call) request.context.network.mines_at_once = false;
     request.context.network.mine_each(std::chrono::milliseconds(
-        std::min<uint64_t>(*interval, UINT32_MAX) * (is_seconds ? 1000 : 1)));
+        std::min<uint64_t>(interval, UINT32_MAX) * (is_seconds ? 1000 : 1)));
     return request.done();
 }
 
@@ -169,20 +159,18 @@ RpcResult set_prev_randao(const Request& request) {
 // ---------------------------------------------------------------------------------------- time
 
 RpcResult increase_time(const Request& request) {
-    const auto seconds = request.params.quantity(0);
-    if (!seconds) return std::unexpected(seconds.error());
+    const auto seconds = TRY(request.params.quantity(0));
     const auto ahead = request.context.network.with_chain(
-        [&](Chain& chain) { return chain.increase_time(*seconds); });
+        [&](Chain& chain) { return chain.increase_time(seconds); });
     if (!ahead) return api::rpc_fail(ahead.error());
     return request.is_anvil_call ? std::to_string(*ahead) : api::json_text(std::to_string(*ahead));
 }
 
 /// Returns by how many seconds time was moved ahead.
 RpcResult set_time(const Request& request) {
-    const auto timestamp = request.params.quantity(0);
-    if (!timestamp) return std::unexpected(timestamp.error());
+    const auto timestamp = TRY(request.params.quantity(0));
     constexpr uint64_t milliseconds_above = 1'000'000'000'000;  // as anvil reads Ganache's unit
-    const uint64_t seconds = *timestamp > milliseconds_above ? *timestamp / 1000 : *timestamp;
+    const uint64_t seconds = timestamp > milliseconds_above ? timestamp / 1000 : timestamp;
     const auto moved =
         request.context.network.with_chain([&](Chain& chain) { return chain.set_time(seconds); });
     if (!moved) return api::rpc_fail(moved.error());
@@ -190,19 +178,17 @@ RpcResult set_time(const Request& request) {
 }
 
 RpcResult set_next_timestamp(const Request& request) {
-    const auto timestamp = request.params.quantity(0);
-    if (!timestamp) return std::unexpected(timestamp.error());
+    const auto timestamp = TRY(request.params.quantity(0));
     const Status set = request.context.network.with_chain(
-        [&](Chain& chain) { return chain.set_next_timestamp(*timestamp); });
+        [&](Chain& chain) { return chain.set_next_timestamp(timestamp); });
     if (!set || request.is_anvil_call) return request.to_result(set);
-    return api::json_text(std::to_string(*timestamp));
+    return api::json_text(std::to_string(timestamp));
 }
 
 RpcResult set_timestamp_interval(const Request& request) {
-    const auto seconds = request.params.quantity(0);
-    if (!seconds) return std::unexpected(seconds.error());
+    const auto seconds = TRY(request.params.quantity(0));
     return request.to_result(request.context.network.with_chain(
-        [&](Chain& chain) { return chain.set_interval(*seconds); }));
+        [&](Chain& chain) { return chain.set_interval(seconds); }));
 }
 
 RpcResult remove_timestamp_interval(const Request& request) {

@@ -109,7 +109,7 @@ Result<std::shared_ptr<const ledger::Executed>> Network::send(
     if (mines_at_once && cap < base_fee)
         return fail(ledger::errc::fee_cap_below_base_fee,
                     fmt::format("{} of {}", cap.to_decimal(), base_fee.to_decimal()));
-    if (auto added = chain_->add(transaction, admit); !added) return std::unexpected(added.error());
+    TRY(chain_->add(transaction, admit));
     if (!mines_at_once) return nullptr;
     report_gap(*transaction);
     if (chain_->pool().ready() == 0) return nullptr;

@@ -97,10 +97,9 @@ RpcResult null_result() {
 }
 
 RpcResult pending_block(const api::Call& call, const ledger::Executed& next) {
-    const auto whole = call.params().boolean(1, false);
-    if (!whole) return std::unexpected(whole.error());
+    const auto whole = TRY(call.params().boolean(1, false));
     return api::block_json(next.block,
-                           *whole ? api::Transactions::whole : api::Transactions::hashes);
+                           whole ? api::Transactions::whole : api::Transactions::hashes);
 }
 
 RpcResult pending_count(const api::Call& /*call*/, const ledger::Executed& next) {
@@ -108,11 +107,10 @@ RpcResult pending_count(const api::Call& /*call*/, const ledger::Executed& next)
 }
 
 RpcResult pending_transaction(const api::Call& call, const ledger::Executed& next) {
-    const auto index = call.params().quantity(1);
-    if (!index) return std::unexpected(index.error());
-    if (*index >= next.block.transactions.size()) return null_result();
+    const auto index = TRY(call.params().quantity(1));
+    if (index >= next.block.transactions.size()) return null_result();
     api::JsonOut out;
-    api::write_transaction(out, *next.block.transactions[*index], nullptr, 0);
+    api::write_transaction(out, *next.block.transactions[index], nullptr, 0);
     return out.take();
 }
 
@@ -138,12 +136,11 @@ RpcResult checked(RpcResult response) {
 // Test suites expect many failures, so only the test that fails asks for its lines.
 RpcResult failing_lines(const Request& request) {
     Network& network = request.context.network;
-    const auto requested = request.params.call(0, network.genesis().chain_id);
-    if (!requested) return std::unexpected(requested.error());
+    const auto requested = TRY(request.params.call(0, network.genesis().chain_id));
     const ledger::LedgerView reader = network.reader();
     ConsoleTracer tracer(network.report().compilations);
     const auto done =
-        ledger::simulate(reader, network.genesis(), reader.head(), requested->call, &tracer);
+        ledger::simulate(reader, network.genesis(), reader.head(), requested.call, &tracer);
     if (!done) return api::rpc_fail(done.error());
     api::JsonOut out;
     out.array();

@@ -36,13 +36,12 @@ struct Filled {
 
 std::expected<Filled, RpcError> fill(const Request& request) {
     const chain::TxRules& rules = request.service.tx_rules();
-    auto wish = api::read_to_fill(request.params, rules.chain_id);
-    if (!wish) return std::unexpected(wish.error());
-    const Address from = wish->from.value_or(request.context.wallet.first());
-    chain::Transaction& transaction = wish->transaction;
+    auto wish = TRY(api::read_to_fill(request.params, rules.chain_id));
+    const Address from = wish.from.value_or(request.context.wallet.first());
+    chain::Transaction& transaction = wish.transaction;
     request.context.network.with_chain([&](Chain& chain) {
         const ledger::BlockOverride next = chain.next_block();
-        transaction.nonce = wish->nonce.value_or(chain.pool().next_nonce(from));
+        transaction.nonce = wish.nonce.value_or(chain.pool().next_nonce(from));
         if (transaction.gas_limit == 0)
             transaction.gas_limit =
                 is_transfer(chain, transaction)
@@ -50,7 +49,7 @@ std::expected<Filled, RpcError> fill(const Request& request) {
                     : std::min(next.gas_limit.value_or(UINT64_MAX), rules.gas_limit_max);
         const U256 base_fee = next.base_fee.value_or(U256{});
         const U256 usual_tip = api::suggested_tip(chain.genesis());
-        api::fill_fees(*wish, base_fee, usual_tip);
+        api::fill_fees(wish, base_fee, usual_tip);
     });
     return Filled{.transaction = std::move(transaction), .from = from};
 }
@@ -87,10 +86,9 @@ std::optional<RpcError> failure_of(const Request& request, const ledger::Execute
 // A failed transaction is in its block all the same. But a client that lets the node sign gets the
 // reason at once, as with Hardhat: its tests look for the reason here.
 RpcResult send(const Request& request, Wallet& wallet) {
-    const auto transaction = make_transaction(request, wallet);
-    if (!transaction) return std::unexpected(transaction.error());
-    const Hash32& hash = (*transaction)->hash;
-    const auto sent = request.context.network.send(*transaction, mempool::Admit::any);
+    const auto transaction = TRY(make_transaction(request, wallet));
+    const Hash32& hash = transaction->hash;
+    const auto sent = request.context.network.send(transaction, mempool::Admit::any);
     if (!sent) return api::rpc_fail(sent.error());
     request.service.hub().on_pending(hash);
     if (*sent != nullptr)
@@ -100,22 +98,20 @@ RpcResult send(const Request& request, Wallet& wallet) {
 }
 
 RpcResult sign(const Request& request, size_t signer_at, const Hash32& digest) {
-    const auto signer = request.params.address(signer_at);
-    if (!signer) return std::unexpected(signer.error());
-    const auto signature = request.context.wallet.sign_digest(digest, *signer);
+    const auto signer = TRY(request.params.address(signer_at));
+    const auto signature = request.context.wallet.sign_digest(digest, signer);
     if (!signature) return api::rpc_fail(signature.error());
     return api::json_data(*signature);
 }
 
 /// [EIP-191]
 RpcResult sign_message_at(const Request& request, size_t signer_at, size_t message_at) {
-    const auto message = request.params.data(message_at, message_bytes_max);
-    if (!message) return std::unexpected(message.error());
+    const auto message = TRY(request.params.data(message_at, message_bytes_max));
     Bytes framed =
         to_bytes(fmt::format("\x19"
                              "Ethereum Signed Message:\n{}",
-                             message->size()));
-    append(framed, *message);
+                             message.size()));
+    append(framed, message);
     return sign(request, signer_at, crypto::keccak256(framed));
 }
 
@@ -123,10 +119,8 @@ RpcResult sign_message_at(const Request& request, size_t signer_at, size_t messa
 
 std::expected<ledger::TransactionPtr, RpcError> make_transaction(const Request& request,
                                                                  Wallet& wallet) {
-    auto filled = fill(request);
-    if (!filled) return std::unexpected(filled.error());
-    auto made =
-        wallet.sign(std::move(filled->transaction), filled->from, request.service.tx_rules());
+    auto filled = TRY(fill(request));
+    auto made = wallet.sign(std::move(filled.transaction), filled.from, request.service.tx_rules());
     if (!made) return std::unexpected(api::to_rpc_error(made.error()));
     return std::make_shared<const chain::RecoveredTransaction>(std::move(*made));
 }
@@ -155,9 +149,8 @@ RpcResult send_transaction_sync(const Request& request) {
 }
 
 RpcResult sign_transaction(const Request& request) {
-    const auto transaction = make_transaction(request, request.context.wallet);
-    if (!transaction) return std::unexpected(transaction.error());
-    return api::json_data((*transaction)->raw);
+    const auto transaction = TRY(make_transaction(request, request.context.wallet));
+    return api::json_data(transaction->raw);
 }
 
 RpcResult sign_message(const Request& request) {

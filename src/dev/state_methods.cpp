@@ -63,10 +63,9 @@ std::expected<void, api::RpcError> add_transactions(const Request& request, cons
     for (const json::value& pair : list) {
         const api::Params params(&pair.get_array());
         if (*params.quantity(1) != block) continue;
-        const auto transaction = read_transaction(request, params);
-        if (!transaction) return std::unexpected(transaction.error());
+        const auto transaction = TRY(read_transaction(request, params));
         const Status added = request.context.network.with_chain(
-            [&](Chain& chain) { return chain.add(*transaction); });
+            [&](Chain& chain) { return chain.add(transaction); });
         if (!added) return api::rpc_fail(added.error());
     }
     return {};
@@ -77,44 +76,36 @@ std::expected<void, api::RpcError> add_transactions(const Request& request, cons
 // ------------------------------------------------------------------------------------- accounts
 
 RpcResult set_balance(const Request& request) {
-    const auto given = address_and<&api::Params::amount>(request);
-    if (!given) return std::unexpected(given.error());
-    return give(request, {.address = given->first, .balance = given->second});
+    const auto given = TRY(address_and<&api::Params::amount>(request));
+    return give(request, {.address = given.first, .balance = given.second});
 }
 
 RpcResult add_balance(const Request& request) {
-    const auto given = address_and<&api::Params::amount>(request);
-    if (!given) return std::unexpected(given.error());
-    const auto& [address, more] = *given;
+    const auto given = TRY(address_and<&api::Params::amount>(request));
+    const auto& [address, more] = given;
     const U256 now = request.context.network.reader().account_at_head(address).balance;
     return give(request,
                 {.address = address, .balance = checked_add(now, more).value_or(U256{} - U256(1))});
 }
 
 RpcResult set_nonce(const Request& request) {
-    const auto given = address_and<&api::Params::quantity>(request);
-    if (!given) return std::unexpected(given.error());
-    return give(request, {.address = given->first, .nonce = given->second});
+    const auto given = TRY(address_and<&api::Params::quantity>(request));
+    return give(request, {.address = given.first, .nonce = given.second});
 }
 
 RpcResult set_code(const Request& request) {
     constexpr size_t code_bytes_max = 1 << 20;
-    const auto address = request.params.address(0);
-    if (!address) return std::unexpected(address.error());
-    const auto code = request.params.data(1, code_bytes_max);
-    if (!code) return std::unexpected(code.error());
-    return give(request, {.address = *address, .code = *code});
+    const auto address = TRY(request.params.address(0));
+    const auto code = TRY(request.params.data(1, code_bytes_max));
+    return give(request, {.address = address, .code = code});
 }
 
 RpcResult set_storage_at(const Request& request) {
-    const auto address = request.params.address(0);
-    if (!address) return std::unexpected(address.error());
-    const auto slot = request.params.slot_key(1);
-    if (!slot) return std::unexpected(slot.error());
-    const auto word = request.params.hash(2);
-    if (!word) return std::unexpected(word.error());
-    const U256 value = U256::from_big_endian(word->view()).value_or(U256{});
-    const RpcResult given = give(request, {.address = *address, .slots = {{*slot, value}}});
+    const auto address = TRY(request.params.address(0));
+    const auto slot = TRY(request.params.slot_key(1));
+    const auto word = TRY(request.params.hash(2));
+    const U256 value = U256::from_big_endian(word.view()).value_or(U256{});
+    const RpcResult given = give(request, {.address = address, .slots = {{slot, value}}});
     return given ? RpcResult("true") : given;
 }
 
@@ -128,16 +119,15 @@ RpcResult dump_state(const Request& request) {
 // The accounts are part of the next block. Block numbers continue, and no nonce gets lower, so that
 // no transaction gets the hash of an earlier one.
 RpcResult load_state(const Request& request) {
-    const auto data = request.params.data(0, dump_bytes_max);
-    if (!data) return std::unexpected(data.error());
-    const auto dump = read_dump(*data);
+    const auto data = TRY(request.params.data(0, dump_bytes_max));
+    const auto dump = read_dump(data);
     if (!dump) return api::bad_param(0, dump.error());
     const Status done = request.context.network.with_chain([&](Chain& chain) -> Status {
         const ledger::LedgerView before = chain.reader();
         for (ledger::AccountOverride account : dump->accounts) {
             const uint64_t nonce = before.account_at_head(account.address).nonce;
             account.nonce = std::max(account.nonce.value_or(0), nonce);
-            if (auto given = chain.give(account, Nonce::any); !given) return given;
+            TRY(chain.give(account, Nonce::any));
         }
         if (dump->timestamp.value_or(0) <= chain.head().header.timestamp) return {};
         const auto moved = chain.set_time(*dump->timestamp);
@@ -157,35 +147,30 @@ RpcResult take_snapshot(const Request& request) {
 }
 
 RpcResult restore_snapshot(const Request& request) {
-    const auto snapshot = request.params.quantity(0);
-    if (!snapshot) return std::unexpected(snapshot.error());
+    const auto snapshot = TRY(request.params.quantity(0));
     return request.context.network.with_chain(
-               [&](Chain& chain) { return chain.restore_snapshot(*snapshot); })
+               [&](Chain& chain) { return chain.restore_snapshot(snapshot); })
                ? "true"
                : "false";
 }
 
 RpcResult roll_back(const Request& request) {
-    const auto count = request.params.quantity_or(0, 1);
-    if (!count) return std::unexpected(count.error());
-    return remove_blocks(request, *count);
+    const auto count = TRY(request.params.quantity_or(0, 1));
+    return remove_blocks(request, count);
 }
 
 // As many blocks come instead, with the transactions listed for each.
 RpcResult reorganize(const Request& request) {
-    const auto count = request.params.quantity(0);
-    if (!count) return std::unexpected(count.error());
+    const auto count = TRY(request.params.quantity(0));
     const json::value* list = request.params.at(1);
     if (list != nullptr && !list->is_array()) return api::bad_param(1, "expected an array");
-    const auto fits = [&](const json::value& pair) { return is_pair_below(pair, *count); };
+    const auto fits = [&](const json::value& pair) { return is_pair_below(pair, count); };
     if (list != nullptr && !std::ranges::all_of(list->get_array(), fits))
         return api::bad_param(
             1, "expected pairs of a transaction and a block's index below the depth");
-    if (RpcResult removed = remove_blocks(request, *count); !removed) return removed;
-    for (uint64_t block = 0; block < *count; ++block) {
-        if (list != nullptr)
-            if (auto added = add_transactions(request, list->get_array(), block); !added)
-                return std::unexpected(added.error());
+    TRY(remove_blocks(request, count));
+    for (uint64_t block = 0; block < count; ++block) {
+        if (list != nullptr) TRY(add_transactions(request, list->get_array(), block));
         request.context.network.with_chain([](Chain& chain) { chain.mine(); });
     }
     return request.done();

@@ -33,17 +33,14 @@ RpcResult set_token(const Request& request, size_t accounts, std::string_view fu
     ledger::abi::Encoder data;
     data.raw(ledger::abi::selector(function));
     for (size_t i = 0; i < accounts; ++i) {
-        const auto account = request.params.address(i);
-        if (!account) return std::unexpected(account.error());
-        data.address(*account);
+        const auto account = TRY(request.params.address(i));
+        data.address(account);
     }
-    const auto token = request.params.address(accounts);
-    if (!token) return std::unexpected(token.error());
-    const auto value = request.params.amount(accounts + 1);
-    if (!value) return std::unexpected(value.error());
+    const auto token = TRY(request.params.address(accounts));
+    const auto value = TRY(request.params.amount(accounts + 1));
     Network& network = request.context.network;
     const auto slot = slot_behind(network.reader(), network.genesis(),
-                                  {.from = {}, .to = *token, .data = data.take()}, *value);
+                                  {.from = {}, .to = token, .data = data.take()}, value);
     if (!slot) return api::bad_param(accounts, "this token does not store it in a slot of its own");
     return request.to_result(network.with_chain([&](Chain& chain) { return chain.give(*slot); }));
 }

@@ -56,11 +56,10 @@ Result<Bytes> Wallet::sign_digest(const Hash32& digest, const Address& signer) c
     constexpr uint8_t parity_from = 27;  // [YP §4.2]
     const Account* account = find(signer);
     if (account == nullptr) return unknown(signer);
-    const auto signature = crypto::sign(digest, account->key);
-    if (!signature) return std::unexpected(signature.error());
-    Bytes bytes = to_bytes(signature->r.view());
-    append(bytes, signature->s.view());
-    bytes.push_back(signature->y_parity + parity_from);
+    const auto signature = TRY(crypto::sign(digest, account->key));
+    Bytes bytes = to_bytes(signature.r.view());
+    append(bytes, signature.s.view());
+    bytes.push_back(signature.y_parity + parity_from);
     return bytes;
 }
 

@@ -79,7 +79,7 @@ Result<DecodedHeader> decode_header(ByteView bytes) {
     if (!list.failed() && !list.at_end())
         return fail(errc::unsupported, "its header has more fields than any fork up to Osaka");
     in.close(list);
-    if (auto end = in.finish(); !end) return std::unexpected(std::move(end).error());
+    TRY(in.finish());
     constexpr std::array known{fields_at_first, fields_of_london, fields_of_shanghai,
                                fields_of_cancun, fields_of_prague};
     if (std::ranges::find(known, fields) == known.end())
@@ -90,9 +90,8 @@ Result<DecodedHeader> decode_header(ByteView bytes) {
         is_number ? whole.number(uint64_t{0}) : whole.fixed(Hash32{});
     }
     whole.end_list();
-    auto header = chain::decode_header(whole.take());
-    if (!header) return std::unexpected(std::move(header).error());
-    return DecodedHeader{.header = std::move(*header), .fields = fields};
+    auto header = TRY(chain::decode_header(whole.take()));
+    return DecodedHeader{.header = std::move(header), .fields = fields};
 }
 
 Bytes encode_header(const chain::Header& header, size_t fields) {
@@ -115,8 +114,7 @@ Result<Block> decode_block(ByteView bytes) {
     rlp::Decoder parts = in.list();
     Block block;
     const ByteView header_bytes = parts.item();
-    auto header = decode_header(header_bytes);
-    if (!header) return std::unexpected(std::move(header).error());
+    auto header = TRY(decode_header(header_bytes));
     rlp::Decoder transactions = parts.list();
     while (!transactions.at_end()) block.transactions.push_back(read_transaction(transactions));
     parts.close(transactions);
@@ -129,9 +127,9 @@ Result<Block> decode_block(ByteView bytes) {
     parts.close(ommers);
     if (!parts.failed() && !parts.at_end()) block.rest.withdrawals = read_withdrawals(parts);
     in.close(parts);
-    if (auto end = in.finish(); !end) return std::unexpected(std::move(end).error());
-    block.header = std::move(header->header);
-    block.rest.header_fields = header->fields;
+    TRY(in.finish());
+    block.header = std::move(header.header);
+    block.rest.header_fields = header.fields;
     block.hash = crypto::keccak256(header_bytes);
     return block;
 }

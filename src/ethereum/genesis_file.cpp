@@ -218,12 +218,11 @@ Result<Genesis> read_genesis(std::string_view json) {
     if (json.size() > chain::genesis_bytes_max)
         return fail(chain::errc::genesis_malformed,
                     fmt::format("{} bytes, at most {}", json.size(), chain::genesis_bytes_max));
-    const auto text = saved_text(json, chain::errc::genesis_malformed);
-    if (!text) return std::unexpected(text.error());
+    const auto text = TRY(saved_text(json, chain::errc::genesis_malformed));
     GenesisDiagnostics diagnostics;
     chain::AllocBuilder accounts(diagnostics);
     const auto tree = chain::parse_json(
-        *text, chain::genesis_depth_max,
+        text, chain::genesis_depth_max,
         {.object = "alloc", .take = [&](const chain::JsonField& field) { accounts.add(field); }});
     if (!tree) return std::unexpected(tree.error());
     Genesis genesis;

@@ -29,11 +29,10 @@ void Follower::run(const std::stop_token& stop) {
 }
 
 Status Follower::follow(const std::stop_token& stop) {
-    if (auto opened = index_.open(read_()); !opened) return opened;
+    TRY(index_.open(read_()));
     while (!stop.stop_requested()) {
-        const auto has_advanced = index_.index_next(read_());
-        if (!has_advanced) return std::unexpected(has_advanced.error());
-        if (*has_advanced) continue;
+        const auto has_advanced = TRY(index_.index_next(read_()));
+        if (has_advanced) continue;
         UniqueLock lock(mutex_);
         waiting_.wait_for(lock.native(), stop, between_looks, [] { return false; });
     }

@@ -104,18 +104,16 @@ Result<bool> LogIndex::index_next(const ledger::LedgerView& reader) {
         last != nullptr && last->has_accounts() && from == next &&
         upto - last->from() < blocks_max &&
         last->entries().size() + stretch->entries.size() <= limits_.entries_max;
-    if (auto done = put(has_capacity ? join(*last, *stretch) : *stretch); !done)
-        return std::unexpected(done.error());
+    TRY(put(has_capacity ? join(*last, *stretch) : *stretch));
     return true;
 }
 
 Status LogIndex::put(const IndexedRange& stretch) {
     const auto file = file_of(stretch.from);
-    if (auto written = Section::write(file, stretch); !written) return written;
-    auto section = Section::open(file);
-    if (!section) return std::unexpected(section.error());
+    TRY(Section::write(file, stretch));
+    auto section = TRY(Section::open(file));
     const MutexLock lock(mutex_);
-    sections_.insert_or_assign(stretch.from, std::move(*section));
+    sections_.insert_or_assign(stretch.from, std::move(section));
     return {};
 }
 

@@ -13,9 +13,8 @@ std::expected<BlockPtr, RpcError> named_block(Service& service, const Call& call
                                               const ledger::LedgerView& reader) {
     if (call.params().absent(0))
         return rpc_fail(rpc_code::invalid_params, "missing value for required argument 0");
-    const auto block = call.params().block(0);
-    if (!block) return std::unexpected(block.error());
-    const auto height = block->resolve(reader);
+    const auto block = TRY(call.params().block(0));
+    const auto height = block.resolve(reader);
     if (!height) return nullptr;
     return service.blocks().load(reader, *height);
 }
@@ -30,20 +29,17 @@ RpcResult block_number(Service& service, const Call&) {
 }
 
 RpcResult get_block(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto whole = call.params().boolean(1, false);
-    if (!whole) return std::unexpected(whole.error());
-    const auto block = named_block(service, call, reader);
-    if (!block) return std::unexpected(block.error());
-    if (*block == nullptr) return std::string(null_json);
-    return block_json((*block)->block, *whole ? Transactions::whole : Transactions::hashes);
+    const auto whole = TRY(call.params().boolean(1, false));
+    const auto block = TRY(named_block(service, call, reader));
+    if (block == nullptr) return std::string(null_json);
+    return block_json(block->block, whole ? Transactions::whole : Transactions::hashes);
 }
 
 RpcResult get_header(Service&, const Call& call, const ledger::LedgerView& reader) {
     if (call.params().absent(0))
         return rpc_fail(rpc_code::invalid_params, "missing value for required argument 0");
-    const auto block = call.params().block(0);
-    if (!block) return std::unexpected(block.error());
-    const auto height = block->resolve(reader);
+    const auto block = TRY(call.params().block(0));
+    const auto height = block.resolve(reader);
     const auto header = height ? reader.header(*height) : std::nullopt;
     if (!header) return std::string(null_json);
     JsonOut out;
@@ -53,32 +49,27 @@ RpcResult get_header(Service&, const Call& call, const ledger::LedgerView& reade
 
 RpcResult get_block_transaction_count(Service& service, const Call& call,
                                       const ledger::LedgerView& reader) {
-    const auto block = named_block(service, call, reader);
-    if (!block) return std::unexpected(block.error());
-    if (*block == nullptr) return std::string(null_json);
-    return json_quantity((*block)->block.transactions.size());
+    const auto block = TRY(named_block(service, call, reader));
+    if (block == nullptr) return std::string(null_json);
+    return json_quantity(block->block.transactions.size());
 }
 
 RpcResult get_uncle_count(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto block = named_block(service, call, reader);
-    if (!block) return std::unexpected(block.error());
-    if (*block == nullptr) return std::string(null_json);
+    const auto block = TRY(named_block(service, call, reader));
+    if (block == nullptr) return std::string(null_json);
     return json_quantity(uint64_t{0});
 }
 
 RpcResult get_uncle(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto block = named_block(service, call, reader);
-    if (!block) return std::unexpected(block.error());
-    const auto index = call.params().quantity(1);
-    if (!index) return std::unexpected(index.error());
+    TRY(named_block(service, call, reader));
+    TRY(call.params().quantity(1));
     return std::string(null_json);
 }
 
 RpcResult get_block_receipts(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto block = named_block(service, call, reader);
-    if (!block) return std::unexpected(block.error());
-    if (*block == nullptr) return std::string(null_json);
-    return receipts_json(**block);
+    const auto block = TRY(named_block(service, call, reader));
+    if (block == nullptr) return std::string(null_json);
+    return receipts_json(*block);
 }
 
 namespace {
@@ -86,30 +77,25 @@ namespace {
 /// The transaction at a place in a block, as parameters 0 and 1 name it. Null block: there is none.
 std::expected<IncludedTransaction, RpcError> transaction_at(Service& service, const Call& call,
                                                             const ledger::LedgerView& reader) {
-    const auto index = call.params().quantity(1);
-    if (!index) return std::unexpected(index.error());
-    const auto block = named_block(service, call, reader);
-    if (!block) return std::unexpected(block.error());
-    if (*block == nullptr || *index >= (*block)->block.transactions.size())
-        return IncludedTransaction{};
-    return IncludedTransaction{.block = *block, .index = *index};
+    const auto index = TRY(call.params().quantity(1));
+    const auto block = TRY(named_block(service, call, reader));
+    if (block == nullptr || index >= block->block.transactions.size()) return IncludedTransaction{};
+    return IncludedTransaction{.block = block, .index = index};
 }
 
 }  // namespace
 
 RpcResult get_transaction_in_block(Service& service, const Call& call,
                                    const ledger::LedgerView& reader) {
-    const auto placed = transaction_at(service, call, reader);
-    if (!placed) return std::unexpected(placed.error());
-    return placed->block == nullptr ? std::string(null_json) : transaction_json(*placed);
+    const auto placed = TRY(transaction_at(service, call, reader));
+    return placed.block == nullptr ? std::string(null_json) : transaction_json(placed);
 }
 
 RpcResult get_raw_transaction_in_block(Service& service, const Call& call,
                                        const ledger::LedgerView& reader) {
-    const auto placed = transaction_at(service, call, reader);
-    if (!placed) return std::unexpected(placed.error());
-    if (placed->block == nullptr) return std::string(null_json);
-    return json_data(placed->block->block.transactions[placed->index]->raw);
+    const auto placed = TRY(transaction_at(service, call, reader));
+    if (placed.block == nullptr) return std::string(null_json);
+    return json_data(placed.block->block.transactions[placed.index]->raw);
 }
 
 // For routers between clients and nodes: which blocks and states this node has.
@@ -136,35 +122,30 @@ RpcResult capabilities(Service&, const Call&, const ledger::LedgerView& reader) 
 }
 
 RpcResult get_raw_header(Service&, const Call& call, const ledger::LedgerView& reader) {
-    const auto height = state_height(call, 0, reader);
-    if (!height) return std::unexpected(height.error());
-    const auto header = reader.header(*height);
+    const auto height = TRY(state_height(call, 0, reader));
+    const auto header = reader.header(height);
     if (!header) return rpc_fail(rpc_code::server_error, "header not found");
     return json_data(chain::ethereum_header(*header));
 }
 
 RpcResult get_raw_block(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto block = named_block(service, call, reader);
-    if (!block) return std::unexpected(block.error());
-    if (*block == nullptr) return rpc_fail(rpc_code::server_error, "block not found");
-    return json_data(encode_block((*block)->block));
+    const auto block = TRY(named_block(service, call, reader));
+    if (block == nullptr) return rpc_fail(rpc_code::server_error, "block not found");
+    return json_data(encode_block(block->block));
 }
 
 RpcResult get_raw_receipts(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto block = named_block(service, call, reader);
-    if (!block) return std::unexpected(block.error());
-    if (*block == nullptr) return rpc_fail(rpc_code::server_error, "block not found");
+    const auto block = TRY(named_block(service, call, reader));
+    if (block == nullptr) return rpc_fail(rpc_code::server_error, "block not found");
     JsonOut out;
     out.array();
-    for (const chain::Receipt& receipt : (*block)->receipts)
-        out.data(chain::encode_receipt(receipt));
+    for (const chain::Receipt& receipt : block->receipts) out.data(chain::encode_receipt(receipt));
     return out.end_array().take();
 }
 
 RpcResult get_logs(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto filter = call.params().log_filter(0);
-    if (!filter) return std::unexpected(filter.error());
-    return find_logs(service, reader, *filter);
+    const auto filter = TRY(call.params().log_filter(0));
+    return find_logs(service, reader, filter);
 }
 
 }  // namespace holdfast::api::method

@@ -51,30 +51,24 @@ struct Simulation {
 std::expected<Simulation, RpcError> simulation_of(Service& service, const Call& call,
                                                   const ledger::LedgerView& reader,
                                                   CallRequest request, BlockRef::Kind otherwise) {
-    auto overrides = call.params().overrides(2);
-    if (!overrides) return std::unexpected(overrides.error());
-    request.call.overrides = std::move(*overrides);
-    auto block = call.params().block_override(3);
-    if (!block) return std::unexpected(block.error());
-    request.call.block = *block;
-    const auto height = state_height(call, 1, reader);
-    if (!height) return std::unexpected(height.error());
+    request.call.overrides = TRY(call.params().overrides(2));
+    request.call.block = TRY(call.params().block_override(3));
+    const auto height = TRY(state_height(call, 1, reader));
     const auto kind = call.params().absent(1) ? otherwise : call.params().block(1)->kind;
     if (kind == BlockRef::Kind::pending && call.params().absent(3)) {
         request.call.block = service.backend().next_block();
         // The client did not ask for this fee, so it is hidden from calls without a price.
         if (request.call.gas_price.is_zero()) request.call.block.base_fee.reset();
     }
-    set_price(request, reader, *height);
+    set_price(request, reader, height);
     request.call.gas_limit = std::min(request.call.gas_limit, call_gas_max);
-    return Simulation{std::move(request.call), *height};
+    return Simulation{std::move(request.call), height};
 }
 
 std::expected<Simulation, RpcError> read_simulation(Service& service, const Call& call,
                                                     const ledger::LedgerView& reader) {
-    auto request = read_call_request(service, call.params(), reader);
-    if (!request) return std::unexpected(request.error());
-    return simulation_of(service, call, reader, std::move(*request), BlockRef::Kind::latest);
+    auto request = TRY(read_call_request(service, call.params(), reader));
+    return simulation_of(service, call, reader, std::move(request), BlockRef::Kind::latest);
 }
 
 std::expected<ledger::CallResult, RpcError> run(Service& service, const ledger::LedgerView& reader,
@@ -120,12 +114,10 @@ bool is_plain_transfer(const ledger::LedgerView& reader, const Simulation& simul
 }  // namespace
 
 RpcResult eth_call(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto simulation = read_simulation(service, call, reader);
-    if (!simulation) return std::unexpected(simulation.error());
-    const auto result = run(service, reader, *simulation);
-    if (!result) return std::unexpected(result.error());
-    if (!result->success) return std::unexpected(failed(*result));
-    return json_data(result->output);
+    const auto simulation = TRY(read_simulation(service, call, reader));
+    const auto result = TRY(run(service, reader, simulation));
+    if (!result.success) return std::unexpected(failed(result));
+    return json_data(result.output);
 }
 
 namespace {
@@ -133,53 +125,51 @@ namespace {
 std::expected<uint64_t, RpcError> search_gas(Service& service, const Call& call,
                                              const ledger::LedgerView& reader,
                                              const CallRequest& request) {
-    auto simulation = simulation_of(service, call, reader, request, BlockRef::Kind::pending);
-    if (!simulation) return std::unexpected(simulation.error());
-    simulation->call.is_estimate = true;
-    const auto header = reader.header(simulation->height);
+    auto simulation = TRY(simulation_of(service, call, reader, request, BlockRef::Kind::pending));
+    simulation.call.is_estimate = true;
+    const auto header = reader.header(simulation.height);
     if (!header) return rpc_fail(rpc_code::server_error, "header not found");
-    if (simulation->height == reader.head() && !simulation->call.block.timestamp)
-        simulation->call.block.timestamp = next_time(service, *header);
+    if (simulation.height == reader.head() && !simulation.call.block.timestamp)
+        simulation.call.block.timestamp = next_time(service, *header);
     // A transaction pays at least the base fee. Contracts that return it, such as Safe, need more
     // gas than if the price was zero.
-    if (simulation->call.gas_price.is_zero())
-        simulation->call.gas_price =
-            simulation->call.block.base_fee.value_or(header->base_fee_per_gas);
+    if (simulation.call.gas_price.is_zero())
+        simulation.call.gas_price =
+            simulation.call.block.base_fee.value_or(header->base_fee_per_gas);
     // Wallets call this before they sign, and show the user only the reason of a revert. A client
     // that names no sender only wants a number.
-    const Address& from = simulation->call.from;
+    const Address& from = simulation.call.from;
     if (from != Address{})
         if (auto may =
-                ledger::may_send(reader, service.backend().genesis(), from, simulation->call.to);
+                ledger::may_send(reader, service.backend().genesis(), from, simulation.call.to);
             !may)
             return std::unexpected(
                 reverted(ledger::abi::encode_revert(message_of(may.error())), {}));
 
     uint64_t high = std::min(header->gas_limit, service.tx_rules().gas_limit_max);
     if (!call.params().absent(3))
-        high = std::min(high, simulation->call.block.gas_limit.value_or(high));
-    if (simulation->call.gas_limit != 0) high = std::min(high, simulation->call.gas_limit);
-    simulation->call.gas_limit = high;
-    auto result = run(service, reader, *simulation);
-    if (!result) return std::unexpected(result.error());
-    if (!result->success) {
-        if (result->halted == evm::error_text(evm::Exit::out_of_gas))
+        high = std::min(high, simulation.call.block.gas_limit.value_or(high));
+    if (simulation.call.gas_limit != 0) high = std::min(high, simulation.call.gas_limit);
+    simulation.call.gas_limit = high;
+    auto result = TRY(run(service, reader, simulation));
+    if (!result.success) {
+        if (result.halted == evm::error_text(evm::Exit::out_of_gas))
             return rpc_fail(rpc_code::server_error,
                             fmt::format("gas required exceeds allowance ({})", high));
-        return std::unexpected(failed(*result));
+        return std::unexpected(failed(result));
     }
-    if (is_plain_transfer(reader, *simulation)) return transfer_gas;
+    if (is_plain_transfer(reader, simulation)) return transfer_gas;
 
     const auto fits = [&](uint64_t gas) {
-        simulation->call.gas_limit = gas;
-        const auto attempt = run(service, reader, *simulation);
+        simulation.call.gas_limit = gas;
+        const auto attempt = run(service, reader, simulation);
         return attempt && attempt->success;
     };
     // Refunds come at the end, so they do not lower the limit.
-    if (result->gas_most >= high || fits(result->gas_most)) return result->gas_most;
+    if (result.gas_most >= high || fits(result.gas_most)) return result.gas_most;
     // A call passes on at most 63/64 of its gas. [EIP-150]
-    uint64_t low = result->gas_most;
-    uint64_t guess = (result->gas_most + stipend) / 63 * 64 + 64;
+    uint64_t low = result.gas_most;
+    uint64_t guess = (result.gas_most + stipend) / 63 * 64 + 64;
     while (high - low > high / estimate_parts + stipend && !call.is_over()) {
         guess = std::min(guess, low + (high - low) / 2);
         (fits(guess) ? high : low) = guess;
@@ -205,34 +195,30 @@ std::expected<uint64_t, RpcError> estimated_gas(Service& service, const Call& ca
 }
 
 RpcResult estimate_gas(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto request = read_call_request(service, call.params(), reader);
-    if (!request) return std::unexpected(request.error());
-    const auto gas = estimated_gas(service, call, reader, *request);
+    const auto request = TRY(read_call_request(service, call.params(), reader));
+    const auto gas = estimated_gas(service, call, reader, request);
     return gas ? RpcResult(json_quantity(*gas)) : std::unexpected(gas.error());
 }
 
 // Addresses that are warm anyway would only add costs. [EIP-2930]
 RpcResult create_access_list(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    auto simulation = read_simulation(service, call, reader);
-    if (!simulation) return std::unexpected(simulation.error());
-    simulation->call.is_estimate = true;
-    auto result = run(service, reader, *simulation);
-    if (!result) return std::unexpected(result.error());
-    const ledger::Call& requested = simulation->call;
-    std::erase_if(result->accessed, [&](const chain::AccessListEntry& entry) {
+    auto simulation = TRY(read_simulation(service, call, reader));
+    simulation.call.is_estimate = true;
+    auto result = TRY(run(service, reader, simulation));
+    const ledger::Call& requested = simulation.call;
+    std::erase_if(result.accessed, [&](const chain::AccessListEntry& entry) {
         return entry.storage_keys.empty() &&
                (entry.address == requested.from || entry.address == requested.to ||
                 entry.address == requested.block.beneficiary);
     });
     // The cost with the list.
-    simulation->call.access_list = std::move(result->accessed);
-    result = run(service, reader, *simulation);
-    if (!result) return std::unexpected(result.error());
+    simulation.call.access_list = std::move(result.accessed);
+    result = TRY(run(service, reader, simulation));
     JsonOut out;
     out.object();
-    write_access_list(out, simulation->call.access_list);
-    if (!result->success) out.key("error").text(failed(*result).message);
-    out.key("gasUsed").quantity(result->gas_used);
+    write_access_list(out, simulation.call.access_list);
+    if (!result.success) out.key("error").text(failed(result).message);
+    out.key("gasUsed").quantity(result.gas_used);
     return out.end_object().take();
 }
 

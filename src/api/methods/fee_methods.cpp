@@ -112,22 +112,19 @@ RpcResult blob_base_fee(Service& service, const Call&) {
 }
 
 RpcResult fee_history(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto wanted = call.params().quantity(0);
-    if (!wanted) return std::unexpected(wanted.error());
-    const auto newest = state_height(call, 1, reader);
-    if (!newest) return std::unexpected(newest.error());
-    const auto percentiles = call.params().percentiles(2);
-    if (!percentiles) return std::unexpected(percentiles.error());
+    const auto wanted = TRY(call.params().quantity(0));
+    const auto newest = TRY(state_height(call, 1, reader));
+    const auto percentiles = TRY(call.params().percentiles(2));
 
-    const uint64_t count = std::min({*wanted, fee_history_blocks_max, newest->value + 1});
+    const uint64_t count = std::min({wanted, fee_history_blocks_max, newest.value + 1});
     if (count == 0)
         return std::string(R"({"oldestBlock":"0x0","baseFeePerGas":[],"gasUsedRatio":[]})");
-    const bool has_rewards = !percentiles->empty();
+    const bool has_rewards = !percentiles.empty();
     const Height lowest = reader.lowest_block();
-    Height oldest = *newest - (count - 1);
+    Height oldest = newest - (count - 1);
     // Pruned blocks are left out, not invented: headers may remain, but the paid fees do not.
     if (oldest < lowest && (has_rewards || !reader.header(oldest))) oldest = lowest;
-    if (oldest > *newest) return history_pruned();
+    if (oldest > newest) return history_pruned();
 
     JsonOut base_fees;
     JsonOut ratios;
@@ -135,23 +132,22 @@ RpcResult fee_history(Service& service, const Call& call, const ledger::LedgerVi
     base_fees.array();
     ratios.array();
     rewards.array();
-    for (Height height = oldest; height <= *newest; ++height) {
+    for (Height height = oldest; height <= newest; ++height) {
         const auto header = reader.header(height);
         if (!header) return rpc_fail(rpc_code::server_error, "header not found");
         base_fees.quantity(header->base_fee_per_gas);
         ratios.number(header->gas_limit == 0 ? 0.0
                                              : static_cast<double>(header->gas_used) /
                                                    static_cast<double>(header->gas_limit));
-        if (has_rewards)
-            write_rewards(rewards, service.blocks().load(reader, height), *percentiles);
+        if (has_rewards) write_rewards(rewards, service.blocks().load(reader, height), percentiles);
     }
-    base_fees.quantity(upcoming_base_fee(service, reader, *newest).value_or(U256())).end_array();
+    base_fees.quantity(upcoming_base_fee(service, reader, newest).value_or(U256())).end_array();
 
     JsonOut out;
     out.object().key("oldestBlock").quantity(oldest);
     out.key("baseFeePerGas").raw(base_fees.take());
     out.key("gasUsedRatio").raw(ratios.end_array().take());
-    write_blob_fees(out, reader, oldest, *newest);
+    write_blob_fees(out, reader, oldest, newest);
     if (has_rewards) out.key("reward").raw(rewards.end_array().take());
     return out.end_object().take();
 }

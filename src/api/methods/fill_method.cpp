@@ -36,12 +36,11 @@ std::string refusal_of_type(const TransactionArgs& fill, const ledger::Call& cal
 }  // namespace
 
 std::expected<TransactionArgs, RpcError> read_to_fill(const Params& params, uint64_t chain_id) {
-    auto request = params.call(0, chain_id);
-    if (!request) return std::unexpected(request.error());
+    auto request = TRY(params.call(0, chain_id));
     const boost::json::object& object = params.at(0)->get_object();
-    const ledger::Call& requested = request->call;
+    const ledger::Call& requested = request.call;
     TransactionArgs fill;
-    if (request->has_from) fill.from = requested.from;
+    if (request.has_from) fill.from = requested.from;
     std::string problem;
     const auto read = scalar::field_reader(object, problem);
     read("type", &scalar::quantity, fill.type);
@@ -49,7 +48,7 @@ std::expected<TransactionArgs, RpcError> read_to_fill(const Params& params, uint
     read("gasPrice", &scalar::amount, fill.price);
     read("maxFeePerGas", &scalar::amount, fill.cap);
     read("maxPriorityFeePerGas", &scalar::amount, fill.tip);
-    if (request->has_blobs) problem = no_blobs;
+    if (request.has_blobs) problem = no_blobs;
     if (problem.empty()) problem = refusal_of_type(fill, requested);
     // Otherwise a misspelt "to" would burn the value.
     if (problem.empty() && !requested.to && requested.data.empty())
@@ -63,7 +62,7 @@ std::expected<TransactionArgs, RpcError> read_to_fill(const Params& params, uint
     transaction.data = requested.data;
     transaction.access_list = requested.access_list;
     transaction.authorizations = requested.authorizations;
-    fill.request = std::move(*request);
+    fill.request = std::move(request);
     return fill;
 }
 
@@ -111,9 +110,7 @@ RpcResult filled(Service& service, const Call& call, const ledger::LedgerView& r
     fill_fees(fill, upcoming_base_fee(service, reader, reader.head()).value_or(U256{}),
               suggested_tip(service.backend().genesis()));
     if (fill.transaction.gas_limit == 0) {
-        const auto gas = estimated_gas(service, call, reader, fill.request);
-        if (!gas) return std::unexpected(gas.error());
-        fill.transaction.gas_limit = *gas;
+        fill.transaction.gas_limit = TRY(estimated_gas(service, call, reader, fill.request));
     } else {
         Status may = check_sendable(service, reader, fill.request, fill.transaction.gas_limit);
         if (may && fill.from)

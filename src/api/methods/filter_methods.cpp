@@ -34,9 +34,8 @@ Height reported_up_to(const Filter& filter, const ledger::LedgerView& reader) {
 
 /// With true, geth sends whole transactions.
 std::expected<void, RpcError> refuse_whole_transactions(const Call& call, size_t index) {
-    const auto is_whole = call.params().boolean(index, false);
-    if (!is_whole) return std::unexpected(is_whole.error());
-    if (!*is_whole) return {};
+    const auto is_whole = TRY(call.params().boolean(index, false));
+    if (!is_whole) return {};
     return bad_param(index,
                      "only hashes are sent: leave this out, and use eth_getTransactionByHash");
 }
@@ -54,53 +53,44 @@ RpcResult add_filter(Service& service, const Call& call, Topic topic, LogFilter 
 }  // namespace
 
 RpcResult subscribe(Service& service, const Call& call) {
-    const auto topic = call.params().text(0);
-    if (!topic) return std::unexpected(topic.error());
+    const auto topic = TRY(call.params().text(0));
     if (call.caller().subscriber == nullptr)
         return rpc_fail(rpc_code::method_not_found,
                         "the method eth_subscribe does not exist/is not available",
                         R"({"code":"api.websocket_only","detail":"subscriptions need WebSocket"})");
-    const auto known = std::ranges::find(topics(), *topic, &NamedTopic::name);
+    const auto known = std::ranges::find(topics(), topic, &NamedTopic::name);
     if (known == topics().end())
         return rpc_fail(
             rpc_code::invalid_params,
-            fmt::format("no \"{}\" subscription in eth namespace", topic->substr(0, 32)));
+            fmt::format("no \"{}\" subscription in eth namespace", topic.substr(0, 32)));
     SubscriptionSpec subject{.topic = known->topic, .logs = {}, .transactions = {}};
     if (known->topic == Topic::logs) {
-        auto wanted = call.params().log_filter(1);
-        if (!wanted) return std::unexpected(wanted.error());
-        if (wanted->to && wanted->to->kind == BlockRef::Kind::finalized &&
+        auto wanted = TRY(call.params().log_filter(1));
+        if (wanted.to && wanted.to->kind == BlockRef::Kind::finalized &&
             service.backend().genesis().traits().may_roll_back)
             return bad_param(
                 1, "toBlock: a subscription does not wait for finality; use eth_newFilter");
-        subject.logs = std::move(*wanted);
+        subject.logs = std::move(wanted);
     }
-    if (known->topic == Topic::pending_transactions)
-        if (auto may = refuse_whole_transactions(call, 1); !may)
-            return std::unexpected(may.error());
-    if (known->topic == Topic::receipts) {
-        auto wanted = call.params().transaction_hashes(1);
-        if (!wanted) return std::unexpected(wanted.error());
-        subject.transactions = std::move(*wanted);
-    }
+    if (known->topic == Topic::pending_transactions) TRY(refuse_whole_transactions(call, 1));
+    if (known->topic == Topic::receipts)
+        subject.transactions = TRY(call.params().transaction_hashes(1));
     RpcResult id = service.hub().subscribe(std::move(subject), call.caller().subscriber);
     if (known->topic == Topic::syncing) service.look_at_sync_state();
     return id;
 }
 
 RpcResult unsubscribe(Service& service, const Call& call) {
-    const auto id = call.params().text(0);
-    if (!id) return std::unexpected(id.error());
+    const auto id = TRY(call.params().text(0));
     const auto& subscriber = call.caller().subscriber;
-    if (subscriber == nullptr || !service.hub().unsubscribe(std::string(*id), *subscriber))
+    if (subscriber == nullptr || !service.hub().unsubscribe(std::string(id), *subscriber))
         return rpc_fail(rpc_code::server_error, "subscription not found");
     return "true";
 }
 
 RpcResult new_filter(Service& service, const Call& call) {
-    auto filter = call.params().log_filter(0);
-    if (!filter) return std::unexpected(filter.error());
-    return add_filter(service, call, Topic::logs, std::move(*filter));
+    auto filter = TRY(call.params().log_filter(0));
+    return add_filter(service, call, Topic::logs, std::move(filter));
 }
 
 RpcResult new_block_filter(Service& service, const Call& call) {
@@ -108,14 +98,13 @@ RpcResult new_block_filter(Service& service, const Call& call) {
 }
 
 RpcResult new_pending_filter(Service& service, const Call& call) {
-    if (auto may = refuse_whole_transactions(call, 0); !may) return std::unexpected(may.error());
+    TRY(refuse_whole_transactions(call, 0));
     return add_filter(service, call, Topic::pending_transactions, {});
 }
 
 RpcResult uninstall_filter(Service& service, const Call& call) {
-    const auto id = call.params().text(0);
-    if (!id) return std::unexpected(id.error());
-    return service.hub().remove_filter(*id) ? "true" : "false";
+    const auto id = TRY(call.params().text(0));
+    return service.hub().remove_filter(id) ? "true" : "false";
 }
 
 namespace {

@@ -38,16 +38,15 @@ RpcResult parts(Service& service, const Call&, const ledger::LedgerView& reader)
 }
 
 RpcResult home(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto address = call.params().address(0);
-    if (!address) return std::unexpected(address.error());
+    const auto address = TRY(call.params().address(0));
     const Hash32 here = service.backend().genesis_hash();
-    const chain::Account account = reader.account_at_head(*address);
+    const chain::Account account = reader.account_at_head(address);
     const ledger::ReadSlot slots = ledger::links_slots(reader);
     const chain::Genesis& genesis = service.backend().genesis();
     const chain::RuleSet rules = ledger::rules_after(reader.head(), reader, genesis);
-    const ledger::Home home = ledger::home_of(slots, here, rules, *address, account);
+    const ledger::Home home = ledger::home_of(slots, here, rules, address, account);
     const bool is_here = home.ledger.is_zero() || home.ledger == here;
-    const Hash32 belongs = ledger::belongs_to(slots, *address);
+    const Hash32 belongs = ledger::belongs_to(slots, address);
     JsonOut out;
     out.object();
     out.key("ledger").data(here);
@@ -56,16 +55,15 @@ RpcResult home(Service& service, const Call& call, const ledger::LedgerView& rea
     out.key("isHere").boolean(is_here);
     out.key("isChosen").boolean(home.is_chosen);
     out.key("balance").quantity(account.balance);
-    out.key("nonce").quantity(ledger::next_nonce(reader, *address, genesis.parameters));
+    out.key("nonce").quantity(ledger::next_nonce(reader, address, genesis.parameters));
     out.key("hasSent").boolean(account.nonce != 0);
     return out.end_object().take();
 }
 
 RpcResult misplaced_accounts(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto from = call.params().quantity_or(0, 0);
-    if (!from) return std::unexpected(from.error());
+    const auto from = TRY(call.params().quantity_or(0, 0));
     const ledger::MisplacedPage page = ledger::find_misplaced(
-        reader, Height(*from), [&] { return service.backend().whole_genesis(); });
+        reader, Height(from), [&] { return service.backend().whole_genesis(); });
     JsonOut out;
     out.object();
     out.key("next").quantity(page.next);

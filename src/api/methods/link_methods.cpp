@@ -79,17 +79,15 @@ void put_debts(JsonOut& out, const std::vector<links::Difference>& all, const Ha
 // With proof of work, the proof is for a block that the other ledger regards as final, so the
 // client names that block. Later changes may still be rolled back.
 RpcResult bundle(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto name = call.params().hash(0);
-    if (!name) return std::unexpected(name.error());
+    const auto name = TRY(call.params().hash(0));
     std::optional<Height> height;
     if (reader.is_final_by_work()) {
         const Height final = reader.final();
         const auto requested =
-            call.params().quantity_or(1, final == Height{} ? 0 : final.previous().value);
-        if (!requested) return std::unexpected(requested.error());
-        height = Height(*requested);
+            TRY(call.params().quantity_or(1, final == Height{} ? 0 : final.previous().value));
+        height = Height(requested);
     }
-    const auto report = links::report_on(reader, *name, height);
+    const auto report = links::report_on(reader, name, height);
     if (!report) return rpc_fail(report.error());
     JsonOut out;
     out.object();
@@ -104,13 +102,11 @@ RpcResult bundle(Service& service, const Call& call, const ledger::LedgerView& r
 }
 
 RpcResult open_bundles(Service&, const Call& call, const ledger::LedgerView& reader) {
-    const auto from = call.params().quantity_or(0, 0);
-    if (!from) return std::unexpected(from.error());
-    const auto is_brief = call.params().boolean(1, false);
-    if (!is_brief) return std::unexpected(is_brief.error());
-    const auto open = *is_brief ? ledger::open_bundles(reader, *from, names_shown_max,
-                                                       ledger::BundleDetail::names)
-                                : ledger::open_bundles(reader, *from, bundles_shown_max);
+    const auto from = TRY(call.params().quantity_or(0, 0));
+    const auto is_brief = TRY(call.params().boolean(1, false));
+    const auto open =
+        is_brief ? ledger::open_bundles(reader, from, names_shown_max, ledger::BundleDetail::names)
+                 : ledger::open_bundles(reader, from, bundles_shown_max);
     JsonOut out;
     out.array();
     for (const ledger::OpenBundle& one : open) {
@@ -148,9 +144,8 @@ RpcResult linked_ledgers(Service& service, const Call&, const ledger::LedgerView
 }
 
 RpcResult member_steps(Service&, const Call& call, const ledger::LedgerView& reader) {
-    const auto after = call.params().quantity(0);
-    if (!after) return std::unexpected(after.error());
-    const auto steps = ledger::member_steps(reader, Height(*after));
+    const auto after = TRY(call.params().quantity(0));
+    const auto steps = ledger::member_steps(reader, Height(after));
     if (!steps) return rpc_fail(steps.error());
     JsonOut out;
     out.array();
@@ -172,12 +167,10 @@ RpcResult encoded_genesis(Service& service, const Call&) {
 }
 
 RpcResult confirming_work(Service&, const Call& call, const ledger::LedgerView& reader) {
-    const auto height = call.params().quantity(0);
-    if (!height) return std::unexpected(height.error());
-    const auto headers = call.params().quantity_or(1, pow::run_headers_max);
-    if (!headers) return std::unexpected(headers.error());
-    const auto found = ledger::confirming_work(reader, Height(*height),
-                                               std::min<uint64_t>(*headers, pow::run_headers_max));
+    const auto height = TRY(call.params().quantity(0));
+    const auto headers = TRY(call.params().quantity_or(1, pow::run_headers_max));
+    const auto found = ledger::confirming_work(reader, Height(height),
+                                               std::min<uint64_t>(headers, pow::run_headers_max));
     if (!found) return rpc_fail(found.error());
     JsonOut out;
     out.object();

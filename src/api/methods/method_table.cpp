@@ -19,7 +19,7 @@ constexpr Trust operators = Trust::operators;
 /// client, which would go unnoticed.
 template <ReadMethod run>
 RpcResult by_hash(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    if (const auto hash = call.params().hash(0); !hash) return std::unexpected(hash.error());
+    TRY(call.params().hash(0));
     return run(service, call, reader);
 }
 

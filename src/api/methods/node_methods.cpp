@@ -246,9 +246,8 @@ RpcResult client_version(Service& service, const Call&) {
 
 RpcResult sha3(Service&, const Call& call) {
     constexpr size_t input_bytes_max = 1 << 20;
-    const auto data = call.params().data(0, input_bytes_max);
-    if (!data) return std::unexpected(data.error());
-    return json_data(crypto::keccak256(*data).view());
+    const auto data = TRY(call.params().data(0, input_bytes_max));
+    return json_data(crypto::keccak256(data).view());
 }
 
 RpcResult net_version(Service& service, const Call&) {
@@ -329,9 +328,8 @@ RpcResult peers(Service& service, const Call&) {
 
 // Null: the block is unknown, or has no certificate yet.
 RpcResult certificate(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto block = call.params().block(0);
-    if (!block) return std::unexpected(block.error());
-    const auto height = block->resolve(reader);
+    const auto block = TRY(call.params().block(0));
+    const auto height = block.resolve(reader);
     if (!height) return "null";
     const auto found = reader.certificate(*height);
     if (!found) return "null";
@@ -352,9 +350,8 @@ RpcResult certificate(Service& service, const Call& call, const ledger::LedgerVi
 }
 
 RpcResult members(Service&, const Call& call, const ledger::LedgerView& reader) {
-    const auto height = state_height(call, 0, reader);
-    if (!height) return std::unexpected(height.error());
-    const auto set = reader.members(*height);
+    const auto height = TRY(state_height(call, 0, reader));
+    const auto set = reader.members(height);
     if (!set) return rpc_fail(rpc_code::server_error, "header not found");
     JsonOut out;
     write_members(out, *set, reader);

@@ -19,12 +19,10 @@ using CalledList = std::vector<CallTracer::CallFrame>;
 std::expected<CalledList, RpcError> calls_within(Service& service, const Call& call,
                                                  const ledger::LedgerView& reader,
                                                  CallTracerOptions options = {}) {
-    const auto hash = call.params().hash(0);
-    if (!hash) return std::unexpected(hash.error());
-    const auto before = replay_up_to(service, reader, *hash);
-    if (!before) return std::unexpected(before.error());
+    const auto hash = TRY(call.params().hash(0));
+    const auto before = TRY(replay_up_to(service, reader, hash));
     CallTracer tracer(options);
-    before->replay->next(&tracer);
+    before.replay->next(&tracer);
     if (tracer.is_full()) return trace_too_large();
     return tracer.finish();
 }
@@ -45,9 +43,8 @@ std::optional<uint64_t> operation_of(const CallTracer::CallFrame& call) {
 /// Null: no such block, which is not an error.
 std::expected<BlockPtr, RpcError> block_to_show(Service& service, const Call& call,
                                                 const ledger::LedgerView& reader) {
-    const auto named = call.params().block(0);
-    if (!named) return std::unexpected(named.error());
-    const auto height = named->resolve(reader);
+    const auto named = TRY(call.params().block(0));
+    const auto height = named.resolve(reader);
     return height ? service.blocks().load(reader, *height) : nullptr;
 }
 
@@ -79,32 +76,28 @@ RpcResult otterscan_api_level(Service&, const Call&) {
 
 // Without a response to this, an explorer regards the node as unsupported.
 RpcResult header_by_number(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto found = block_to_show(service, call, reader);
-    if (!found) return std::unexpected(found.error());
-    if (*found == nullptr) return "null";
-    const chain::Block& block = (*found)->block;
+    const auto found = TRY(block_to_show(service, call, reader));
+    if (found == nullptr) return "null";
+    const chain::Block& block = found->block;
     JsonOut out;
     write_header_fields(out.object(), block.header, block.hash);
     return out.end_object().take();
 }
 
 RpcResult has_code(Service&, const Call& call, const ledger::LedgerView& reader) {
-    const auto address = call.params().address(0);
-    if (!address) return std::unexpected(address.error());
-    const auto height = state_height(call, 1, reader);
-    if (!height) return std::unexpected(height.error());
-    const auto account = reader.account(*address, *height);
+    const auto address = TRY(call.params().address(0));
+    const auto height = TRY(state_height(call, 1, reader));
+    const auto account = reader.account(address, height);
     if (!account) return rpc_fail(account.error());
     return account->code_hash == chain::new_account().code_hash ? "false" : "true";
 }
 
 RpcResult internal_operations(Service& service, const Call& call,
                               const ledger::LedgerView& reader) {
-    const auto calls = calls_within(service, call, reader);
-    if (!calls) return std::unexpected(calls.error());
+    const auto calls = TRY(calls_within(service, call, reader));
     JsonOut out;
     out.array();
-    for (const CallTracer::CallFrame& one : *calls) {
+    for (const CallTracer::CallFrame& one : calls) {
         const auto operation = operation_of(one);
         // Reverted operations are left out.
         if (one.depth == 0 || one.is_undone || !operation) continue;
@@ -117,18 +110,16 @@ RpcResult internal_operations(Service& service, const Call& call,
 
 // The data of a revert. Other failures have no reason in the output.
 RpcResult transaction_error(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto calls = calls_within(service, call, reader, {.only_top_call = true});
-    if (!calls) return std::unexpected(calls.error());
-    const bool reverted = !calls->empty() && calls->front().exit == evm::Exit::revert;
-    return json_data(reverted ? ByteView(calls->front().output) : ByteView());
+    const auto calls = TRY(calls_within(service, call, reader, {.only_top_call = true}));
+    const bool reverted = !calls.empty() && calls.front().exit == evm::Exit::revert;
+    return json_data(reverted ? ByteView(calls.front().output) : ByteView());
 }
 
 RpcResult trace_calls(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto calls = calls_within(service, call, reader);
-    if (!calls) return std::unexpected(calls.error());
+    const auto calls = TRY(calls_within(service, call, reader));
     JsonOut out;
     out.array();
-    for (const CallTracer::CallFrame& one : *calls) {
+    for (const CallTracer::CallFrame& one : calls) {
         if (runs_natively(one)) continue;
         out.object().key("type").text(one.type).key("depth").number(uint64_t{one.depth});
         out.key("from").data(one.from).key("to").data(one.to.value_or(Address{})).key("value");
@@ -142,10 +133,9 @@ RpcResult trace_calls(Service& service, const Call& call, const ledger::LedgerVi
 }
 
 RpcResult block_details(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto found = block_to_show(service, call, reader);
-    if (!found) return std::unexpected(found.error());
-    if (*found == nullptr) return "null";
-    const chain::Block& block = (*found)->block;
+    const auto found = TRY(block_to_show(service, call, reader));
+    if (found == nullptr) return "null";
+    const chain::Block& block = found->block;
     JsonOut out;
     out.object().key("block").object();
     write_block_fields(out, block, Transactions::none, Logs::left_out);
@@ -154,27 +144,24 @@ RpcResult block_details(Service& service, const Call& call, const ledger::Ledger
     const U256 reward =
         block.header.number.value > 0 ? reward_of(service.backend().genesis()) : U256{};
     out.key("blockReward").quantity(reward).key("uncleReward").quantity(uint64_t{0});
-    out.key("issuance").quantity(reward).end_object().key("totalFees").quantity(fees_of(**found));
+    out.key("issuance").quantity(reward).end_object().key("totalFees").quantity(fees_of(*found));
     return out.end_object().take();
 }
 
 // Pages start with the newest transactions, so the last page has the first ones.
 RpcResult block_page(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto page = call.params().quantity(1);
-    if (!page) return std::unexpected(page.error());
-    const auto size = call.params().quantity(2);
-    if (!size) return std::unexpected(size.error());
-    if (*size > page_transactions_max)
+    const auto page = TRY(call.params().quantity(1));
+    const auto size = TRY(call.params().quantity(2));
+    if (size > page_transactions_max)
         return bad_param(2, fmt::format("more than {} transactions", page_transactions_max));
-    const auto found = block_to_show(service, call, reader);
-    if (!found) return std::unexpected(found.error());
-    if (*found == nullptr) return "null";
-    const ledger::Executed& executed = **found;
+    const auto found = TRY(block_to_show(service, call, reader));
+    if (found == nullptr) return "null";
+    const ledger::Executed& executed = *found;
     const chain::Block& block = executed.block;
     const uint64_t count = block.transactions.size();
-    const uint64_t after = *page > count ? count : std::min(count, *page * *size);
+    const uint64_t after = page > count ? count : std::min(count, page * size);
     const uint64_t end = count - after;
-    const uint64_t begin = end - std::min(end, *size);
+    const uint64_t begin = end - std::min(end, size);
     JsonOut out;
     out.object().key("fullblock").object();
     write_block_fields(out, block, Transactions::none, Logs::left_out);

@@ -80,15 +80,12 @@ struct SearchQuery {
 };
 
 std::expected<SearchQuery, RpcError> read_search(const Call& call) {
-    const auto who = call.params().address(0);
-    if (!who) return std::unexpected(who.error());
-    const auto block = call.params().quantity(1);
-    if (!block) return std::unexpected(block.error());
-    const auto size = call.params().quantity(2);
-    if (!size) return std::unexpected(size.error());
-    if (*size == 0 || *size > found_max)
+    const auto who = TRY(call.params().address(0));
+    const auto block = TRY(call.params().quantity(1));
+    const auto size = TRY(call.params().quantity(2));
+    if (size == 0 || size > found_max)
         return bad_param(2, fmt::format("a page has 1 to {} transactions", found_max));
-    return SearchQuery{*who, *block, *size};
+    return SearchQuery{who, block, size};
 }
 
 RpcResult found_page(const std::vector<IncludedTransaction>& found, bool is_first, bool is_last) {
@@ -146,25 +143,23 @@ RpcResult creator_within(Service& service, const ledger::LedgerView& reader, Hei
 // Null: no transaction has this sender and nonce.
 std::expected<std::optional<IncludedTransaction>, RpcError> find_by_nonce(
     Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto sender = call.params().address(0);
-    if (!sender) return std::unexpected(sender.error());
-    const auto nonce = call.params().quantity(1);
-    if (!nonce) return std::unexpected(nonce.error());
+    const auto sender = TRY(call.params().address(0));
+    const auto nonce = TRY(call.params().quantity(1));
     const auto has_used = [&](Height height) {
-        const auto account = reader.account(*sender, height);
-        return account && account->nonce > *nonce;
+        const auto account = reader.account(sender, height);
+        return account && account->nonce > nonce;
     };
     if (!has_used(reader.head())) return std::nullopt;
     const Height oldest = reader.oldest_state();
     Height height = has_used(oldest) ? oldest : first_where(oldest, reader.head(), has_used);
-    BlockSearch search(service, reader, *sender);
+    BlockSearch search(service, reader, sender);
     for (; height.value > 0 && search.may_look_at(height);
          height = search.down_from(height.previous())) {
         const BlockPtr block = search.look_at(height);
         if (block == nullptr) continue;
         const auto& transactions = block->block.transactions;
         for (size_t i = 0; i < transactions.size(); ++i)
-            if (transactions[i]->sender == *sender && transactions[i]->transaction.nonce == *nonce)
+            if (transactions[i]->sender == sender && transactions[i]->transaction.nonce == nonce)
                 return IncludedTransaction{block, i};
     }
     // Some accounts start with a nonce that no transaction has used.
@@ -175,16 +170,15 @@ std::expected<std::optional<IncludedTransaction>, RpcError> find_by_nonce(
 }  // namespace
 
 RpcResult search_before(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto requested = read_search(call);
-    if (!requested) return std::unexpected(requested.error());
+    const auto requested = TRY(read_search(call));
     const Height head = reader.head();
-    const bool is_first = requested->block == 0 || requested->block > head.value;
-    BlockSearch search(service, reader, requested->who);
-    Height height = search.down_from(is_first ? head : Height(requested->block - 1));
+    const bool is_first = requested.block == 0 || requested.block > head.value;
+    BlockSearch search(service, reader, requested.who);
+    Height height = search.down_from(is_first ? head : Height(requested.block - 1));
     std::vector<IncludedTransaction> found;
     // Genesis has no transactions.
-    while (height.value > 0 && found.size() < requested->size && search.may_look_at(height)) {
-        add_found(search.look_at(height), requested->who, found);
+    while (height.value > 0 && found.size() < requested.size && search.may_look_at(height)) {
+        add_found(search.look_at(height), requested.who, found);
         height = search.down_from(height.previous());
     }
     if (found.empty() && height.value > 0) return not_found_so_far(height);
@@ -192,61 +186,57 @@ RpcResult search_before(Service& service, const Call& call, const ledger::Ledger
 }
 
 RpcResult search_after(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto requested = read_search(call);
-    if (!requested) return std::unexpected(requested.error());
+    const auto requested = TRY(read_search(call));
     const Height head = reader.head();
-    BlockSearch search(service, reader, requested->who);
+    BlockSearch search(service, reader, requested.who);
     Height height = search.up_from(
-        std::max(Height(std::min(requested->block, head.value) + 1), search.lowest()));
+        std::max(Height(std::min(requested.block, head.value) + 1), search.lowest()));
     std::vector<IncludedTransaction> found;
-    while (height <= head && found.size() < requested->size && search.may_look_at(height)) {
+    while (height <= head && found.size() < requested.size && search.may_look_at(height)) {
         std::vector<IncludedTransaction> here;
-        add_found(search.look_at(height), requested->who, here);
+        add_found(search.look_at(height), requested.who, here);
         found.insert(found.begin(), here.begin(), here.end());
         height = search.up_from(height.next());
     }
     if (found.empty() && height <= head) return not_found_so_far(height);
-    const bool is_last = requested->block == 0 && search.lowest().value <= 1;
+    const bool is_last = requested.block == 0 && search.lowest().value <= 1;
     return found_page(found, height > head, is_last);
 }
 
 RpcResult transaction_by_nonce(Service& service, const Call& call,
                                const ledger::LedgerView& reader) {
-    const auto found = find_by_nonce(service, call, reader);
-    if (!found) return std::unexpected(found.error());
-    if (!*found) return "null";
-    return json_data((*found)->block->block.transactions[(*found)->index]->hash.view());
+    const auto found = TRY(find_by_nonce(service, call, reader));
+    if (!found) return "null";
+    return json_data(found->block->block.transactions[found->index]->hash.view());
 }
 
 RpcResult whole_transaction_by_nonce(Service& service, const Call& call,
                                      const ledger::LedgerView& reader) {
-    const auto found = find_by_nonce(service, call, reader);
-    if (!found) return std::unexpected(found.error());
-    return *found ? transaction_json(**found) : "null";
+    const auto found = TRY(find_by_nonce(service, call, reader));
+    return found ? transaction_json(*found) : "null";
 }
 
 RpcResult contract_creator(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto contract = call.params().address(0);
-    if (!contract) return std::unexpected(contract.error());
+    const auto contract = TRY(call.params().address(0));
     const auto is_there = [&](Height height) {
-        const auto account = reader.account(*contract, height);
+        const auto account = reader.account(contract, height);
         return account && account->code_hash != chain::new_account().code_hash;
     };
     if (!is_there(reader.head())) return "null";
     const Height oldest = reader.oldest_state();
     if (!is_there(oldest))
         return creator_within(service, reader, first_where(oldest, reader.head(), is_there),
-                              *contract);
+                              contract);
     // If another contract created it then, only a trace would show it, but that state is gone.
     Height height = oldest;
-    BlockSearch search(service, reader, *contract);
+    BlockSearch search(service, reader, contract);
     for (; height.value > 0 && search.may_look_at(height);
          height = search.down_from(height.previous())) {
         const BlockPtr block = search.look_at(height);
         if (block == nullptr) continue;
         for (const auto& made : block->block.transactions)
             if (!made->transaction.to &&
-                chain::contract_address(made->sender, made->transaction.nonce) == *contract)
+                chain::contract_address(made->sender, made->transaction.nonce) == contract)
                 return hash_and_creator(made->hash, made->sender);
     }
     if (oldest.value == 0) return "null";  // it was there before any transaction

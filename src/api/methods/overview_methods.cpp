@@ -122,19 +122,17 @@ RpcResult method::history(Service& service, const Call& call,
                           const ledger::LedgerView& /*reader*/) {
     constexpr uint64_t hour_ms = 3'600'000, step_max_ms = 24 * hour_ms;
     const auto now = std::chrono::system_clock::now().time_since_epoch();
-    const auto from = call.params().quantity_or(0, static_cast<uint64_t>(now / 1ms) - hour_ms);
-    if (!from) return std::unexpected(from.error());
-    const auto step = call.params().quantity_or(1, console::sample_ms);
-    if (!step) return std::unexpected(step.error());
-    if (*step == 0 || *step % console::sample_ms != 0 || *step > step_max_ms)
+    const auto from = TRY(call.params().quantity_or(0, static_cast<uint64_t>(now / 1ms) - hour_ms));
+    const auto step = TRY(call.params().quantity_or(1, console::sample_ms));
+    if (step == 0 || step % console::sample_ms != 0 || step > step_max_ms)
         return bad_param(1, "the step is a multiple of 10000 milliseconds, and at most a day");
     const console::TimeBuckets steps{
-        .from_ms = *from - *from % *step, .step_ms = *step, .count = history_steps_max};
-    if (steps.from_ms > UINT64_MAX - history_steps_max * *step)
+        .from_ms = from - from % step, .step_ms = step, .count = history_steps_max};
+    if (steps.from_ms > UINT64_MAX - history_steps_max * step)
         return bad_param(0, "a time in milliseconds since 1970");
     JsonOut out;
-    out.object().key("fromMs").number(steps.from_ms).key("stepMs").number(*step);
-    out.key("toMs").number(steps.from_ms + history_steps_max * *step).key("samples").array();
+    out.object().key("fromMs").number(steps.from_ms).key("stepMs").number(step);
+    out.key("toMs").number(steps.from_ms + history_steps_max * step).key("samples").array();
     if (const auto& telemetry = service.config().telemetry)
         for (const console::Sample& sample : telemetry->history(steps))
             if (sample.ran_ms != 0) write_sample(out, sample);
@@ -142,13 +140,12 @@ RpcResult method::history(Service& service, const Call& call,
 }
 
 RpcResult method::events(Service& service, const Call& call, const ledger::LedgerView& /*reader*/) {
-    const auto after = call.params().quantity_or(0, 0);
-    if (!after) return std::unexpected(after.error());
+    const auto after = TRY(call.params().quantity_or(0, 0));
     const auto& telemetry = service.config().telemetry;
     JsonOut out;
     out.object().key("events").array();
     for (const console::Event& event :
-         telemetry ? telemetry->events_after(*after) : std::vector<console::Event>{}) {
+         telemetry ? telemetry->events_after(after) : std::vector<console::Event>{}) {
         const console::EventTypeName& name = name_of(event.what);
         out.object().key("number").number(event.number).key("timeMs").number(event.time_ms);
         out.key("code").text(name.code).key("args").object();

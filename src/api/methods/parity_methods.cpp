@@ -38,16 +38,14 @@ constexpr std::string_view no_trace = "null";
 std::expected<bool, RpcError> visit_transaction(
     Service& service, const Call& call, const ledger::LedgerView& reader,
     const std::function<void(const FlatCall&, const TracedTransaction&)>& visit) {
-    const auto hash = call.params().hash(0);
-    if (!hash) return std::unexpected(hash.error());
-    if (!reader.place_of(*hash)) return false;
-    const auto before = replay_up_to(service, reader, *hash);
-    if (!before) return std::unexpected(before.error());
+    const auto hash = TRY(call.params().hash(0));
+    if (!reader.place_of(hash)) return false;
+    const auto before = TRY(replay_up_to(service, reader, hash));
     CallTracer tracer({});
-    before->replay->next(&tracer);
+    before.replay->next(&tracer);
     if (tracer.is_full()) return trace_too_large();
     const TracedTransaction where{
-        .logs = {}, .block = &before->replay->block(), .index = before->index};
+        .logs = {}, .block = &before.replay->block(), .index = before.index};
     visit_flat_calls(tracer.finish(), {}, [&](const FlatCall& flat) {
         visit(flat, where);
         return true;
@@ -215,9 +213,8 @@ RpcResult parity_trace_at(Service& service, const Call& call, const ledger::Ledg
 }
 
 RpcResult parity_block(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto named = call.params().block(0);
-    if (!named) return std::unexpected(named.error());
-    const auto height = named->resolve(reader);
+    const auto named = TRY(call.params().block(0));
+    const auto height = named.resolve(reader);
     if (!height) return std::string(no_trace);
     if (height->value == 0) return "[]";
     const auto replay = ledger::Replay::begin(reader, service.backend().genesis(), *height);
@@ -233,14 +230,11 @@ RpcResult parity_block(Service& service, const Call& call, const ledger::LedgerV
 
 RpcResult parity_replay_transaction(Service& service, const Call& call,
                                     const ledger::LedgerView& reader) {
-    const auto hash = call.params().hash(0);
-    if (!hash) return std::unexpected(hash.error());
-    const auto wanted = wanted_in(call, 1);
-    if (!wanted) return std::unexpected(wanted.error());
-    const auto before = replay_up_to(service, reader, *hash);
-    if (!before) return std::unexpected(before.error());
-    Look look(*wanted);
-    before->replay->next(look.tracer(), look.at_changes());
+    const auto hash = TRY(call.params().hash(0));
+    const auto wanted = TRY(wanted_in(call, 1));
+    const auto before = TRY(replay_up_to(service, reader, hash));
+    Look look(wanted);
+    before.replay->next(look.tracer(), look.at_changes());
     JsonOut out;
     if (!look.write(out, nullptr)) return trace_too_large();
     return out.take();
@@ -248,17 +242,15 @@ RpcResult parity_replay_transaction(Service& service, const Call& call,
 
 RpcResult parity_replay_block(Service& service, const Call& call,
                               const ledger::LedgerView& reader) {
-    const auto height = state_height(call, 0, reader);
-    if (!height) return std::unexpected(height.error());
-    const auto wanted = wanted_in(call, 1);
-    if (!wanted) return std::unexpected(wanted.error());
-    if (height->value == 0) return "[]";
-    const auto replay = ledger::Replay::begin(reader, service.backend().genesis(), *height);
+    const auto height = TRY(state_height(call, 0, reader));
+    const auto wanted = TRY(wanted_in(call, 1));
+    if (height.value == 0) return "[]";
+    const auto replay = ledger::Replay::begin(reader, service.backend().genesis(), height);
     if (!replay) return rpc_fail(replay.error());
     JsonOut out;
     out.array();
     for (const auto& transaction : (*replay)->block().transactions) {
-        Look look(*wanted);
+        Look look(wanted);
         (*replay)->next(look.tracer(), look.at_changes());
         if (!look.write(out, &transaction->hash)) return trace_too_large();
     }
@@ -266,15 +258,11 @@ RpcResult parity_replay_block(Service& service, const Call& call,
 }
 
 RpcResult parity_call(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    auto request = read_call_request(service, call.params(), reader);
-    if (!request) return std::unexpected(request.error());
-    const auto wanted = wanted_in(call, 1);
-    if (!wanted) return std::unexpected(wanted.error());
-    const auto height = state_height(call, 2, reader);
-    if (!height) return std::unexpected(height.error());
+    auto request = TRY(read_call_request(service, call.params(), reader));
+    const auto wanted = TRY(wanted_in(call, 1));
+    const auto height = TRY(state_height(call, 2, reader));
     JsonOut out;
-    const auto done = CallsInARow(service, reader, *height).next(std::move(*request), *wanted, out);
-    if (!done) return std::unexpected(done.error());
+    TRY(CallsInARow(service, reader, height).next(std::move(request), wanted, out));
     return out.take();
 }
 
@@ -282,9 +270,8 @@ RpcResult parity_call_many(Service& service, const Call& call, const ledger::Led
     const json::value* requested = call.params().at(0);
     if (requested == nullptr || !requested->is_array())
         return bad_param(0, "expected an array of calls, each with its trace types");
-    const auto height = state_height(call, 1, reader);
-    if (!height) return std::unexpected(height.error());
-    CallsInARow calls(service, reader, *height);
+    const auto height = TRY(state_height(call, 1, reader));
+    CallsInARow calls(service, reader, height);
     JsonOut out;
     out.array();
     for (const json::value& item : requested->get_array()) {
@@ -298,8 +285,7 @@ RpcResult parity_call_many(Service& service, const Call& call, const ledger::Led
         if (auto refused = refuse_blobs(request, reader)) return std::unexpected(*refused);
         if (problem.empty()) problem = read_wanted(&(*pair)[1], wanted);
         if (!problem.empty()) return bad_param(0, problem);
-        const auto done = calls.next(std::move(request), wanted, out);
-        if (!done) return std::unexpected(done.error());
+        TRY(calls.next(std::move(request), wanted, out));
         if (call.is_over()) return rpc_fail(Error{node::errc::read_timeout, {}});
     }
     return out.end_array().take();

@@ -21,41 +21,32 @@ RpcResult evidence_json(const Result<ledger::Evidence>& evidence) {
 std::expected<std::optional<Height>, RpcError> block_or_newest(const Call& call, size_t index,
                                                                const ledger::LedgerView& reader) {
     if (call.params().absent(index)) return std::nullopt;
-    const auto height = state_height(call, index, reader);
-    if (!height) return std::unexpected(height.error());
-    return *height;
+    return TRY(state_height(call, index, reader));
 }
 
 }  // namespace
 
 RpcResult account_proof(Service&, const Call& call, const ledger::LedgerView& reader) {
-    const auto address = call.params().address(0);
-    if (!address) return std::unexpected(address.error());
-    const auto height = block_or_newest(call, 1, reader);
-    if (!height) return std::unexpected(height.error());
-    return evidence_json(ledger::prove_account(reader, *address, *height));
+    const auto address = TRY(call.params().address(0));
+    const auto height = TRY(block_or_newest(call, 1, reader));
+    return evidence_json(ledger::prove_account(reader, address, height));
 }
 
 RpcResult slot_proof(Service&, const Call& call, const ledger::LedgerView& reader) {
-    const auto address = call.params().address(0);
-    if (!address) return std::unexpected(address.error());
-    const auto slot = call.params().slot_key(1);
-    if (!slot) return std::unexpected(slot.error());
-    const auto height = block_or_newest(call, 2, reader);
-    if (!height) return std::unexpected(height.error());
-    return evidence_json(ledger::prove_slot(reader, *address, *slot, *height));
+    const auto address = TRY(call.params().address(0));
+    const auto slot = TRY(call.params().slot_key(1));
+    const auto height = TRY(block_or_newest(call, 2, reader));
+    return evidence_json(ledger::prove_slot(reader, address, slot, height));
 }
 
 RpcResult receipt_proof(Service&, const Call& call, const ledger::LedgerView& reader) {
-    const auto hash = call.params().hash(0);
-    if (!hash) return std::unexpected(hash.error());
-    return evidence_json(ledger::prove_receipt(reader, *hash));
+    const auto hash = TRY(call.params().hash(0));
+    return evidence_json(ledger::prove_receipt(reader, hash));
 }
 
 RpcResult member_history(Service&, const Call& call, const ledger::LedgerView& reader) {
-    const auto upto = state_height(call, 0, reader);
-    if (!upto) return std::unexpected(upto.error());
-    const auto changes = ledger::member_changes(reader, *upto);
+    const auto upto = TRY(state_height(call, 0, reader));
+    const auto changes = ledger::member_changes(reader, upto);
     if (!changes) return rpc_fail(changes.error());
     JsonOut out;
     out.array();

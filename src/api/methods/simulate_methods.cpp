@@ -120,12 +120,8 @@ std::expected<ledger::BlockToSimulate, RpcError> read_simulated_block(const json
         !problem.empty())
         return bad_param(0, "blockStateCalls: " + problem);
     ledger::BlockToSimulate result;
-    const auto block = read_block_override(0, field(object, "blockOverrides"));
-    if (!block) return std::unexpected(block.error());
-    result.block = *block;
-    auto accounts = read_overrides(0, field(object, "stateOverrides"));
-    if (!accounts) return std::unexpected(accounts.error());
-    result.accounts = std::move(*accounts);
+    result.block = TRY(read_block_override(0, field(object, "blockOverrides")));
+    result.accounts = TRY(read_overrides(0, field(object, "stateOverrides")));
     const json::value* calls = field(object, "calls");
     if (calls == nullptr) return result;
     if (!calls->is_array()) return bad_param(0, "calls: expected an array");
@@ -168,12 +164,11 @@ std::expected<SimulationRequest, RpcError> read_simulation_of_blocks(const Call&
         return refuse_simulation({ledger::errc::too_many_simulated, "too many blocks"});
     size_t calls = 0;
     for (const json::value& one : blocks->get_array()) {
-        auto block = read_simulated_block(one, chain);
-        if (!block) return std::unexpected(block.error());
-        calls += block->transactions.size();
+        auto block = TRY(read_simulated_block(one, chain));
+        calls += block.transactions.size();
         if (calls > calls_max)
             return rpc_fail(too_much, fmt::format("too many calls: {} > {}", calls, calls_max));
-        requested.blocks.push_back(std::move(*block));
+        requested.blocks.push_back(std::move(block));
     }
     return requested;
 }
@@ -202,19 +197,17 @@ void write_result(JsonOut& out, const ledger::SimulatedBlock& simulated, size_t 
 
 RpcResult simulate_blocks(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const chain::Genesis& genesis = service.backend().genesis();
-    auto requested = read_simulation_of_blocks(
-        call, {.id = genesis.chain_id, .has_blobs = ledger::forks_in(reader.view()).has_value()});
-    if (!requested) return std::unexpected(requested.error());
-    const auto height = state_height(call, 1, reader);
-    if (!height) return std::unexpected(height.error());
-    const auto blocks = ledger::simulate_blocks(reader, genesis, *height,
-                                                std::move(requested->blocks), requested->rules);
+    auto requested = TRY(read_simulation_of_blocks(
+        call, {.id = genesis.chain_id, .has_blobs = ledger::forks_in(reader.view()).has_value()}));
+    const auto height = TRY(state_height(call, 1, reader));
+    const auto blocks = ledger::simulate_blocks(reader, genesis, height,
+                                                std::move(requested.blocks), requested.rules);
     if (!blocks) return refuse_simulation(blocks.error());
     JsonOut out;
     out.array();
     for (const ledger::SimulatedBlock& simulated : *blocks) {
         out.object();
-        write_block_fields(out, simulated.block, requested->transactions, Logs::whole,
+        write_block_fields(out, simulated.block, requested.transactions, Logs::whole,
                            simulated.header_fields);
         out.key("calls").array();
         for (size_t i = 0; i < simulated.results.size(); ++i) {

@@ -7,13 +7,11 @@ namespace holdfast::api {
 
 RpcResult method::keep_source(Service& service, const Call& call,
                               const ledger::LedgerView& reader) {
-    const auto address = call.params().address(0);
-    if (!address) return std::unexpected(address.error());
-    const auto text = call.params().text(1);
-    if (!text) return std::unexpected(text.error());
-    const auto record = solidity::parse_verified(*text);
+    const auto address = TRY(call.params().address(0));
+    const auto text = TRY(call.params().text(1));
+    const auto record = solidity::parse_verified(text);
     if (!record) return rpc_fail(record.error());
-    const Hash32 code = reader.account_at_head(*address).code_hash;
+    const Hash32 code = reader.account_at_head(address).code_hash;
     if (code != record->code_hash || code == chain::new_account().code_hash)
         return rpc_fail({solidity::errc::bad_record, "the address does not have this code"});
     solidity::Sources* sources = service.config().sources;

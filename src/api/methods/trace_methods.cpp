@@ -51,13 +51,12 @@ std::expected<size_t, RpcError> trace_next(ledger::Replay& replay, const TraceOp
 /// The block that parameter 0 names.
 std::expected<std::unique_ptr<ledger::Replay>, RpcError> begin_replay(
     Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto named = call.params().block(0);
-    if (!named) return std::unexpected(named.error());
-    const auto height = named->resolve(reader);
+    const auto named = TRY(call.params().block(0));
+    const auto height = named.resolve(reader);
     if (!height) {
-        const std::string name = named->kind == BlockRef::Kind::hash
-                                     ? to_hex0x(named->hash.view())
-                                     : fmt::format("#{}", named->height);
+        const std::string name = named.kind == BlockRef::Kind::hash
+                                     ? to_hex0x(named.hash.view())
+                                     : fmt::format("#{}", named.height);
         return rpc_fail(rpc_code::server_error, fmt::format("block {} not found", name));
     }
     if (height->value == 0) return rpc_fail(rpc_code::server_error, "genesis is not traceable");
@@ -69,57 +68,46 @@ std::expected<std::unique_ptr<ledger::Replay>, RpcError> begin_replay(
 }  // namespace
 
 RpcResult trace_transaction(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto hash = call.params().hash(0);
-    if (!hash) return std::unexpected(hash.error());
-    const auto options = call.params().trace_options(1);
-    if (!options) return std::unexpected(options.error());
-    const auto before = replay_up_to(service, reader, *hash);
-    if (!before) return std::unexpected(before.error());
+    const auto hash = TRY(call.params().hash(0));
+    const auto options = TRY(call.params().trace_options(1));
+    const auto before = TRY(replay_up_to(service, reader, hash));
     JsonOut out;
-    const auto traced =
-        trace_next(*before->replay, *options, before->index, before->logs_before, out);
-    if (!traced) return std::unexpected(traced.error());
+    TRY(trace_next(*before.replay, options, before.index, before.logs_before, out));
     return out.take();
 }
 
 RpcResult trace_block(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto options = call.params().trace_options(1);
-    if (!options) return std::unexpected(options.error());
-    const auto replay = begin_replay(service, call, reader);
-    if (!replay) return std::unexpected(replay.error());
+    const auto options = TRY(call.params().trace_options(1));
+    const auto replay = TRY(begin_replay(service, call, reader));
     JsonOut out;
     out.array();
-    const auto& transactions = (*replay)->block().transactions;
+    const auto& transactions = replay->block().transactions;
     for (size_t i = 0, logs = 0; i < transactions.size(); ++i) {
         out.object().key("txHash").data(transactions[i]->hash).key("result");
-        const auto traced = trace_next(**replay, *options, i, logs, out);
-        if (!traced) return std::unexpected(traced.error());
+        const auto traced = TRY(trace_next(*replay, options, i, logs, out));
         if (out.size() > trace_bytes_max) return trace_too_large();
-        logs += *traced;
+        logs += traced;
         out.end_object();
     }
     return out.end_array().take();
 }
 
 RpcResult trace_call(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    auto request = read_call_request(service, call.params(), reader);
-    if (!request) return std::unexpected(request.error());
-    const auto height = state_height(call, 1, reader);
-    if (!height) return std::unexpected(height.error());
-    auto options = call.params().trace_options(2);
-    if (!options) return std::unexpected(options.error());
-    request->call.overrides = std::move(options->accounts);
-    request->call.block = options->block;
-    set_price(*request, reader, *height);
-    request->call.gas_limit = std::min(request->call.gas_limit, call_gas_max);
-    Tracing tracing(*options);
-    const chain::Header header = reader.header(*height).value_or(chain::Header{});
-    tracing.begin(options->block.beneficiary.value_or(header.beneficiary), request->call.from,
-                  request->call.authorizations);
-    const auto result = ledger::simulate(reader, service.backend().genesis(), *height,
-                                         request->call, &tracing.tracer(), tracing.look());
+    auto request = TRY(read_call_request(service, call.params(), reader));
+    const auto height = TRY(state_height(call, 1, reader));
+    auto options = TRY(call.params().trace_options(2));
+    request.call.overrides = std::move(options.accounts);
+    request.call.block = options.block;
+    set_price(request, reader, height);
+    request.call.gas_limit = std::min(request.call.gas_limit, call_gas_max);
+    Tracing tracing(options);
+    const chain::Header header = reader.header(height).value_or(chain::Header{});
+    tracing.begin(options.block.beneficiary.value_or(header.beneficiary), request.call.from,
+                  request.call.authorizations);
+    const auto result = ledger::simulate(reader, service.backend().genesis(), height, request.call,
+                                         &tracing.tracer(), tracing.look());
     if (!result) return rpc_fail(result.error());
-    const uint64_t gas = request->call.gas_limit != 0 ? request->call.gas_limit : header.gas_limit;
+    const uint64_t gas = request.call.gas_limit != 0 ? request.call.gas_limit : header.gas_limit;
     JsonOut out;
     if (!tracing.write(out, {.gas = gas, .gas_used = result->gas_used, .logs = result->logs}))
         return trace_too_large();

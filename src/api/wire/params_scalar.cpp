@@ -111,10 +111,9 @@ Read<U256> amount(const json::value& value) {
 }
 
 Read<uint64_t> quantity(const json::value& value) {
-    const auto number = amount(value);
-    if (!number) return std::unexpected(number.error());
-    if (!number->fits_u64()) return std::unexpected("hex number of more than 64 bits");
-    return number->low64();
+    const auto number = TRY(amount(value));
+    if (!number.fits_u64()) return std::unexpected("hex number of more than 64 bits");
+    return number.low64();
 }
 
 Read<SlotKey> slot_key(const json::value& value) {
@@ -140,9 +139,7 @@ Read<std::vector<SlotKey>> slot_keys(const json::value& value) {
     std::vector<SlotKey> keys;
     keys.reserve(items.size());
     for (const json::value& item : items) {
-        const auto key = slot_key(item);
-        if (!key) return std::unexpected(key.error());
-        keys.push_back(*key);
+        keys.push_back(TRY(slot_key(item)));
     }
     return keys;
 }
@@ -166,9 +163,8 @@ Read<BlockRef> block_object(const json::object& object) {  // NOLINT(misc-no-rec
         if (number->is_object()) return std::unexpected("blockNumber is an object");
         return block(*number);
     }
-    const auto value = fixed<Hash32>(*hash);
-    if (!value) return std::unexpected(value.error());
-    return BlockRef{BlockRef::Kind::hash, {}, *value};
+    const auto value = TRY(fixed<Hash32>(*hash));
+    return BlockRef{BlockRef::Kind::hash, {}, value};
 }
 
 }  // namespace
@@ -180,9 +176,8 @@ Read<BlockRef> block(const json::value& value) {  // NOLINT(misc-no-recursion)
         const std::string_view text = view_of(value.get_string());
         if (const auto tag = BlockRef::of_tag(text)) return *tag;
         if (text.size() == 66 && has_prefix(text)) {
-            const auto hash = fixed<Hash32>(value);
-            if (!hash) return std::unexpected(hash.error());
-            return BlockRef{BlockRef::Kind::hash, {}, *hash};
+            const auto hash = TRY(fixed<Hash32>(value));
+            return BlockRef{BlockRef::Kind::hash, {}, hash};
         }
     }
     const auto number = quantity(value);

@@ -146,12 +146,8 @@ std::expected<TraceOptions, RpcError> Params::trace_options(size_t index) const 
         return bad_param(index, "txIndex is not supported: a call runs after a whole block");
     const std::string problem = read_tracers(value->get_object(), options);
     if (!problem.empty()) return bad_param(index, problem);
-    auto accounts = read_overrides(index, field(value->get_object(), "stateOverrides"));
-    if (!accounts) return std::unexpected(accounts.error());
-    options.accounts = std::move(*accounts);
-    const auto block = read_block_override(index, field(value->get_object(), "blockOverrides"));
-    if (!block) return std::unexpected(block.error());
-    options.block = *block;
+    options.accounts = TRY(read_overrides(index, field(value->get_object(), "stateOverrides")));
+    options.block = TRY(read_block_override(index, field(value->get_object(), "blockOverrides")));
     return options;
 }
 

@@ -31,9 +31,8 @@ std::string pass_text(const Hash32& ledger, uint64_t until) {
 }
 
 Result<Pass> sign_pass(const Hash32& ledger, uint64_t until, const crypto::AccountKey& key) {
-    const auto signature = key.sign(chain::digest_of_text(pass_text(ledger, until)));
-    if (!signature) return std::unexpected(signature.error());
-    return Pass{.until = until, .signature = *signature};
+    const auto signature = TRY(key.sign(chain::digest_of_text(pass_text(ledger, until))));
+    return Pass{.until = until, .signature = signature};
 }
 
 std::optional<Address> signer_of(const Pass& pass, const Hash32& ledger) {

@@ -41,11 +41,10 @@ class Fields {
 };
 
 Result<ledger::ForkPoint> read_point(const RemoteResult& chain_id, const RemoteResult& block) {
-    const auto id = number_in(chain_id);
-    if (!id) return std::unexpected(id.error());
+    const auto id = TRY(number_in(chain_id));
     Fields fields(block);
     ledger::ForkPoint point{
-        .chain_id = id->low64(), .hash = fields.fixed<Hash32>("hash"), .header = {}};
+        .chain_id = id.low64(), .hash = fields.fixed<Hash32>("hash"), .header = {}};
     chain::Header& header = point.header;
     header.parent_hash = fields.fixed<Hash32>("parentHash");
     header.number = Height(fields.u64("number"));
@@ -67,17 +66,16 @@ Result<RemotePtr> connect(const Options& options, const chain::Genesis& genesis)
         std::make_shared<RemoteNode>(options.http.url, options.retry, http_post(options.http),
                                      real_wait(options.http.is_stopping));
     const std::string tag = options.block ? hex_number(*options.block) : "latest";
-    const auto found = node->query({{"eth_chainId", {}}, {"eth_getBlockByNumber", {tag, false}}});
-    if (!found) return std::unexpected(found.error());
-    const RemoteResult& block = found->back();
+    const auto found =
+        TRY(node->query({{"eth_chainId", {}}, {"eth_getBlockByNumber", {tag, false}}}));
+    const RemoteResult& block = found.back();
     if (block && block->is_null())
         return fail(errc::no_block, fmt::format("{} has no block {}", node->name(), tag));
-    auto point = read_point(found->front(), block);
-    if (!point) return std::unexpected(point.error());
-    auto remote = std::make_shared<RemoteState>(node, *point);
+    auto point = TRY(read_point(found.front(), block));
+    auto remote = std::make_shared<RemoteState>(node, point);
     if (!options.cache.empty())
-        remote->keep_in(options.cache / std::to_string(point->chain_id) /
-                            std::to_string(point->header.number.value) / to_hex(point->hash.view()),
+        remote->keep_in(options.cache / std::to_string(point.chain_id) /
+                            std::to_string(point.header.number.value) / to_hex(point.hash.view()),
                         options.report);
     std::vector<Address> changed;
     for (const auto& [address, account] : genesis.alloc) changed.push_back(address);
@@ -120,14 +118,13 @@ Status resume(ForkedStore& store, const chain::Genesis& genesis, Options options
                                 "out --fork-block, or use another folder",
                                 from->height));
     options.block = from->height.value;
-    auto remote = connect(options, genesis);
-    if (!remote) return std::unexpected(remote.error());
-    if ((*remote)->point().hash != from->hash)
+    auto remote = TRY(connect(options, genesis));
+    if (remote->point().hash != from->hash)
         return fail(errc::other_fork,
                     fmt::format("block {} of {} has another hash than the one that the stored "
                                 "ledger continues from",
-                                from->height, (*remote)->node_name()));
-    store.stand_on(std::move(*remote));
+                                from->height, remote->node_name()));
+    store.stand_on(std::move(remote));
     return {};
 }
 

@@ -43,10 +43,9 @@ Result<RemoteNode::RemoteResults> RemoteNode::query(const std::vector<RemoteCall
     RemoteResults responses;
     while (responses.size() < calls.size()) {
         const Calls rest = Calls(calls).subspan(responses.size());
-        auto some = query_batch(rest.first(std::min(rest.size(), batch_max_)));
-        if (!some) return std::unexpected(some.error());
-        if (some->empty()) batch_max_ = std::min(rest.size(), batch_max_) / 2;
-        std::ranges::move(*some, std::back_inserter(responses));
+        auto some = TRY(query_batch(rest.first(std::min(rest.size(), batch_max_))));
+        if (some.empty()) batch_max_ = std::min(rest.size(), batch_max_) / 2;
+        std::ranges::move(some, std::back_inserter(responses));
     }
     return responses;
 }

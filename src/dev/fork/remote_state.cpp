@@ -122,29 +122,25 @@ Status RemoteState::fetch_accounts(const std::vector<Address>& accounts) {
     for (const Address& address : accounts)
         for (const char* method : {"eth_getBalance", "eth_getTransactionCount", "eth_getCode"})
             calls.push_back({method, {hex(address.view()), block_tag()}});
-    const auto responses_found = node_->query(calls);
-    if (!responses_found) return std::unexpected(responses_found.error());
+    const auto results = TRY(node_->query(calls));
     for (size_t i = 0; i < accounts.size(); ++i) {
-        const auto values = std::span(*responses_found).subspan(3 * i, 3);
-        const auto balance = number_in(values[0]);
-        const auto nonce = number_in(values[1]);
-        const auto code = bytes_in(values[2]);
-        if (!balance) return std::unexpected(balance.error());
-        if (!nonce) return std::unexpected(nonce.error());
-        if (!code) return std::unexpected(code.error());
-        if (balance->bit_length() > balance_bits_max || !nonce->fits_u64())
+        const auto values = std::span(results).subspan(3 * i, 3);
+        const auto balance = TRY(number_in(values[0]));
+        const auto nonce = TRY(number_in(values[1]));
+        const auto code = TRY(bytes_in(values[2]));
+        if (balance.bit_length() > balance_bits_max || !nonce.fits_u64())
             return fail(errc::malformed,
                         fmt::format("{}: the balance or nonce of {} is too large: at most 2^{} - 1 "
                                     "wei are supported",
                                     node_name(), hex(accounts[i].view()), balance_bits_max));
         chain::Account account = chain::new_account();
-        account.balance = *balance;
-        account.nonce = nonce->low64();
-        if (!code->empty()) {
-            account.code_hash = crypto::keccak256(*code);
+        account.balance = balance;
+        account.nonce = nonce.low64();
+        if (!code.empty()) {
+            account.code_hash = crypto::keccak256(code);
             // First: an account whose code is missing would have none.
             std::string key = key_of(Column::code, account.code_hash.view());
-            if (!find(key)) keep(std::move(key), *code);
+            if (!find(key)) keep(std::move(key), code);
         }
         keep(account_key(accounts[i]), ledger::stored_form(account));
     }
@@ -171,12 +167,10 @@ Status RemoteState::fetch_slots(const Address& account, const std::vector<Hash32
     std::vector<RemoteCall> calls;
     for (const Hash32& slot : slots)
         calls.push_back({"eth_getStorageAt", {hex(account.view()), hex(slot.view()), block_tag()}});
-    const auto values = node_->query(calls);
-    if (!values) return std::unexpected(values.error());
+    const auto values = TRY(node_->query(calls));
     for (size_t i = 0; i < slots.size(); ++i) {
-        const auto value = number_in((*values)[i]);
-        if (!value) return std::unexpected(value.error());
-        keep(slot_key(account, slots[i]), ledger::stored_form(*value));
+        const auto value = TRY(number_in(values[i]));
+        keep(slot_key(account, slots[i]), ledger::stored_form(value));
     }
     return {};
 }
@@ -202,9 +196,8 @@ Status RemoteState::fetch_kept_hash(const Hash32& slot, bool has_contract) {
 
 Status RemoteState::fetch_block_hash(uint64_t number, const Hash32& slot) {
     const auto block = node_->query("eth_getBlockByNumber", {hex_number(number), false});
-    const auto hash = number_in(member_of(*block, "hash"));
-    if (!hash) return std::unexpected(hash.error());
-    keep(slot_key(ledger::block_hashes_address(), slot), ledger::stored_form(*hash));
+    const auto hash = TRY(number_in(member_of(*block, "hash")));
+    keep(slot_key(ledger::block_hashes_address(), slot), ledger::stored_form(hash));
     return {};
 }
 

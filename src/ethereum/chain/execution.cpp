@@ -31,8 +31,7 @@ class Execution {
 
     Result<Executed> run(const std::vector<TransactionPtr>& transactions) {
         ledger::begin_ethereum_block(state_, forks_, block_.header, {codes_, nullptr, &past_});
-        for (const TransactionPtr& transaction : transactions)
-            if (auto ok = add(*transaction); !ok) return std::unexpected(ok.error());
+        for (const TransactionPtr& transaction : transactions) TRY(add(*transaction));
         ledger::JournaledState last(state_, context_);
         auto requests = ledger::requests_of_block(last, executed_.receipts, forks_, rules_,
                                                   {codes_, nullptr, &past_});

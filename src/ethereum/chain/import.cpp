@@ -125,7 +125,7 @@ Result<std::unique_ptr<Import>> Import::open(env::StateStore& store, const Genes
     env::Batch batch;
     const Block first = first_block(genesis, batch);
     if (store.get(Column::meta, view_of(ledger::keys::genesis))) {
-        if (auto ok = import->resume(first.hash); !ok) return std::unexpected(ok.error());
+        TRY(import->resume(first.hash));
         return import;
     }
     batch.push_back({Column::meta, to_bytes(ledger::keys::genesis), to_bytes(first.hash.view())});
@@ -173,22 +173,20 @@ Status Import::add(ByteView bytes) {
     const chain::Header& header = block->header;
     const ledger::LedgerView reader = ledger::reader_at_head(store_);
     if (header.number <= head() && reader.block_hash(header.number) == block->hash) return {};
-    if (auto ok = check_block(*block, head_, head_hash_, forks_, work_); !ok) return ok;
-    if (auto ok = check_ommers(*block, reader, forks_, work_); !ok) return ok;
-    const auto transactions = recover_transactions(*block, forks_);
-    if (!transactions) return std::unexpected(transactions.error());
+    TRY(check_block(*block, head_, head_hash_, forks_, work_));
+    TRY(check_ommers(*block, reader, forks_, work_));
+    const auto transactions = TRY(recover_transactions(*block, forks_));
 
     ledger::PastState before(store_, head(), head());
     ledger::OverriddenState state(before, ledger::StoredAccounts{store_, head(), head()});
-    auto executed = execute(*block, *transactions, forks_, reader, has_empty_accounts_, state);
-    if (!executed) return std::unexpected(executed.error());
+    auto executed = TRY(execute(*block, transactions, forks_, reader, has_empty_accounts_, state));
     env::Batch batch;
     ledger::UndoRecorder undo(ledger::past_from(store_).has_value());
     const Hash32 root = ledger::commit_state(store_, state, undo, batch);
-    if (const std::string wrong = difference(header, *executed, root); !wrong.empty())
+    if (const std::string wrong = difference(header, executed, root); !wrong.empty())
         return refuse(errc::wrong_result, header.number, wrong);
-    block->rest.roots = executed->roots;
-    put_block(batch, *block, *transactions, *executed);
+    block->rest.roots = executed.roots;
+    put_block(batch, *block, transactions, executed);
     undo.finish(header.number, batch);
     store_.write(std::move(batch));
     head_ = header;

@@ -91,11 +91,10 @@ Result<BuiltBlock> build_block(const ledger::LedgerView& reader, const Forks& fo
     if (!parent || *height < reader.oldest_proof())
         return fail(ledger::errc::unknown_height, "no such parent here, or not its state");
     const Hash32 parent_hash = wish.parent;
-    auto block = begin_block(*parent, forks, std::move(wish));
-    if (!block) return std::unexpected(block.error());
-    if (const Status ok = check_block(*block, *parent, parent_hash, forks, {}); !ok)
+    auto block = TRY(begin_block(*parent, forks, std::move(wish)));
+    if (const Status ok = check_block(block, *parent, parent_hash, forks, {}); !ok)
         return refuse_block(ok.error());
-    const auto transactions = recover_transactions(*block, forks);
+    const auto transactions = recover_transactions(block, forks);
     if (!transactions) return refuse_block(transactions.error());
 
     ledger::PastState before(reader.view(), *height, reader.head());
@@ -103,9 +102,9 @@ Result<BuiltBlock> build_block(const ledger::LedgerView& reader, const Forks& fo
                                   ledger::StoredAccounts{reader.view(), *height, reader.head()});
     // Only the genesis file shows whether there are accounts without anything.
     constexpr bool may_have_empty_accounts = true;
-    auto executed = execute(*block, *transactions, forks, reader, may_have_empty_accounts, state);
+    auto executed = execute(block, *transactions, forks, reader, may_have_empty_accounts, state);
     if (!executed) return refuse_block(executed.error());
-    chain::Header& header = block->header;
+    chain::Header& header = block.header;
     header.state_root = ledger::root_with(reader.view(), *height, reader.head(), state);
     header.receipts_root = receipts_root(executed->receipts, executed->roots);
     header.requests_hash = executed->requests_hash;
@@ -113,10 +112,10 @@ Result<BuiltBlock> build_block(const ledger::LedgerView& reader, const Forks& fo
         header.gas_used = receipt.cumulative_gas_used;
         chain::add_to(header.logs_bloom, receipt.logs_bloom);
     }
-    block->hash = header_hash(header, block->rest.header_fields);
-    const U256 value = value_of(*block, *transactions, executed->receipts);
+    block.hash = header_hash(header, block.rest.header_fields);
+    const U256 value = value_of(block, *transactions, executed->receipts);
     return BuiltBlock{
-        .block = std::move(*block), .requests = std::move(executed->requests), .value = value};
+        .block = std::move(block), .requests = std::move(executed->requests), .value = value};
 }
 
 }  // namespace holdfast::ethereum

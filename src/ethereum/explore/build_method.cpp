@@ -51,9 +51,7 @@ std::string read_transactions(const json::value* value, std::vector<Bytes>& into
 
 std::expected<PayloadAttributes, api::RpcError> read_payload_attributes(const api::Params& params) {
     PayloadAttributes wish;
-    const auto parent = params.hash(0);
-    if (!parent) return std::unexpected(parent.error());
-    wish.parent = *parent;
+    wish.parent = TRY(params.hash(0));
     const json::value* attributes = params.at(1);
     if (attributes == nullptr || !attributes->is_object())
         return api::bad_param(1, "expected an object of payload attributes");
@@ -62,9 +60,7 @@ std::expected<PayloadAttributes, api::RpcError> read_payload_attributes(const ap
     if (const auto problem = read_transactions(params.at(2), wish.transactions); !problem.empty())
         return api::bad_param(2, problem);
     if (params.absent(3)) return wish;
-    auto extra = params.data(3, extra_bytes_max);
-    if (!extra) return std::unexpected(extra.error());
-    wish.extra_data = std::move(*extra);
+    wish.extra_data = TRY(params.data(3, extra_bytes_max));
     return wish;
 }
 
@@ -93,10 +89,9 @@ void write_payload(JsonOut& out, const Block& block) {
 
 api::RpcResult build_next_block(api::Service& /*service*/, const api::Call& call,
                                 const ledger::LedgerView& reader) {
-    auto wish = read_payload_attributes(call.params());
-    if (!wish) return std::unexpected(wish.error());
+    auto wish = TRY(read_payload_attributes(call.params()));
     const Forks forks = ledger::forks_in(reader.view()).value_or(Forks{});
-    const auto built = build_block(reader, forks, std::move(*wish));
+    const auto built = build_block(reader, forks, std::move(wish));
     if (!built) return api::rpc_fail(built.error());
     JsonOut out;
     out.object();

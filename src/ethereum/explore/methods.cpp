@@ -51,9 +51,8 @@ std::expected<std::optional<ImportedBlock>, api::RpcError> named_block(
     if (call.params().absent(0))
         return api::rpc_fail(api::rpc_code::invalid_params,
                              "missing value for required argument 0");
-    const auto block = call.params().block(0);
-    if (!block) return std::unexpected(block.error());
-    const auto height = block->resolve(reader);
+    const auto block = TRY(call.params().block(0));
+    const auto height = block.resolve(reader);
     return height ? load(service, reader, *height) : std::nullopt;
 }
 
@@ -64,12 +63,10 @@ std::unexpected<api::RpcError> not_found() {
 // -------------------------------------------------------------------------------------- blocks
 
 RpcResult get_block(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto whole = call.params().boolean(1, false);
-    if (!whole) return std::unexpected(whole.error());
-    const auto found = named_block(service, call, reader);
-    if (!found) return std::unexpected(found.error());
-    if (!*found) return std::string(null_json);
-    const ImportedBlock& shown = **found;
+    const auto whole = TRY(call.params().boolean(1, false));
+    const auto found = TRY(named_block(service, call, reader));
+    if (!found) return std::string(null_json);
+    const ImportedBlock& shown = *found;
     const chain::Block& block = shown.executed->block;
     JsonOut out;
     out.object();
@@ -82,7 +79,7 @@ RpcResult get_block(Service& service, const Call& call, const ledger::LedgerView
     if (shown.rest.withdrawals) write_withdrawals(out, *shown.rest.withdrawals);
     out.key("transactions").array();
     for (size_t i = 0; i < block.transactions.size(); ++i) {
-        if (*whole)
+        if (whole)
             api::write_transaction(out, *block.transactions[i], &block, i);
         else
             out.data(block.transactions[i]->hash);
@@ -91,19 +88,16 @@ RpcResult get_block(Service& service, const Call& call, const ledger::LedgerView
 }
 
 RpcResult get_uncle_count(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto found = named_block(service, call, reader);
-    if (!found) return std::unexpected(found.error());
-    if (!*found) return std::string(null_json);
-    return api::json_quantity((*found)->rest.ommers.size());
+    const auto found = TRY(named_block(service, call, reader));
+    if (!found) return std::string(null_json);
+    return api::json_quantity(found->rest.ommers.size());
 }
 
 RpcResult get_uncle(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto found = named_block(service, call, reader);
-    if (!found) return std::unexpected(found.error());
-    const auto index = call.params().quantity(1);
-    if (!index) return std::unexpected(index.error());
-    if (!*found || *index >= (*found)->rest.ommers.size()) return std::string(null_json);
-    const Bytes& bytes = (*found)->rest.ommers[*index];
+    const auto found = TRY(named_block(service, call, reader));
+    const auto index = TRY(call.params().quantity(1));
+    if (!found || index >= found->rest.ommers.size()) return std::string(null_json);
+    const Bytes& bytes = found->rest.ommers[index];
     const auto ommer = decode_header(bytes);
     if (!ommer) return std::string(null_json);
     const Block alone{.header = ommer->header,
@@ -119,17 +113,15 @@ RpcResult get_uncle(Service& service, const Call& call, const ledger::LedgerView
 }
 
 RpcResult get_raw_header(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto found = named_block(service, call, reader);
-    if (!found) return std::unexpected(found.error());
-    if (!*found) return not_found();
-    return api::json_data(encode_header((*found)->header(), (*found)->rest.header_fields));
+    const auto found = TRY(named_block(service, call, reader));
+    if (!found) return not_found();
+    return api::json_data(encode_header(found->header(), found->rest.header_fields));
 }
 
 RpcResult get_raw_block(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto found = named_block(service, call, reader);
-    if (!found) return std::unexpected(found.error());
-    if (!*found) return not_found();
-    return api::json_data(encode_block((*found)->block()));
+    const auto found = TRY(named_block(service, call, reader));
+    if (!found) return not_found();
+    return api::json_data(encode_block(found->block()));
 }
 
 // ------------------------------------------------------------------------------------ receipts
@@ -143,11 +135,10 @@ api::ReceiptExtras rest_of(const ImportedBlock& shown, const Forks& forks, size_
 }
 
 RpcResult get_raw_receipts(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto found = named_block(service, call, reader);
-    if (!found) return std::unexpected(found.error());
-    if (!*found) return not_found();
-    const auto& receipts = (*found)->executed->receipts;
-    const auto& roots = (*found)->rest.roots;
+    const auto found = TRY(named_block(service, call, reader));
+    if (!found) return not_found();
+    const auto& receipts = found->executed->receipts;
+    const auto& roots = found->rest.roots;
     JsonOut out;
     out.array();
     for (size_t i = 0; i < receipts.size(); ++i)
@@ -156,24 +147,22 @@ RpcResult get_raw_receipts(Service& service, const Call& call, const ledger::Led
 }
 
 RpcResult get_block_receipts(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto found = named_block(service, call, reader);
-    if (!found) return std::unexpected(found.error());
-    if (!*found) return std::string(null_json);
+    const auto found = TRY(named_block(service, call, reader));
+    if (!found) return std::string(null_json);
     const Forks forks = ledger::forks_in(reader.view()).value_or(Forks{});
-    const ledger::Executed& executed = *(*found)->executed;
+    const ledger::Executed& executed = *found->executed;
     JsonOut out;
     out.array();
     for (size_t i = 0, logs = 0; i < executed.receipts.size(); ++i) {
-        api::write_receipt(out, executed, i, logs, api::Logs::whole, rest_of(**found, forks, i));
+        api::write_receipt(out, executed, i, logs, api::Logs::whole, rest_of(*found, forks, i));
         logs += executed.receipts[i].logs.size();
     }
     return out.end_array().take();
 }
 
 RpcResult get_receipt(Service& service, const Call& call, const ledger::LedgerView& reader) {
-    const auto hash = call.params().hash(0);
-    if (!hash) return std::unexpected(hash.error());
-    const auto place = reader.place_of(*hash);
+    const auto hash = TRY(call.params().hash(0));
+    const auto place = reader.place_of(hash);
     const auto shown = place ? load(service, reader, place->height) : std::nullopt;
     if (!shown) return std::string(null_json);
     const Forks forks = ledger::forks_in(reader.view()).value_or(Forks{});
