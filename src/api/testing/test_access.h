@@ -130,7 +130,7 @@ inline constexpr auto mined_calls = std::to_array<GuardedCall>({
     {"holdfast_workOnTop", R"(["0x1"])", R"("mark":"0x)"},
 });
 
-/// By name; `send_request` has the topic and its options.
+/// By name; `params` has the topic and its options.
 inline constexpr auto subscriptions = std::to_array<GuardedCall>({
     {"newHeads", R"(["newHeads"])", "$fee"},
     {"logs", R"(["logs",{"address":"$teller"}])", "$kept"},

@@ -16,8 +16,7 @@ chain::Move own_move(const LedgerSite& from, const LedgerSite& to, uint64_t acco
 chain::Bundle bundle_at(const LedgerSite& coordinator, uint64_t within_s, uint64_t salt,
                         std::vector<chain::Move> moves);
 
-/// Makes `home` the account's part, with a call at `queried`. True: it is already, as `queried` has
-/// it.
+/// Makes `home` the account's part, with a call at `queried`. True: `queried` already has it so.
 bool choose_home(LedgerSite& queried, const LedgerSite& home, uint64_t account);
 /// True: `at` cannot follow `other`, so its operators have to reopen the link.
 bool reopen_link(LedgerSite& at, const LedgerSite& other, Machine* via = nullptr);

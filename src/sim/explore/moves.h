@@ -13,7 +13,7 @@ namespace holdfast::sim::explore {
 using StateId = uint32_t;
 using StepId = uint32_t;
 using PromiseId = uint32_t;
-/// Something that can happen to a member: an LocalAction, or from `act_count` on, a fact that
+/// Something that can happen to a member: a LocalAction, or from `act_count` on, a fact that
 /// arrives.
 using InputId = uint32_t;
 

@@ -1,7 +1,6 @@
 // Whether some schedule leads from a state to a new decision. The schedule has two parts:
 // 1. Each member becomes quiescent by itself: its disk writes, and its timers expire. All messages
-// are
-//    lost. With a dishonest member, it gets all facts that exist instead.
+//    are lost. With a dishonest member, it gets all facts that exist instead.
 // 2. The network is sound, and the dishonest member is silent. Members send heartbeats, propose and
 //    time out in some order, until all have a block with a payload from this part.
 // Many states lead to the same one, so there are few of them to try in the second part.
