@@ -8,7 +8,6 @@
 #include "api/service/server_config.h"
 #include "api/wire/errors.h"
 #include "base/log.h"
-#include "chain/genesis.h"
 
 namespace holdfast::api {
 
