@@ -7,6 +7,8 @@
 
 #include <fmt/format.h>
 
+#include "base/check_message.h"
+
 namespace holdfast {
 namespace {
 
@@ -19,8 +21,9 @@ void set_fatal_handler(FatalHandler handler) {
 }
 
 void check_failed(std::string_view condition, std::string_view why, std::source_location where) {
-    const std::string message = fmt::format("CHECK failed: {} ({}) at {}:{} in {}", why, condition,
-                                            where.file_name(), where.line(), where.function_name());
+    const std::string message =
+        fmt::format("{}: {} ({}) at {}:{} in {}", check_failed_prefix, why, condition,
+                    where.file_name(), where.line(), where.function_name());
     if (fatal_handler != nullptr) fatal_handler(message);
     std::fprintf(stderr, "%s\n", message.c_str());
     std::abort();

@@ -29,16 +29,16 @@ Result<Height> head_for(const LedgerView& reader, Height height,
     if (height == head) return head;
     const Height from = (reader.*oldest)();
     if (height > head || height < from)
-        return fail(errc::unknown_height, fmt::format("{} from block {} to {}{}", what, from, head,
+        return fail(errc::unknown_height, fmt::format("{} block {} to {}{}", what, from, head,
                                                       height < from ? advice : std::string_view()));
     return head;
 }
 Result<Height> head_for_state(const LedgerView& reader, Height height) {
-    return head_for(reader, height, &LedgerView::oldest_state, "state is kept",
+    return head_for(reader, height, &LedgerView::oldest_state, state_kept_from,
                     "; nodes with store.old_states keep more");
 }
 Result<Height> head_for_proof(const LedgerView& reader, Height height) {
-    return head_for(reader, height, &LedgerView::oldest_proof, "proofs can be had");
+    return head_for(reader, height, &LedgerView::oldest_proof, "proofs can be had from");
 }
 
 }  // namespace

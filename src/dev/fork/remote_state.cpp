@@ -12,6 +12,7 @@
 #include "dev/fork/failure.h"
 #include "dev/fork/remote_values.h"
 #include "ledger/contracts/block_hashes.h"
+#include "ledger/ledger_view.h"
 #include "ledger/state/live_state.h"
 #include "ledger/state/store_layout.h"
 
@@ -90,10 +91,9 @@ std::string RemoteState::block_tag() const {
 Error RemoteState::explained(Error error) const {
     if (error.code != errc::refused) return error;
     const std::string& error_text = error.detail;
-    constexpr std::string_view of_holdfast = "state is kept from";
     constexpr std::array others{"missing trie node", "istorical state",    "pruned", "rchive",
                                 "header not found",  "state not available"};
-    const bool is_holdfast = error_text.contains(of_holdfast);
+    const bool is_holdfast = error_text.contains(ledger::state_kept_from);
     if (!is_holdfast && std::ranges::none_of(others, [&](const char* phrase) {
             return error_text.contains(phrase);
         }))

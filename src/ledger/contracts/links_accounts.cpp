@@ -57,7 +57,7 @@ Reason LinkAccounts::reserve_credit(const chain::Move& move) {
     const Hash32 other = counting_name(move.from_ledger, move.asset);
     if (move.asset != other) {
         const auto left = checked_sub(store_.there(other, move.asset), move.amount);
-        if (!left) return "more than went there";
+        if (!left) return returns_too_much;
         store_.put_there(other, move.asset, *left);
         return std::nullopt;
     }

@@ -19,6 +19,9 @@
 
 namespace holdfast::ledger {
 
+/// The reason for a revert if another ledger returns more of an asset than it was sent.
+inline constexpr std::string_view returns_too_much = "more than went there";
+
 class LinkAccounts {
   public:
     LinkAccounts(LinksStore& store, const Rules& rules);

@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "base/check_message.h"
 #include "base/codec.h"
 #include "sim/campaign/wire.h"
 
@@ -253,7 +254,7 @@ class Pool::Child {
             violation.what = "the run did not end in time and was killed";
         } else if (WIFSIGNALED(status)) {
             violation.checker = signal_name(WTERMSIG(status));
-            if (cause.starts_with("CHECK failed")) violation.checker = "CHECK";
+            if (cause.starts_with(check_failed_prefix)) violation.checker = "CHECK";
         } else {
             violation.checker = fmt::format("exit {}", WEXITSTATUS(status));
         }

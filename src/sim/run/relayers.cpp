@@ -6,6 +6,7 @@
 #include "base/sometimes.h"
 #include "chain/genesis_encoding.h"
 #include "ledger/contracts/links.h"
+#include "ledger/contracts/links_accounts.h"
 #include "ledger/queries/link_proof.h"
 #include "ledger/validators_slots.h"
 #include "links/local_ledger.h"
@@ -113,7 +114,7 @@ void Relayers::relay() {
             HF_SOMETIMES("links.account_moved");
         const auto round = one->relayer.relay(Instant(schedule_.now()));
         const auto is_returned = [](const links::Problem& problem) {
-            return problem.error.detail == "more than went there";
+            return problem.error.detail == ledger::returns_too_much;
         };
         // Each refused call is sent again only after a while.
         if (std::ranges::any_of(round.problems, is_returned))
