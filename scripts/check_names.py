@@ -66,6 +66,8 @@ class Names:
 
 def check_span(span: str, names: Names) -> str:
     """What is wrong with the words between two backticks."""
+    if span.startswith("src/") and FILE.fullmatch(span) and span not in names.files:
+        return f"there is no {span}"
     if DOTTED.match(span) and not FILE.fullmatch(span):
         family = span.split(".", 1)[0]
         errors = {one.split(".", 1)[0] for one in names.errors}
@@ -168,6 +170,7 @@ def self_test() -> Problems:
         "link among tests": {"tests/functional/a/README.md": "[a](gone.md)\n"},
         "comment": {"src/app/b.cpp": "// See gone.h.\n"},
         "link": {"x.md": "[a](gone.md)\n"},
+        "source": {"x.md": "`src/app/gone.cpp`\n"},
         "heading": {"x.md": "[a](README.md#gone)\n"},
         "error": {"x.md": "`api.gone`\n"},
         "command": {"x.md": "`holdfast gone`\n"},
