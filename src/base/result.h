@@ -7,9 +7,9 @@
 
 namespace holdfast {
 
-/// The name of one kind of failure, such as "transaction.nonce_too_low". Each module lists its own
-/// in its `errors.h`, with the rule that each one breaks. Tests and clients depend on the name,
-/// never on the text of a message.
+/// The name of one kind of failure, such as "transaction.nonce_too_low". A module declares its own
+/// in a namespace `errc`, near the code that detects them. Decide by this name, not by the text
+/// of a message.
 struct Errc {
     std::string_view name;  ///< static storage
     bool operator==(const Errc&) const = default;
