@@ -13,60 +13,6 @@
 namespace holdfast::consensus {
 namespace {
 
-/// The highest value reached by more than two thirds of the weight; `if_none` without voters.
-template <class T>
-T reached_by_two_thirds(std::vector<std::pair<T, uint64_t>> values, T if_none) {
-    std::ranges::sort(values, std::greater<>(), &std::pair<T, uint64_t>::first);
-    Weight whole = 0;
-    for (const auto& [value, weight] : values) whole += weight;
-    Weight part = 0;
-    for (const auto& [value, weight] : values) {
-        part += weight;
-        if (more_than_two_thirds(part, whole)) return value;
-    }
-    return if_none;
-}
-
-/// The weight of the voters for one statement. Each voter counts once, however often it votes.
-class WeightTally {
-  public:
-    explicit WeightTally(const Members& members);
-
-    /// Null if the node is no voter.
-    [[nodiscard]] const Voter* voter(NodeId id) const;
-    /// False if the node is no voter or was counted before.
-    bool add(NodeId id);
-    [[nodiscard]] Weight gathered() const { return gathered_; }
-    [[nodiscard]] bool has_two_thirds() const { return more_than_two_thirds(gathered_, whole_); }
-    [[nodiscard]] bool has_honest_third() const { return includes_honest_voter(gathered_, whole_); }
-
-  private:
-    std::vector<Voter> voters_;
-    std::vector<bool> counted_;
-    Weight gathered_ = 0;
-    Weight whole_ = 0;
-};
-
-WeightTally::WeightTally(const Members& members)
-    : voters_(members.voters),
-      counted_(members.voters.size(), false),
-      whole_(total_weight(members)) {}
-
-const Voter* WeightTally::voter(NodeId id) const {
-    const auto found = std::ranges::lower_bound(voters_, id, {}, &Voter::id);
-    return found != voters_.end() && found->id == id ? &*found : nullptr;
-}
-
-bool WeightTally::add(NodeId id) {
-    const Voter* found = voter(id);
-    if (found == nullptr) return false;
-    const auto seat = static_cast<size_t>(found - voters_.data());
-    if (counted_[seat]) return false;
-    counted_[seat] = true;
-    gathered_ += found->weight;
-    return true;
-}
-
 // The highest value that more than half have reached: tries each.
 uint64_t naive_majority(const std::vector<uint64_t>& values) {
     uint64_t best = 0;
@@ -74,18 +20,6 @@ uint64_t naive_majority(const std::vector<uint64_t>& values) {
         size_t have = 0;
         for (const uint64_t value : values) have += value >= candidate ? 1 : 0;
         if (have * 2 > values.size()) best = std::max(best, candidate);
-    }
-    return best;
-}
-
-uint64_t naive_two_thirds(const std::vector<std::pair<uint64_t, uint64_t>>& values) {
-    uint64_t whole = 0;
-    for (const auto& [value, weight] : values) whole += weight;
-    uint64_t best = 0;
-    for (const auto& [candidate, unused] : values) {
-        uint64_t have = 0;
-        for (const auto& [value, weight] : values) have += value >= candidate ? weight : 0;
-        if (have * 3 > whole * 2) best = std::max(best, candidate);
     }
     return best;
 }
@@ -137,18 +71,6 @@ TEST(Quorum, JointNeedsBothSides) {
     }
 }
 
-TEST(Quorum, TwoThirdsOfWeightReachWhatADumbCountSays) {
-    Random random(2);
-    for (int i = 0; i < 5000; ++i) {
-        std::vector<std::pair<uint64_t, uint64_t>> values(random.between(1, 7));
-        for (auto& [value, weight] : values) {
-            value = random.between(1, 5);
-            weight = random.between(1, 4);
-        }
-        ASSERT_EQ(reached_by_two_thirds(values, uint64_t{0}), naive_two_thirds(values));
-    }
-}
-
 // If the whole divides by three, exactly two thirds are not enough: two of three could be a
 // dishonest voter and an honest one, twice. Rounding up would accept that.
 TEST(Quorum, ExactlyTwoThirdsIsNotEnough) {
@@ -172,26 +94,11 @@ TEST(Quorum, HugeWeightsDoNotOverflow) {
     constexpr uint64_t huge = std::numeric_limits<uint64_t>::max();
     const Members members = members_of({huge, huge, huge, huge});
     EXPECT_TRUE(total_weight(members) == Weight{huge} * 4);
-    WeightTally tally(members);
-    EXPECT_TRUE(tally.add(NodeId(1)));
-    EXPECT_FALSE(tally.has_honest_third());
-    EXPECT_TRUE(tally.add(NodeId(2)));
-    EXPECT_TRUE(tally.has_honest_third());
-    EXPECT_FALSE(tally.has_two_thirds());
-    EXPECT_TRUE(tally.add(NodeId(3)));
-    EXPECT_TRUE(tally.has_two_thirds());
-    EXPECT_EQ(reached_by_two_thirds<uint64_t>({{9, huge}, {8, huge}, {7, huge}, {1, huge}}, 0), 7U);
-}
-
-TEST(Quorum, WeightCountsOncePerVoterAndNeverForStrangers) {
-    WeightTally tally(members_of({1, 5, 1}));
-    EXPECT_FALSE(tally.add(NodeId(9)));
-    EXPECT_EQ(tally.voter(NodeId(9)), nullptr);
-    EXPECT_TRUE(tally.add(NodeId(1)));
-    EXPECT_FALSE(tally.add(NodeId(1)));
-    EXPECT_TRUE(tally.gathered() == 1);
-    EXPECT_TRUE(tally.add(NodeId(2)));
-    EXPECT_TRUE(tally.has_two_thirds());
+    const Weight one = huge, whole = total_weight(members);
+    EXPECT_FALSE(includes_honest_voter(one, whole));
+    EXPECT_TRUE(includes_honest_voter(2 * one, whole));
+    EXPECT_FALSE(more_than_two_thirds(2 * one, whole));
+    EXPECT_TRUE(more_than_two_thirds(3 * one, whole));
 }
 
 // Random answers, repeated and changed ones included, compared with sets.
