@@ -31,7 +31,7 @@ struct TransferArguments {
     LoadOptions settings;
 };
 
-Result<ExitCode> transfer_elsewhere(const TransferArguments& options, const RemoteAddress& to,
+Result<ExitCode> transfer_elsewhere(const TransferArguments& options, const RemoteAccount& to,
                                     const U256& value, const crypto::AccountKey& key) {
     const auto receipt = TRY(transfer_over_link({.here = connect_to(options.endpoints)->address(),
                                                  .ledgers = options.ledgers,

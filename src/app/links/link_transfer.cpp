@@ -45,10 +45,10 @@ Result<Hash32> money_of(const std::vector<std::string>& ledgers, const std::stri
     return home ? (*home)->money() : std::unexpected(home.error());
 }
 
-std::optional<RemoteAddress> parse_remote_address(std::string_view text) {
+std::optional<RemoteAccount> parse_remote_address(std::string_view text) {
     const size_t colon = text.find(':');
     if (colon == std::string_view::npos || colon == 0) return std::nullopt;
-    return RemoteAddress{.ledger = std::string(text.substr(0, colon)),
+    return RemoteAccount{.ledger = std::string(text.substr(0, colon)),
                          .account = std::string(text.substr(colon + 1))};
 }
 

@@ -6,11 +6,11 @@
 namespace holdfast::app {
 
 /// "NAME:0x..." of a ledger that has a name; null: an account of this ledger, or nothing known.
-struct RemoteAddress {
+struct RemoteAccount {
     std::string ledger;
     std::string account;
 };
-std::optional<RemoteAddress> parse_remote_address(std::string_view text);
+std::optional<RemoteAccount> parse_remote_address(std::string_view text);
 
 /// What the links contract calls the money of the ledger with that name. `ledgers`:
 /// NAME=HOST:PORT. Errors: rpc.*, links.*.
@@ -25,7 +25,7 @@ struct LinkSendOptions {
 struct LinkTransfer {
     std::string here;                  ///< host:port of the payer's ledger
     std::vector<std::string> ledgers;  ///< NAME=HOST:PORT
-    RemoteAddress to;
+    RemoteAccount to;
     U256 amount;
     std::string asset;  ///< name of the ledger whose money it is; empty: the payer's own
     LinkSendOptions how;

@@ -7,7 +7,7 @@
 #include "chain/terms.h"
 #include "consensus/wire.h"
 #include "crypto/hash.h"
-#include "env/scratch_store.h"
+#include "env/overlay_store.h"
 #include "ledger/ledger.h"
 #include "ledger/recoveries.h"
 #include "node/members/recovery_restart.h"
@@ -76,7 +76,7 @@ Result<RecoveryPlan> plan_recovery(const env::StateView& store, const chain::Gen
                                    const consensus::Salvage& salvage,
                                    std::span<const consensus::JournalRecords> journals,
                                    std::span<const NodeId> lost, consensus::Gap gap) {
-    env::ScratchStore scratch(store);
+    env::OverlayStore scratch(store);
     const auto opened = TRY(ledger::Ledger::open(scratch, genesis));
     ledger::Ledger& ledger = *opened;
     if (ledger.awaited())
@@ -117,7 +117,7 @@ Result<RecoveryPlan> plan_recovery(const env::StateView& store, const chain::Gen
 Result<RecoveryPlan> plan_restart(const env::StateView& store, const chain::Genesis& genesis,
                                   const std::map<NodeId, std::string>& endpoints,
                                   const Hash32& number) {
-    env::ScratchStore scratch(store);
+    env::OverlayStore scratch(store);
     const auto opened = TRY(ledger::Ledger::open(scratch, genesis));
     const ledger::Ledger& ledger = *opened;
     if (ledger.awaited())

@@ -136,7 +136,7 @@ class History {
         return {
             .signer = NodeId(member), .sealing_key = sealing_keys(member).back(), .random = random};
     }
-    static Bytes signed_by(uint8_t member, Result<KeyPostDraft> draft) {
+    static Bytes signed_by(uint8_t member, Result<UnsignedKeyPost> draft) {
         const auto signature = testing::voting_key(member).sign(draft.value().message);
         return finish_key_post(std::move(*draft), signature);
     }

@@ -18,16 +18,16 @@ struct KeyMaker {
 
 /// A key post that lacks its signature. A device may have the voting key: sign on a thread that may
 /// wait.
-struct KeyPostDraft {
+struct UnsignedKeyPost {
     Bytes post;     ///< without the signature
     Bytes message;  ///< to sign with the voting key of this private ledger
 };
 /// `readers`: all auditors from now on, in any order. Errors: errc::too_large.
-Result<KeyPostDraft> draft_key_post(const KeyInForce& now, const Group& group,
-                                    std::vector<ReceiverKey> readers, const KeyMaker& maker);
+Result<UnsignedKeyPost> draft_key_post(const KeyInForce& now, const Group& group,
+                                       std::vector<ReceiverKey> readers, const KeyMaker& maker);
 /// Creates a private ledger: the post contains the genesis, whose members receive the key. Errors:
 /// errc::too_large, with both sizes.
-Result<KeyPostDraft> draft_first_key_post(const chain::Genesis& genesis, const KeyMaker& maker);
-Bytes finish_key_post(KeyPostDraft draft, const crypto::NodeSignature& signature);
+Result<UnsignedKeyPost> draft_first_key_post(const chain::Genesis& genesis, const KeyMaker& maker);
+Bytes finish_key_post(UnsignedKeyPost draft, const crypto::NodeSignature& signature);
 
 }  // namespace holdfast::sealing

@@ -34,7 +34,7 @@ KeyMaker maker(uint8_t member, uint8_t random = 1) {
             .random = testing::filled<Hash32>(random)};
 }
 
-Bytes signed_by(uint8_t member, Result<KeyPostDraft> draft) {
+Bytes signed_by(uint8_t member, Result<UnsignedKeyPost> draft) {
     const auto signature = testing::voting_key(member).sign(draft.value().message);
     return finish_key_post(std::move(*draft), signature);
 }

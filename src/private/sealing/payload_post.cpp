@@ -52,7 +52,7 @@ size_t content_bytes_within(size_t post_bytes) {
     return text_bytes - crypto::NodeSignature::size_bytes - inner_bytes_min;
 }
 
-Result<PayloadDraft> draft_payload_post(const KeyInForce& now, const SenderNonce& place,
+Result<UnsignedPost> draft_payload_post(const KeyInForce& now, const SenderNonce& place,
                                         const Content& content) {
     if (content.bytes.size() > content_bytes_max)
         return fail(errc::too_large, fmt::format("the content has {} bytes, and {} fit a post",
@@ -60,7 +60,7 @@ Result<PayloadDraft> draft_payload_post(const KeyInForce& now, const SenderNonce
     ByteWriter inner;
     inner(content.member, static_cast<uint8_t>(content.type));
     inner.bytes(content.bytes);
-    PayloadDraft draft{.message = {},
+    UnsignedPost draft{.message = {},
                        .bound = bound_to(now.record.post, place),
                        .inner = inner.take(),
                        .key = now.key};
@@ -68,7 +68,7 @@ Result<PayloadDraft> draft_payload_post(const KeyInForce& now, const SenderNonce
     return draft;
 }
 
-Bytes finish_payload_post(const PayloadDraft& draft, const crypto::NodeSignature& signature) {
+Bytes finish_payload_post(const UnsignedPost& draft, const crypto::NodeSignature& signature) {
     Bytes text = to_bytes(signature.view());
     append(text, draft.inner);
     text.resize(padded(text.size()));

@@ -33,16 +33,16 @@ struct SenderNonce {
 
 /// A post that lacks its signature. A device may have the voting key: sign on a thread that may
 /// wait. If the transaction gets another nonce, or the group another key, start again.
-struct PayloadDraft {
+struct UnsignedPost {
     Bytes message;  ///< to sign with the voting key of this private ledger
     Bytes bound;    ///< what the sealed part is bound to: its first bytes are the post's
     Bytes inner;    ///< member, type and content
     GroupKey key;
 };
 /// Errors: errc::too_large.
-Result<PayloadDraft> draft_payload_post(const KeyInForce& now, const SenderNonce& place,
+Result<UnsignedPost> draft_payload_post(const KeyInForce& now, const SenderNonce& place,
                                         const Content& content);
-Bytes finish_payload_post(const PayloadDraft& draft, const crypto::NodeSignature& signature);
+Bytes finish_payload_post(const UnsignedPost& draft, const crypto::NodeSignature& signature);
 
 /// `place`: from the transaction, which must have been sent to the inbox itself. An error means
 /// that the post does not count, on any node: errc::malformed, errc::other_key,

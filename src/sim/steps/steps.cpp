@@ -5,7 +5,7 @@
 
 namespace holdfast::sim {
 
-Runner writing_steps(Runner run, StepsOptions options) {
+Runner writing_steps(Runner run, SpecTraceOptions options) {
     return [run = std::move(run), options = std::move(options)](const Plan& plan,
                                                                 const RunOptions& given) {
         StepList steps(options.steps_max);

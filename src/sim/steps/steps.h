@@ -5,7 +5,7 @@
 
 namespace holdfast::sim {
 
-struct StepsOptions {
+struct SpecTraceOptions {
     /// True: the runner runs linked ledgers, and the steps are those of bundles.qnt. False: it runs
     /// one ledger with the engine bft, and they are those of simplex.qnt.
     bool is_linked = false;
@@ -18,6 +18,6 @@ struct StepsOptions {
 };
 
 /// Runs plans as `run` does, and writes their steps.
-Runner writing_steps(Runner run, StepsOptions options);
+Runner writing_steps(Runner run, SpecTraceOptions options);
 
 }  // namespace holdfast::sim

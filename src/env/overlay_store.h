@@ -9,9 +9,9 @@
 namespace holdfast::env {
 
 /// For one thread, and only as long as `below` does not change.
-class ScratchStore final : public StateStore {
+class OverlayStore final : public StateStore {
   public:
-    explicit ScratchStore(const StateView& below) : below_(below) {}
+    explicit OverlayStore(const StateView& below) : below_(below) {}
 
     [[nodiscard]] std::optional<Bytes> get(Column column, ByteView key) const override;
     void scan(Column column, ByteView from,

@@ -1,5 +1,5 @@
 // A scratch store against a store with the same writes, in random order.
-#include "env/scratch_store.h"
+#include "env/overlay_store.h"
 
 #include <gtest/gtest.h>
 
@@ -22,7 +22,7 @@ TEST(ScratchStoreTest, ReadsAsIfItHadBeenWrittenBelow) {
     for (uint64_t seed = 1; seed <= 50; ++seed) {
         Random random(seed);
         MemoryStore below, model;
-        ScratchStore scratch(below);
+        OverlayStore scratch(below);
         const auto key = [&] { return Bytes{static_cast<uint8_t>(random.below(24))}; };
         const auto item = [&] {
             return BatchItem{Column::slots, key(),

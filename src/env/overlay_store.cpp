@@ -1,15 +1,15 @@
 // What is written here hides what is below.
-#include "env/scratch_store.h"
+#include "env/overlay_store.h"
 
 namespace holdfast::env {
 
-std::optional<Bytes> ScratchStore::get(Column column, ByteView key) const {
+std::optional<Bytes> OverlayStore::get(Column column, ByteView key) const {
     const Table& table = tables_[static_cast<size_t>(column)];
     const auto at = table.find(key);
     return at == table.end() ? below_.get(column, key) : at->second;
 }
 
-void ScratchStore::scan(Column column, ByteView from,
+void OverlayStore::scan(Column column, ByteView from,
                         const std::function<bool(ByteView key, ByteView value)>& visit) const {
     const Table& table = tables_[static_cast<size_t>(column)];
     auto at = table.lower_bound(from);
@@ -30,13 +30,13 @@ void ScratchStore::scan(Column column, ByteView from,
     while (wants_more && at != table.end()) visit_own();
 }
 
-void ScratchStore::write(Batch batch) {
+void OverlayStore::write(Batch batch) {
     for (BatchItem& item : batch)
         tables_[static_cast<size_t>(item.column)].insert_or_assign(std::move(item.key),
                                                                    std::move(item.value));
 }
 
-void ScratchStore::erase_range(Column column, ByteView from, ByteView to) {
+void OverlayStore::erase_range(Column column, ByteView from, ByteView to) {
     Batch batch;
     scan(column, from, [&](ByteView key, ByteView) {
         if (!ByteOrder{}(key, to)) return false;
@@ -46,8 +46,8 @@ void ScratchStore::erase_range(Column column, ByteView from, ByteView to) {
     write(std::move(batch));
 }
 
-std::shared_ptr<const StateView> ScratchStore::snapshot() const {
-    return std::make_shared<const ScratchStore>(*this);
+std::shared_ptr<const StateView> OverlayStore::snapshot() const {
+    return std::make_shared<const OverlayStore>(*this);
 }
 
 }  // namespace holdfast::env
