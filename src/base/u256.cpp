@@ -2,7 +2,6 @@
 #include "base/u256.h"
 
 #include <bit>
-#include <utility>
 
 #include "base/u256_modulo.h"
 #include "base/wide.h"

@@ -1,7 +1,6 @@
 // Hashes of structured data. [EIP-712]
 #include "dev/typed_data.h"
 
-#include <charconv>
 #include <map>
 #include <set>
 

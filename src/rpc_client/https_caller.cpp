@@ -2,7 +2,6 @@
 #include "rpc_client/https_caller.h"
 
 #include <algorithm>
-#include <filesystem>
 #include <vector>
 
 #include <fmt/format.h>

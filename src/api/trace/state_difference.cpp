@@ -1,8 +1,6 @@
 // The format is that of OpenEthereum and its successors.
 #include "api/trace/state_difference.h"
 
-#include <set>
-
 #include "api/wire/trace_options.h"
 #include "crypto/hash.h"
 

@@ -1,5 +1,4 @@
 // holdfast status: shows the state of running nodes in a table.
-#include <filesystem>
 #include <map>
 #include <memory>
 

@@ -2,7 +2,6 @@
 #include "app/dev/serving_options.h"
 
 #include <CLI/CLI.hpp>
-#include <fmt/format.h>
 
 #include "api/http/access.h"
 #include "sockets/endpoint.h"

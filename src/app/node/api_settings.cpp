@@ -3,8 +3,6 @@
 
 #include <cstdlib>
 
-#include <fmt/format.h>
-
 #include "app/config/keys.h"
 #include "app/config/node_address.h"
 #include "console/frame.h"

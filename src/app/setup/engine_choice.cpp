@@ -1,7 +1,6 @@
 // Shows the engines, asks for one, and warns about choices that are rarely intended.
 #include "app/setup/engine_choice.h"
 
-#include <algorithm>
 #include <array>
 #include <charconv>
 #include <istream>

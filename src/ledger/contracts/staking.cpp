@@ -1,8 +1,6 @@
 // Adds and withdraws a candidate's stake.
 #include "ledger/contracts/staking.h"
 
-#include <algorithm>
-
 #include "ledger/contracts/arrivals.h"
 #include "ledger/contracts/member_guards.h"
 #include "ledger/contracts/staking_contract.h"

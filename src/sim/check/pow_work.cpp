@@ -2,7 +2,6 @@
 // node works on less than it had: the chain with the most work counts, not the longest.
 #include <cmath>
 #include <set>
-#include <utility>
 
 #include <fmt/format.h>
 

@@ -1,7 +1,6 @@
 // R-ES, R-LC, R-V: one leader a term over all history, with all that was committed before; one vote
 // a term for each journal; and no node sends what a crash could still undo. Not checked: that a
 // voter has its candidate's committed prefix, which correct Raft does not promise.
-#include <set>
 
 #include <fmt/format.h>
 

@@ -1,8 +1,6 @@
 // What each fault of a plan does to the world.
 #include <tuple>
 
-#include <fmt/format.h>
-
 #include "ledger/contracts/archive.h"
 #include "ledger/contracts/member_notes.h"
 #include "ledger/contracts/validators.h"

@@ -3,8 +3,6 @@
 
 #include <deque>
 
-#include <fmt/format.h>
-
 #include "base/check.h"
 #include "base/portion.h"
 #include "base/sometimes.h"

@@ -1,8 +1,6 @@
 // The schedule of targets, and their work.
 #include "consensus/pow/headers/difficulty.h"
 
-#include <array>
-
 #include "chain/genesis.h"
 #include "consensus/pow/headers/finality.h"
 
