@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { holdfast, type } from "./binary.mjs";
 import { voter_again } from "./cluster.mjs";
+import { until } from "./wait.mjs";
 
 const rounds_max = 5;
 /** It would set the clock of the machine that runs the tests. */
@@ -33,6 +34,15 @@ export async function mend(cluster, patient, by_hand = {}) {
             assert.equal(first.command, `holdfast node --config ${patient.config}`);
             await patient.exit;
             await patient.start();
+            continue;
+        }
+        // A node that has just started may not have reached the running members yet.
+        const runs = cluster.running.some(({ id }) => first.subject === `member ${id}`);
+        if (runs && first.found.startsWith("away since") && !by_hand.member) {
+            await until(`${first.subject} to be reached`, async () =>
+                (await ask_doctor(cluster, patient)).every((it) => it.subject !== first.subject),
+            );
+            round--;
             continue;
         }
         heard.push(first);
