@@ -15,7 +15,9 @@ const releases = readdirSync(compat, { withFileTypes: true }).filter((it) => it.
 async function is_former_name(line) {
     const [kind, ...args] = line.split(" ");
     if (kind !== "command" && kind !== "option") return false;
-    const { error_out } = await holdfast([...args, "--no-such-option"]);
+    if (args.at(-1) === "--help") return is_former_name(`command ${args.slice(0, -1).join(" ")}`);
+    // The first may be taken as the option's value.
+    const { error_out } = await holdfast([...args, "--no-such-option", "--no-such-option"]);
     const command = ["holdfast", ...(kind === "option" ? args.slice(0, -1) : args)].join(" ");
     return error_out.startsWith(`${command} has no option "--no-such-option"`);
 }

@@ -56,7 +56,7 @@ export const rights = {
         line: ({ administrator, key }) =>
             `holdfast rights appoint ${administrator.address} --key ${key(1)}`,
         again: async ({ line, repair, world: { cluster, key, person } }) => {
-            const [, approval, word] = repair.match(/(--approval).* (--\w+) prints one/);
+            const [, approval, word] = repair.match(/(--approval).* (--[\w-]+) prints one/);
             const all = [line];
             for (const { id } of cluster.nodes.slice(1)) {
                 const said = await person.does(`${with_option(line, "--key", key(id))} ${word}`);
