@@ -2,10 +2,12 @@
 // @engines none
 // @covers src/private/service/private_restart src/private/service/restart_ src/private/group/loss
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import {
     chownSync, cpSync, mkdirSync, readdirSync, readFileSync, realpathSync, renameSync, rmSync,
     statSync, symlinkSync,
 } from "node:fs";
+import net from "node:net";
 import path from "node:path";
 import { it } from "node:test";
 import { holdfast, holdfast_ok } from "./lib/binary.mjs";
@@ -138,7 +140,18 @@ it("a ledger that the backup lacks is created again, and signs after its restart
     assert.equal(await paid(node), 2);
     assert.equal((await status(node)).certified, 0, "it has signed another block 1");
 
-    assert.match(await group.command(host, "again", group.name, "--send"), /has restarted/);
+    // The last approval makes each node close its ports for a moment. The command waits for it.
+    await node.stop();
+    const closing = net.createServer((socket) => socket.destroy());
+    await once(closing.listen(node.operator_port, "127.0.0.1"), "listening");
+    const [sent] = await Promise.all([
+        group.command(host, "again", group.name, "--send"),
+        once(closing, "connection").then(async () => {
+            await once(closing.close(), "close");
+            await start(node);
+        }),
+    ]);
+    assert.match(sent, /has restarted/);
     await pay(node);
     await all_certified(node);
     assert.match(await group.command(host, "list"), /joined/);

@@ -35,12 +35,23 @@ namespace fs = std::filesystem;
 /// Together a minute.
 constexpr auto resend_pause = std::chrono::milliseconds(200);
 constexpr int resend_tries = 300;
+constexpr int reopen_tries = 50;
+
+/// Another operator's approval can complete the restart at any moment. The node then closes its
+/// ports, and opens them again.
+auto retry_while_closed(const auto& read) {
+    for (int i = 1;; ++i, std::this_thread::sleep_for(resend_pause)) {
+        auto result = read();
+        if (result || result.error().code != errc::rpc_unreachable || i == reopen_tries)
+            return result;
+    }
+}
 
 /// Before, the node does not know whether it may post.
 Status wait_until_ready(RpcClient& node) {
     boost::json::value status;
     for (int i = 0; i < resend_tries; ++i) {
-        status = TRY(node.call("holdfast_status"));
+        status = TRY(retry_while_closed([&] { return node.call("holdfast_status"); }));
         const auto* ready = status.as_object().if_contains("ready");
         if (ready != nullptr && *ready == true) return {};
         std::this_thread::sleep_for(resend_pause);
@@ -59,12 +70,12 @@ Status send_as_stranger(RpcClient& node, const Address& to, Bytes data) {
 Status approve_restart(const Config& config, const std::string& key_source, RpcClient& node,
                        const std::function<bool(const chain::Recoveries&)>& is_done) {
     const auto key = TRY(read_account_key(key_source));
-    if (TRY(fetch_number(node, "eth_blockNumber")) == 0)
+    if (TRY(retry_while_closed([&] { return fetch_number(node, "eth_blockNumber"); })) == 0)
         TRY(send_as_stranger(node, account_of(key), {}));  // a restart needs a block before it
     Hash32 approved;
     for (int i = 0; i < resend_tries; ++i, std::this_thread::sleep_for(resend_pause)) {
         const auto restarts = fetch_recoveries(calls_of(node));  // fails while the node restarts
-        if (restarts && is_done(*restarts)) return wait_until_ready(node);
+        if (restarts && is_done(*restarts)) return {};
         const auto plan = read_restart_plan(config);
         if (!restarts || !plan) continue;
         if (!chain::is_operator(plan->members, account_of(key)))
@@ -225,7 +236,7 @@ Result<ResendResult> resend_lost(const SendOptions& options) {
     const auto node = TRY(connect_to(OperatorConnection{.config = options.config.string()}));
     TRY(wait_until_ready(*node));
     const auto loss = TRY(read_loss(config));
-    const auto before = TRY(fetch_recoveries(calls_of(*node)));
+    const auto before = TRY(retry_while_closed([&] { return fetch_recoveries(calls_of(*node)); }));
     // A member that has lost nothing approves if another one asks for it.
     const auto is_done = [&](const chain::Recoveries& all) {
         return loss ? loss->is_settled_by(all) : all.size() > before.size();
@@ -233,6 +244,7 @@ Result<ResendResult> resend_lost(const SendOptions& options) {
     ResendResult sent;
     if (!options.is_alone && (loss || read_restart_plan(config))) {
         if (!is_done(before)) TRY(approve_restart(config, options.operator_key, *node, is_done));
+        TRY(wait_until_ready(*node));
         sent.has_restarted = true;
     }
     const fs::path left = left_transactions_file(config);
