@@ -234,11 +234,13 @@ Result<Compilation> read_compilation(const json::value& input, const json::value
         TRY(member<json::object>(output.get_object(), "contracts", "the compiler's output"));
     Compilation made;
     for (const auto& [name, source] : *sources) {
-        if (!source.is_object()) return bad(fmt::format("the source \"{}\" is no object", name));
+        if (!source.is_object())
+            return bad(fmt::format("the source \"{}\" is no object", std::string_view(name)));
         TRY(read_source(name, *inputs, source.get_object(), made));
     }
     for (const auto& [file, of_file] : *contracts) {
-        if (!of_file.is_object()) return bad(fmt::format("\"{}\" has no contracts", file));
+        if (!of_file.is_object())
+            return bad(fmt::format("\"{}\" has no contracts", std::string_view(file)));
         for (const auto& [name, contract] : of_file.get_object())
             TRY(read_contract(name, contract, made));
     }
