@@ -21,7 +21,9 @@ export function run(command, args, options = {}) {
     try {
         return execFileSync(command, args, all);
     } catch (error) {
-        error.message += `\n${error.stdout}`;
+        // Node takes minutes to report the whole output of apt or of a build.
+        error.message += `\n${error.stdout?.slice(-8000)}`;
+        delete error.output;
         throw error;
     }
 }
