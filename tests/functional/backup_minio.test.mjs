@@ -91,4 +91,12 @@ it("a request that timed out is repeated, and a failed backup frees its place", 
     }
     bucket.next_answers.push([400, "<Error><Code>RequestTimeout</Code></Error>"]);
     await holdfast_ok(back_up, { env });
+
+    // Two copies that are in progress do take both places.
+    for (let count = 0; count < 2; ++count)
+        await large.node(1).operator_rpc.call("holdfast_backup", []);
+    const third = ["backup", path.join(folder, "third"), "--config", large.node(1).config];
+    const { error_out } = await holdfast(third);
+    assert.match(error_out, /\(backup\.busy\)/);
+    assert.doesNotMatch(error_out, /rpc\.refused/);
 });

@@ -3,9 +3,12 @@
 // @engines none
 // @covers src/dev/fork src/app/commands/fork_options
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { mkdtempSync, readdirSync, rmSync, statSync, truncateSync } from "node:fs";
+import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { json } from "node:stream/consumers";
 import { after, before, describe, it, test } from "node:test";
 import { id, Interface, toBeHex, toQuantity, Wallet } from "ethers";
 import { Cluster, is_pow } from "./lib/cluster.mjs";
@@ -269,4 +272,50 @@ test("the fork of a node names the setting that keeps old states", { skip: is_po
     // What was read before is still there.
     assert.equal(await fork.call("eth_call", balance_of(to, wallet.address), "latest"), owned);
     await fork.stop();
+});
+
+describe("the limits of geth and Besu", () => {
+    const error = (to, code, message) => ({ jsonrpc: "2.0", id: to, error: { code, message } });
+
+    /** Forks through a proxy. It sends what `refusal_of` returns, or else passes the request on. */
+    async function limited_fork(t, refusal_of) {
+        const origin = await dev();
+        t.after(origin.stop);
+        await origin.call("hardhat_mine", "0x10");
+        const refused = [];
+        const proxy = createServer(async (request, response) => {
+            const calls = await json(request);
+            const refusal = refusal_of(calls);
+            if (refusal) refused.push(calls);
+            const headers = { "Content-Type": "application/json" };
+            const post = { method: "POST", headers, body: JSON.stringify(calls) };
+            response.end(JSON.stringify(refusal || (await (await fetch(origin.url, post)).json())));
+        });
+        await once(proxy.listen(0, "127.0.0.1"), "listening");
+        t.after(() => proxy.close());
+        const url = `http://127.0.0.1:${proxy.address().port}`;
+        const fork = await dev("--fork-url", url, "--no-fork-cache");
+        t.after(fork.stop);
+        return { fork, refused };
+    }
+
+    for (const [name, refusal] of [
+        ["geth", [error(0, -32600, "batch too large")]],
+        ["Besu", error(null, -32005, "Number of requests exceeds max batch size")],
+    ])
+        it(`a batch that ${name} refuses is divided`, async (t) => {
+            const { fork, refused } = await limited_fork(t, ({ length }) => length > 10 && refusal);
+            assert.equal(await fork.call("eth_blockNumber"), "0x10");
+            assert.ok(refused.length > 0);
+            assert.equal(new Set(refused.map(({ length }) => length)).size, refused.length);
+        });
+
+    it("a range of logs that Besu refuses is requested once", async (t) => {
+        const refusal = error(0, -32005, "Requested range exceeds maximum RPC range limit");
+        const for_logs = ({ method }) => method === "eth_getLogs" && refusal;
+        const { fork, refused } = await limited_fork(t, for_logs);
+        const range = { fromBlock: "0x1", toBlock: "0x2" };
+        await assert.rejects(fork.call("eth_getLogs", range), /range exceeds/);
+        assert.equal(refused.length, 1);
+    });
 });

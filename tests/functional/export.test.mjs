@@ -4,7 +4,7 @@
 // @covers src/app/commands/export
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { describe, it } from "node:test";
@@ -147,4 +147,25 @@ describe("an export", () => {
             assert.ok(blocks.some(({ transactions }) => transactions.length > 0));
         });
     }
+});
+
+it("the recipe for Besu removes each field that would stop QBFT", async (t) => {
+    const cluster = await Cluster.create(t, { nodes: 1 });
+    const [backup, out] = ["backup", "export"].map((name) => path.join(cluster.folder, name));
+    await holdfast_ok(["backup", backup, "--config", cluster.node(1).config]);
+    await holdfast_ok(["export", backup, "--out", out]);
+    const { config } = JSON.parse(readFileSync(path.join(out, "genesis.json"), "utf8"));
+    const harmful = Object.keys(config).filter((name) => /^terminal|ContractAddress$/.test(name));
+    const page = readFileSync(new URL("../../docs/operate/migrate.md", import.meta.url), "utf8");
+    const [, removed] = /^- For Besu with QBFT[^]*?Remove([^]*?)^- /m.exec(page);
+    assert.deepEqual(removed.match(/(?<=`)\w+(?=`)/g).sort(), harmful.sort());
+});
+
+it("init prints how many accounts it has imported, and their money", async (t) => {
+    const cwd = scratch(t);
+    const account = { balance: `${10n ** 18n}` };
+    const alloc = { ["aa".repeat(20)]: account, ["bb".repeat(20)]: account };
+    writeFileSync(path.join(cwd, "state.json"), JSON.stringify({ alloc }));
+    const init = ["init", "--out", "ledger", "--nodes", "1", "--state", "state.json"];
+    assert.match(await holdfast_ok(init, { cwd }), /Imported 2 accounts with 2 ether/);
 });

@@ -127,3 +127,19 @@ it("a member moves its voting key into a device", { skip }, async (t) => {
     await load.more(50);
     await load.stop();
 });
+
+it("a URI selects by module-name, and by an id in bytes", { skip: no_devices }, async (t) => {
+    const cluster = await Cluster.create(t, { nodes: 1, start: false });
+    const device = await Device.create(path.join(cluster.folder, "device"));
+    await device.take_voting_key(cluster.node(1));
+    const { env, pin_file } = device;
+    const show = (key, module) => {
+        const uri = `pkcs11:token=ledger${key}?module-name=${module}&pin-source=file:${pin_file}`;
+        return holdfast(["key", "show", uri], { env });
+    };
+    const expected = await holdfast_ok(["key", "show", device.uri("voting")], { env });
+    assert.equal((await show(";object=voting", "softhsm2")).out, expected);
+    assert.match((await show(";object=voting", "other")).error_out, /key\.not_in_device/);
+    assert.equal((await show(";id=%01", "softhsm2")).out, expected);
+    assert.match((await show("", "softhsm2")).error_out, /such as id=%02/);
+});

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, it } from "node:test";
-import { Wallet } from "ethers";
+import { toUtf8Bytes, Wallet } from "ethers";
 import { holdfast, holdfast_ok } from "./lib/binary.mjs";
 import { Cluster, few, is_bft, is_pow } from "./lib/cluster.mjs";
 
@@ -86,4 +86,17 @@ describe("encrypted keys", () => {
         assert.match(line, /start it again.*key\.locked/);
         assert.match(done.error_out, /started without the passphrase, restart it/);
     });
+});
+
+it("a passphrase that ethers would convert gets advice that works", async (t) => {
+    const cluster = await Cluster.create(t, { nodes: 1, start: false });
+    const key = path.join(cluster.node(1).folder, "keys", "operator.key");
+    const secret = readFileSync(key, "utf8").trim();
+    const full_width = `${passphrase}\uff0c\uff11`;
+    const env = { HOLDFAST_PASSPHRASE_FILE: path.join(cluster.folder, "passphrase") };
+    writeFileSync(env.HOLDFAST_PASSPHRASE_FILE, full_width);
+    const { error_out } = await holdfast(["key", "encrypt", key], { env });
+    assert.match(error_out, /NFKC.*toUtf8Bytes\(passphrase\)/);
+    const wallet = Wallet.fromEncryptedJsonSync(readFileSync(key, "utf8"), toUtf8Bytes(full_width));
+    assert.equal(wallet.privateKey, `0x${secret}`);
 });

@@ -1,13 +1,13 @@
 // Store and journal on disks of their own, and disks that are new, full or read-only.
 // @engines none
 // @covers src/storage/placed_folder src/storage/disk_space src/app/node/space_
-// @covers src/app/config/data_folder
+// @covers src/app/config/data_folder src/app/setup/install_node
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import path from "node:path";
 import { describe, it } from "node:test";
-import { holdfast, holdfast_ok } from "./lib/binary.mjs";
+import { find_binary, holdfast, holdfast_ok, run } from "./lib/binary.mjs";
 import { Cluster, voter_again } from "./lib/cluster.mjs";
 import { fill, mount_small } from "./lib/small_disk.mjs";
 import { until, within } from "./lib/wait.mjs";
@@ -65,6 +65,26 @@ describe("several disks", { skip: process.getuid() !== 0 && "mounting needs root
         assert.match(founded.error_out, /init\.exists/);
         fs.rmdirSync(fast);
         assert.match((await cluster.rejoin(node)).error_out, /is a link to .*mount that disk/);
+    });
+
+    it("install refuses a mount and a link, and changes nothing", async (t) => {
+        const { cluster, node, store, journal, fast } = await cluster_on_disks(t, 1);
+        // The command sees this folder as /etc and as /var/lib.
+        const system = path.join(cluster.folder, "system");
+        fs.mkdirSync(system);
+        fs.writeFileSync(path.join(system, "passwd"), "holdfast:x:4711:4711::/:/bin/false\n");
+        const script = 'mount --bind "$0" /var/lib; mount --bind "$0" /etc; exec "$@"';
+        const words = ["-m", "sh", "-ec", script, system, find_binary(), "install", node.folder];
+        const refuses = async (folder) => {
+            const { code, error_out } = await run("unshare", words);
+            assert.notEqual(code, 0);
+            assert.ok(error_out.includes(`${folder} is a link or a mount`), error_out);
+            assert.deepEqual(fs.readdirSync(system), ["passwd"]);
+            assert.equal(fs.readlinkSync(journal), fast);
+        };
+        await refuses(store);
+        execFileSync("umount", [store]);
+        await refuses(journal);
     });
 
     it("the fullest disk counts, and the advice follows from the cause", async (t) => {
