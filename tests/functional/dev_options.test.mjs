@@ -3,7 +3,7 @@
 // @covers src/dev src/app/dev src/app/commands/dev_command
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { networkInterfaces, tmpdir } from "node:os";
 import path from "node:path";
 import { after, describe, it } from "node:test";
 import { getCreate2Address, HDNodeWallet, keccak256, Transaction } from "ethers";
@@ -154,4 +154,19 @@ describe("a ledger that the first release kept", () => {
         assert.equal(balance, "0x21e19e0c9bab2400000");
         await send_without_chain_id(rpc);
     });
+});
+
+const addresses = Object.values(networkInterfaces()).flat();
+const no_ipv6 = !addresses.some(({ address }) => address === "::1") && "there is no IPv6";
+
+it("--host ::1 prints a URL that works", { skip: no_ipv6 }, async (t) => {
+    const network = await start_dev("--host", "::1", "--chain-id", "7");
+    t.after(network.stop);
+    assert.equal(new URL(network.url).hostname, "[::1]");
+    const response = await fetch(network.url, {
+        method: "POST",
+        headers: { "Content-Type": "application/json" },
+        body: JSON.stringify({ jsonrpc: "2.0", id: 1, method: "eth_chainId" }),
+    });
+    assert.equal((await response.json()).result, "0x7");
 });
