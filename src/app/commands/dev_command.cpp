@@ -15,6 +15,7 @@
 #include "app/node/core_loop.h"
 #include "dev/methods.h"
 #include "mnemonic/mnemonic.h"
+#include "sockets/endpoint.h"
 
 namespace holdfast::app {
 namespace {
@@ -38,8 +39,8 @@ std::vector<dev::Account> wallet_accounts(const DevLedger& ledger) {
 }
 
 void print_welcome(const DevArguments& options, const DevLedger& ledger, uint16_t port) {
-    fmt::print("Holdfast for development: JSON-RPC and WebSocket at http://{}:{}\n",
-               options.serving.host, port);
+    fmt::print("Holdfast for development: JSON-RPC and WebSocket at http://{}\n",
+               sockets::endpoint_text(options.serving.host, port));
     std::fflush(stdout);
     if (options.has_only_logs) return;
     fmt::print("Chain id {}. {}\n", ledger.genesis.chain_id,

@@ -13,6 +13,7 @@
 #include "ethereum/explore/explorer.h"
 #include "ethereum/explore/methods.h"
 #include "log_index/follower.h"
+#include "sockets/endpoint.h"
 #include "storage/rocks_store.h"
 
 namespace holdfast::app {
@@ -46,10 +47,10 @@ ExitCode run_explore(const ExploreArguments& options) {
     const auto server = api::Server::start(std::move(config), **explorer, {});
     if (!server) return report(server.error());
     fmt::print(
-        "Chain {} up to block {}: JSON-RPC and WebSocket at http://{}:{}\n"
+        "Chain {} up to block {}: JSON-RPC and WebSocket at http://{}\n"
         "Ctrl-C stops it.\n",
-        (*explorer)->forks().chain_id, (*explorer)->reader().head(), options.serving.host,
-        (*server)->port());
+        (*explorer)->forks().chain_id, (*explorer)->reader().head(),
+        sockets::endpoint_text(options.serving.host, (*server)->port()));
     std::fflush(stdout);
 
     signals.wait();
