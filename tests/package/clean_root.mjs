@@ -21,9 +21,10 @@ export function run(command, args, options = {}) {
     try {
         return execFileSync(command, args, all);
     } catch (error) {
-        // Node takes minutes to report the whole output of apt or of a build.
-        error.message += `\n${error.stdout?.slice(-8000)}`;
+        // Node's runner can hang on an error that holds all the output of apt or of a build.
         delete error.output;
+        error.stdout = error.stdout?.slice(-8000);
+        error.message += `\n${error.stdout}`;
         throw error;
     }
 }
