@@ -15,8 +15,10 @@ if(NOT PROJECT_IS_TOP_LEVEL)
 endif()
 
 enable_testing()
-find_package(GTest)  # who only wants to run a node need not have it
-if(NOT GTest_FOUND)
+# Only the tests need these.
+find_package(GTest)
+find_package(Python3 COMPONENTS Interpreter)
+if(NOT GTest_FOUND OR NOT Python3_FOUND)
     set(HOLDFAST_TESTS OFF)
 endif()
 

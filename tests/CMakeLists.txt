@@ -1,6 +1,5 @@
 # Tests that belong to no single folder of src: the checks of the house's own rules, fuzzing, and
 # measurements. Unit tests stand beside the code that they test.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 foreach(script check_text check_layers check_names)
     add_test(NAME scripts.${script}
              COMMAND ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/scripts/${script}.py)
