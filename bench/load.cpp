@@ -7,7 +7,7 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include "chain/transaction.h"
+#include "chain/transactions/transaction.h"
 #include "client.h"
 #include "transfers.h"
 

@@ -8,7 +8,7 @@
 
 #include "app/config/genesis_file.h"
 #include "crypto/hash.h"
-#include "ledger/certificates.h"
+#include "ledger/history/certificates.h"
 #include "ledger/ledger.h"
 #include "storage/buffered_store.h"
 #include "storage/rocks_store.h"

@@ -8,7 +8,7 @@
 
 #include "base/check.h"
 #include "base/random.h"
-#include "chain/transaction.h"
+#include "chain/transactions/transaction.h"
 #include "crypto/hash.h"
 
 namespace holdfast::bench {

@@ -1,18 +1,21 @@
-# holdfast_module(NAME DEPS ... [TEST_DEPS ...] [LIBRARIES ...] [EXCEPTIONS] [COLD])
+# holdfast_module(NAME [FOLDERS ...] DEPS ... [TEST_DEPS ...] [LIBRARIES ...] [EXCEPTIONS] [COLD])
 #
 # Makes the static library holdfast_NAME of every *.cpp in the calling folder, and the test program
 # NAME_test of every *_test.cpp beside it. DEPS are the only modules whose headers it may include
 # (scripts/check_layers.py holds it to that), TEST_DEPS those that its tests may include besides.
 # Modules in subfolders can share this program: their tests are then in tests/SUBFOLDER.
+# FOLDERS group the files of a large module by subject. They may include each other.
 # LIBRARIES are from outside, private to the module.
 # Only modules that do I/O say EXCEPTIONS: everywhere else an exception is a crash, by intent.
 # A COLD module never limits the speed of a node, and is optimised less.
 include(HoldfastUnits)
 
 function(holdfast_module name)
-    cmake_parse_arguments(ARG "EXCEPTIONS;COLD" "" "DEPS;TEST_DEPS;LIBRARIES" ${ARGN})
-    file(GLOB sources CONFIGURE_DEPENDS *.cpp)
-    file(GLOB tests CONFIGURE_DEPENDS *_test.cpp tests/*/*_test.cpp)
+    cmake_parse_arguments(ARG "EXCEPTIONS;COLD" "" "FOLDERS;DEPS;TEST_DEPS;LIBRARIES" ${ARGN})
+    list(TRANSFORM ARG_FOLDERS APPEND "/*.cpp")
+    file(GLOB sources CONFIGURE_DEPENDS *.cpp ${ARG_FOLDERS} tests/*/*_test.cpp)
+    set(tests ${sources})
+    list(FILTER tests INCLUDE REGEX "_test\\.cpp$")
     list(FILTER sources EXCLUDE REGEX "_test\\.cpp$")
 
     set(target holdfast_${name})

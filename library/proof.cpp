@@ -2,7 +2,7 @@
 #include "holdfast/proof.h"
 
 #include "base/overload.h"
-#include "chain/proof.h"
+#include "chain/proofs/proof.h"
 #include "consensus/pow/work_proof.h"
 
 namespace holdfast::proof {

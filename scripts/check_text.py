@@ -139,6 +139,12 @@ def check_built(root: str, files: list[str]) -> list[str]:
         with open(listing, encoding="utf-8") as file:
             subdirs = set(re.findall(r"add_subdirectory\(([^)]+)\)", file.read()))
     for path in files:
+        if module := re.fullmatch(r"src/(.+)/CMakeLists\.txt", path):
+            with open(os.path.join(root, path), encoding="utf-8") as file:
+                groups = re.search(r"FOLDERS([a-z_\s]+)", file.read())
+            if groups and module[1] in subdirs:
+                subdirs |= {f"{module[1]}/{group}" for group in groups[1].split()}
+    for path in files:
         if not path.endswith(".cpp"):
             continue
         folder, name = os.path.split(path)

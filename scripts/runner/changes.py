@@ -91,7 +91,7 @@ class Tree:
 
     def tested_module(self, path: str) -> str | None:
         """Its own module, or else one around it that has the tests of its subfolders."""
-        patterns = ["*_test.cpp", SHARED_TESTS]
+        patterns = ["**/*_test.cpp"]
         for folder in Path(path).parents:
             if (self.root / folder / "CMakeLists.txt").is_file():
                 name = MODULE.search(self.text(str(folder / "CMakeLists.txt")))

@@ -7,7 +7,7 @@
 #include <isa-l/erasure_code.h>
 
 #include "base/check.h"
-#include "chain/tolerance.h"
+#include "chain/members/tolerance.h"
 
 namespace holdfast::archive {
 namespace {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/bytes.h"
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 
 namespace holdfast::archive {
 

@@ -4,8 +4,8 @@
 #include <ranges>
 
 #include "crypto/hash.h"
-#include "ledger/block_records.h"
-#include "ledger/record_sizes.h"
+#include "ledger/history/block_records.h"
+#include "ledger/history/record_sizes.h"
 #include "ledger/state/store_layout.h"
 
 namespace holdfast::archive {

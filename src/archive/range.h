@@ -1,14 +1,15 @@
 // Blocks that leave the store together, as one byte string that depends on them alone: for each its
 // header, transactions with their senders, and receipts, as records of the store
-// (ledger/block_records.h). Checkpoints and certificates differ between nodes and are not included.
+// (ledger/history/block_records.h). Checkpoints and certificates differ between nodes and are not
+// included.
 #pragma once
 
 #include <map>
 #include <optional>
 
 #include "archive/manifest.h"
-#include "chain/sealed_range.h"
-#include "ledger/block_records.h"
+#include "chain/proofs/sealed_range.h"
+#include "ledger/history/block_records.h"
 
 namespace holdfast::archive {
 

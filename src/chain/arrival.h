@@ -2,7 +2,7 @@
 // after that: a node that never starts, or has another key, would add weight to every quorum.
 #pragma once
 
-#include "chain/member.h"
+#include "chain/members/member.h"
 #include "crypto/ed25519.h"
 
 namespace holdfast::chain {

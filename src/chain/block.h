@@ -9,7 +9,7 @@
 #include "base/number.h"
 #include "base/time.h"
 #include "chain/rule_set.h"
-#include "chain/transaction.h"
+#include "chain/transactions/transaction.h"
 
 namespace holdfast::chain {
 

@@ -3,7 +3,7 @@
 
 #include "chain/errors.h"
 #include "chain/rlp.h"
-#include "chain/trie.h"
+#include "chain/trie/trie.h"
 #include "crypto/batch.h"
 
 namespace holdfast::chain {

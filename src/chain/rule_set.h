@@ -1,6 +1,6 @@
 // A numbered set of rules defines the results of execution. A ledger starts with the set that its
-// genesis names, and changes to a newer one when its members vote for it (ledger/rules_vote.h). So
-// blocks of any age are verified by the rules of their time.
+// genesis names, and changes to a newer one when its members vote for it
+// (ledger/rules/rules_vote.h). So blocks of any age are verified by the rules of their time.
 #pragma once
 
 #include <compare>

@@ -4,8 +4,8 @@
 #include "chain/errors.h"
 #include "chain/rlp.h"
 #include "chain/testing/test_vectors.h"
-#include "chain/transaction.h"
-#include "chain/trie.h"
+#include "chain/transactions/transaction.h"
+#include "chain/trie/trie.h"
 #include "crypto/hash.h"
 
 namespace holdfast::chain {

@@ -8,7 +8,7 @@
 
 #include <fmt/format.h>
 
-#include "chain/tolerance.h"
+#include "chain/members/tolerance.h"
 #include "console/api_url.h"
 #include "node/shared/context.h"
 

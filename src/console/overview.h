@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "node/shared/machine_report.h"
 #include "node/shared/status.h"
 

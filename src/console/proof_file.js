@@ -1,6 +1,7 @@
 // @ts-check
-// The one form of a proof file, as src/chain/proof_file.cpp writes it, and the parts that have to
-// be read to assemble one. Nothing here needs cryptography, and nothing here decides about trust.
+// The one form of a proof file, as src/chain/proofs/proof_file.cpp writes it, and the parts that
+// have to be read to assemble one. Nothing here needs cryptography, and nothing here decides about
+// trust.
 import { Reader, bytes_of, hex_of, joined, need, u32 } from "./proof_bytes.js";
 import { rlp_bytes, rlp_item, rlp_items, rlp_number } from "./proof_bytes.js";
 
@@ -111,7 +112,7 @@ export function read_header(hex) {
 
 /** @typedef {ReturnType<typeof read_members>} Members */
 
-/** A set of members: src/chain/member.h. @param {Reader} input */
+/** A set of members: src/chain/members/member.h. @param {Reader} input */
 export function read_members(input) {
     const start = input.at;
     const epoch = input.number();
@@ -133,7 +134,7 @@ export function read_members(input) {
 /** @param {{weight: bigint}[]} members */
 export const weight_of = (members) => members.reduce((sum, { weight }) => sum + weight, 0n);
 
-/** The recoveries of a ledger: src/chain/recovery.h. @param {unknown} hex */
+/** The recoveries of a ledger: src/chain/members/recovery.h. @param {unknown} hex */
 export function read_recoveries(hex) {
     const input = new Reader(bytes_of(hex));
     const all = input.list(recoveries_max, () => {

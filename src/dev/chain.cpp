@@ -6,8 +6,8 @@
 #include "base/check.h"
 #include "dev/fork/failure.h"
 #include "dev/fork/forked_store.h"
-#include "ledger/block_records.h"
 #include "ledger/forked_ledger.h"
+#include "ledger/history/block_records.h"
 #include "ledger/state/store_layout.h"
 
 namespace holdfast::dev {

@@ -6,7 +6,7 @@
 
 #include "base/check.h"
 #include "crypto/hash.h"
-#include "ledger/block_records.h"
+#include "ledger/history/block_records.h"
 #include "ledger/state/store_layout.h"
 
 namespace holdfast::dev {

@@ -8,7 +8,7 @@
 
 #include "api/wire/json.h"
 #include "api/wire/revert_reason.h"
-#include "chain/contract_address.h"
+#include "chain/transactions/contract_address.h"
 #include "ledger/simulate/replay.h"
 
 namespace holdfast::dev {

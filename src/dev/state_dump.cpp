@@ -8,9 +8,9 @@
 #include "api/wire/json.h"
 #include "api/wire/params_scalar.h"
 #include "dev/gzip.h"
-#include "ledger/block_records.h"
 #include "ledger/contracts/block_hashes.h"
 #include "ledger/contracts/contract.h"
+#include "ledger/history/block_records.h"
 #include "ledger/simulate/replay.h"
 #include "ledger/state/store_layout.h"
 

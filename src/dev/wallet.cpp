@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "chain/unsigned_transaction.h"
+#include "chain/transactions/unsigned_transaction.h"
 #include "crypto/hash.h"
 
 namespace holdfast::dev {

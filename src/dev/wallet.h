@@ -6,7 +6,7 @@
 #include <set>
 #include <vector>
 
-#include "chain/transaction.h"
+#include "chain/transactions/transaction.h"
 
 namespace holdfast::dev {
 

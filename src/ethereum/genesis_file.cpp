@@ -5,8 +5,8 @@
 
 #include "base/saved_text.h"
 #include "chain/errors.h"
-#include "chain/genesis_alloc.h"
-#include "chain/genesis_fields.h"
+#include "chain/genesis/genesis_alloc.h"
+#include "chain/genesis/genesis_fields.h"
 
 namespace holdfast::ethereum {
 namespace {

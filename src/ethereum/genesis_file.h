@@ -3,7 +3,7 @@
 
 #include <map>
 
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "ethereum/difficulty.h"
 #include "ethereum/forks.h"
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "chain/account.h"
-#include "chain/contract_address.h"
+#include "chain/transactions/contract_address.h"
 #include "evm/arithmetic.h"
 
 namespace holdfast::evm {

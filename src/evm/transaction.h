@@ -2,7 +2,7 @@
 // refunded. The ledger handles fees and funds.
 #pragma once
 
-#include "chain/transaction.h"
+#include "chain/transactions/transaction.h"
 #include "evm/execution.h"
 
 namespace holdfast::evm {

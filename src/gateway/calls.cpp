@@ -4,8 +4,8 @@
 
 #include "api/methods/methods.h"
 #include "api/service/sending.h"
-#include "chain/genesis.h"
-#include "chain/transaction.h"
+#include "chain/genesis/genesis.h"
+#include "chain/transactions/transaction.h"
 #include "crypto/hash.h"
 #include "gateway/router.h"
 #include "ledger/contracts/abi.h"

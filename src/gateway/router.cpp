@@ -8,7 +8,7 @@
 
 #include "api/service/sending.h"
 #include "api/wire/json.h"
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "gateway/together.h"
 
 namespace holdfast::gateway {

@@ -5,8 +5,8 @@
 #include <array>
 #include <set>
 
-#include "ledger/contracts/links.h"
-#include "ledger/contracts/links_store.h"
+#include "ledger/contracts/links/links.h"
+#include "ledger/contracts/links/links_store.h"
 #include "ledger/state/store_layout.h"
 #include "ledger/validators_slots.h"
 

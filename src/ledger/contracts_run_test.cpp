@@ -1,10 +1,10 @@
 // Contracts in a ledger: what they store, what they can call, and from which rules on they run.
 #include <gtest/gtest.h>
 
-#include "chain/contract_address.h"
 #include "chain/errors.h"
+#include "chain/transactions/contract_address.h"
 #include "ledger/contracts/block_hashes.h"
-#include "ledger/rules_vote.h"
+#include "ledger/rules/rules_vote.h"
 #include "ledger/simulate/simulate.h"
 #include "ledger/testing/test_code.h"
 #include "ledger/testing/test_store.h"

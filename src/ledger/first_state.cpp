@@ -6,10 +6,10 @@
 #include <span>
 
 #include "crypto/hash.h"
-#include "ledger/block_records.h"
-#include "ledger/contracts/rights.h"
-#include "ledger/contracts/staking.h"
-#include "ledger/contracts/validators.h"
+#include "ledger/contracts/governance/rights.h"
+#include "ledger/contracts/members/validators.h"
+#include "ledger/contracts/staking/staking.h"
+#include "ledger/history/block_records.h"
 #include "ledger/state/live_state.h"
 
 namespace holdfast::ledger {

@@ -1,7 +1,7 @@
 // The initial state of a ledger.
 #pragma once
 
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "env/state_store.h"
 #include "ledger/state/host.h"
 #include "ledger/state/rules.h"

@@ -2,9 +2,9 @@
 #include "ledger/forked_ledger.h"
 
 #include "base/codec.h"
-#include "ledger/block_records.h"
 #include "ledger/first_state.h"
-#include "ledger/recoveries.h"
+#include "ledger/history/block_records.h"
+#include "ledger/recovery/recoveries.h"
 #include "ledger/state/live_state.h"
 #include "ledger/state/store_layout.h"
 

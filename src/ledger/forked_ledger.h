@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "chain/block.h"
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "env/state_store.h"
 
 namespace holdfast::ledger {

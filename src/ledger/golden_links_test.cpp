@@ -1,6 +1,6 @@
 // Golden results of rules 5 and 6: two parts of one ledger and a ledger with proof of work,
 // payments between them with each outcome, accounts that move home; and roles, a quota and a stamp.
-#include "ledger/contracts/links_work.h"
+#include "ledger/contracts/links/links_work.h"
 #include "ledger/queries/next_steps.h"
 #include "ledger/testing/golden_test.h"
 #include "ledger/testing/mined_ledger.h"

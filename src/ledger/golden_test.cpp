@@ -2,7 +2,7 @@
 // hashed data. After an intended change, run with HOLDFAST_REWRITE=1.
 #include "ledger/testing/golden_test.h"
 
-#include "chain/contract_address.h"
+#include "chain/transactions/contract_address.h"
 #include "ledger/contracts/abi.h"
 #include "ledger/testing/epoch_chain.h"
 #include "ledger/testing/test_code.h"

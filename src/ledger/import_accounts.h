@@ -2,7 +2,7 @@
 // store sorts them, and memory holds one at a time.
 #pragma once
 
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "env/state_store.h"
 #include "ledger/state/rules.h"
 

@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "chain/block.h"
-#include "chain/genesis.h"
-#include "chain/member_history.h"
+#include "chain/genesis/genesis.h"
+#include "chain/members/member_history.h"
+#include "chain/members/recovery.h"
 #include "chain/receipt.h"
-#include "chain/recovery.h"
 #include "env/state_store.h"
 #include "ledger/errors.h"
 #include "ledger/ledger_view.h"

@@ -1,12 +1,12 @@
 // Reads blocks, state and proofs from one view.
 #include "ledger/ledger_view.h"
 
-#include "chain/trie.h"
+#include "chain/trie/trie.h"
 #include "crypto/hash.h"
-#include "ledger/block_records.h"
-#include "ledger/certificates.h"
 #include "ledger/dev_state.h"
 #include "ledger/forked_ledger.h"
+#include "ledger/history/block_records.h"
+#include "ledger/history/certificates.h"
 #include "ledger/ledger.h"
 #include "ledger/state/live_state.h"
 #include "ledger/state/meta.h"

@@ -11,8 +11,8 @@
 
 #include "chain/account.h"
 #include "chain/block.h"
-#include "chain/certificate.h"
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
+#include "chain/members/certificate.h"
 #include "chain/receipt.h"
 #include "env/state_store.h"
 

@@ -5,7 +5,7 @@
 
 #include "chain/account.h"
 #include "ledger/contracts/contract.h"
-#include "ledger/contracts/rights.h"
+#include "ledger/contracts/governance/rights.h"
 
 namespace holdfast::ledger {
 
@@ -17,7 +17,7 @@ inline constexpr Errc role_missing{"transaction.role_missing"};  ///< the detail
 inline constexpr Errc quota_used_up{"transaction.quota_used_up"};
 }  // namespace errc
 
-/// For accounts that are not spread over several ledgers; otherwise see contracts/homes.h. An
+/// For accounts that are not spread over several ledgers; otherwise see homes.h. An
 /// account that has not sent anything starts at the first nonce of its part.
 uint64_t next_nonce(const chain::Account& account, const chain::Parameters& parameters);
 /// At the reader's head. Works for spread accounts too.

@@ -5,15 +5,15 @@
 
 #include "base/check.h"
 #include "chain/errors.h"
-#include "chain/unsigned_transaction.h"
+#include "chain/transactions/unsigned_transaction.h"
 #include "ethereum/forks.h"
 #include "evm/transaction.h"
 #include "ledger/contracts/block_hashes.h"
-#include "ledger/contracts/homes.h"
-#include "ledger/contracts/links_standstill.h"
-#include "ledger/contracts/parameters.h"
-#include "ledger/contracts/seat_recovered_members.h"
-#include "ledger/contracts/validators.h"
+#include "ledger/contracts/governance/parameters.h"
+#include "ledger/contracts/links/homes.h"
+#include "ledger/contracts/links/links_standstill.h"
+#include "ledger/contracts/members/seat_recovered_members.h"
+#include "ledger/contracts/members/validators.h"
 #include "ledger/senders.h"
 
 namespace holdfast::ledger {

@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
-#include "ledger/contracts/links.h"
-#include "ledger/contracts/links_homes.h"
+#include "ledger/contracts/links/links.h"
+#include "ledger/contracts/links/links_homes.h"
 #include "links/relayer.h"
 
 namespace holdfast::links {

@@ -1,5 +1,5 @@
 // Payments on several ledgers, all or none: every step that the links contract may take, from rules
-// 8 on (ledger/contracts/links.cpp). tests/spec checks this text on small instances, and holds runs
+// 8 on (ledger/contracts/links/links.cpp). tests/spec checks this text on small instances, and holds runs
 // of real ledgers to it.
 //
 // It is a two-phase commit in which each party is a whole ledger. A ledger does not crash here:

@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
-#include "ledger/contracts/homes.h"
-#include "ledger/contracts/links.h"
-#include "ledger/contracts/links_stock.h"
+#include "ledger/contracts/links/homes.h"
+#include "ledger/contracts/links/links.h"
+#include "ledger/contracts/links/links_stock.h"
 
 namespace holdfast::links {
 namespace {

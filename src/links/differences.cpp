@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <set>
 
-#include "chain/genesis_encoding.h"
-#include "ledger/contracts/links_sources.h"
+#include "chain/genesis/genesis_encoding.h"
+#include "ledger/contracts/links/links_sources.h"
 #include "links/cross_ledger_balance.h"
 
 namespace holdfast::links {

@@ -1,8 +1,8 @@
 // Answers that follow from other ones.
 #include "links/linked_ledger.h"
 
-#include "chain/genesis_encoding.h"
-#include "ledger/contracts/links.h"
+#include "chain/genesis/genesis_encoding.h"
+#include "ledger/contracts/links/links.h"
 
 namespace holdfast::links {
 

@@ -6,9 +6,9 @@
 #include <map>
 
 #include "chain/bundle.h"
-#include "chain/member_history.h"
+#include "chain/members/member_history.h"
 #include "chain/rule_set.h"
-#include "ledger/contracts/links_work.h"
+#include "ledger/contracts/links/links_work.h"
 #include "ledger/queries/misplaced_accounts.h"
 #include "ledger/queries/next_steps.h"
 

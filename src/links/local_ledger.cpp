@@ -1,14 +1,14 @@
 // Reading a store, behind the interface of linked_ledger.h.
 #include "links/local_ledger.h"
 
-#include "chain/genesis_encoding.h"
-#include "ledger/contracts/homes.h"
-#include "ledger/contracts/links.h"
+#include "chain/genesis/genesis_encoding.h"
+#include "ledger/contracts/links/homes.h"
+#include "ledger/contracts/links/links.h"
 #include "ledger/ledger.h"
 #include "ledger/queries/link_proof.h"
 #include "ledger/queries/pow_link_proof.h"
-#include "ledger/recoveries.h"
-#include "ledger/rules_vote.h"
+#include "ledger/recovery/recoveries.h"
+#include "ledger/rules/rules_vote.h"
 #include "ledger/simulate/simulate.h"
 #include "ledger/validators_slots.h"
 

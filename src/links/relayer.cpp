@@ -6,8 +6,8 @@
 
 #include <fmt/format.h>
 
-#include "ledger/contracts/links.h"
-#include "ledger/contracts/links_sources.h"
+#include "ledger/contracts/links/links.h"
+#include "ledger/contracts/links/links_sources.h"
 
 namespace holdfast::links {
 namespace {

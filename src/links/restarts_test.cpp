@@ -1,7 +1,7 @@
 // What a restart from a backup does to payments between ledgers, case by case.
 #include <gtest/gtest.h>
 
-#include "ledger/contracts/own_member.h"
+#include "ledger/contracts/members/own_member.h"
 #include "links/testing/restarting_world.h"
 
 namespace holdfast::links {

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "ledger/block_records.h"
+#include "ledger/history/block_records.h"
 #include "ledger/state/meta.h"
 #include "ledger/state/store_layout.h"
 #include "ledger/testing/test_chain.h"

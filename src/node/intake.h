@@ -7,7 +7,7 @@
 #include <set>
 #include <unordered_set>
 
-#include "ledger/contracts/rights.h"
+#include "ledger/contracts/governance/rights.h"
 #include "node/shared/context.h"
 
 namespace holdfast::node {

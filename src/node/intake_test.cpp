@@ -1,5 +1,5 @@
 // How gossip gathers: many transactions in one message, and on the workers in one list.
-#include "ledger/contracts/rights.h"
+#include "ledger/contracts/governance/rights.h"
 #include "node/testing/cluster_test.h"
 
 namespace holdfast::node {

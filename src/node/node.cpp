@@ -3,7 +3,7 @@
 
 #include "base/check.h"
 #include "base/overload.h"
-#include "ledger/recoveries.h"
+#include "ledger/recovery/recoveries.h"
 #include "node/reader_engine.h"
 #include "node/shared/stopped.h"
 

@@ -9,7 +9,7 @@
 #include <memory>
 
 #include "node/archive/archive.h"
-#include "node/finality.h"
+#include "node/finality/finality.h"
 #include "node/members/arrivals.h"
 #include "node/members/fault_reports.h"
 #include "node/members/known_rules.h"

@@ -1,5 +1,5 @@
 // Who follows without a seat: is let in, served and heard for its clients, and has no vote.
-#include "ledger/contracts/staking.h"
+#include "ledger/contracts/staking/staking.h"
 #include "node/testing/cluster_test.h"
 
 namespace holdfast::node {

@@ -1,5 +1,5 @@
 // Nodes that catch up where some of those they ask may lie.
-#include "ledger/certificates.h"
+#include "ledger/history/certificates.h"
 #include "node/testing/cluster_test.h"
 
 namespace holdfast::node {

@@ -2,8 +2,8 @@
 // node executes it as empty.
 #include "node/payloads.h"
 
-#include "chain/recover_transactions.h"
-#include "chain/terms.h"
+#include "chain/genesis/terms.h"
+#include "chain/transactions/recover_transactions.h"
 #include "crypto/batch.h"
 
 namespace holdfast::node {

@@ -6,7 +6,7 @@
 #include "base/check.h"
 #include "crypto/batch.h"
 #include "crypto/hash.h"
-#include "ledger/certificates.h"
+#include "ledger/history/certificates.h"
 
 namespace holdfast::node {
 namespace {

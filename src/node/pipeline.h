@@ -7,7 +7,7 @@
 #include <functional>
 
 #include "node/pipeline_item.h"
-#include "node/synced_checks.h"
+#include "node/sync/synced_checks.h"
 
 namespace holdfast::node {
 

@@ -6,7 +6,7 @@
 #include "base/check.h"
 #include "chain/block_gas.h"
 #include "chain/errors.h"
-#include "ledger/rules_vote.h"
+#include "ledger/rules/rules_vote.h"
 
 namespace holdfast::node {
 namespace {

@@ -29,7 +29,7 @@ inline constexpr size_t frame_overhead_bytes = 4 + 1 + 1 + 8 + 8;
 inline constexpr size_t frame_bytes_max = fragment_bytes_max + frame_overhead_bytes;
 
 /// Sent before the hello by a node whose ledger recovered after a lost quorum: the recoveries
-/// (chain/recovery.h). A node that was away learns of them here.
+/// (chain/members/recovery.h). A node that was away learns of them here.
 struct RecoveryNotice {
     ByteView recoveries;
 };

@@ -1,5 +1,5 @@
 // What accounts are refused, and what they are advised then, done as it is printed.
-// @covers src/app/commands/rights
+// @covers src/app/commands/governance/rights
 import { after, before, describe, it } from "node:test";
 import { rights } from "./advice/rights.mjs";
 import { world_of } from "./advice/world.mjs";

@@ -1,6 +1,6 @@
 // What the ledger refuses where seats are by stake, and what it advises, done as it is printed.
 // @engines none
-// @covers src/app/commands/stake
+// @covers src/app/commands/governance/stake
 import "./advice/seats_by_stake.mjs";
 import { after, before, describe, it } from "node:test";
 import { stake, votes } from "./advice/stake.mjs";

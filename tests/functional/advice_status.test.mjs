@@ -2,7 +2,7 @@
 // has: the command is the one that the node, the doctor or the row names, typed as it stands there.
 // The ledger is healthy afterwards, and every payment that was acknowledged is there.
 // @engines voting pow
-// @covers src/app/commands/status src/app/commands/query_commands
+// @covers src/app/commands/client/status src/app/commands/client/query_commands
 import assert from "node:assert/strict";
 import { cpSync, existsSync, rmSync } from "node:fs";
 import path from "node:path";

@@ -1,7 +1,7 @@
 // A backup of a running node, and the ways back from it: reading it as it is, one member whose disk
 // is gone, and all of them at once.
-// @covers src/app/backup src/app/commands/backup src/app/commands/restore
-// @covers src/app/commands/verify_command
+// @covers src/app/backup src/app/commands/backup src/app/commands/backup/restore
+// @covers src/app/commands/backup/verify_command
 import assert from "node:assert/strict";
 import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import path from "node:path";

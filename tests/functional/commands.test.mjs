@@ -1,7 +1,8 @@
 // What an operator types: each question to a running node and each change has a command, which
 // finds its node, checks what was typed before money or votes move, and says what became of it.
-// @covers src/app/commands/transfer src/app/commands/key_command src/app/commands/member_command
-// @covers src/app/commands/completion src/app/client src/app/cli/ src/app/main src/rpc_client/
+// @covers src/app/commands/client/transfer src/app/commands/setup/key_command
+// @covers src/app/commands/governance/member_command
+// @covers src/app/commands/help/completion src/app/client src/app/cli/ src/app/main src/rpc_client/
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";

@@ -1,6 +1,6 @@
 // The page at /console, as an operator meets it: on a good day, when members are down, and
 // without JavaScript. The longer journeys are in the folder console.
-// @covers src/console src/app/commands/console
+// @covers src/console src/app/commands/run/console
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { Browser } from "./lib/browser.mjs";

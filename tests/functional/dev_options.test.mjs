@@ -1,6 +1,6 @@
 // The options of `holdfast dev`: accounts, and who may call.
 // @engines none
-// @covers src/dev src/app/dev src/app/commands/dev_command
+// @covers src/dev src/app/dev src/app/commands/develop/dev_command
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { networkInterfaces, tmpdir } from "node:os";

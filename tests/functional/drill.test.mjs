@@ -1,6 +1,6 @@
 // `holdfast drill` next to the ledger that it rehearses, which must not notice it.
 // @run bft raft
-// @covers src/app/commands/drill
+// @covers src/app/commands/backup/drill
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";

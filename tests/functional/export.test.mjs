@@ -1,7 +1,7 @@
 // A ledger leaves: @ethereumjs reads the exported state, and the history is checked without
 // Holdfast. HOLDFAST_EVERY_STEP=1 exports every stored ledger of tests/compat.
 // @engines none
-// @covers src/app/commands/export
+// @covers src/app/commands/backup/export
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";

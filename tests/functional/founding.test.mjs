@@ -1,7 +1,7 @@
 // A ledger begun by four founders who never see each other's keys, with nothing but commands: from
 // empty folders to a transfer, and over a restart without the operators' keys.
 // @engines none
-// @covers src/app/setup src/app/commands/genesis src/app/commands/init_command
+// @covers src/app/setup src/app/commands/setup/genesis src/app/commands/setup/init_command
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";

@@ -1,7 +1,7 @@
 // Installed, it runs: from any prefix, with a manual and completions that know every command; and
 // other projects can take it in. What needs a whole system, or a compiler, is in tests/package.
 // @engines none
-// @covers packaging/ library/ src/app/commands/install src/app/commands/manual
+// @covers packaging/ library/ src/app/commands/setup/install src/app/commands/help/manual
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";

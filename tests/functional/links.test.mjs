@@ -1,7 +1,7 @@
 // Payments between ledgers of different engines, on real nodes: they happen on both or on none,
 // whoever dies meanwhile. `./test --long links` kills either side at every step.
 // @engines none
-// @covers src/links src/app/links src/app/commands/link_
+// @covers src/links src/app/links src/app/commands/links/link_
 import assert from "node:assert/strict";
 import path from "node:path";
 import { describe, it } from "node:test";

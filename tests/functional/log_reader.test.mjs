@@ -1,6 +1,6 @@
 // A log that is not read, signals that mean nothing, and settings that cannot be read.
 // @engines none
-// @covers src/app/node/logging src/storage/line_writer src/app/commands/node_command
+// @covers src/app/node/logging src/storage/line_writer src/app/commands/run/node_command
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";

@@ -1,5 +1,5 @@
 // Every member gets other keys while one is away: under load, and nothing acknowledged is lost.
-// @covers src/app/commands/own_member
+// @covers src/app/commands/governance/own_member
 import path from "node:path";
 import { it } from "node:test";
 import { holdfast, holdfast_ok } from "./lib/binary.mjs";

@@ -1,6 +1,6 @@
 // The operators change gas limit, fees and time-outs while payments go on. With proof of work,
 // there are none.
-// @covers src/app/commands/parameters
+// @covers src/app/commands/governance/parameters
 import assert from "node:assert/strict";
 import path from "node:path";
 import { it } from "node:test";

@@ -1,6 +1,6 @@
 // A ledger on three parts grows by a fourth, and one of them is left, while people go on paying.
 // @engines none
-// @covers src/placement src/app/commands/local_parts
+// @covers src/placement src/app/commands/run/local_parts
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { getCreateAddress } from "ethers";

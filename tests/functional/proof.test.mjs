@@ -1,7 +1,7 @@
 // Proofs of real nodes, checked offline by a program that is given nothing but the hash of the
 // genesis: across changes of members, across epochs, with any byte of the file changed.
 // @run bft pow
-// @covers src/app/commands/proof src/app/commands/verify_proof
+// @covers src/app/commands/client/proof src/app/commands/client/verify_proof
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";

@@ -48,7 +48,7 @@ describe("the console's checker of proofs", () => {
 
     it("knows each parameter of a genesis, in the order of its hash", () => {
         const source = (file) => `${readFileSync(new URL(`../../src/${file}`, import.meta.url))}`;
-        const rows = source("chain/genesis_lists.h").matchAll(/each\.\w+\("(\w+)"/g);
+        const rows = source("chain/genesis/genesis_lists.h").matchAll(/each\.\w+\("(\w+)"/g);
         const names = [...rows].map(([, name]) => name);
         assert.ok(names.length > 30);
         const script = source("console/proof/genesis.js");

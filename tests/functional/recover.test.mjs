@@ -1,6 +1,6 @@
 // A quorum is gone for ever: whoever is left goes on by `holdfast recover`, with nothing lost that
 // they had acknowledged; who was away learns of it, and who was given up cannot split the ledger.
-// @covers src/app/commands/recover
+// @covers src/app/commands/backup/recover
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";

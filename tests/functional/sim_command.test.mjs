@@ -1,7 +1,7 @@
 // holdfast sim as an operator uses it: exit codes, the table, hashes that repeat, scenarios, the
 // page, and a name for whatever cannot be simulated.
 // @engines none
-// @covers src/app/commands/sim_ src/app/sim/ src/app/cli/
+// @covers src/app/commands/develop/sim_ src/app/sim/ src/app/cli/
 import assert from "node:assert/strict";
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, symlinkSync,
          writeFileSync } from "node:fs";

@@ -1,7 +1,7 @@
 // A ledger of an earlier release is upgraded under load, node by node, and its members vote for
 // newer rules. A node that still has the old program stops there, and returns with the new one.
 // @run bft raft pow
-// @covers src/app/commands/rules
+// @covers src/app/commands/governance/rules
 import assert from "node:assert/strict";
 import path from "node:path";
 import { it } from "node:test";

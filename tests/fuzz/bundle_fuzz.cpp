@@ -6,7 +6,7 @@
 #include "consensus/pow/headers/difficulty.h"
 #include "consensus/pow/headers/header_chain.h"
 #include "crypto/hash.h"
-#include "ledger/contracts/links_sources.h"
+#include "ledger/contracts/links/links_sources.h"
 #include "linked_world.h"
 #include "memory_bound.h"
 

@@ -2,7 +2,7 @@
 #include <cstdint>
 
 #include "base/check.h"
-#include "chain/certificate.h"
+#include "chain/members/certificate.h"
 
 namespace {
 

@@ -2,7 +2,7 @@
 #include <cstdint>
 
 #include "base/check.h"
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size);
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

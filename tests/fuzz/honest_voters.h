@@ -8,7 +8,7 @@
 #include <map>
 #include <set>
 
-#include "chain/epochs.h"
+#include "chain/members/epochs.h"
 #include "consensus/bft/bft.h"
 #include "consensus/bft/safety_rules.h"
 #include "consensus/bft/values.h"

@@ -6,7 +6,7 @@
 #include <boost/json.hpp>
 
 #include "api/methods/rpc.h"
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "env/memory_store.h"
 #include "ledger/ledger.h"
 

@@ -5,8 +5,8 @@
 
 #include <map>
 
-#include "ledger/contracts/links_homes.h"
-#include "ledger/contracts/links_work.h"
+#include "ledger/contracts/links/links_homes.h"
+#include "ledger/contracts/links/links_work.h"
 #include "ledger/state/journaled_state.h"
 #include "other_ledgers.h"
 

@@ -2,14 +2,14 @@
 // choice, and they prove it.
 #pragma once
 
-#include "chain/genesis_encoding.h"
+#include "chain/genesis/genesis_encoding.h"
+#include "chain/proofs/storage_proof.h"
 #include "chain/rlp.h"
-#include "chain/storage_proof.h"
-#include "chain/trie.h"
+#include "chain/trie/trie.h"
 #include "consensus/pow/headers/difficulty.h"
 #include "consensus/pow/headers/header_chain.h"
 #include "crypto/hash.h"
-#include "ledger/contracts/links.h"
+#include "ledger/contracts/links/links.h"
 
 namespace holdfast::fuzz {
 

@@ -3,7 +3,7 @@
 #include <cstdint>
 
 #include "base/check.h"
-#include "chain/proof.h"
+#include "chain/proofs/proof.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size);
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

@@ -4,7 +4,7 @@
 
 #include "base/check.h"
 #include "base/codec.h"
-#include "chain/trie.h"
+#include "chain/trie/trie.h"
 #include "crypto/hash.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size);

@@ -3,7 +3,7 @@
 
 #include "base/check.h"
 #include "chain/rlp.h"
-#include "chain/transaction.h"
+#include "chain/transactions/transaction.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size);
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

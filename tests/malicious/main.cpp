@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "app/commands/node_command.h"
+#include "app/commands/run/node_command.h"
 #include "consensus/bft/bft.h"
 #include "lying_engine.h"
 

@@ -5,7 +5,7 @@
 #include "api/wire/json.h"
 #include "evm/precompiles.h"
 #include "ledger/contracts/block_hashes.h"
-#include "ledger/rules_vote.h"
+#include "ledger/rules/rules_vote.h"
 
 namespace holdfast::api::method {
 namespace {

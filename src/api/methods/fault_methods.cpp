@@ -1,9 +1,9 @@
-// What the members have reported about each other to the ledger (ledger/contracts/fault_reports.h),
-// and which of them were proven dishonest.
+// What the members have reported about each other to the ledger
+// (ledger/contracts/faults/fault_reports.h), and which of them were proven dishonest.
 #include "api/methods/methods.h"
 #include "api/methods/overview_methods.h"
 #include "api/wire/json.h"
-#include "ledger/contracts/evidence_contract.h"
+#include "ledger/contracts/faults/evidence_contract.h"
 #include "ledger/queries/member_faults.h"
 #include "ledger/simulate/simulate.h"
 

@@ -2,10 +2,10 @@
 // docs/develop/linked-ledgers.md.
 #include "api/methods/methods.h"
 #include "api/wire/json.h"
-#include "ledger/contracts/homes.h"
-#include "ledger/contracts/links_store.h"
+#include "ledger/contracts/links/homes.h"
+#include "ledger/contracts/links/links_store.h"
 #include "ledger/queries/misplaced_accounts.h"
-#include "ledger/rules_vote.h"
+#include "ledger/rules/rules_vote.h"
 #include "ledger/senders.h"
 #include "ledger/validators_slots.h"
 

@@ -1,7 +1,7 @@
 // What relayers submit to other ledgers, already encoded: see docs/reference/link-details.md.
 #include "api/methods/methods.h"
 #include "api/wire/json.h"
-#include "chain/genesis_encoding.h"
+#include "chain/genesis/genesis_encoding.h"
 #include "ledger/queries/link_proof.h"
 #include "ledger/queries/pow_link_proof.h"
 #include "ledger/validators_slots.h"

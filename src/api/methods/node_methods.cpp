@@ -5,10 +5,10 @@
 #include "api/service/node_status.h"
 #include "api/service/server_tls.h"
 #include "api/wire/json.h"
-#include "chain/recovery_restart.h"
+#include "chain/members/recovery_restart.h"
 #include "crypto/hash.h"
 #include "ledger/queries/member_faults.h"
-#include "ledger/recoveries.h"
+#include "ledger/recovery/recoveries.h"
 
 namespace holdfast::api {
 

@@ -4,7 +4,7 @@
 #include "api/service/log_locator.h"
 #include "api/trace/call_tracer.h"
 #include "api/wire/eth_values.h"
-#include "chain/contract_address.h"
+#include "chain/transactions/contract_address.h"
 #include "ledger/queries/account_history.h"
 #include "ledger/simulate/replay.h"
 

@@ -1,7 +1,7 @@
 // The parameters that the members can change by a vote: as the ledger started, now, and later.
 #include "api/methods/methods.h"
 #include "api/wire/json.h"
-#include "ledger/rules_at.h"
+#include "ledger/rules/rules_at.h"
 
 namespace holdfast::api::method {
 namespace {

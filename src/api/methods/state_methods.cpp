@@ -1,7 +1,7 @@
 // Balances, nonces, code, storage and proofs.
 #include "api/methods/methods.h"
 #include "api/wire/json.h"
-#include "ledger/contracts/homes.h"
+#include "ledger/contracts/links/homes.h"
 #include "ledger/senders.h"
 
 namespace holdfast::api {

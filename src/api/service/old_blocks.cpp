@@ -1,7 +1,7 @@
 // Reads from the store first, then from the fetched blocks.
 #include "api/service/old_blocks.h"
 
-#include "ledger/block_records.h"
+#include "ledger/history/block_records.h"
 #include "ledger/state/meta.h"
 #include "ledger/state/store_layout.h"
 

@@ -1,5 +1,6 @@
-// Who may read if the ledger requires the role `reader` (ledger/contracts/rights.h): clients with a
-// pass of an account with this role. Used on the loop's thread, except for `on_block`.
+// Who may read if the ledger requires the role `reader` (ledger/contracts/governance/rights.h):
+// clients with a pass of an account with this role. Used on the loop's thread, except for
+// `on_block`.
 #pragma once
 
 #include <atomic>

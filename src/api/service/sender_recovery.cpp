@@ -6,7 +6,7 @@
 
 #include "api/service/workers.h"
 #include "api/wire/errors.h"
-#include "chain/recover_transactions.h"
+#include "chain/transactions/recover_transactions.h"
 #include "crypto/lanes.h"
 
 namespace holdfast::api {

@@ -6,7 +6,7 @@
 
 #include "api/service/backend.h"
 #include "api/testing/test_locked_view.h"
-#include "ledger/certificates.h"
+#include "ledger/history/certificates.h"
 #include "ledger/testing/test_chain.h"
 #include "mempool/mempool.h"
 #include "node/shared/config.h"

@@ -6,10 +6,10 @@
 
 #include "api/testing/test_server.h"
 #include "api/wire/pass.h"
-#include "chain/contract_address.h"
-#include "chain/fault_report.h"
-#include "ledger/contracts/arrivals.h"
-#include "ledger/contracts/fault_reports.h"
+#include "chain/members/fault_report.h"
+#include "chain/transactions/contract_address.h"
+#include "ledger/contracts/faults/fault_reports.h"
+#include "ledger/contracts/links/arrivals.h"
 #include "ledger/testing/linked_ledgers.h"
 #include "ledger/testing/rights_chain.h"
 

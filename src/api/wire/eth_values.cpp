@@ -1,8 +1,8 @@
 // Blocks, transactions, receipts and logs in Ethereum's JSON.
 #include "api/wire/eth_values.h"
 
-#include "chain/contract_address.h"
 #include "chain/rlp.h"
+#include "chain/transactions/contract_address.h"
 #include "ethereum/block.h"
 #include "ledger/simulate/ethereum_rules.h"
 

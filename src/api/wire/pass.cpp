@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "chain/operator_approval.h"
+#include "chain/members/operator_approval.h"
 
 namespace holdfast::api {
 

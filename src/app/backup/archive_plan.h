@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "archive/coding.h"
-#include "ledger/contracts/member_notes.h"
+#include "ledger/contracts/members/member_notes.h"
 
 namespace holdfast::app {
 

@@ -9,7 +9,7 @@
 #include <optional>
 
 #include "app/config/config.h"
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 
 namespace holdfast::app {
 

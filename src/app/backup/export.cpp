@@ -9,9 +9,9 @@
 #include "app/config/data_folder.h"
 #include "app/config/first_store.h"
 #include "app/config/genesis_file.h"
-#include "ledger/certificates.h"
+#include "ledger/history/certificates.h"
 #include "ledger/ledger.h"
-#include "ledger/recoveries.h"
+#include "ledger/recovery/recoveries.h"
 #include "storage/files.h"
 #include "storage/rocks_store.h"
 

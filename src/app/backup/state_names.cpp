@@ -4,8 +4,8 @@
 #include <fstream>
 
 #include "crypto/hash.h"
-#include "ledger/contracts/staking.h"
-#include "ledger/contracts/validators.h"
+#include "ledger/contracts/members/validators.h"
+#include "ledger/contracts/staking/staking.h"
 #include "ledger/state/journaled_state.h"
 #include "storage/files.h"
 

@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <set>
 
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "env/state_store.h"
 
 namespace holdfast::app {

@@ -9,7 +9,7 @@
 #include "base/codec.h"
 #include "crypto/hash.h"
 #include "env/limits.h"
-#include "ledger/block_records.h"
+#include "ledger/history/block_records.h"
 #include "ledger/state/store_layout.h"
 #include "storage/store_copy.h"
 

@@ -9,7 +9,7 @@
 #include "app/config/data_folder.h"
 #include "app/config/genesis_file.h"
 #include "app/node/restored.h"
-#include "ledger/recoveries.h"
+#include "ledger/recovery/recoveries.h"
 #include "node/shared/journal_sync_point.h"
 #include "storage/files.h"
 #include "storage/placed_folder.h"

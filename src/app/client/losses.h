@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "chain/tolerance.h"
+#include "chain/members/tolerance.h"
 
 namespace holdfast::app {
 

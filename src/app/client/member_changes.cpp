@@ -8,11 +8,11 @@
 #include <fmt/format.h>
 
 #include "app/client/exit_code.h"
-#include "chain/operator_approval.h"
+#include "chain/members/operator_approval.h"
 #include "crypto/typed_address.h"
-#include "ledger/contracts/arrivals.h"
-#include "ledger/contracts/policy_poa.h"
-#include "ledger/contracts/validators.h"
+#include "ledger/contracts/links/arrivals.h"
+#include "ledger/contracts/members/validators.h"
+#include "ledger/contracts/policy/policy_poa.h"
 
 namespace holdfast::app {
 namespace {

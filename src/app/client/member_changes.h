@@ -4,8 +4,8 @@
 
 #include "app/client/contract_client.h"
 #include "app/client/losses.h"
-#include "chain/member.h"
-#include "ledger/contracts/member_notes.h"
+#include "chain/members/member.h"
+#include "ledger/contracts/members/member_notes.h"
 #include "ledger/contracts/view_results.h"
 
 namespace holdfast::app {

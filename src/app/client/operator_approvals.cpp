@@ -9,8 +9,8 @@
 #include "app/client/fetch_status.h"
 #include "app/client/json_at.h"
 #include "app/config/keys.h"
-#include "chain/genesis.h"
-#include "chain/operator_approval.h"
+#include "chain/genesis/genesis.h"
+#include "chain/members/operator_approval.h"
 
 namespace holdfast::app {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "app/client/rpc_client.h"
-#include "chain/certificate.h"
+#include "chain/members/certificate.h"
 #include "crypto/account_key.h"
 
 namespace holdfast::app {

@@ -7,7 +7,7 @@
 #include "app/client/json_at.h"
 #include "app/client/sender.h"
 #include "chain/block_gas.h"
-#include "chain/term_limits.h"
+#include "chain/genesis/term_limits.h"
 
 namespace holdfast::app {
 namespace {

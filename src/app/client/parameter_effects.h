@@ -6,7 +6,7 @@
 
 #include <boost/json/value.hpp>
 
-#include "ledger/contracts/parameters.h"
+#include "ledger/contracts/governance/parameters.h"
 
 namespace holdfast::app {
 

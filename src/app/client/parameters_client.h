@@ -5,7 +5,7 @@
 #include <boost/json/value.hpp>
 
 #include "app/client/contract_client.h"
-#include "ledger/contracts/parameters.h"
+#include "ledger/contracts/governance/parameters.h"
 
 namespace holdfast::app {
 

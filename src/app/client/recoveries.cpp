@@ -2,7 +2,7 @@
 #include "app/client/recoveries.h"
 
 #include "app/client/json_at.h"
-#include "chain/recovery_restart.h"
+#include "chain/members/recovery_restart.h"
 
 namespace holdfast::app {
 

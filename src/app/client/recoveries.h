@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "app/client/call_node.h"
-#include "chain/recovery.h"
+#include "chain/members/recovery.h"
 
 namespace holdfast::app {
 

@@ -8,7 +8,7 @@
 
 #include "app/client/exit_code.h"
 #include "app/client/rpc_client.h"
-#include "ledger/contracts/member_guards.h"
+#include "ledger/contracts/members/member_guards.h"
 #include "storage/files.h"
 
 namespace holdfast::app {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "app/client/contract_client.h"
-#include "ledger/contracts/rights.h"
+#include "ledger/contracts/governance/rights.h"
 #include "ledger/contracts/stamp.h"
 
 namespace holdfast::app {

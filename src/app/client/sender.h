@@ -4,7 +4,7 @@
 #include <functional>
 
 #include "app/client/rpc_client.h"
-#include "chain/transaction.h"
+#include "chain/transactions/transaction.h"
 #include "crypto/account_key.h"
 
 namespace holdfast::app {

@@ -14,7 +14,7 @@
 #include "app/config/node_address.h"
 #include "base/loopback.h"
 #include "base/saved_text.h"
-#include "chain/member.h"
+#include "chain/members/member.h"
 #include "console/api_url.h"
 #include "crypto/typed_address.h"
 #include "storage/files.h"

@@ -9,7 +9,7 @@
 #include "app/config/genesis_file.h"
 #include "app/config/keys.h"
 #include "journal/recovery.h"
-#include "ledger/recoveries.h"
+#include "ledger/recovery/recoveries.h"
 #include "storage/files.h"
 #include "storage/placed_folder.h"
 #include "storage/posix.h"

@@ -5,7 +5,7 @@
 #include <filesystem>
 
 #include "app/config/config.h"
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "journal/journal.h"
 #include "node/members/recovery.h"
 

@@ -5,7 +5,7 @@
 
 #include <span>
 
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "crypto/ed25519.h"
 #include "crypto/secp256k1.h"
 

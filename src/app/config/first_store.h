@@ -5,7 +5,7 @@
 #include <filesystem>
 
 #include "app/config/imported_state.h"
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 
 namespace holdfast::app {
 

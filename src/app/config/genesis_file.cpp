@@ -4,7 +4,7 @@
 #include <fmt/format.h>
 
 #include "chain/errors.h"
-#include "chain/genesis_reading.h"
+#include "chain/genesis/genesis_reading.h"
 #include "storage/files.h"
 
 namespace holdfast::app {

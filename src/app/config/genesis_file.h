@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "base/log.h"
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 
 namespace holdfast::app {
 

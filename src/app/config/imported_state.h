@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 
 namespace holdfast::app {
 

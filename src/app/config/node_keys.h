@@ -9,8 +9,8 @@
 
 #include "app/config/config.h"
 #include "app/config/keys.h"
-#include "chain/genesis.h"
-#include "chain/key_change.h"
+#include "chain/genesis/genesis.h"
+#include "chain/members/key_change.h"
 #include "crypto/private_hash.h"
 
 namespace holdfast::app {

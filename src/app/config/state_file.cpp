@@ -9,7 +9,7 @@
 #include "app/config/state_form.h"
 #include "base/saved_text.h"
 #include "chain/errors.h"
-#include "chain/json_tree.h"
+#include "chain/genesis/json_tree.h"
 #include "crypto/hash.h"
 #include "crypto/typed_address.h"
 

@@ -5,7 +5,7 @@
 #include <filesystem>
 
 #include "app/config/imported_state.h"
-#include "chain/genesis_diagnostics.h"
+#include "chain/genesis/genesis_diagnostics.h"
 #include "ledger/import_accounts.h"
 
 namespace holdfast::app {

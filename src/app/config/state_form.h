@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "chain/json_tree.h"
+#include "chain/genesis/json_tree.h"
 
 namespace holdfast::app {
 

@@ -9,7 +9,7 @@
 #include "app/lab/lesson.h"
 #include "app/links/link_service.h"
 #include "base/mutex.h"
-#include "ledger/contracts/links.h"
+#include "ledger/contracts/links/links.h"
 
 namespace holdfast::app {
 namespace {

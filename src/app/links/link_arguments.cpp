@@ -5,8 +5,8 @@
 
 #include "app/client/contract_client.h"
 #include "app/config/keys.h"
-#include "ledger/contracts/links.h"
-#include "ledger/contracts/links_corrections.h"
+#include "ledger/contracts/links/links.h"
+#include "ledger/contracts/links/links_corrections.h"
 #include "ledger/queries/link_proof.h"
 
 namespace holdfast::app {

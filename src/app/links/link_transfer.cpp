@@ -10,7 +10,7 @@
 #include "app/config/keys.h"
 #include "app/links/link_service.h"
 #include "crypto/typed_address.h"
-#include "ledger/contracts/links.h"
+#include "ledger/contracts/links/links.h"
 
 namespace holdfast::app {
 namespace {

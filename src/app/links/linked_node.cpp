@@ -13,7 +13,7 @@
 #include "app/client/sender.h"
 #include "app/config/keys.h"
 #include "ledger/bundle_logs.h"
-#include "ledger/contracts/links.h"
+#include "ledger/contracts/links/links.h"
 #include "ledger/queries/link_proof.h"
 #include "mempool/mempool.h"
 

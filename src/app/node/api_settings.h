@@ -3,7 +3,7 @@
 
 #include "api/service/server_config.h"
 #include "app/config/config.h"
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 
 namespace holdfast::app {
 

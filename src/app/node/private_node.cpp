@@ -1,6 +1,6 @@
 // What a running node does differently for a private ledger.
 #include "app/node/running_node.h"
-#include "ledger/recoveries.h"
+#include "ledger/recovery/recoveries.h"
 #include "private/service/private_network.h"
 #include "private/service/restart_files.h"
 

@@ -18,7 +18,7 @@
 #include "base/check.h"
 #include "gateway/gateway.h"
 #include "ledger/queries/followers.h"
-#include "ledger/recoveries.h"
+#include "ledger/recovery/recoveries.h"
 #include "net/detours.h"
 #include "node/engines/engines.h"
 #include "node/reader_engine.h"

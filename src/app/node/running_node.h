@@ -18,7 +18,7 @@
 #include "app/node/space_watch.h"
 #include "app/node/system_limits.h"
 #include "base/log_gate.h"
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "log_index/follower.h"
 #include "node/members/recovery.h"
 #include "solidity/folder/source_folder.h"

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "chain/tolerance.h"
+#include "chain/members/tolerance.h"
 
 namespace holdfast::app {
 

@@ -14,7 +14,7 @@
 #include "app/setup/typed.h"
 #include "base/saved_text.h"
 #include "chain/errors.h"
-#include "chain/json_tree.h"
+#include "chain/genesis/json_tree.h"
 #include "storage/files.h"
 #include "storage/store_copy.h"
 

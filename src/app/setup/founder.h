@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "app/config/node_keys.h"
-#include "chain/member.h"
+#include "chain/members/member.h"
 
 namespace holdfast::app {
 

@@ -15,7 +15,7 @@
 #include "app/setup/typed.h"
 #include "journal/recovery.h"
 #include "ledger/ledger.h"
-#include "ledger/recoveries.h"
+#include "ledger/recovery/recoveries.h"
 #include "node/members/recovery_restart.h"
 #include "storage/files.h"
 #include "storage/placed_folder.h"

@@ -16,7 +16,7 @@
 #include "app/config/data_folder.h"
 #include "app/config/genesis_file.h"
 #include "app/config/node_keys.h"
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "storage/files.h"
 #include "storage/placed_folder.h"
 #include "storage/store_copy.h"

@@ -8,7 +8,7 @@
 #include "app/config/development.h"
 #include "app/config/genesis_file.h"
 #include "app/setup/typed.h"
-#include "ledger/contracts/links_store.h"
+#include "ledger/contracts/links/links_store.h"
 
 namespace holdfast::app {
 namespace {

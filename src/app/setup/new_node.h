@@ -6,7 +6,7 @@
 
 #include "app/config/config.h"
 #include "app/config/keys.h"
-#include "chain/member.h"
+#include "chain/members/member.h"
 
 namespace holdfast::app {
 

@@ -16,7 +16,7 @@
 #include "app/config/node_address.h"
 #include "app/setup/init.h"
 #include "base/saved_text.h"
-#include "chain/member.h"
+#include "chain/members/member.h"
 #include "crypto/typed_address.h"
 #include "storage/files.h"
 

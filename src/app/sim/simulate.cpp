@@ -18,7 +18,7 @@
 #include "app/sim/steps.h"
 #include "base/check.h"
 #include "base/sometimes.h"
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "private/sim/private_run.h"
 #include "sim/campaign/campaign.h"
 #include "sim/campaign/minimize.h"

@@ -9,7 +9,7 @@
 #include "app/config/node_keys.h"
 #include "app/setup/init.h"
 #include "journal/journal.h"
-#include "ledger/certificates.h"
+#include "ledger/history/certificates.h"
 #include "ledger/ledger.h"
 #include "ledger/ledger_view.h"
 #include "ledger/state/store_layout.h"

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "base/check.h"
-#include "chain/proof.h"
-#include "chain/trie.h"
+#include "chain/proofs/proof.h"
+#include "chain/trie/trie.h"
 #include "crypto/hash.h"
 
 namespace holdfast::chain::testing {

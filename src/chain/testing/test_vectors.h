@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "chain/json_tree.h"
+#include "chain/genesis/json_tree.h"
 #include "chain/revision.h"
 
 namespace holdfast::chain::test {

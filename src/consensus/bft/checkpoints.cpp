@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "chain/epochs.h"
+#include "chain/members/epochs.h"
 #include "consensus/quorum.h"
 
 namespace holdfast::bft {

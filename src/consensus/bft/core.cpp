@@ -3,7 +3,7 @@
 
 #include "base/check.h"
 #include "base/overload.h"
-#include "chain/epochs.h"
+#include "chain/members/epochs.h"
 #include "consensus/bft/checkpoints.h"
 
 namespace holdfast::bft {

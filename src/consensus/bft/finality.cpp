@@ -3,7 +3,7 @@
 
 #include "base/check.h"
 #include "base/sometimes.h"
-#include "chain/epochs.h"
+#include "chain/members/epochs.h"
 #include "consensus/bft/checkpoints.h"
 #include "consensus/bft/core.h"
 

@@ -1,7 +1,7 @@
 // What the state machine keeps besides votes: candidates, and everything that is pending.
 #pragma once
 
-#include "chain/schedule.h"
+#include "chain/genesis/schedule.h"
 #include "consensus/bft/bft.h"
 #include "consensus/bft/checkpoints.h"
 #include "consensus/bft/messages.h"

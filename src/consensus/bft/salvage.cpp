@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <map>
 
-#include "chain/epochs.h"
+#include "chain/members/epochs.h"
 #include "consensus/bft/bft.h"
 #include "consensus/bft/checkpoints.h"
 #include "consensus/bft/pending_state.h"

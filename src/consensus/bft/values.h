@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "base/codec.h"
-#include "chain/certificate.h"
-#include "chain/statement.h"
+#include "chain/members/certificate.h"
+#include "chain/members/statement.h"
 #include "consensus/step.h"
 #include "consensus/wire.h"
 

@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "consensus/engine.h"
 #include "consensus/pow/headers/rules.h"
 

@@ -1,7 +1,7 @@
 // What work proves about a block to a reader that has only the genesis.
 #pragma once
 
-#include "chain/proof.h"
+#include "chain/proofs/proof.h"
 
 namespace holdfast::pow {
 

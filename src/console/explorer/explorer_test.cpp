@@ -4,12 +4,12 @@
 #include <set>
 #include <sstream>
 
-#include "chain/contract_address.h"
+#include "chain/transactions/contract_address.h"
 #include "console/explorer/history.h"
 #include "console/explorer/html.h"
 #include "console/explorer/known_abi.h"
 #include "crypto/typed_address.h"
-#include "ledger/contracts/links.h"
+#include "ledger/contracts/links/links.h"
 #include "ledger/testing/test_code.h"
 #include "private/sealing/post_event.h"
 

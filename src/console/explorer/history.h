@@ -1,7 +1,7 @@
 // Finds transactions, the newest first, with a limit on what one page reads.
 #pragma once
 
-#include "chain/sealed_range.h"
+#include "chain/proofs/sealed_range.h"
 #include "console/explorer/pages.h"
 
 namespace holdfast::console::explorer {

@@ -1,8 +1,8 @@
 // The headers in ledger/contracts describe the native contracts. A test compares the signatures.
 #include "console/explorer/known_abi.h"
 
-#include "ledger/contracts/parameters.h"
-#include "ledger/contracts/rights.h"
+#include "ledger/contracts/governance/parameters.h"
+#include "ledger/contracts/governance/rights.h"
 
 namespace holdfast::console::explorer {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "chain/contract_address.h"
+#include "chain/transactions/contract_address.h"
 #include "console/format.h"
 #include "console/picture.h"
 #include "crypto/hash.h"

@@ -2,14 +2,14 @@
 // renewed until nothing can change, and keeps its structure meanwhile.
 #include <fmt/format.h>
 
-#include "chain/contract_address.h"
+#include "chain/transactions/contract_address.h"
 #include "console/explorer/calls.h"
 #include "console/explorer/progress.h"
 #include "console/explorer/sentence.h"
 #include "console/format.h"
 #include "console/proof_section.h"
 #include "ledger/bundle_logs.h"
-#include "ledger/contracts/links.h"
+#include "ledger/contracts/links/links.h"
 #include "ledger/queries/link_proof.h"
 #include "ledger/validators_slots.h"
 

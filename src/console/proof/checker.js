@@ -1,5 +1,5 @@
 // @ts-check
-// Checks a proof file in the steps of src/chain/proof.cpp. It must accept the same files as
+// Checks a proof file in the steps of src/chain/proofs/proof.cpp. It must accept the same files as
 // `holdfast verify-proof`, and no others.
 import { Refusal, big_endian, bytes_of, equal, hex_of, need } from "../proof_bytes.js";
 import { rlp_bytes, rlp_item, rlp_items, rlp_number, to_rlp_number } from "../proof_bytes.js";

@@ -1,6 +1,7 @@
 // @ts-check
-// A genesis as src/chain/genesis_write.cpp writes it, and as genesis_encoding.cpp encodes it for
-// its hash. Ranges of parameters are not checked: only a valid genesis has a hash that is trusted.
+// A genesis as src/chain/genesis/genesis_write.cpp writes it, and as genesis_encoding.cpp encodes
+// it for its hash. Ranges of parameters are not checked: only a valid genesis has a hash that is
+// trusted.
 import { Reader, big_endian, bytes_of, joined, need } from "../proof_bytes.js";
 import { sized, u32, u64, utf8 } from "../proof_bytes.js";
 import { read_members } from "../proof_file.js";
@@ -11,7 +12,7 @@ const transaction_gas_usual = 16_777_216n;
 const engines = { raft: 0, paxos: 1, bft: 2, pow: 3, hosted: 0 };
 const policies = ["poa", "pos", "dpos"];
 
-// The lists of src/chain/genesis_lists.h, in its order.
+// The lists of src/chain/genesis/genesis_lists.h, in its order.
 const fees = "baseFeeMin baseFeeFixed elasticity changeDenominator";
 const parameters = `electionTimeoutMs heartbeatMs emptyIntervalMs payloadBytesMax clockAheadMaxMs
     certificateLagMax approvalBlocksMax`;

@@ -1,5 +1,5 @@
 // @ts-check
-// Which members may sign a block, and whether enough did: src/chain/member_history.cpp,
+// Which members may sign a block, and whether enough did: src/chain/members/member_history.cpp,
 // certificate.cpp and recovery.cpp.
 import { Reader, bytes_of, equal, hex_of, joined, need } from "../proof_bytes.js";
 import { number_of, sized, u64, utf8 } from "../proof_bytes.js";

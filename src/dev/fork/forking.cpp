@@ -5,7 +5,7 @@
 
 #include "dev/fork/failure.h"
 #include "dev/fork/remote_values.h"
-#include "ledger/block_records.h"
+#include "ledger/history/block_records.h"
 #include "ledger/ledger.h"
 
 namespace holdfast::dev::fork {

@@ -2,7 +2,7 @@
 #include "ethereum/chain/execution.h"
 
 #include "base/check.h"
-#include "chain/recover_transactions.h"
+#include "chain/transactions/recover_transactions.h"
 #include "ethereum/chain/check.h"
 #include "ledger/simulate/commit_state.h"
 #include "ledger/simulate/ethereum_rules.h"

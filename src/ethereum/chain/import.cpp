@@ -7,7 +7,7 @@
 #include "ethereum/chain/check.h"
 #include "ethereum/chain/execution.h"
 #include "ethereum/receipts.h"
-#include "ledger/block_records.h"
+#include "ledger/history/block_records.h"
 #include "ledger/simulate/commit_state.h"
 #include "ledger/simulate/ethereum_rules.h"
 #include "ledger/state/live_state.h"

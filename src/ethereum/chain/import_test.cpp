@@ -5,7 +5,7 @@
 
 #include "chain/receipt.h"
 #include "chain/testing/test_vectors.h"
-#include "chain/trie.h"
+#include "chain/trie/trie.h"
 #include "crypto/hash.h"
 #include "env/memory_store.h"
 #include "ethereum/chain/execution.h"

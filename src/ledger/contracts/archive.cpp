@@ -4,9 +4,9 @@
 #include <algorithm>
 
 #include "crypto/hash.h"
-#include "ledger/contracts/fault_reports.h"
-#include "ledger/contracts/member_notes.h"
-#include "ledger/contracts/validators.h"
+#include "ledger/contracts/faults/fault_reports.h"
+#include "ledger/contracts/members/member_notes.h"
+#include "ledger/contracts/members/validators.h"
 
 namespace holdfast::ledger {
 namespace {

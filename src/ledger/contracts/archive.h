@@ -8,7 +8,7 @@
 
 #include <functional>
 
-#include "chain/sealed_range.h"
+#include "chain/proofs/sealed_range.h"
 #include "ledger/contracts/contract.h"
 #include "placement/ring.h"
 

@@ -3,12 +3,12 @@
 
 #include <algorithm>
 
-#include "ledger/contracts/evidence_contract.h"
-#include "ledger/contracts/links.h"
-#include "ledger/contracts/parameters.h"
-#include "ledger/contracts/rights.h"
-#include "ledger/contracts/staking.h"
-#include "ledger/contracts/validators.h"
+#include "ledger/contracts/faults/evidence_contract.h"
+#include "ledger/contracts/governance/parameters.h"
+#include "ledger/contracts/governance/rights.h"
+#include "ledger/contracts/links/links.h"
+#include "ledger/contracts/members/validators.h"
+#include "ledger/contracts/staking/staking.h"
 
 namespace holdfast::ledger {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "crypto/batch.h"
 #include "crypto/hash.h"
-#include "ledger/contracts/rights.h"
+#include "ledger/contracts/governance/rights.h"
 
 namespace holdfast::ledger {
 namespace {

@@ -13,7 +13,7 @@
 
 #include <optional>
 
-#include "chain/transaction.h"
+#include "chain/transactions/transaction.h"
 
 namespace holdfast::ledger {
 

@@ -3,7 +3,7 @@
 #include "ledger/contracts/view_results.h"
 
 #include "ledger/contracts/events.h"
-#include "ledger/contracts/staking.h"
+#include "ledger/contracts/staking/staking.h"
 
 namespace holdfast::ledger {
 namespace {

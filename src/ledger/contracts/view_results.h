@@ -5,7 +5,7 @@
 #include <span>
 
 #include "chain/receipt.h"
-#include "ledger/contracts/validators_store.h"
+#include "ledger/contracts/members/validators_store.h"
 
 namespace holdfast::ledger {
 

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
-#include "ledger/contracts/validators.h"
+#include "ledger/contracts/members/validators.h"
 #include "ledger/testing/epoch_chain.h"
 
 namespace holdfast::ledger {

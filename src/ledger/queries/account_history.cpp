@@ -1,7 +1,7 @@
 // The index is built from `add_accounts`: after a change there, its files need a new version.
 #include "ledger/queries/account_history.h"
 
-#include "chain/contract_address.h"
+#include "chain/transactions/contract_address.h"
 #include "ledger/contracts/abi.h"
 
 namespace holdfast::ledger {

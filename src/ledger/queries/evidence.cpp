@@ -1,7 +1,7 @@
 // Each lie has one slot.
 #include "ledger/queries/evidence.h"
 
-#include "ledger/contracts/evidence_contract.h"
+#include "ledger/contracts/faults/evidence_contract.h"
 
 namespace holdfast::ledger {
 

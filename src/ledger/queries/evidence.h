@@ -1,7 +1,7 @@
 // Which lies the ledger has already punished. Reads the state, and does not change it.
 #pragma once
 
-#include "chain/statement.h"
+#include "chain/members/statement.h"
 #include "ledger/ledger_view.h"
 
 namespace holdfast::ledger {

@@ -3,11 +3,11 @@
 
 #include <algorithm>
 
-#include "ledger/contracts/arrivals.h"
 #include "ledger/contracts/contract.h"
-#include "ledger/contracts/staking_store.h"
-#include "ledger/contracts/validators_store.h"
-#include "ledger/recoveries.h"
+#include "ledger/contracts/links/arrivals.h"
+#include "ledger/contracts/members/validators_store.h"
+#include "ledger/contracts/staking/staking_store.h"
+#include "ledger/recovery/recoveries.h"
 #include "ledger/state/journaled_state.h"
 #include "ledger/state/live_state.h"
 

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "ledger/contracts/staking_store.h"
+#include "ledger/contracts/staking/staking_store.h"
 #include "ledger/testing/epoch_chain.h"
 
 namespace holdfast::ledger {

@@ -4,13 +4,13 @@
 #include <map>
 
 #include "ledger/bundle_logs.h"
-#include "ledger/contracts/links.h"
-#include "ledger/contracts/links_corrections.h"
+#include "ledger/contracts/links/links.h"
+#include "ledger/contracts/links/links_corrections.h"
 #include "ledger/ledger.h"
 #include "ledger/queries/next_steps.h"
 #include "ledger/queries/pow_link_proof.h"
 #include "ledger/queries/prove.h"
-#include "ledger/recoveries.h"
+#include "ledger/recovery/recoveries.h"
 #include "ledger/validators_slots.h"
 
 namespace holdfast::ledger {

@@ -2,8 +2,8 @@
 // its members. A relayer needs no trust, and finds here what it has to carry.
 #pragma once
 
-#include "chain/storage_proof.h"
-#include "ledger/contracts/links_store.h"
+#include "chain/proofs/storage_proof.h"
+#include "ledger/contracts/links/links_store.h"
 #include "ledger/ledger_view.h"
 
 namespace holdfast::ledger {

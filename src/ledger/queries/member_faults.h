@@ -1,9 +1,10 @@
 // What is recorded about a member, read outside execution: faults that a quorum reports
-// (ledger/contracts/fault_reports.h), and notes of its operator (ledger/contracts/member_notes.h).
+// (ledger/contracts/faults/fault_reports.h), and notes of its operator
+// (ledger/contracts/members/member_notes.h).
 #pragma once
 
-#include "ledger/contracts/fault_reports.h"
-#include "ledger/contracts/member_notes.h"
+#include "ledger/contracts/faults/fault_reports.h"
+#include "ledger/contracts/members/member_notes.h"
 #include "ledger/ledger_view.h"
 
 namespace holdfast::ledger {

@@ -3,9 +3,9 @@
 
 #include <set>
 
-#include "chain/contract_address.h"
-#include "chain/operator_approval.h"
-#include "ledger/contracts/homes.h"
+#include "chain/members/operator_approval.h"
+#include "chain/transactions/contract_address.h"
+#include "ledger/contracts/links/homes.h"
 #include "ledger/queries/link_proof.h"
 #include "ledger/validators_slots.h"
 

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "ledger/contracts/links.h"
-#include "ledger/contracts/links_sources.h"
+#include "ledger/contracts/links/links.h"
+#include "ledger/contracts/links/links_sources.h"
 
 namespace holdfast::ledger {
 namespace {

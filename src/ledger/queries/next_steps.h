@@ -5,8 +5,8 @@
 #include <map>
 
 #include "chain/bundle.h"
-#include "chain/storage_proof.h"
-#include "ledger/contracts/links_store.h"
+#include "chain/proofs/storage_proof.h"
+#include "ledger/contracts/links/links_store.h"
 
 namespace holdfast::ledger {
 

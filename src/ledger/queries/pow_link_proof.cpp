@@ -1,7 +1,7 @@
 // Uses the checkpoints that were stored with the blocks.
 #include "ledger/queries/pow_link_proof.h"
 
-#include "ledger/contracts/links_work.h"
+#include "ledger/contracts/links/links_work.h"
 #include "ledger/ledger.h"
 #include "ledger/queries/prove.h"
 

@@ -1,7 +1,7 @@
-// What linked ledgers need from a ledger with proof of work: contracts/links_work.h.
+// What linked ledgers need from a ledger with proof of work: links_work.h.
 #pragma once
 
-#include "chain/storage_proof.h"
+#include "chain/proofs/storage_proof.h"
 #include "consensus/pow/headers/header_chain.h"
 #include "ledger/ledger_view.h"
 

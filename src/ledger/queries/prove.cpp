@@ -3,9 +3,9 @@
 #include "ledger/queries/prove.h"
 
 #include "chain/hidden_logs.h"
-#include "chain/trie.h"
+#include "chain/trie/trie.h"
 #include "ledger/ledger.h"
-#include "ledger/recoveries.h"
+#include "ledger/recovery/recoveries.h"
 #include "ledger/state/store_layout.h"
 
 namespace holdfast::ledger {

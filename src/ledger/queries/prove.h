@@ -1,7 +1,7 @@
-// Collects the parts of a self-contained proof from this store: see chain/proof.h.
+// Collects the parts of a self-contained proof from this store: see chain/proofs/proof.h.
 #pragma once
 
-#include "chain/proof.h"
+#include "chain/proofs/proof.h"
 #include "ledger/ledger_view.h"
 
 namespace holdfast::ledger {

@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "chain/hidden_logs.h"
-#include "ledger/snapshot.h"
+#include "ledger/snapshot/snapshot.h"
 #include "ledger/state/store_layout.h"
 #include "ledger/testing/epoch_chain.h"
 

@@ -3,8 +3,8 @@
 
 #include "base/check.h"
 #include "ledger/dev_state.h"
-#include "ledger/recoveries.h"
-#include "ledger/rules_at.h"
+#include "ledger/recovery/recoveries.h"
+#include "ledger/rules/rules_at.h"
 #include "ledger/simulate/ethereum_rules.h"
 #include "ledger/simulate/touched_accounts.h"
 

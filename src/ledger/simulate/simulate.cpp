@@ -5,10 +5,10 @@
 
 #include "chain/errors.h"
 #include "evm/transaction.h"
-#include "ledger/contracts/homes.h"
+#include "ledger/contracts/links/homes.h"
 #include "ledger/dev_state.h"
 #include "ledger/ledger.h"
-#include "ledger/rules_at.h"
+#include "ledger/rules/rules_at.h"
 #include "ledger/senders.h"
 #include "ledger/simulate/ethereum_rules.h"
 #include "ledger/simulate/moved_precompiles.h"

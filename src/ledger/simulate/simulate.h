@@ -3,9 +3,9 @@
 
 #include <functional>
 
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "chain/receipt.h"
-#include "chain/transaction.h"
+#include "chain/transactions/transaction.h"
 #include "ledger/ledger_view.h"
 #include "ledger/overrides.h"
 

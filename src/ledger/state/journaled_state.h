@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/seeded_hasher.h"
-#include "chain/transaction.h"
+#include "chain/transactions/transaction.h"
 #include "ledger/state/host.h"
 
 namespace holdfast::ledger {

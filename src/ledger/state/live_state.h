@@ -2,7 +2,7 @@
 // the changes of a block into writes that keep both consistent, and into undo records.
 #pragma once
 
-#include "chain/trie.h"
+#include "chain/trie/trie.h"
 #include "env/state_store.h"
 #include "ledger/state/account_cache.h"
 #include "ledger/state/journaled_state.h"

@@ -1,8 +1,8 @@
 // The rules for the execution of a block, from genesis and from later votes.
 #pragma once
 
-#include "chain/epochs.h"
-#include "chain/terms.h"
+#include "chain/genesis/terms.h"
+#include "chain/members/epochs.h"
 
 namespace holdfast::ledger {
 

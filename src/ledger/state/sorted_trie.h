@@ -4,7 +4,7 @@
 
 #include <functional>
 
-#include "chain/trie.h"
+#include "chain/trie/trie.h"
 
 namespace holdfast::ledger {
 

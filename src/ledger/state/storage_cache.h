@@ -5,7 +5,7 @@
 #include <list>
 #include <unordered_map>
 
-#include "chain/trie.h"
+#include "chain/trie/trie.h"
 #include "env/state_store.h"
 #include "ledger/state/account_cache.h"
 

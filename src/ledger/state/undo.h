@@ -16,7 +16,7 @@
 #include <optional>
 
 #include "base/codec.h"
-#include "chain/trie.h"
+#include "chain/trie/trie.h"
 #include "env/state_store.h"
 #include "ledger/state/past.h"
 

@@ -3,10 +3,10 @@
 
 #include <set>
 
-#include "chain/statement.h"
+#include "chain/members/statement.h"
 #include "ledger/contracts/abi.h"
-#include "ledger/contracts/evidence_contract.h"
-#include "ledger/contracts/staking.h"
+#include "ledger/contracts/faults/evidence_contract.h"
+#include "ledger/contracts/staking/staking.h"
 #include "ledger/simulate/simulate.h"
 #include "ledger/testing/test_chain.h"
 

@@ -1,8 +1,8 @@
 // For tests: several linked ledgers in memory, and a relayer between them.
 #pragma once
 
-#include "chain/genesis_encoding.h"
-#include "ledger/contracts/links.h"
+#include "chain/genesis/genesis_encoding.h"
+#include "ledger/contracts/links/links.h"
 #include "ledger/queries/prove.h"
 #include "ledger/senders.h"
 #include "ledger/simulate/simulate.h"

@@ -1,8 +1,8 @@
 // For tests: the call by which operators decide on parameters.
 #pragma once
 
-#include "chain/operator_approval.h"
-#include "ledger/contracts/parameters.h"
+#include "chain/members/operator_approval.h"
+#include "ledger/contracts/governance/parameters.h"
 
 namespace holdfast::ledger::testing {
 

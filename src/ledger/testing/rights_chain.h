@@ -1,8 +1,8 @@
 // For tests: a ledger with free gas, and account 0 as its administrator.
 #pragma once
 
-#include "chain/operator_approval.h"
-#include "ledger/contracts/rights.h"
+#include "chain/members/operator_approval.h"
+#include "ledger/contracts/governance/rights.h"
 #include "ledger/contracts/stamp.h"
 #include "ledger/senders.h"
 #include "ledger/simulate/simulate.h"

@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
-#include "ledger/contracts/links_homes.h"
+#include "ledger/contracts/links/links_homes.h"
 #include "ledger/queries/misplaced_accounts.h"
 #include "ledger/testing/linked_ledgers.h"
 

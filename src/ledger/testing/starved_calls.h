@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "base/random.h"
-#include "ledger/contracts/rights.h"
+#include "ledger/contracts/governance/rights.h"
 #include "ledger/simulate/simulate.h"
 
 namespace holdfast::ledger::testing {

@@ -4,7 +4,7 @@
 #include <memory>
 
 #include "base/check.h"
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "crypto/hash.h"
 #include "ledger/ledger.h"
 

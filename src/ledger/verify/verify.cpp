@@ -2,7 +2,7 @@
 // reports are joined in a fixed order.
 #include "ledger/verify/verify.h"
 
-#include "ledger/recoveries.h"
+#include "ledger/recovery/recoveries.h"
 #include "ledger/state/store_layout.h"
 #include "ledger/verify/verify_parts.h"
 

@@ -1,7 +1,7 @@
 // The check of a whole store, and its report.
 #pragma once
 
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "ledger/ledger_view.h"
 
 namespace holdfast::ledger {
@@ -11,7 +11,7 @@ namespace holdfast::ledger {
 /// rebuilt from the flat state, the sum of balances, and that no record belongs to a missing block.
 struct VerifyReport {
     uint64_t blocks = 0, transactions = 0, certificates = 0, accounts = 0;
-    uint64_t recoveries = 0;  ///< see chain/recovery.h
+    uint64_t recoveries = 0;  ///< see chain/members/recovery.h
     Height head;
     Hash32 head_hash;
     U256 total_balance;

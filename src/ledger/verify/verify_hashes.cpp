@@ -5,7 +5,7 @@
 #include "base/codec.h"
 #include "crypto/batch.h"
 #include "crypto/hash.h"
-#include "ledger/block_records.h"
+#include "ledger/history/block_records.h"
 #include "ledger/state/store_layout.h"
 #include "ledger/verify/verify_parts.h"
 

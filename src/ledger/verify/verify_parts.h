@@ -5,7 +5,7 @@
 
 #include "base/codec.h"
 #include "base/u256.h"
-#include "chain/recovery.h"
+#include "chain/members/recovery.h"
 #include "ledger/ledger_view.h"
 #include "ledger/verify/verify.h"
 

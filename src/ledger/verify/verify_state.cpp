@@ -1,9 +1,9 @@
 // Rebuilds the state of a store from its accounts. Each column is read in order, so that the time
 // depends on the size of the store, and not on the part that fits a cache.
 #include "crypto/hash.h"
-#include "ledger/block_records.h"
+#include "ledger/history/block_records.h"
 #include "ledger/ledger.h"
-#include "ledger/snapshot.h"
+#include "ledger/snapshot/snapshot.h"
 #include "ledger/state/meta.h"
 #include "ledger/state/store_layout.h"
 #include "ledger/verify/column_cursor.h"

@@ -2,7 +2,7 @@
 // snapshot_test.cpp and roll_back_test.cpp.
 #include "ledger/verify/verify.h"
 
-#include "ledger/block_records.h"
+#include "ledger/history/block_records.h"
 #include "ledger/state/store_layout.h"
 #include "ledger/testing/test_chain.h"
 

@@ -1,10 +1,10 @@
 // For tests: a ledger in memory with one member, which takes backups and restarts from them.
 #pragma once
 
-#include "chain/operator_approval.h"
-#include "ledger/contracts/links_corrections.h"
+#include "chain/members/operator_approval.h"
+#include "ledger/contracts/links/links_corrections.h"
 #include "ledger/queries/link_proof.h"
-#include "ledger/rules_vote.h"
+#include "ledger/rules/rules_vote.h"
 #include "links/testing/lossy_ledgers.h"
 
 namespace holdfast::links::testing {

@@ -1,6 +1,6 @@
 // Old blocks in pieces on a small cluster: sealed, left to the archive, read from it, repaired.
 #include "archive/range.h"
-#include "ledger/contracts/member_notes.h"
+#include "ledger/contracts/members/member_notes.h"
 #include "ledger/state/store_layout.h"
 #include "ledger/validators_slots.h"
 #include "node/testing/cluster_test.h"

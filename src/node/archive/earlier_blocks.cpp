@@ -4,7 +4,7 @@
 
 #include "archive/range.h"
 #include "base/sometimes.h"
-#include "ledger/record_sizes.h"
+#include "ledger/history/record_sizes.h"
 #include "node/archive/piece_fetch.h"
 
 namespace holdfast::node {

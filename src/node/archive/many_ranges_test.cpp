@@ -1,7 +1,7 @@
 // An archive with more ranges than a node follows, deletes or confirms at once. Every block stays
 // readable, though pieces are lost and placed again more than once.
 #include "archive/range.h"
-#include "ledger/contracts/member_notes.h"
+#include "ledger/contracts/members/member_notes.h"
 #include "ledger/state/store_layout.h"
 #include "ledger/testing/archive_chain.h"
 #include "node/archive/archive_map.h"

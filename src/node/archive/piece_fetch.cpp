@@ -2,10 +2,10 @@
 #include "node/archive/piece_fetch.h"
 
 #include "base/sometimes.h"
-#include "chain/genesis_lists.h"
+#include "chain/genesis/genesis_lists.h"
 #include "crypto/hash.h"
 #include "env/limits.h"
-#include "ledger/record_sizes.h"
+#include "ledger/history/record_sizes.h"
 
 namespace holdfast::node {
 

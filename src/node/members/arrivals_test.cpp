@@ -1,6 +1,6 @@
 // A member to be follows, says that it has come, and counts from then on.
-#include "ledger/contracts/staking.h"
-#include "ledger/contracts/validators.h"
+#include "ledger/contracts/members/validators.h"
+#include "ledger/contracts/staking/staking.h"
 #include "node/testing/cluster_test.h"
 
 namespace holdfast::node {

@@ -1,11 +1,11 @@
 // Reports to the ledger which members are silent for long, and which are back. Each member signs
 // what it observes. When a quorum agrees, one of them sends the report as a transaction
-// (chain/fault_report.h).
+// (chain/members/fault_report.h).
 #pragma once
 
 #include <map>
 
-#include "chain/fault_report.h"
+#include "chain/members/fault_report.h"
 #include "node/members/payer.h"
 #include "node/members/peer_monitor.h"
 

@@ -3,9 +3,9 @@
 #include "node/members/missed_recovery.h"
 
 #include "base/sometimes.h"
-#include "chain/recovery_restart.h"
+#include "chain/members/recovery_restart.h"
 #include "consensus/quorum.h"
-#include "ledger/recoveries.h"
+#include "ledger/recovery/recoveries.h"
 #include "node/members/recovery.h"
 
 namespace holdfast::node {

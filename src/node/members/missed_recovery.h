@@ -1,5 +1,5 @@
 // What a node does when it learns that its ledger recovered as another instance while it was away
-// (chain/recovery.h).
+// (chain/members/recovery.h).
 #pragma once
 
 #include <set>

@@ -1,7 +1,7 @@
 // Signing with the nonce that the pool expects next.
 #include "node/members/payer.h"
 
-#include "chain/transaction.h"
+#include "chain/transactions/transaction.h"
 #include "crypto/hash.h"
 
 namespace holdfast::node {

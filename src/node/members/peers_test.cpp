@@ -1,6 +1,6 @@
 // What the network is told about peers, when their keys change and when blocks are skipped.
-#include "ledger/contracts/own_member.h"
-#include "ledger/contracts/validators.h"
+#include "ledger/contracts/members/own_member.h"
+#include "ledger/contracts/members/validators.h"
 #include "node/testing/cluster_test.h"
 
 namespace holdfast::node {

@@ -3,9 +3,9 @@
 #include "node/members/readiness.h"
 
 #include "base/utc.h"
-#include "chain/epochs.h"
+#include "chain/members/epochs.h"
 #include "ledger/queries/followers.h"
-#include "ledger/recoveries.h"
+#include "ledger/recovery/recoveries.h"
 
 namespace holdfast::node {
 namespace {

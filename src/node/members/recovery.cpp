@@ -3,13 +3,13 @@
 
 #include <algorithm>
 
-#include "chain/recover_transactions.h"
-#include "chain/terms.h"
+#include "chain/genesis/terms.h"
+#include "chain/transactions/recover_transactions.h"
 #include "consensus/wire.h"
 #include "crypto/hash.h"
 #include "env/overlay_store.h"
 #include "ledger/ledger.h"
-#include "ledger/recoveries.h"
+#include "ledger/recovery/recoveries.h"
 #include "node/members/recovery_restart.h"
 #include "node/shared/engine_view.h"
 

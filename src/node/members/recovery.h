@@ -1,10 +1,10 @@
-// Recovery after the permanent loss of a quorum (chain/recovery.h): finds the block from which
-// the ledger can continue, and lets a stopped node continue from there. The application passes
-// stores and journals. No node may run meanwhile.
+// Recovery after the permanent loss of a quorum (chain/members/recovery.h): finds the block from
+// which the ledger can continue, and lets a stopped node continue from there. The application
+// passes stores and journals. No node may run meanwhile.
 #pragma once
 
-#include "chain/genesis.h"
-#include "chain/recovery.h"
+#include "chain/genesis/genesis.h"
+#include "chain/members/recovery.h"
 #include "consensus/salvage.h"
 #include "env/state_store.h"
 #include "journal/journal.h"

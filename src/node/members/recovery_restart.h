@@ -1,5 +1,5 @@
 // The way back when all disks are lost: every member restarts from the same backup, as another
-// instance of the ledger (chain/recovery_restart.h).
+// instance of the ledger (chain/members/recovery_restart.h).
 #pragma once
 
 #include <map>

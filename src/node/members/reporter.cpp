@@ -2,7 +2,7 @@
 // each waits its turn, and looks whether the ledger knows already.
 #include "node/members/reporter.h"
 
-#include "ledger/contracts/evidence_contract.h"
+#include "ledger/contracts/faults/evidence_contract.h"
 #include "ledger/queries/evidence.h"
 
 namespace holdfast::node {

@@ -3,7 +3,7 @@
 
 #include <deque>
 
-#include "chain/statement.h"
+#include "chain/members/statement.h"
 #include "node/members/payer.h"
 
 namespace holdfast::node {

@@ -5,8 +5,8 @@
 #include <memory>
 
 #include "base/log.h"
-#include "chain/genesis.h"
-#include "chain/recovery.h"
+#include "chain/genesis/genesis.h"
+#include "chain/members/recovery.h"
 #include "consensus/engine.h"
 #include "crypto/account_key.h"
 #include "crypto/voting_key.h"
@@ -106,9 +106,9 @@ class Events {
     virtual void on_block(const std::shared_ptr<const ledger::Executed>& executed) = 0;
     /// With proof of work, other blocks may replace some.
     virtual void on_rolled_back(const std::shared_ptr<const ledger::RolledBack>& /*taken*/) {}
-    /// The ledger has recovered as another instance (chain/recovery.h). Close the node, adopt
-    /// the new entries of `all` (node/members/recovery.h), and open the node again. If there are
-    /// new ones, it starts with a journal of this kind.
+    /// The ledger has recovered as another instance (chain/members/recovery.h). Close the node,
+    /// adopt the new entries of `all` (node/members/recovery.h), and open the node again. If there
+    /// are new ones, it starts with a journal of this kind.
     virtual void on_turn(const chain::Recoveries& /*all*/, journal::JoinMode /*birth*/) {}
     /// The members have changed parameters. The genesis has those of the next block.
     virtual void on_parameters(const chain::Genesis& /*genesis*/) {}

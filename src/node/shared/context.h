@@ -7,7 +7,7 @@
 #include <set>
 #include <span>
 
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "node/shared/config.h"
 #include "node/shared/journal_sync_point.h"
 #include "node/shared/messages.h"
@@ -28,7 +28,7 @@ struct Context {
     Config config;
     Ports ports;
     chain::EngineTraits traits = {};
-    Hash32 instance;  ///< all signatures name it: chain/recovery.h
+    Hash32 instance;  ///< all signatures name it: chain/members/recovery.h
     /// The last block of the old members, if this store has not reached it.
     struct RecoveryPoint {
         Height height;

@@ -7,10 +7,10 @@
 
 #include "chain/arrival.h"
 #include "chain/block.h"
-#include "chain/certificate.h"
-#include "chain/fault_report.h"
-#include "chain/member_history.h"
-#include "chain/sealed_range.h"
+#include "chain/members/certificate.h"
+#include "chain/members/fault_report.h"
+#include "chain/members/member_history.h"
+#include "chain/proofs/sealed_range.h"
 #include "health/heartbeat.h"
 #include "node/shared/journal_sync_point.h"
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/time.h"
-#include "chain/member.h"
+#include "chain/members/member.h"
 
 namespace holdfast::node {
 

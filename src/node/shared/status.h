@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "chain/member.h"
+#include "chain/members/member.h"
 #include "chain/rule_set.h"
 #include "consensus/engine.h"
 

@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "ledger/rules_vote.h"
+#include "ledger/rules/rules_vote.h"
 #include "node/testing/machine_test.h"
 
 namespace holdfast::node::testing {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "env/memory_pieces.h"
-#include "ledger/contracts/validators.h"
+#include "ledger/contracts/members/validators.h"
 #include "node/testing/actors_test.h"
 #include "node/testing/engines_test.h"
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/codec.h"
-#include "ledger/recoveries.h"
+#include "ledger/recovery/recoveries.h"
 
 namespace holdfast::group {
 namespace {

@@ -1,12 +1,13 @@
-// A private ledger that has lost blocks restarts under a new name (chain/recovery_restart.h).
-// Its members post their operators' approvals. The restart takes effect at the post that completes
-// them, so all nodes apply it after the same block. A new block voids the approvals before it.
+// A private ledger that has lost blocks restarts under a new name
+// (chain/members/recovery_restart.h). Its members post their operators' approvals. The restart
+// takes effect at the post that completes them, so all nodes apply it after the same block. A new
+// block voids the approvals before it.
 #pragma once
 
 #include <functional>
 #include <map>
 
-#include "chain/recovery.h"
+#include "chain/members/recovery.h"
 #include "ledger/ledger_view.h"
 
 namespace holdfast::group {

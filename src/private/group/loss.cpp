@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "ledger/certificates.h"
-#include "ledger/recoveries.h"
+#include "ledger/history/certificates.h"
+#include "ledger/recovery/recoveries.h"
 #include "private/group/approvals.h"
 
 namespace holdfast::group {

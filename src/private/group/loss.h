@@ -2,7 +2,7 @@
 // which private blocks the shared ledger still has.
 #pragma once
 
-#include "chain/recovery.h"
+#include "chain/members/recovery.h"
 #include "ledger/ledger.h"
 #include "ledger/ledger_view.h"
 #include "private/group/checkpoint.h"

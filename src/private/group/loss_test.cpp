@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "ledger/pruning.h"
+#include "ledger/history/pruning.h"
 #include "ledger/testing/test_chain.h"
 #include "private/group/errors.h"
 #include "private/group/testing/shared_ledger_test.h"

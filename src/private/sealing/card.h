@@ -5,7 +5,7 @@
 #include <span>
 
 #include "base/result.h"
-#include "chain/member.h"
+#include "chain/members/member.h"
 #include "private/sealing/errors.h"
 
 namespace holdfast::sealing {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "base/codec.h"
-#include "chain/member.h"
+#include "chain/members/member.h"
 #include "private/sealing/group_key.h"
 #include "private/sealing/post.h"
 

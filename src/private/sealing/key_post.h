@@ -3,7 +3,7 @@
 #pragma once
 
 #include "base/result.h"
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "private/sealing/errors.h"
 #include "private/sealing/group.h"
 

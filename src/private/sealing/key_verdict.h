@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "private/sealing/errors.h"
 #include "private/sealing/group.h"
 

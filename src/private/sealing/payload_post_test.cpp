@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
-#include "chain/transaction.h"
+#include "chain/transactions/transaction.h"
 #include "crypto/secp256k1.h"
 #include "private/sealing/testing/test_group.h"
 

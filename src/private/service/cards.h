@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "app/client/rpc_client.h"
-#include "chain/member.h"
+#include "chain/members/member.h"
 #include "private/group/host.h"
 #include "private/sealing/card.h"
 #include "private/service/found_posts.h"

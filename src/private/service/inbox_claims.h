@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "app/config/config.h"
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "private/service/found_posts.h"
 
 namespace holdfast::app {

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "chain/recovery.h"
+#include "chain/members/recovery.h"
 #include "private/sealing/key_post.h"
 #include "private/sealing/testing/test_group.h"
 #include "private/service/inbox.h"

@@ -12,7 +12,7 @@
 
 #include "app/client/rpc_client.h"
 #include "app/config/config.h"
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "private/service/cards.h"
 #include "private/service/inbox_claims.h"
 #include "private/service/own_keys.h"

@@ -8,7 +8,7 @@
 
 #include "app/config/config.h"
 #include "app/config/keys.h"
-#include "chain/member.h"
+#include "chain/members/member.h"
 #include "private/sealing/card.h"
 #include "private/sealing/sealing_key.h"
 

@@ -10,7 +10,7 @@
 #include "app/config/genesis_file.h"
 #include "app/config/keys.h"
 #include "crypto/typed_address.h"
-#include "ledger/contracts/links.h"
+#include "ledger/contracts/links/links.h"
 #include "private/group/errors.h"
 #include "private/group/loss.h"
 #include "private/service/inbox_claims.h"

@@ -6,7 +6,7 @@
 
 #include "app/client/rpc_client.h"
 #include "app/config/config.h"
-#include "chain/member.h"
+#include "chain/members/member.h"
 
 namespace holdfast::app {
 

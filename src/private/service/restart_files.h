@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "app/config/config.h"
-#include "chain/recovery.h"
+#include "chain/members/recovery.h"
 #include "private/group/loss.h"
 
 namespace holdfast::app {

@@ -8,7 +8,7 @@
 #include "app/client/contract_client.h"
 #include "app/client/json_at.h"
 #include "app/config/node_keys.h"
-#include "chain/contract_address.h"
+#include "chain/transactions/contract_address.h"
 #include "crypto/typed_address.h"
 #include "private/sealing/key_layout.h"
 #include "private/sealing/key_post.h"

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "app/config/config.h"
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "private/group/host.h"
 #include "private/service/private_restart.h"
 

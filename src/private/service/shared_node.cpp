@@ -12,7 +12,7 @@
 #include "app/client/sender.h"
 #include "app/config/keys.h"
 #include "ledger/contracts/abi.h"
-#include "ledger/contracts/rights.h"
+#include "ledger/contracts/governance/rights.h"
 #include "private/group/errors.h"
 #include "private/service/inbox.h"
 

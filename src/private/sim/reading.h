@@ -3,7 +3,7 @@
 // src/private/sealing, only their ciphers.
 #pragma once
 
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "private/sealing/group_key.h"
 #include "private/sim/inbox.h"
 

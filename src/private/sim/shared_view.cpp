@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "chain/recovery_restart.h"
-#include "ledger/recoveries.h"
+#include "chain/members/recovery_restart.h"
+#include "ledger/recovery/recoveries.h"
 #include "ledger/senders.h"
 #include "mempool/mempool.h"
 #include "private/group/errors.h"

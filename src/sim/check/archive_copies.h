@@ -4,7 +4,7 @@
 #include <span>
 #include <string>
 
-#include "chain/sealed_range.h"
+#include "chain/proofs/sealed_range.h"
 #include "sim/plan/observer.h"
 
 namespace holdfast::sim {

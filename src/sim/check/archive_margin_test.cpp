@@ -3,8 +3,8 @@
 
 #include "archive/range.h"
 #include "env/memory_pieces.h"
-#include "ledger/contracts/member_notes.h"
-#include "ledger/pruning.h"
+#include "ledger/contracts/members/member_notes.h"
+#include "ledger/history/pruning.h"
 #include "ledger/state/store_layout.h"
 #include "ledger/testing/test_chain.h"
 #include "sim/check/archive_copies.h"

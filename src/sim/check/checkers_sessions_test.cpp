@@ -1,6 +1,6 @@
 // The checkers of sessions and of certificates accept a history that follows their rule, and report
 // one that breaks it.
-#include "ledger/certificates.h"
+#include "ledger/history/certificates.h"
 #include "ledger/state/store_layout.h"
 #include "sim/check/testing/checkers_test.h"
 

@@ -7,8 +7,8 @@
 
 #include "chain/account.h"
 #include "crypto/hash.h"
-#include "ledger/block_records.h"
 #include "ledger/contracts/block_hashes.h"
+#include "ledger/history/block_records.h"
 #include "ledger/ledger_view.h"
 #include "ledger/state/meta.h"
 #include "ledger/state/store_layout.h"

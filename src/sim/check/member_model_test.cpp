@@ -4,10 +4,10 @@
 #include <gtest/gtest.h>
 
 #include "env/memory_store.h"
-#include "ledger/contracts/arrivals.h"
-#include "ledger/contracts/evidence_contract.h"
-#include "ledger/contracts/staking.h"
-#include "ledger/contracts/validators.h"
+#include "ledger/contracts/faults/evidence_contract.h"
+#include "ledger/contracts/links/arrivals.h"
+#include "ledger/contracts/members/validators.h"
+#include "ledger/contracts/staking/staking.h"
 #include "sim/check/checkers.h"
 #include "sim/plan/fixture.h"
 

@@ -4,8 +4,8 @@
 #include <fmt/format.h>
 
 #include "sim/check/checkers.h"
+#include "sim/check/engines/raft_wire.h"
 #include "sim/check/journal_check.h"
-#include "sim/check/raft_wire.h"
 
 namespace holdfast::sim {
 namespace {

@@ -6,9 +6,9 @@
 
 #include <fmt/format.h>
 
-#include "ledger/contracts/links.h"
-#include "ledger/contracts/links_stock.h"
-#include "ledger/recoveries.h"
+#include "ledger/contracts/links/links.h"
+#include "ledger/contracts/links/links_stock.h"
+#include "ledger/recovery/recoveries.h"
 #include "ledger/validators_slots.h"
 #include "links/local_ledger.h"
 #include "sim/combined/link_steps.h"

@@ -7,7 +7,7 @@
 //   withdraw   each correction works, and then each deposit can be withdrawn
 #pragma once
 
-#include "ledger/contracts/links_corrections.h"
+#include "ledger/contracts/links/links_corrections.h"
 #include "ledger/queries/link_proof.h"
 #include "links/differences.h"
 #include "sim/combined/users.h"

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "crypto/signature_cache.h"
-#include "ledger/contracts/links.h"
+#include "ledger/contracts/links/links.h"
 #include "ledger/validators_slots.h"
 #include "sim/combined/audit.h"
 #include "sim/combined/extremes.h"

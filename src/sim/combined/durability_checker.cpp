@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "ledger/recoveries.h"
+#include "ledger/recovery/recoveries.h"
 
 namespace holdfast::sim {
 

@@ -3,8 +3,8 @@
 
 #include <array>
 
-#include "ledger/contracts/links.h"
-#include "ledger/contracts/rights.h"
+#include "ledger/contracts/governance/rights.h"
+#include "ledger/contracts/links/links.h"
 #include "private/sim/inbox.h"
 #include "sim/combined/extremes.h"
 #include "sim/plan/draw.h"

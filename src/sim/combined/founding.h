@@ -1,7 +1,7 @@
 // What a seed decides before its run starts: the features, and the genesis of each ledger.
 #pragma once
 
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "sim/combined/aspects.h"
 #include "sim/plan/plan.h"
 

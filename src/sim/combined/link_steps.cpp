@@ -1,8 +1,8 @@
 // Each reads the newest block of a ledger, whichever node has it.
 #include "sim/combined/link_steps.h"
 
-#include "ledger/contracts/links.h"
-#include "ledger/contracts/links_corrections.h"
+#include "ledger/contracts/links/links.h"
+#include "ledger/contracts/links/links_corrections.h"
 #include "ledger/queries/link_proof.h"
 #include "ledger/validators_slots.h"
 

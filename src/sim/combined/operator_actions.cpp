@@ -7,11 +7,11 @@
 #include <fmt/format.h>
 
 #include "chain/block_gas.h"
-#include "ledger/contracts/decision_risks.h"
-#include "ledger/contracts/links.h"
-#include "ledger/contracts/staking.h"
-#include "ledger/contracts/validators.h"
-#include "ledger/rules_vote.h"
+#include "ledger/contracts/governance/decision_risks.h"
+#include "ledger/contracts/links/links.h"
+#include "ledger/contracts/members/validators.h"
+#include "ledger/contracts/staking/staking.h"
+#include "ledger/rules/rules_vote.h"
 #include "ledger/senders.h"
 #include "ledger/validators_slots.h"
 #include "sim/combined/link_steps.h"

@@ -2,8 +2,8 @@
 // if a restart discards them. All other decisions are sent once, and may fail.
 #pragma once
 
-#include "ledger/contracts/homes.h"
-#include "ledger/contracts/parameters.h"
+#include "ledger/contracts/governance/parameters.h"
+#include "ledger/contracts/links/homes.h"
 #include "sim/combined/site.h"
 
 namespace holdfast::sim {

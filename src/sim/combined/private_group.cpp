@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
-#include "chain/recovery_restart.h"
-#include "ledger/recoveries.h"
+#include "chain/members/recovery_restart.h"
+#include "ledger/recovery/recoveries.h"
 #include "private/group/errors.h"
 #include "private/group/member_state.h"
 #include "private/sim/member_setup.h"

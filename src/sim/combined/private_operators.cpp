@@ -4,10 +4,10 @@
 
 #include <fmt/format.h>
 
-#include "chain/genesis_encoding.h"
-#include "ledger/contracts/links.h"
+#include "chain/genesis/genesis_encoding.h"
+#include "ledger/contracts/links/links.h"
 #include "ledger/queries/link_proof.h"
-#include "ledger/recoveries.h"
+#include "ledger/recovery/recoveries.h"
 #include "ledger/validators_slots.h"
 #include "private/sealing/key_layout.h"
 #include "private/sim/member_setup.h"

@@ -6,9 +6,9 @@
 #include <fmt/format.h>
 
 #include "crypto/hash.h"
-#include "ledger/contracts/links.h"
-#include "ledger/recoveries.h"
-#include "ledger/rules_vote.h"
+#include "ledger/contracts/links/links.h"
+#include "ledger/recovery/recoveries.h"
+#include "ledger/rules/rules_vote.h"
 #include "ledger/senders.h"
 #include "node/members/recovery_restart.h"
 

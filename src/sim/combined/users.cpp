@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "ledger/contracts/links.h"
+#include "ledger/contracts/links/links.h"
 #include "ledger/queries/link_proof.h"
 #include "sim/combined/link_steps.h"
 

@@ -5,7 +5,7 @@
 #include <deque>
 
 #include "chain/bundle.h"
-#include "chain/storage_proof.h"
+#include "chain/proofs/storage_proof.h"
 #include "sim/combined/site.h"
 
 namespace holdfast::sim {

@@ -6,7 +6,7 @@
 #include "base/check.h"
 #include "base/sometimes.h"
 #include "crypto/hash.h"
-#include "ledger/contracts/parameters.h"
+#include "ledger/contracts/governance/parameters.h"
 #include "ledger/ledger_view.h"
 #include "sim/plan/fixture.h"
 #include "sim/plan/slate.h"

@@ -7,7 +7,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "env/state_store.h"
 #include "ledger/ledger.h"
 #include "sim/model/link_model.h"

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "ledger/contracts/contract.h"
-#include "ledger/contracts/links.h"
+#include "ledger/contracts/links/links.h"
 #include "ledger/simulate/simulate.h"
 
 namespace holdfast::sim {

@@ -8,8 +8,8 @@
 #include <set>
 #include <vector>
 
-#include "chain/genesis.h"
-#include "chain/statement.h"
+#include "chain/genesis/genesis.h"
+#include "chain/members/statement.h"
 
 namespace holdfast::sim {
 

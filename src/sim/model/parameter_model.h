@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 
 namespace holdfast::sim {
 

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "consensus/engine.h"
 #include "consensus/paxos/records.h"
 

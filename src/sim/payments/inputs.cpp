@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "ledger/contracts/links.h"
+#include "ledger/contracts/links/links.h"
 
 namespace holdfast::sim::payments {
 namespace {

@@ -3,7 +3,7 @@
 
 #include "base/check.h"
 #include "crypto/hash.h"
-#include "ledger/certificates.h"
+#include "ledger/history/certificates.h"
 #include "ledger/queries/link_proof.h"
 #include "ledger/simulate/simulate.h"
 #include "ledger/state/live_state.h"

@@ -4,9 +4,9 @@
 
 #include <span>
 
-#include "chain/genesis.h"
-#include "chain/storage_proof.h"
-#include "ledger/contracts/links_store.h"
+#include "chain/genesis/genesis.h"
+#include "chain/proofs/storage_proof.h"
+#include "ledger/contracts/links/links_store.h"
 #include "ledger/ledger.h"
 #include "sim/payments/layered_store.h"
 

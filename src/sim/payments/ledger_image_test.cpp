@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "ledger/contracts/links.h"
+#include "ledger/contracts/links/links.h"
 #include "sim/payments/setting.h"
 #include "sim/plan/fixture.h"
 

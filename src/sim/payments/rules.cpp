@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/check.h"
-#include "ledger/contracts/links.h"
+#include "ledger/contracts/links/links.h"
 #include "sim/plan/fixture.h"
 
 namespace holdfast::sim::payments {

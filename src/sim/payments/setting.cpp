@@ -4,8 +4,8 @@
 #include <set>
 
 #include "base/check.h"
-#include "chain/genesis_encoding.h"
-#include "ledger/contracts/links.h"
+#include "chain/genesis/genesis_encoding.h"
+#include "ledger/contracts/links/links.h"
 #include "sim/plan/fixture.h"
 
 namespace holdfast::sim::payments {

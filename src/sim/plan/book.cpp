@@ -1,7 +1,7 @@
 // The contract as bytecode, one line for each step above.
 #include "sim/plan/book.h"
 
-#include "chain/contract_address.h"
+#include "chain/transactions/contract_address.h"
 #include "sim/plan/fixture.h"
 
 namespace holdfast::sim {

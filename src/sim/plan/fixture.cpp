@@ -5,7 +5,7 @@
 
 #include "base/check.h"
 #include "crypto/hash.h"
-#include "ledger/contracts/validators.h"
+#include "ledger/contracts/members/validators.h"
 #include "sim/plan/book.h"
 #include "sim/plan/draw.h"
 #include "sim/plan/slate.h"

@@ -2,7 +2,7 @@
 // and transactions are the same for every seed, so each signature is made only once.
 #pragma once
 
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "ledger/ledger.h"
 #include "sim/plan/plan.h"
 

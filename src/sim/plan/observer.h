@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "consensus/engine.h"
 #include "env/piece_store.h"
 #include "env/state_store.h"

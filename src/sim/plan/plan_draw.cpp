@@ -8,7 +8,7 @@
 #include <array>
 
 #include "base/sometimes.h"
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "sim/plan/draw.h"
 
 namespace holdfast::sim {

@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "base/saved_text.h"
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "sim/plan/fault_table.h"
 #include "sim/plan/plan_numbers.h"
 #include "sim/plan/private_plans.h"

@@ -1,7 +1,7 @@
 // The contract as bytecode, one line for each step.
 #include "sim/plan/slate.h"
 
-#include "chain/contract_address.h"
+#include "chain/transactions/contract_address.h"
 
 namespace holdfast::sim {
 namespace {

@@ -1,9 +1,9 @@
 // Clients ask a node, wait, and then ask another one.
 #include "sim/run/clients.h"
 
-#include "ledger/contracts/evidence_contract.h"
-#include "ledger/contracts/staking.h"
-#include "ledger/contracts/validators.h"
+#include "ledger/contracts/faults/evidence_contract.h"
+#include "ledger/contracts/members/validators.h"
+#include "ledger/contracts/staking/staking.h"
 #include "sim/plan/draw.h"
 
 namespace holdfast::sim {

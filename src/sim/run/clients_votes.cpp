@@ -1,7 +1,7 @@
 // What the operators of a run decide together: newer rules, and other parameters.
 #include "base/sometimes.h"
-#include "ledger/contracts/parameters.h"
-#include "ledger/rules_vote.h"
+#include "ledger/contracts/governance/parameters.h"
+#include "ledger/rules/rules_vote.h"
 #include "sim/run/clients.h"
 
 namespace holdfast::sim {

@@ -10,7 +10,7 @@
 #include "consensus/raft/configuration.h"
 #include "consensus/raft/raft.h"
 #include "journal/recovery.h"
-#include "ledger/recoveries.h"
+#include "ledger/recovery/recoveries.h"
 #include "ledger/senders.h"
 #include "ledger/state/store_layout.h"
 #include "node/shared/engine_view.h"

@@ -5,7 +5,7 @@
 
 #include "base/sometimes.h"
 #include "crypto/signature_cache.h"
-#include "ledger/contracts/links.h"
+#include "ledger/contracts/links/links.h"
 #include "ledger/queries/link_proof.h"
 #include "sim/plan/fixture.h"
 #include "sim/plan/linked_plans.h"

@@ -9,7 +9,7 @@
 #include "consensus/paxos/paxos.h"
 #include "consensus/raft/raft.h"
 #include "journal/recovery.h"
-#include "ledger/recoveries.h"
+#include "ledger/recovery/recoveries.h"
 #include "ledger/verify/verify.h"
 #include "sim/plan/draw.h"
 #include "sim/plan/fixture.h"

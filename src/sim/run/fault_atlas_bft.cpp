@@ -2,8 +2,8 @@
 // known boundary, and in the one before, whose signatures the boundary itself may still need.
 #include <set>
 
-#include "chain/epochs.h"
-#include "ledger/contracts/validators.h"
+#include "chain/members/epochs.h"
+#include "ledger/contracts/members/validators.h"
 #include "ledger/ledger_view.h"
 #include "ledger/simulate/simulate.h"
 #include "sim/run/fault_atlas.h"

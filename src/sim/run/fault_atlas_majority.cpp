@@ -1,7 +1,7 @@
 // Majorities of voters with undamaged journals.
 #include "sim/run/fault_atlas_majority.h"
 
-#include "chain/certificate.h"
+#include "chain/members/certificate.h"
 #include "ledger/ledger_view.h"
 
 namespace holdfast::sim {

@@ -2,8 +2,8 @@
 #include <tuple>
 
 #include "ledger/contracts/archive.h"
-#include "ledger/contracts/member_notes.h"
-#include "ledger/contracts/validators.h"
+#include "ledger/contracts/members/member_notes.h"
+#include "ledger/contracts/members/validators.h"
 #include "sim/check/archive_copies.h"
 #include "sim/plan/draw.h"
 #include "sim/plan/fault_table.h"

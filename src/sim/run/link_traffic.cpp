@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "base/sometimes.h"
-#include "ledger/contracts/links.h"
+#include "ledger/contracts/links/links.h"
 #include "ledger/queries/link_proof.h"
 #include "links/local_ledger.h"
 #include "sim/plan/draw.h"

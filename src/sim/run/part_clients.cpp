@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
-#include "chain/contract_address.h"
-#include "ledger/contracts/links.h"
-#include "ledger/contracts/links_homes.h"
+#include "chain/transactions/contract_address.h"
+#include "ledger/contracts/links/links.h"
+#include "ledger/contracts/links/links_homes.h"
 #include "ledger/senders.h"
 #include "ledger/validators_slots.h"
 #include "sim/plan/fixture.h"

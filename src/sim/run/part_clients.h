@@ -3,7 +3,7 @@
 // signed before are still around, and some are for contracts that do not exist yet.
 #pragma once
 
-#include "ledger/contracts/links.h"
+#include "ledger/contracts/links/links.h"
 #include "sim/check/links_issued.h"
 #include "sim/run/cluster.h"
 

@@ -2,7 +2,7 @@
 // under each policy.
 #include <gtest/gtest.h>
 
-#include "chain/statement.h"
+#include "chain/members/statement.h"
 #include "crypto/hash.h"
 #include "ledger/contracts/contract.h"
 #include "sim/run/world.h"

@@ -4,9 +4,9 @@
 #include <algorithm>
 
 #include "base/sometimes.h"
-#include "chain/genesis_encoding.h"
-#include "ledger/contracts/links.h"
-#include "ledger/contracts/links_accounts.h"
+#include "chain/genesis/genesis_encoding.h"
+#include "ledger/contracts/links/links.h"
+#include "ledger/contracts/links/links_accounts.h"
 #include "ledger/queries/link_proof.h"
 #include "ledger/validators_slots.h"
 #include "links/local_ledger.h"

@@ -7,7 +7,7 @@
 #include "base/portion.h"
 #include "base/sometimes.h"
 #include "crypto/signature_cache.h"
-#include "ledger/contracts/staking.h"
+#include "ledger/contracts/staking/staking.h"
 #include "ledger/simulate/simulate.h"
 #include "sim/check/make_checkers.h"
 #include "sim/plan/draw.h"

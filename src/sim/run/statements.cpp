@@ -3,9 +3,9 @@
 
 #include "base/check.h"
 #include "chain/rlp.h"
-#include "chain/trie.h"
+#include "chain/trie/trie.h"
 #include "crypto/hash.h"
-#include "ledger/contracts/links.h"
+#include "ledger/contracts/links/links.h"
 #include "sim/plan/fixture.h"
 
 namespace holdfast::sim {

@@ -5,7 +5,7 @@
 
 #include <fmt/ranges.h>
 
-#include "ledger/contracts/links.h"
+#include "ledger/contracts/links/links.h"
 #include "ledger/simulate/simulate.h"
 #include "sim/model/link_model.h"
 #include "sim/steps/step_list.h"

@@ -7,7 +7,7 @@
 #include <map>
 #include <set>
 
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "consensus/bft/messages.h"
 #include "env/state_store.h"
 #include "node/shared/messages.h"

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "base/bytes.h"
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 
 namespace holdfast::sim {
 

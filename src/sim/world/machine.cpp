@@ -3,8 +3,8 @@
 
 #include "base/check.h"
 #include "base/sometimes.h"
-#include "ledger/contracts/own_member.h"
-#include "ledger/recoveries.h"
+#include "ledger/contracts/members/own_member.h"
+#include "ledger/recovery/recoveries.h"
 #include "sim/plan/draw.h"
 #include "sim/plan/fixture.h"
 #include "sim/world/process.h"

@@ -3,8 +3,8 @@
 
 #include "base/portion.h"
 #include "base/sometimes.h"
-#include "ledger/recoveries.h"
-#include "ledger/rules_vote.h"
+#include "ledger/recovery/recoveries.h"
+#include "ledger/rules/rules_vote.h"
 #include "node/shared/withheld_keys.h"
 #include "sim/plan/book.h"
 #include "sim/plan/draw.h"

@@ -1,6 +1,6 @@
 // Contracts through the API: calls with changed state, access lists, and traces.
 #include "api/testing/test_server.h"
-#include "chain/contract_address.h"
+#include "chain/transactions/contract_address.h"
 #include "ledger/testing/test_code.h"
 
 namespace holdfast::api::testing {

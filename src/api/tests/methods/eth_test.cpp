@@ -4,7 +4,7 @@
 #include "api/methods/methods.h"
 #include "api/testing/test_server.h"
 #include "api/wire/eth_values.h"
-#include "chain/proof.h"
+#include "chain/proofs/proof.h"
 #include "chain/rlp.h"
 
 namespace holdfast::api::testing {

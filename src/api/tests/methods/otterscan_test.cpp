@@ -1,7 +1,7 @@
 // The calls of Otterscan while a user looks at blocks, transactions and addresses.
 #include "api/testing/test_server.h"
 #include "api/wire/json.h"
-#include "chain/contract_address.h"
+#include "chain/transactions/contract_address.h"
 #include "ledger/testing/test_code.h"
 
 namespace holdfast::api::testing {

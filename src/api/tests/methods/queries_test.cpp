@@ -2,7 +2,7 @@
 #include "api/service/block_cache.h"
 #include "api/service/log_locator.h"
 #include "api/testing/test_server.h"
-#include "ledger/contracts/validators.h"
+#include "ledger/contracts/members/validators.h"
 
 namespace holdfast::api::testing {
 namespace {

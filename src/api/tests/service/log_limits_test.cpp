@@ -2,7 +2,7 @@
 #include "api/service/log_locator.h"
 #include "api/service/log_query.h"
 #include "api/testing/test_server.h"
-#include "chain/contract_address.h"
+#include "chain/transactions/contract_address.h"
 #include "ledger/testing/test_code.h"
 
 namespace holdfast::api::testing {

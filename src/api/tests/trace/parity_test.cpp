@@ -1,7 +1,7 @@
 // trace_*, in the format in which Erigon, Nethermind and anvil answer.
 #include "api/testing/test_server.h"
-#include "chain/contract_address.h"
-#include "ledger/contracts/validators.h"
+#include "chain/transactions/contract_address.h"
+#include "ledger/contracts/members/validators.h"
 #include "ledger/testing/test_code.h"
 
 namespace holdfast::api::testing {

@@ -1,6 +1,6 @@
 // What a transaction used and changed, like geth's prestateTracer.
 #include "api/testing/test_server.h"
-#include "chain/contract_address.h"
+#include "chain/transactions/contract_address.h"
 #include "crypto/hash.h"
 #include "ledger/testing/test_code.h"
 

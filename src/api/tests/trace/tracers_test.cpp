@@ -1,6 +1,6 @@
 // The tracers of debug_trace*, with the fields and names that geth gives them.
 #include "api/testing/test_server.h"
-#include "chain/contract_address.h"
+#include "chain/transactions/contract_address.h"
 #include "ledger/testing/test_code.h"
 
 namespace holdfast::api::testing {

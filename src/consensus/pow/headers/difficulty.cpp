@@ -1,7 +1,7 @@
 // The schedule of targets, and their work.
 #include "consensus/pow/headers/difficulty.h"
 
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "consensus/pow/headers/finality.h"
 
 namespace holdfast::pow {

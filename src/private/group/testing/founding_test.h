@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "private/group/testing/shared_ledger_test.h"
 #include "private/sealing/sealing_key.h"
 

@@ -6,7 +6,7 @@
 
 #include "base/codec.h"
 #include "base/random.h"
-#include "chain/genesis.h"
+#include "chain/genesis/genesis.h"
 #include "private/engine/private_engine.h"
 #include "private/group/group_client.h"
 #include "private/group/testing/founding_test.h"

@@ -1,0 +1,304 @@
+// holdfast recover: recovers a ledger whose quorum is lost permanently. One operator makes a plan
+// from the remaining data, the operators approve it, and the remaining members apply it.
+#include <algorithm>
+#include <chrono>
+#include <memory>
+#include <set>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "app/client/operator_approvals.h"
+#include "app/client/operators_line.h"
+#include "app/client/own_endpoint.h"
+#include "app/client/recovery_file.h"
+#include "app/commands/verbs.h"
+#include "app/config/data_folder.h"
+#include "app/config/genesis_file.h"
+#include "app/config/keys.h"
+#include "chain/members/recovery_restart.h"
+#include "journal/recovery.h"
+#include "ledger/recovery/recoveries.h"
+#include "node/engines/engines.h"
+#include "sockets/dialer.h"
+#include "storage/files.h"
+#include "storage/placed_folder.h"
+#include "storage/rocks_store.h"
+
+namespace holdfast::app {
+
+namespace errc {
+inline constexpr Errc recovery_not_lost{"recovery.not_lost"};  ///< a lost member answers
+inline constexpr Errc recovery_not_consulted{
+    "recovery.not_asked"};  ///< the plan lacks the journal of a remaining member
+}  // namespace errc
+
+namespace {
+
+namespace json = boost::json;
+
+struct RecoverArguments {
+    std::string config, file = "recovery.json", key;
+    std::vector<std::string> journals, approvals;
+    std::vector<uint64_t> lost, without_journal;
+    bool though_they_respond = false, accept_loss = false, json = false;
+};
+
+// ------------------------------------------------------------------------------------- planning
+
+struct MemberJournal {
+    NodeId member;
+    consensus::JournalRecords records;
+};
+
+/// Reads the journal of any member of this ledger. Warns on standard error if it is damaged.
+Result<MemberJournal> read_journal(const std::filesystem::path& folder, const Hash32& instance) {
+    const auto device = TRY(storage::open_journal_folder(folder, storage::LockMode::read));
+    journal::Identity identity{.genesis = instance, .node = {}};
+    identity.node = journal::scan(*device, identity).newest_header.identity.node;
+    journal::Scan found = journal::scan(*device, identity);
+    if (found.finding == journal::Finding::wrong_genesis)
+        return fail(journal::errc::wrong_genesis, folder.string());
+    if (found.finding == journal::Finding::missing)
+        return fail(journal::errc::missing, folder.string());
+    if (!found.note.empty()) fmt::print(stderr, "holdfast: {}: {}\n", folder.string(), found.note);
+    return MemberJournal{.member = identity.node, .records = std::move(found.records)};
+}
+
+/// True if a program listens there. A member that the plan removes must not continue the old
+/// ledger.
+bool responds(const std::string& endpoint) {
+    constexpr Duration probe_lookup_timeout = 30s, probe_timeout = 2s;
+    const auto place = sockets::parse_endpoint(endpoint);
+    if (!place) return false;
+    boost::asio::io_context io;
+    return sockets::dial_now(
+               io, *place,
+               {.lookup_timeout = probe_lookup_timeout, .connect_timeout = probe_timeout})
+        .has_value();
+}
+
+Status check_lost(const chain::Recovery& next) {
+    for (const chain::Member& member : next.lost)
+        if (responds(member.endpoint))
+            return fail(errc::recovery_not_lost,
+                        fmt::format("member {} at {} still answers", member.id, member.endpoint));
+    return {};
+}
+
+std::string list_of(const std::vector<uint64_t>& ids) {
+    return fmt::format("{}", fmt::join(ids, ","));
+}
+
+/// If all members have new addresses, none answers at its address in the ledger, although none is
+/// lost.
+void warn_if_moved(const Config& config, const chain::Recovery& next) {
+    const chain::Member* self = next.members.find(NodeId(config.id));
+    const bool has_address = self != nullptr && parse_endpoint(self->endpoint).has_value();
+    if (!has_address || !parse_endpoint(config.listen.peers) || listens_at(config, self->endpoint))
+        return;
+    fmt::print(stderr,
+               "holdfast: this node listens at {}, but its address in the ledger is {}. If the "
+               "other nodes have new addresses too, they are not lost: see \"All machines have new "
+               "addresses\" in docs/operate/recover.md\n",
+               config.listen.peers, self->endpoint);
+}
+
+struct Plan {
+    node::RecoveryPlan recovery;
+    std::vector<uint64_t> not_consulted;  ///< remaining members whose journals were not read
+};
+
+/// Blocks that only those members have are discarded, so the operator must name the members.
+Status check_not_consulted(const Plan& plan, const std::vector<uint64_t>& without_journal) {
+    std::vector<uint64_t> unnamed;
+    for (const uint64_t id : plan.not_consulted)
+        if (std::ranges::find(without_journal, id) == without_journal.end()) unnamed.push_back(id);
+    if (unnamed.empty()) return {};
+    const bool is_one = unnamed.size() == 1;
+    return fail(
+        errc::recovery_not_consulted,
+        fmt::format("{} may hold blocks after {} that clients know as final. If its data cannot be "
+                    "read: --without-journal {}",
+                    is_one ? fmt::format("the remaining member {}", unnamed.front())
+                           : fmt::format("each of the remaining members {}", list_of(unnamed)),
+                    plan.recovery.newest().height, list_of(unnamed)));
+}
+
+Result<Plan> make_plan(const RecoverArguments& options) {
+    const auto config = TRY(read_config(options.config));
+    auto genesis = TRY(read_genesis(config.path(config.genesis)));
+    if (!genesis.traits().members_sign)
+        return fail(node::errc::recovery_impossible,
+                    "with proof of work, one node with the blocks is enough: start it");
+    const auto data = config.path(config.data);
+    const auto lock = TRY(storage::FolderLock::take_to_read(data));
+    const auto store = TRY(storage::open_rocks_store(store_folder(data), {.read_only = true}));
+    const Hash32 instance = ledger::newest_instance(*store, chain::genesis_hash(genesis));
+
+    std::vector<consensus::JournalRecords> journals;
+    std::set<NodeId> queried;
+    std::vector<std::filesystem::path> folders{options.journals.begin(), options.journals.end()};
+    folders.push_back(journal_folder(data));
+    for (const auto& folder : folders) {
+        auto journal = TRY(read_journal(folder, instance));
+        queried.insert(journal.member);
+        journals.push_back(std::move(journal.records));
+    }
+    const std::vector<NodeId> lost(options.lost.begin(), options.lost.end());
+    const consensus::Salvage salvage = node::salvage_for(genesis, instance);
+    auto recovery = TRY(node::plan_recovery(
+        *store, chain::without_accounts(std::move(genesis)), salvage, journals, lost,
+        options.accept_loss ? consensus::Gap::accept : consensus::Gap::refuse));
+    if (!options.though_they_respond) TRY(check_lost(recovery.newest()));
+    warn_if_moved(config, recovery.newest());
+    Plan plan{.recovery = std::move(recovery), .not_consulted = {}};
+    for (const chain::Member& member : plan.recovery.newest().members.members)
+        if (!queried.contains(member.id)) plan.not_consulted.push_back(member.id.value);
+    TRY(check_not_consulted(plan, options.without_journal));
+    return plan;
+}
+
+// ------------------------------------------------------------------------------------- the verbs
+
+json::object to_json(const node::RecoveryPlan& recovery, const std::string& file) {
+    const chain::Recovery& next = recovery.newest();
+    const auto ids = [](const std::vector<chain::Member>& members) {
+        json::array all;
+        for (const chain::Member& member : members) all.emplace_back(member.id.value);
+        return all;
+    };
+    return {{"file", file},
+            {"block", next.height.value},
+            {"blockHash", to_hex0x(next.block.view())},
+            {"members", ids(next.members.members)},
+            {"lost", ids(next.lost)},
+            {"instance", to_hex0x(next.name().view())},
+            {"approvals", next.approvals.size()}};
+}
+
+Result<ExitCode> plan(const RecoverArguments& options) {
+    auto made = TRY(make_plan(options));
+    const RecoveryFile file{.recovery = std::move(made.recovery)};
+    TRY(write_recovery_file(options.file, file));
+    if (options.json) {
+        json::object plan = to_json(file.recovery, options.file);
+        plan["notAsked"] = json::value_from(made.not_consulted);
+        return print_json(plan);
+    }
+    fmt::print(
+        "The decision in {}:\n"
+        "  {}\n"
+        "Any later block is lost with the members that are given up. Clients with a receipt from "
+        "one "
+        "must send that transaction again.\n",
+        options.file, file.decision().text());
+    for (const uint64_t id : made.not_consulted)
+        fmt::print(
+            "The journal of member {0} was not read. It may hold blocks from {1} on. This plan "
+            "discards them, with all payments in them.\n",
+            id, file.decision().height.next());
+    fmt::print(
+        "Nothing has changed yet. The operators must approve the plan, those of lost members too:\n"
+        "  holdfast recover approve {0} --key OPERATOR_KEY\n"
+        "Then apply it at each remaining node:\n"
+        "  holdfast recover apply {0} --config {1}\n",
+        options.file, options.config);
+    return ExitCode::ok;
+}
+
+Result<ExitCode> approve(const RecoverArguments& options) {
+    auto file = TRY(read_recovery_file(options.file));
+    const auto key = TRY(read_account_key(options.key));
+    const auto approval = TRY(add_approval(file, key));
+    TRY(write_recovery_file(options.file, file));
+    if (chain::is_restart(file.decision())) {
+        fmt::print(
+            "{}\nThe approval is in {}. Run `holdfast init --refound` for the next member, or for "
+            "the last one again. When it prints that the file is complete, start all members.\n",
+            file.decision().text(), options.file);
+        return ExitCode::ok;
+    }
+    fmt::print(stderr,
+               "{}\n"
+               "The approval is in {} now. For another copy of the file, use it as --approval:\n",
+               file.decision().text(), options.file);
+    fmt::print("{}\n", to_hex0x(chain::encode_approval(approval)));
+    return ExitCode::ok;
+}
+
+Result<ExitCode> apply(const RecoverArguments& options) {
+    auto file = TRY(read_recovery_file(options.file));
+    if (chain::is_restart(file.decision()))
+        return fail(node::errc::recovery_impossible,
+                    options.file +
+                        " is for a restart from a backup: put it next to genesis.json, "
+                        "and run `holdfast init --refound --config FILE`");
+    for (const std::string& text : options.approvals) {
+        const auto approval = read_approval(text);
+        if (!approval)
+            return fail(chain::errc::recovery_invalid,
+                        "--approval " + text + " is not 65 bytes in hex");
+        file.add(*approval);
+    }
+    const auto config = TRY(read_config(options.config));
+    const bool has_journal = storage::has_content(journal_folder(config.path(config.data)));
+    const auto done = apply_recovery(config, file.recovery, node::join_mode_after(has_journal));
+    restore_owner(config);
+    if (!done) return report_for(config, options.config, done.error());
+    if (options.json) return print_json(to_json(file.recovery, options.file));
+    fmt::print(
+        "node {} continues after block {}. Start it:\n"
+        "  holdfast node --config {}\n"
+        "On the other remaining nodes do the same, or only start them: they receive the plan from "
+        "this one.\n",
+        config.id, file.decision().height, options.config);
+    return ExitCode::ok;
+}
+
+}  // namespace
+
+void add_recover_command(CLI::App& app, Run& chosen) {
+    auto options = std::make_shared<RecoverArguments>();
+    CLI::App* command = app.add_subcommand("recover", "Recover a ledger that has lost its quorum");
+    command->require_subcommand(1);
+    CLI::App* plan_verb =
+        command->add_subcommand("plan", "Write a plan; run it at the node with the newest block");
+    CLI::App* approve_verb = command->add_subcommand("approve", "Approve the plan, as an operator");
+    CLI::App* apply_verb = command->add_subcommand("apply", "Apply the plan to a stopped node");
+    plan_verb
+        ->add_option("--lost", options->lost,
+                     "Ids of the members that are lost permanently, such as 3,4")
+        ->required()
+        ->delimiter(',');
+    plan_verb->add_option(
+        "--journal", options->journals,
+        "Copy of another member's folder data/journal, so that its votes count; may be repeated");
+    plan_verb
+        ->add_option("--without-journal", options->without_journal,
+                     "Ids of remaining members whose journals cannot be read, such as 2,5. Blocks "
+                     "that only they hold are discarded")
+        ->delimiter(',');
+    plan_verb->add_option("--out", options->file, "File for the plan")->capture_default_str();
+    plan_verb->add_flag("--though-they-answer", options->though_they_respond,
+                        "Continue although something listens at the address of a lost member");
+    plan_verb->add_flag(
+        "--accept-loss", options->accept_loss,
+        "Continue before a block that no remaining member has, and discard all later ones");
+    for (CLI::App* verb : {approve_verb, apply_verb})
+        verb->add_option("file", options->file, "File with the plan")->required();
+    add_key_option(*approve_verb, options->key, "an operator");
+    apply_verb->add_option("--approval", options->approvals,
+                           "Approval that `recover approve` printed; may be repeated");
+    for (CLI::App* verb : {plan_verb, apply_verb}) {
+        verb->add_option("--config", options->config, "config.toml of the stopped node")
+            ->required();
+        verb->add_flag("--json", options->json, "Print JSON");
+    }
+    on_verb(*plan_verb, chosen, options, plan);
+    on_verb(*approve_verb, chosen, options, approve);
+    on_verb(*apply_verb, chosen, options, apply);
+}
+
+}  // namespace holdfast::app

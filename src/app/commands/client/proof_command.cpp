@@ -1,0 +1,300 @@
+// holdfast proof: writes a file that proves an account, a slot or a receipt. To check it, the hash
+// of the genesis is enough. The nodes need no trust: the proof is checked before it is written.
+#include <algorithm>
+#include <chrono>
+#include <memory>
+#include <thread>
+
+#include <fmt/format.h>
+
+#include "app/backup/verify.h"
+#include "app/client/connection.h"
+#include "app/client/json_at.h"
+#include "app/client/recoveries.h"
+#include "app/client/rpc_client.h"
+#include "app/commands/verbs.h"
+#include "app/config/data_folder.h"
+#include "app/config/genesis_file.h"
+#include "consensus/pow/work_proof.h"
+#include "crypto/typed_address.h"
+#include "ledger/contracts/links/links_store.h"
+#include "ledger/queries/prove.h"
+#include "ledger/recovery/recoveries.h"
+#include "storage/files.h"
+#include "storage/rocks_store.h"
+
+namespace holdfast::app {
+namespace {
+
+namespace json = boost::json;
+constexpr auto certificate_poll_interval = std::chrono::milliseconds(50);
+
+struct ProofArguments {
+    std::vector<std::string> rpc;
+    std::string config, address, slot, transaction, ledger, out = "proof.json";
+    std::optional<uint64_t> block;
+    uint64_t wait_ms = 10'000;
+    bool json = false;
+};
+
+/// The requested proof, parsed from the command line.
+struct ProofQuery {
+    Address address;
+    Hash32 slot;
+    Hash32 transaction;
+    std::optional<Height> height;
+    enum class Kind : uint8_t { account, slot, receipt } kind = Kind::account;
+};
+
+std::string hex_number(uint64_t number) {
+    return U256(number).to_hex_quantity();
+}
+
+/// Null if an argument is invalid. Then prints the reason on standard error.
+std::optional<ProofQuery> query_from(const ProofArguments& options, ProofQuery::Kind kind) {
+    ProofQuery query{.kind = kind};
+    const auto refuse = [](std::string_view what, const std::string& text) {
+        fmt::print(stderr, "holdfast: {} is not a {}\n", text, what);
+        return std::nullopt;
+    };
+    if (options.block) query.height = Height(*options.block);
+    if (kind == ProofQuery::Kind::receipt) {
+        const auto hash = fixed_from_hex<Hash32>(options.transaction);
+        if (!hash)
+            return refuse("transaction hash: use 0x and 64 hexadecimal digits",
+                          options.transaction);
+        query.transaction = *hash;
+        return query;
+    }
+    if (!options.ledger.empty()) {
+        const auto ledger = fixed_from_hex<Hash32>(options.ledger);
+        if (!ledger)
+            return refuse("genesis hash: use 0x and 64 hexadecimal digits", options.ledger);
+        query.address = ledger::links_address();
+        query.slot = ledger::link_members_slot(*ledger);
+        return query;
+    }
+    // A mistyped address would give a proof that the account does not exist.
+    const auto address = crypto::typed_address(options.address);
+    if (!address) {
+        report(address.error());
+        return std::nullopt;
+    }
+    query.address = *address;
+    if (kind == ProofQuery::Kind::slot) {
+        const auto slot = U256::parse(options.slot);
+        if (!slot) return refuse("slot: use a number, or 0x and hexadecimal digits", options.slot);
+        query.slot = Hash32::from(slot->to_big_endian()).value_or(Hash32{});
+    }
+    return query;
+}
+
+RpcResponse fetch_evidence(RpcClient& client, const ProofQuery& query) {
+    const json::value block =
+        query.height ? json::value(hex_number(query.height->value)) : json::value();
+    switch (query.kind) {
+        case ProofQuery::Kind::account:
+            return client.call("holdfast_accountProof", {to_hex0x(query.address.view()), block});
+        case ProofQuery::Kind::slot:
+            return client.call("holdfast_slotProof", {to_hex0x(query.address.view()),
+                                                      to_hex0x(query.slot.view()), block});
+        case ProofQuery::Kind::receipt:
+            return client.call("holdfast_receiptProof", {to_hex0x(query.transaction.view())});
+    }
+    return fail(errc::rpc_malformed);
+}
+
+/// Waits for the certificate: blocks are executed before they are certified.
+RpcResponse wait_evidence(RpcClient& client, const ProofQuery& query, uint64_t wait_ms) {
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(wait_ms);
+    while (true) {
+        auto response = fetch_evidence(client, query);
+        if (response || !response.error().is(ledger::errc::not_certified) ||
+            std::chrono::steady_clock::now() >= deadline)
+            return response;
+        std::this_thread::sleep_for(certificate_poll_interval);
+    }
+}
+
+/// All changes of the members up to `upto`, the oldest first. Pages of different nodes fit
+/// together.
+Result<json::array> fetch_history(std::vector<std::unique_ptr<RpcClient>>& clients, Height upto) {
+    json::array newest_first;
+    size_t client_index = 0;
+    while (true) {
+        const auto page =
+            clients[client_index]->call("holdfast_memberHistory", {hex_number(upto.value)});
+        if (!page) {
+            if (++client_index < clients.size()) continue;
+            return std::unexpected(page.error());
+        }
+        const json::array* list = page->if_array();
+        if (list == nullptr)
+            return fail(errc::rpc_malformed, "the history of the members is not a list");
+        if (list->empty()) break;
+        newest_first.insert(newest_first.end(), list->begin(), list->end());
+        const auto bytes = from_hex(string_at(list->back(), "/header"));
+        const auto decoded = chain::decode_header(bytes.value_or(Bytes{}));
+        if (!decoded || decoded->number > upto || decoded->number == Height(0))
+            return fail(errc::rpc_malformed, "a change of the members has a wrong header");
+        upto = decoded->number.previous();
+    }
+    std::ranges::reverse(newest_first);
+    return newest_first;
+}
+
+Result<chain::Proof> from_nodes(const ProofArguments& options, const ProofQuery& query) {
+    std::vector<std::unique_ptr<RpcClient>> clients;
+    for (const std::string& url : endpoints_of({.rpc = options.rpc, .cluster = {}}))
+        clients.push_back(std::make_unique<RpcClient>(url));
+    const auto genesis = TRY(clients[0]->call("holdfast_genesis"));
+    const auto evidence = TRY(wait_evidence(*clients[0], query, options.wait_ms));
+    const json::object* found = evidence.if_object();
+    const json::object* response = genesis.if_object();
+    if (found == nullptr || response == nullptr || !found->contains("block") ||
+        !found->contains("claim") || !response->contains("genesis"))
+        return fail(errc::rpc_malformed, "the answer lacks a part of the proof");
+    json::object file{{"format", "holdfast/proof/v1"},
+                      {"genesis", response->at("genesis")},
+                      {"history", json::array()},
+                      {"block", found->at("block")},
+                      {"claim", found->at("claim")}};
+    if (const json::value* work = found->if_contains("work")) file["work"] = *work;
+    auto proof = chain::parse_proof(json::serialize(file), chain::Form::any);
+    const Height height = proof ? proof->block.header.number : Height(0);
+    if (!proof || height == Height(0) || !proof->genesis.traits().members_sign) return proof;
+    file["history"] = TRY(fetch_history(clients, height.previous()));
+    if (const auto before = chain::before(TRY(recoveries_in(genesis)), height); !before.empty())
+        file["continuations"] = to_hex0x(chain::encode_recoveries(before));
+    return chain::parse_proof(json::serialize(file), chain::Form::any);
+}
+
+Result<chain::Proof> from_data(const ProofArguments& options, const ProofQuery& query) {
+    const auto config = TRY(read_config(options.config));
+    auto genesis = TRY(read_genesis(config.path(config.genesis)));
+    const auto data = config.path(config.data);
+    const auto lock = TRY(storage::FolderLock::take_to_read(data));
+    const auto store = TRY(storage::open_rocks_store(store_folder(data), {.read_only = true}));
+    const ledger::LedgerView reader(store->snapshot());
+    const auto evidence = TRY([&] {
+        switch (query.kind) {
+            case ProofQuery::Kind::account:
+                return ledger::prove_account(reader, query.address, query.height);
+            case ProofQuery::Kind::slot:
+                return ledger::prove_slot(reader, query.address, query.slot, query.height);
+            case ProofQuery::Kind::receipt:
+                break;
+        }
+        return ledger::prove_receipt(reader, query.transaction);
+    }());
+    chain::Proof proof{.genesis = std::move(genesis),
+                       .history = {},
+                       .recoveries = {},
+                       .block = evidence.block,
+                       .work = evidence.work,
+                       .claim = evidence.claim};
+    if (!proof.genesis.traits().members_sign) return proof;
+    Height upto = proof.block.header.number.previous();
+    while (true) {
+        auto page = TRY(ledger::member_changes(reader, upto));
+        if (page.empty()) break;
+        upto = page.back().block.header.number.previous();
+        std::ranges::move(page, std::back_inserter(proof.history));
+    }
+    std::ranges::reverse(proof.history);
+    proof.recoveries = chain::before(ledger::recoveries(reader.view()), proof.block.header.number);
+    return proof;
+}
+
+/// A node may return a proof of something else.
+bool is_about(const chain::Proof& proof, const ProofQuery& query) {
+    if (query.height && proof.block.header.number != *query.height) return false;
+    switch (query.kind) {
+        case ProofQuery::Kind::account: {
+            const auto* claim = std::get_if<chain::AccountClaim>(&proof.claim);
+            return claim != nullptr && claim->address == query.address;
+        }
+        case ProofQuery::Kind::slot: {
+            const auto* claim = std::get_if<chain::SlotClaim>(&proof.claim);
+            return claim != nullptr && claim->address == query.address && claim->slot == query.slot;
+        }
+        case ProofQuery::Kind::receipt: {
+            const auto* claim = std::get_if<chain::ReceiptClaim>(&proof.claim);
+            return claim != nullptr && claim->transaction == query.transaction;
+        }
+    }
+    return false;
+}
+
+Result<ExitCode> write_proof(const ProofArguments& options, ProofQuery::Kind kind) {
+    const auto query = query_from(options, kind);
+    if (!query) return ExitCode::usage;
+    const auto proof =
+        TRY(options.config.empty() ? from_nodes(options, *query) : from_data(options, *query));
+    if (!is_about(proof, *query))
+        return fail(errc::rpc_malformed, "the node returned a proof of something else");
+    // The nodes are not trusted, so check the proof in the same way as its reader will.
+    const Hash32 genesis = chain::genesis_hash(proof.genesis);
+    const auto proven = TRY(chain::check_proof(proof, genesis, pow::check_work_proof));
+    const std::string text = chain::proof_to_json(proof);
+    TRY(chain::parse_proof(text, chain::Form::strict));
+    TRY(storage::write_file(options.out, view_of(text), 0644));
+    if (options.json)
+        return print_json(json::object{{"file", options.out},
+                                       {"bytes", text.size()},
+                                       {"height", proven.height.value},
+                                       {"membershipChanges", proven.changes},
+                                       {"genesis", to_hex0x(genesis.view())}});
+    fmt::print("{}: {} bytes, block {}, {} changes of the members\n", options.out, text.size(),
+               proven.height, proven.changes);
+    fmt::print("check it anywhere: holdfast verify-proof {} --genesis {}\n", options.out,
+               to_hex0x(genesis.view()));
+    return ExitCode::ok;
+}
+
+}  // namespace
+
+void add_proof_command(CLI::App& app, Run& chosen) {
+    auto options = std::make_shared<ProofArguments>();
+    CLI::App* command =
+        app.add_subcommand("proof", "Write a file that proves a part of the ledger");
+    command->require_subcommand(1);
+    CLI::App* account =
+        command->add_subcommand("account", "Prove the balance, nonce and code of an account");
+    CLI::App* slot = command->add_subcommand("slot", "Prove a slot of a contract's storage");
+    CLI::App* receipt = command->add_subcommand("receipt", "Prove the receipt of a transaction");
+    for (CLI::App* verb : {account, slot}) {
+        verb->add_option("address", options->address, "Address of the account")->required();
+        verb->add_option("--block", options->block,
+                         "Prove the state after this block (default: the newest certified one)");
+    }
+    slot->add_option("slot", options->slot, "Slot: a number, or 0x and hexadecimal digits")
+        ->required();
+    receipt->add_option("hash", options->transaction, "Hash of the transaction")->required();
+    CLI::App* anchor =
+        command->add_subcommand("anchor", "Prove which members this ledger knows of another one");
+    anchor->add_option("ledger", options->ledger, "Genesis hash of the other ledger")->required();
+    for (CLI::App* verb : {account, slot, receipt, anchor}) {
+        verb->add_option("--rpc", options->rpc,
+                         "Node's API, as host:port (default: HOLDFAST_RPC, or 127.0.0.1:8545). "
+                         "Repeat it to name nodes that may have older changes of the members");
+        verb->add_option("--config", options->config,
+                         "Read the data of the stopped node with this config.toml instead");
+        verb->add_option("--out", options->out, "File to write")->capture_default_str();
+        verb->add_option("--wait-ms", options->wait_ms,
+                         "Milliseconds to wait for the block's certificate")
+            ->capture_default_str();
+        verb->add_flag("--json", options->json, "Print JSON");
+    }
+    const auto run = [options, &chosen](ProofQuery::Kind kind) {
+        return [options, kind, &chosen] {
+            chosen = [options, kind] { return write_proof(*options, kind); };
+        };
+    };
+    account->callback(run(ProofQuery::Kind::account));
+    slot->callback(run(ProofQuery::Kind::slot));
+    anchor->callback(run(ProofQuery::Kind::slot));
+    receipt->callback(run(ProofQuery::Kind::receipt));
+}
+
+}  // namespace holdfast::app

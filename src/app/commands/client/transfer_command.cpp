@@ -1,0 +1,236 @@
+// holdfast transfer: sends one transfer and waits for its receipt, or many with --load.
+#include <csignal>
+#include <memory>
+#include <thread>
+
+#include <fmt/format.h>
+
+#include "app/client/connection.h"
+#include "app/client/contract_client.h"
+#include "app/client/rights_client.h"
+#include "app/commands/verbs.h"
+#include "app/config/development.h"
+#include "app/config/keys.h"
+#include "app/lab/load.h"
+#include "app/links/link_transfer.h"
+#include "crypto/typed_address.h"
+#include "ledger/contracts/links/links.h"
+
+namespace holdfast::app {
+namespace {
+
+struct TransferArguments {
+    Connection connection;
+    std::vector<std::string> endpoints;
+    std::vector<std::string> ledgers;
+    std::string to, value, key, asset;
+    uint64_t within_s = 600;
+    uint64_t wait_ms = 30'000;
+    bool load = false, json = false, is_relayed = false, is_stamped = false;
+    uint64_t seconds = 10;
+    LoadOptions settings;
+};
+
+Result<ExitCode> transfer_elsewhere(const TransferArguments& options, const RemoteAccount& to,
+                                    const U256& value, const crypto::AccountKey& key) {
+    const auto receipt = TRY(transfer_over_link({.here = connect_to(options.endpoints)->address(),
+                                                 .ledgers = options.ledgers,
+                                                 .to = to,
+                                                 .amount = value,
+                                                 .asset = options.asset,
+                                                 .how = {.key = key,
+                                                         .within_s = options.within_s,
+                                                         .wait_ms = options.wait_ms,
+                                                         .is_relayed = options.is_relayed}}));
+    const std::string name = to_hex0x(receipt.bundle.view());
+    if (options.json)
+        print_json(boost::json::object{{"bundle", name},
+                                       {"here", to_string(receipt.here)},
+                                       {"there", to_string(receipt.there)},
+                                       {"waitsFor", receipt.waits_for}});
+    else if (receipt.here == chain::BundleStatus::committed)
+        fmt::print("{} is complete and final{}\n", name,
+                   receipt.there == chain::BundleStatus::committed
+                       ? ""
+                       : fmt::format(": {} has not confirmed it yet", to.ledger));
+    else if (receipt.here == chain::BundleStatus::aborted)
+        fmt::print("{} was aborted: the money is back\n", name);
+    else
+        fmt::print(
+            "{} waits for {}{}{}\n"
+            "If it is not complete {} s after its start, the money is back: holdfast link show "
+            "{}\n",
+            name, to.ledger, receipt.waits_for.empty() ? "" : ": ", receipt.waits_for,
+            receipt.within_s, name);
+    const bool is_well = options.is_relayed || receipt.here == chain::BundleStatus::committed;
+    return is_well ? ExitCode::ok : ExitCode::failed;
+}
+
+/// Another ledger's money is a token here, which the links contract moves.
+Result<ContractSend> payment_of(const TransferArguments& options, const Address& to,
+                                const U256& value, const crypto::AccountKey& key) {
+    if (options.asset.empty()) return ContractSend{.to = to, .value = value, .data = {}};
+    const auto money = TRY(money_of(options.ledgers, options.asset, key));
+    return ContractSend{
+        .to = ledger::links_address(), .value = {}, .data = ledger::encode_send(money, to, value)};
+}
+
+/// Examples name the development accounts, so they are easily copied to other ledgers.
+void warn_of_public_key(RpcClient& client, const Address& to) {
+    if (!is_well_known(to)) return;
+    const auto chain_id = fetch_number(client, "eth_chainId");
+    if (chain_id && *chain_id != development_chain_id)
+        fmt::print(stderr,
+                   "holdfast: warning: the key of {} is public, so the money can be stolen\n",
+                   to_hex0x(to.view()));
+}
+
+Result<ExitCode> transfer_once(const TransferArguments& options) {
+    const auto key = TRY(read_account_key(options.key));
+    const auto far = parse_remote_address(options.to);
+    const auto value = parse_amount(options.value);
+    if (!value)
+        return refuse_option(
+            "--value is not an amount: use wei, or for example 20gwei or 1.5ether");
+    if (far) return transfer_elsewhere(options, *far, *value, key);
+    const auto to = TRY(crypto::typed_address(options.to));
+    const auto sending = TRY(payment_of(options, to, *value, key));
+    const auto connected = connect_to(options.endpoints);
+    RpcClient& client = *connected;
+    warn_of_public_key(client, to);
+    const auto make = [&]() -> Result<chain::Transaction> {
+        auto payment = prepare(client, account_of(key), sending.to, sending.value, sending.data);
+        if (!payment || !options.is_stamped) return payment;
+        payment->gas_limit += ledger::stamp_gas;
+        const auto stamp = TRY(make_stamp(client,
+                                          {.chain_id = payment->chain_id.value_or(0),
+                                           .sender = account_of(key),
+                                           .nonce = payment->nonce},
+                                          payment->gas_limit));
+        payment->access_list.push_back(stamp);
+        return payment;
+    };
+    const auto sent = TRY(build_and_send(client, key, make, options.wait_ms));
+    if (sent.receipt.at("status") != "0x1")
+        return fail(errc::reverted, to_hex0x(sent.transaction.hash.view()));
+    if (options.json) return print_json(sent.receipt);
+    const boost::json::value number = sent.receipt.at("blockNumber");
+    const auto height = quantity_of(number);
+    fmt::print("{} is in block {}, final\n", to_hex0x(sent.transaction.hash.view()),
+               height ? height->to_decimal() : boost::json::serialize(number));
+    return ExitCode::ok;
+}
+
+/// The public development accounts have money only on development ledgers.
+Status check_development_money(const std::vector<std::string>& endpoints) {
+    const auto client = connect_to(endpoints);
+    const std::string account = to_hex0x(development_accounts().front().address.view());
+    const auto price = fetch_quantity(*client, "eth_gasPrice");
+    const auto balance = fetch_quantity(*client, "eth_getBalance", {account, "latest"});
+    if (!price || !balance || price->is_zero() || !balance->is_zero()) return {};
+    return fail(errc::rpc_refused,
+                "--load without --key uses the public development accounts, and these have no "
+                "money on this ledger: give --key");
+}
+
+volatile std::sig_atomic_t is_interrupted = 0;
+
+Result<ExitCode> run_load(TransferArguments options) {
+    options.settings.endpoints = options.endpoints;
+    if (options.key.empty()) {
+        TRY(check_development_money(options.endpoints));
+        for (const DevelopmentAccount& account : development_accounts())
+            options.settings.keys.push_back(account.key);
+    } else {
+        options.settings.keys.push_back(TRY(read_account_key(options.key)));
+    }
+    Load load(options.settings);
+    load.start();
+    uint64_t before = 0;
+    // After the first signal, the report is still printed. A second one ends the command at once.
+    std::signal(SIGINT, [](int signal) {
+        is_interrupted = 1;
+        std::signal(signal, SIG_DFL);
+    });
+    for (uint64_t second = 0; second < options.seconds && is_interrupted == 0; ++second) {
+        std::this_thread::sleep_for(std::chrono::seconds(1));
+        const uint64_t now = load.acknowledged();
+        if (!options.json)
+            fmt::print(stderr, "{:>4} s  {:>7} per second\n", second + 1, now - before);
+        before = now;
+    }
+    const LoadReport done = load.finish();
+    const uint64_t rate =
+        done.seconds > 0
+            ? static_cast<uint64_t>(static_cast<double>(done.acknowledged) / done.seconds)
+            : 0;
+    if (options.json)
+        print_json(boost::json::object{{"sent", done.sent},
+                                       {"acknowledged", done.acknowledged},
+                                       {"unacknowledged", done.unacknowledged},
+                                       {"seconds", done.seconds},
+                                       {"per_second", rate},
+                                       {"silence_max_ms", done.silence_max_ms},
+                                       {"latency_p50_ms", done.latency_p50_ms},
+                                       {"latency_p99_ms", done.latency_p99_ms},
+                                       {"switches", done.switches},
+                                       {"last_error", done.last_error}});
+    else
+        fmt::print(
+            "{} acknowledged in {:.1f} s ({} per second), {} not acknowledged; longest silence {} "
+            "ms; 50 % within {} ms, 99 % within {} ms\n",
+            done.acknowledged, done.seconds, rate, done.unacknowledged, done.silence_max_ms,
+            done.latency_p50_ms, done.latency_p99_ms);
+    if (done.acknowledged == 0 && !done.last_error.empty())
+        fmt::print(stderr, "holdfast: nothing was acknowledged; last error: {}\n", done.last_error);
+    return done.unacknowledged == 0 && done.acknowledged > 0 ? ExitCode::ok : ExitCode::failed;
+}
+
+}  // namespace
+
+void add_transfer_command(CLI::App& app, Run& chosen) {
+    auto options = std::make_shared<TransferArguments>();
+    CLI::App* command = app.add_subcommand("transfer", "Send money and wait for the receipt");
+    add_nodes_options(*command, options->connection);
+    command->add_option("--to", options->to,
+                        "Receiving account, or LEDGER:ACCOUNT on another ledger");
+    command
+        ->add_option("--ledger", options->ledgers,
+                     "Node of another ledger, as NAME=HOST:PORT; may be repeated")
+        ->envname(ledgers_variable)
+        ->delimiter(',');
+    command->add_option("--money-of", options->asset,
+                        "Name of the ledger whose money to send (default: the payer's own)");
+    command->add_flag("--relayed,--carried", options->is_relayed,
+                      "To another ledger: only start the payment, and let nodes relay it");
+    command
+        ->add_option("--within", options->within_s,
+                     "To another ledger: seconds until an incomplete payment is returned")
+        ->capture_default_str();
+    command->add_option("--value", options->value,
+                        "Amount in wei, or for example 1.5ether or 20gwei");
+    command->add_option("--key", options->key,
+                        "Key of the payer: a file, a PKCS#11 URI, 0x..., or dev:0 to dev:9");
+    command->add_flag("--stamp", options->is_stamped,
+                      "Pay with work if the payer's quota of gas is used up");
+    add_wait_option(*command, options->wait_ms);
+    command->add_flag("--load", options->load,
+                      "Send many transfers for some time, and measure them");
+    command->add_option("--seconds", options->seconds, "With --load: duration in seconds")
+        ->capture_default_str();
+    command
+        ->add_option("--window", options->settings.window,
+                     "With --load: transfers in flight for each account")
+        ->capture_default_str()
+        ->check(CLI::Range(1, 500));
+    command->add_flag("--json", options->json, "Print the receipt or the measurements as JSON");
+    command->callback([options, &chosen] {
+        options->endpoints = endpoints_of(options->connection);
+        if (!options->load && options->to.empty()) throw CLI::RequiredError("--to");
+        if (!options->load && options->key.empty()) throw CLI::RequiredError("--key");
+        if (!options->load && options->value.empty()) throw CLI::RequiredError("--value");
+        chosen = [options] { return options->load ? run_load(*options) : transfer_once(*options); };
+    });
+}
+
+}  // namespace holdfast::app

@@ -1,0 +1,64 @@
+// holdfast doctor: diagnoses a node. Prints a line for each check, and commands that repair
+// problems.
+#include <algorithm>
+#include <memory>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "app/commands/doctor/doctor.h"
+#include "app/commands/verbs.h"
+#include "app/setup/typed.h"
+
+namespace holdfast::app {
+namespace {
+
+struct DoctorArguments {
+    std::string config, rpc;
+    bool json = false;
+};
+
+void print_diagnoses(const std::vector<Diagnosis>& all, bool is_well) {
+    boost::json::array checks;
+    for (const Diagnosis& one : all)
+        checks.push_back(boost::json::object{{"subject", one.subject},
+                                             {"health", to_string(one.health)},
+                                             {"found", one.found},
+                                             {"repair", one.repair},
+                                             {"command", one.command}});
+    print_json(boost::json::object{{"ok", is_well}, {"checks", std::move(checks)}});
+}
+
+Result<ExitCode> run_doctor(const DoctorArguments& options) {
+    std::string rpc;
+    if (!options.rpc.empty()) rpc = TRY(typed_endpoint("--rpc", options.rpc));
+    const auto all = examine(options.config, rpc);
+    const bool is_well = std::ranges::find(all, Health::bad, &Diagnosis::health) == all.end();
+    if (options.json) {
+        print_diagnoses(all, is_well);
+    } else {
+        for (const Diagnosis& one : all) {
+            fmt::print("{:<4}  {:<16}  {}{}{}\n", to_string(one.health), one.subject, one.found,
+                       one.repair.empty() ? "" : ". Repair: ", one.repair);
+            if (!one.command.empty()) fmt::print("{:<24}$ {}\n", "", one.command);
+        }
+    }
+    return is_well ? ExitCode::ok : ExitCode::failed;
+}
+
+}  // namespace
+
+void add_doctor_command(CLI::App& app, Run& chosen) {
+    auto options = std::make_shared<DoctorArguments>();
+    CLI::App* command = app.add_subcommand("doctor", "Diagnose a node and suggest repairs");
+    command->add_option("--config", options->config, "config.toml of the node, running or stopped")
+        ->required();
+    command->add_option(
+        "--rpc", options->rpc,
+        "Another running node, as host:port of its API, to compare ledger and clock with");
+    command->add_flag("--json", options->json, "Print JSON");
+    command->footer("Changes nothing. Exit code 1 means that something is wrong.");
+    on_verb(*command, chosen, options, run_doctor);
+}
+
+}  // namespace holdfast::app

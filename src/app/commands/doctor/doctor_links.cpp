@@ -1,0 +1,39 @@
+// The doctor's check of debts between linked ledgers. A node knows them only if it relays.
+#include <fmt/format.h>
+
+#include "app/client/json_at.h"
+#include "app/client/sender.h"
+#include "app/commands/doctor/doctor.h"
+
+namespace holdfast::app {
+namespace {
+
+Diagnosis diagnose_debt(const boost::json::value& debt, const std::string& other) {
+    const bool is_missing = text_at(debt, "/kind") == "missing";
+    const bool is_own = text_at(debt, is_missing ? "/receiver" : "/payer") != other;
+    const std::string amount = amount_text(U256::parse(text_at(debt, "/amount")).value_or(U256{}));
+    const std::string_view way = is_missing ? "from" : "to";
+    return {.subject = "links",
+            .health = Health::warning,
+            .found = is_own ? fmt::format("this ledger owes {}: it has lost payments {} ledger {}",
+                                          amount, way, other)
+                            : fmt::format("ledger {} owes {}: it has lost payments {} this ledger",
+                                          other, amount, way),
+            .repair = fmt::format("{} operators should run `holdfast link {}`, as `holdfast link "
+                                  "list` shows",
+                                  is_own ? "the" : "its", is_missing ? "release" : "repay")};
+}
+
+}  // namespace
+
+std::vector<Diagnosis> examine_links(const boost::json::value& links) {
+    std::vector<Diagnosis> all;
+    if (!links.is_array()) return all;
+    for (const boost::json::value& link : links.get_array()) {
+        for (const boost::json::value& debt : list_at(link, "/debts"))
+            all.push_back(diagnose_debt(debt, text_at(link, "/ledger")));
+    }
+    return all;
+}
+
+}  // namespace holdfast::app

@@ -1,0 +1,292 @@
+// Asks a running node for its status, and adds the commands that repair its problems.
+#include <algorithm>
+#include <iterator>
+#include <sstream>
+
+#include <fmt/format.h>
+
+#include "app/client/exit_code.h"
+#include "app/client/json_at.h"
+#include "app/client/operators_line.h"
+#include "app/client/rpc_client.h"
+#include "app/commands/doctor/doctor.h"
+#include "app/commands/doctor/doctor_parameters.h"
+#include "app/commands/governance/rules.h"
+#include "app/config/node_address.h"
+#include "app/node/restored.h"
+#include "app/node/space_trend.h"
+#include "base/utc.h"
+#include "ledger/queries/followers.h"
+#include "ledger/recovery/recoveries.h"
+#include "node/shared/context.h"
+#include "session/session.h"
+
+namespace holdfast::app {
+namespace {
+
+namespace json = boost::json;
+constexpr uint64_t status_ms_max = 3000;
+
+int64_t number(const json::value& status, const char* path) {
+    return signed_number_at(status, path);
+}
+
+/// The texts of a list, separated by commas.
+std::string joined_at(const json::value& status, const char* path) {
+    const json::value* list = field_at(status, path);
+    std::string all;
+    if (list != nullptr && list->is_array())
+        for (const json::value& one : list->get_array())
+            if (one.is_string()) all += (all.empty() ? "" : ", ") + std::string(one.get_string());
+    return all;
+}
+
+/// Stops the node, and waits for its end.
+std::string stop(int pid) {
+    return fmt::format("kill {0} && tail --pid={0} -f /dev/null", pid);
+}
+
+/// The command between backticks, if this node's files are all that it needs. The operator must
+/// complete others, such as those for a new seat. And only people know that a ledger has never run,
+/// or that too many journals are lost.
+std::string command_in(const std::string& note, const Config& config, const std::string& file) {
+    const size_t begin = note.find("`holdfast ");
+    const size_t end = begin == std::string::npos ? begin : note.find('`', begin + 1);
+    if (end == std::string::npos) return {};
+    const std::string command = note.substr(begin + 1, end - begin - 1);
+    const auto is_one_of = [&](std::initializer_list<std::string_view> beginnings) {
+        return std::ranges::any_of(beginnings, [&](auto one) { return command.starts_with(one); });
+    };
+    if (!is_one_of({"holdfast init --rejoin", "holdfast recover ", "holdfast mine "})) return {};
+    const std::string whole =
+        command.contains("--config") ? command : fmt::format("{} --config {}", command, file);
+    return whole.starts_with("holdfast init ") ? as_owner(config, whole) : whole;
+}
+
+/// The other members discard their journals, so they cannot vote at first. With Raft and Paxos,
+/// there would be no majority. So the plan removes these members, and they join again.
+std::string treat_unread_as_lost(const std::string& plan, int64_t self) {
+    constexpr std::string_view lost = "--lost ", not_consulted = " --without-journal ";
+    const size_t at = plan.find(not_consulted), list = plan.find(lost);
+    if (at == std::string::npos || list == std::string::npos || at < list) return plan;
+    const size_t end = std::min(plan.find(' ', at + not_consulted.size()), plan.size());
+    std::string result = plan.substr(0, at);
+    std::istringstream ids(plan.substr(at + not_consulted.size(), end - at - not_consulted.size()));
+    for (std::string id; std::getline(ids, id, ',');)
+        if (id != std::to_string(self)) result += (result.ends_with(' ') ? "" : ",") + id;
+    return result + plan.substr(end);
+}
+
+/// This node has certified blocks that the other nodes lack: no command may discard them.
+Diagnosis diagnose_two_ledgers(const std::string& problem, const Config& config,
+                               const std::string& file, int pid, const json::value& status) {
+    std::string plan = command_in(problem, config, file);
+    if (const std::string engine = text_at(status, "/engine");
+        engine == chain::to_string(chain::EngineKind::raft) ||
+        engine == chain::to_string(chain::EngineKind::paxos))
+        plan = treat_unread_as_lost(plan, number(status, "/self"));
+    return {.subject = "node",
+            .health = Health::bad,
+            .found = "the node has stopped working: " + problem,
+            .repair =
+                "keep its data: it may contain payments that the other nodes discarded. After the "
+                "operators have approved a plan for its blocks, and applied it here, the other "
+                "nodes restart without their own blocks",
+            .command = plan.empty() ? plan : stop(pid) + " && " + plan};
+}
+
+/// For a node that has stopped. The name of the error is at the beginning of `problem`.
+Diagnosis diagnose_stopped(const std::string& problem, const Config& config,
+                           const std::string& file, int pid, const json::value& status) {
+    const std::string name = problem.substr(0, problem.find(':'));
+    if (name == ledger::errc::histories_conflict.name)
+        return diagnose_two_ledgers(problem, config, file, pid, status);
+    const auto all = all_advice();
+    const auto advice = std::ranges::find(all, name, &Advice::name);
+    const bool is_to_fetch = advice == all.end() || advice->repair.contains("--discard");
+    return {
+        .subject = "node",
+        .health = Health::bad,
+        .found = "the node has stopped working: " + problem,
+        .repair =
+            advice == all.end()
+                ? "keep a copy of its data folder to find the cause, then fetch the ledger again"
+                : with_config_file(config, file, std::string(advice->repair)),
+        .command = is_to_fetch ? fmt::format("{} && {}", stop(pid),
+                                             command_for(config, "init --rejoin --discard", file))
+                               : ""};
+}
+
+/// Why the node's last connection to this member ended.
+std::string last_error(const json::value& peers, int64_t id) {
+    if (!peers.is_array()) return {};
+    for (const json::value& peer : peers.get_array())
+        if (number(peer, "/id") == id) return text_at(peer, "/lastError");
+    return {};
+}
+
+Diagnosis diagnose_missing(const json::value& member, const std::string& why, bool is_bad) {
+    const std::string subject = fmt::format("member {}", number(member, "/id"));
+    if (why.starts_with(session::errc::wrong_genesis.name))
+        return {.subject = subject,
+                .health = Health::bad,
+                .found = "it has another ledger than this node",
+                .repair =
+                    "compare the output of `holdfast genesis hash genesis.json` on all nodes. "
+                    "Where it differs, remove that file and the data folder, and start again with "
+                    "the right file: `holdfast init --found`"};
+    if (const int64_t until = number(member, "/awayUntil"); until != 0 && !is_bad)
+        return {.subject = subject,
+                .health = Health::good,
+                .found = fmt::format("away until {} at the latest, as its operator announced",
+                                     utc_text(static_cast<WallMillis>(until) * 1000))};
+    const bool is_silent =
+        field_at(member, "/connected") != nullptr && field_at(member, "/connected")->as_bool();
+    return {
+        .subject = subject,
+        .health = is_bad ? Health::bad : Health::warning,
+        .found = fmt::format("{} since {}, expected at {}{}",
+                             is_silent ? "connected but silent" : "away",
+                             utc_text(static_cast<WallMillis>(number(member, "/sinceMs"))),
+                             text_at(member, "/endpoint"), why.empty() ? "" : ": " + why),
+        .repair =
+            "start it, or repair the network to it; on its own machine, `holdfast doctor` shows "
+            "the cause" +
+            std::string(is_bad ? "; if too many members are lost permanently: `holdfast recover`; "
+                                 "if all machines have new addresses: docs/operate/recover.md"
+                               : "")};
+}
+
+Diagnosis diagnose_clock(int64_t ahead_ms) {
+    return {.subject = "clock",
+            .health = Health::bad,
+            .found = fmt::format("{:.1f} s {} the other members'",
+                                 std::abs(static_cast<double>(ahead_ms)) / 1000,
+                                 ahead_ms > 0 ? "ahead of" : "behind"),
+            .repair = "synchronize the clock of this machine",
+            .command = "timedatectl set-ntp true"};
+}
+
+struct NodeState {
+    std::string phase, how;
+    bool is_ready = false, misses_some = false;
+};
+
+/// `command`: the one that `state.how` names, if any.
+Diagnosis diagnose_node(const NodeState& state, const std::string& command,
+                        const OtherProcess& process) {
+    const auto& [phase, how, is_ready, misses_some] = state;
+    const bool only_waits = phase == "starting" || phase == "syncing";
+    Diagnosis node{.subject = "node",
+                   .health = is_ready && how.empty()  ? Health::good
+                             : is_ready || only_waits ? Health::warning
+                                                      : Health::bad,
+                   .found = how.empty()              ? phase
+                            : how.starts_with(phase) ? how
+                                                     : fmt::format("{}: {}", phase, how)};
+    if (only_waits) node.repair = "wait until it has caught up";
+    if (!command.empty())  // a miner keeps running
+        node.command =
+            (command.starts_with("holdfast mine ") ? "" : stop(process.pid) + " && ") + command;
+    const bool was_removed = how.contains(ledger::stop_advice);
+    if (was_removed) node.command = fmt::format("kill {}", process.pid);
+    if (node.health == Health::bad && command.empty() && !was_removed && misses_some)
+        node.repair = "repair the problems below";
+    return node;
+}
+
+std::optional<Diagnosis> examine_rules(RpcClient& client, const std::string& endpoint) {
+    const auto rules = client.call("holdfast_rules");
+    if (!rules) return std::nullopt;
+    const std::string risk = risk_under({static_cast<uint64_t>(number(*rules, "/rules"))});
+    if (risk.empty()) return std::nullopt;
+    return Diagnosis{.subject = "rules",
+                     .health = Health::warning,
+                     .found = risk,
+                     .repair = fmt::format("the operators should vote for rules {}; with "
+                                           "proof of work, upgrade all nodes",
+                                           chain::final_rules.number),
+                     .command = "holdfast rules show --rpc " + endpoint};
+}
+
+}  // namespace
+
+std::string own_endpoint(const Config& config) {
+    return local_address(config,
+                         config.listen.api.empty() ? config.listen.operators : config.listen.api)
+        .text();
+}
+
+std::vector<Diagnosis> examine_running(const Config& config,
+                                       const std::filesystem::path& config_file,
+                                       const OtherProcess& process) {
+    if (process.is_suspended)
+        return {{.subject = "node",
+                 .health = Health::bad,
+                 .found = fmt::format("process {} is suspended", process.pid),
+                 .repair = "resume it",
+                 .command = fmt::format("kill -CONT {}", process.pid)}};
+    RpcClient client(own_endpoint(config), status_ms_max);
+    const std::string& endpoint = client.url();
+    const auto status = client.call("holdfast_status");
+    if (!status && status.error().code == errc::rpc_tls) {
+        // The node may be well: the files here are no longer, or not yet, those that it uses.
+        Diagnosis found = examine_certificate(config);
+        found.health = Health::bad;
+        if (found.repair.empty()) found.repair = "correct the files of [tls]; do not stop the node";
+        return {std::move(found)};
+    }
+    if (!status)
+        return {{.subject = "node",
+                 .health = Health::bad,
+                 .found = fmt::format("process {} is running, but does not answer at {}: {}",
+                                      process.pid, endpoint, status.error().detail),
+                 .repair = "if it has just started, wait; otherwise stop it and start it again"}};
+    const std::string problem = text_at(*status, "/trouble"), phase = text_at(*status, "/phase");
+    const std::string note = text_at(*status, "/agreement/note");
+    const std::string file = config_file.string();
+    if (text_at(*status, "/state") == "stopped")
+        return {diagnose_stopped(problem, config, file, process.pid, *status)};
+
+    std::vector<Diagnosis> all;
+    const bool is_ready =
+        field_at(*status, "/ready") != nullptr && field_at(*status, "/ready")->as_bool();
+    const std::string how = problem.empty() ? note : problem;
+    if (is_for_looking(config))
+        return {{.subject = "node", .health = Health::good, .found = "it shows a backup: " + how}};
+    const json::value* missing = field_at(*status, "/missing");
+    const bool misses_some = missing && missing->is_array() && !missing->get_array().empty();
+    all.push_back(diagnose_node(
+        {.phase = phase, .how = how, .is_ready = is_ready, .misses_some = misses_some},
+        command_in(how, config, file), process));
+    const json::value peers = client.call("holdfast_peers").value_or(json::value{});
+    if (misses_some)
+        for (const json::value& member : missing->get_array())
+            all.push_back(
+                diagnose_missing(member, last_error(peers, number(member, "/id")), !is_ready));
+    if (const int64_t ahead = number(*status, "/clockAheadMs");
+        std::abs(ahead) > node::Context::clock_apart_max_ms)
+        all.push_back(diagnose_clock(ahead));
+    if (const std::string refused = joined_at(*status, "/overloaded"); !refused.empty())
+        all.push_back(
+            {.subject = "load",
+             .health = Health::warning,
+             .found = "overloaded: the node rejects " + refused,
+             .repair = "send some clients to other nodes, or give this node more processors"});
+    if (auto risk = examine_rules(client, own_endpoint(config))) all.push_back(std::move(*risk));
+    if (auto change = examine_unsigned_change(config)) all.push_back(std::move(*change));
+    if (const auto links = client.call("holdfast_linkedLedgers"))
+        std::ranges::move(examine_links(*links), std::back_inserter(all));
+    std::ranges::move(examine_parameters(client, *status), std::back_inserter(all));
+    if (!config.tls.certificate.empty()) all.push_back(examine_certificate(*status));
+    const auto full_in = static_cast<uint64_t>(number(*status, "/diskFullInSeconds"));
+    if (full_in > 0 && full_in < disk_soon_full_seconds)
+        all.push_back({.subject = "room",
+                       .health = Health::warning,
+                       .found = fmt::format("at this rate, the disk will be full in {:.1f} days",
+                                            static_cast<double>(full_in) / day_seconds),
+                       .repair = "free some space, or keep fewer blocks: store.blocks_kept"});
+    return all;
+}
+
+}  // namespace holdfast::app

@@ -1,0 +1,230 @@
+// Changes that need no approval of other operators.
+#include "app/commands/governance/own_member_commands.h"
+
+#include <chrono>
+#include <memory>
+
+#include <fmt/format.h>
+
+#include "app/backup/archive_plan.h"
+#include "app/client/connection.h"
+#include "app/client/contract_client.h"
+#include "app/client/json_at.h"
+#include "app/client/member_changes.h"
+#include "app/commands/governance/stake_holdings.h"
+#include "app/commands/verbs.h"
+#include "app/config/config.h"
+#include "app/config/genesis_file.h"
+#include "app/config/node_keys.h"
+#include "base/utc.h"
+#include "ledger/contracts/members/member_notes.h"
+#include "ledger/contracts/members/own_member.h"
+
+namespace holdfast::app {
+namespace {
+
+struct OwnArguments {
+    Connection connection;
+    std::string key, endpoint, config, voting_key, transport_key, proof, zone;
+    std::chrono::seconds duration{};
+    uint64_t id = 0, gigabytes = 0, wait_ms = 30'000;
+    bool json = false;
+};
+
+Result<ExitCode> send(const OwnArguments& options, RpcClient& client, Bytes call,
+                      std::string_view confirmation) {
+    const auto key = TRY(read_account_key(options.key));
+    const auto done = TRY(execute(client, key,
+                                  {.to = ledger::validators_address(),
+                                   .value = {},
+                                   .data = std::move(call),
+                                   .wait_ms = options.wait_ms}));
+    if (options.json)
+        print_json(done.to_json());
+    else
+        fmt::print("{}\n", confirmation);
+    return ExitCode::ok;
+}
+
+Result<ExitCode> send(const OwnArguments& options, Bytes call, std::string_view confirmation) {
+    return send(options, *connect_to(endpoints_of(options.connection)), std::move(call),
+                confirmation);
+}
+
+Result<ExitCode> move(const OwnArguments& options) {
+    if (!parse_endpoint(options.endpoint))
+        return refuse_option(fmt::format(
+            "--endpoint {} is not host:port: use the member's new listen.peers", options.endpoint));
+    return send(
+        options, ledger::encode_move_member(NodeId(options.id), options.endpoint),
+        fmt::format("the other members connect to member {} at {} from now on, or with bft from "
+                    "the end of this epoch on. Then set listen.peers of the node, and restart it",
+                    options.id, options.endpoint));
+}
+
+/// A member, or a candidate without a seat.
+Result<chain::Member> fetch_member(RpcClient& client, NodeId id) {
+    const auto members = TRY(fetch_members(client));
+    if (const chain::Member* member = members.find(id)) return *member;
+    if (const auto candidates = fetch_candidates(client))
+        for (const ledger::Candidate& one : candidates->all)
+            if (one.member.id == id) return one.member;
+    return fail(errc::not_a_member, fmt::format("the ledger has no member {}", id));
+}
+
+std::string rekeyed_text(NodeId id) {
+    return fmt::format(
+        "member {} has new keys from now on, or with bft from the end of this epoch on. Its node "
+        "starts to use them by itself",
+        id);
+}
+
+/// Runs on the node's own machine, where the new keys stay.
+Result<ExitCode> make_keys(const OwnArguments& options) {
+    const auto config = TRY(read_config(options.config));
+    const auto genesis = TRY(read_genesis(config.path(config.genesis)));
+    const auto client = connect_to(endpoints_of(options.connection));
+    const auto member = TRY(fetch_member(*client, NodeId(config.id)));
+    const auto next = TRY(next_keys(config, genesis, member));
+    fmt::print(stderr, "holdfast: the new keys are in {} and {}. Keep the old ones next to them\n",
+               next.voting_file, next.transport_file);
+    if (form_of_node_keys(config) == KeyForm::encrypted)
+        fmt::print(stderr,
+                   "holdfast: they are encrypted. If the node was started without the passphrase, "
+                   "restart it with the passphrase, or it cannot vote\n");
+    if (next.was_in_device)
+        fmt::print(stderr,
+                   "holdfast: the voting key {} was in the device before. If you did not create "
+                   "it, run this command again once it is in force\n",
+                   to_hex0x(next.change.voting_key.view()));
+    if (!options.key.empty())
+        return send(options, *client, ledger::encode_change_keys(next.change, next.proof),
+                    rekeyed_text(member.id));
+    fmt::print(
+        "the member's operator must send the new keys to the ledger, from any machine:\n"
+        "  holdfast member rekey --id {} --voting-key {} --transport-key {} --proof {} --key "
+        "OPERATOR_KEY\n",
+        member.id, to_hex0x(next.change.voting_key.view()),
+        to_hex0x(next.change.transport_key.view()), to_hex0x(next.proof.view()));
+    return ExitCode::ok;
+}
+
+Result<ExitCode> rekey(const OwnArguments& options) {
+    if (!options.config.empty()) return make_keys(options);
+    const auto voting = fixed_from_hex<crypto::NodePublicKey>(options.voting_key);
+    const auto transport = fixed_from_hex<crypto::NodePublicKey>(options.transport_key);
+    const auto proof = fixed_from_hex<chain::KeyProof>(options.proof);
+    if (!voting || !transport || !proof || options.key.empty() || options.id == 0)
+        return refuse_option(
+            "to create keys, give --config FILE on the node's own machine; to send them, give "
+            "--id, --voting-key, --transport-key and --proof as that command printed them, and "
+            "--key");
+    const chain::KeyChange change{
+        .id = NodeId(options.id), .voting_key = *voting, .transport_key = *transport};
+    return send(options, ledger::encode_change_keys(change, *proof), rekeyed_text(change.id));
+}
+
+Result<ExitCode> set_zone(const OwnArguments& options) {
+    if (options.zone.size() > ledger::zone_bytes_max)
+        return refuse_option(
+            fmt::format("--zone: the name may have at most {} bytes", ledger::zone_bytes_max));
+    return send(options, ledger::encode_set_zone(NodeId(options.id), options.zone),
+                options.zone.empty()
+                    ? fmt::format("member {} is in no zone", options.id)
+                    : fmt::format("member {} is in zone {}", options.id, options.zone));
+}
+
+/// Empty if enough members keep old blocks after this change.
+std::string capacity_warning(RpcClient& client, const OwnArguments& options) {
+    const auto status = client.call("holdfast_status");
+    auto notes = fetch_notes(client);
+    const auto own = std::ranges::find(notes, NodeId(options.id), &ledger::MemberNote::id);
+    const auto members = fetch_members(client);
+    if (!status || !members || own == notes.end()) return {};
+    own->capacity_gb = options.gigabytes;
+    const auto engine = chain::engine_kind_from(text_at(*status, "/engine"));
+    const auto code = engine ? archive::code_for(*members, *engine) : std::nullopt;
+    return code ? low_capacity_warning(*code, notes) : "";
+}
+
+Result<ExitCode> set_capacity(const OwnArguments& options) {
+    const auto client = connect_to(endpoints_of(options.connection));
+    if (const std::string warning = capacity_warning(*client, options); !warning.empty())
+        fmt::print(stderr, "holdfast: {}\n", warning);
+    return send(
+        options, *client, ledger::encode_set_capacity(NodeId(options.id), options.gigabytes),
+        fmt::format(
+            "member {} has room for {} GB of old blocks; `holdfast archive plan` shows what moves",
+            options.id, options.gigabytes));
+}
+
+Result<ExitCode> leave(const OwnArguments& options) {
+    const auto until = std::chrono::system_clock::now() + options.duration;
+    const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(until.time_since_epoch());
+    return send(options,
+                ledger::encode_set_away(NodeId(options.id), static_cast<uint64_t>(seconds.count())),
+                fmt::format("member {} may be away until {}: stop its node now", options.id,
+                            utc_text(static_cast<WallMillis>(seconds.count()) * 1000)));
+}
+
+Result<ExitCode> come_back(const OwnArguments& options) {
+    return send(options, ledger::encode_set_away(NodeId(options.id), 0),
+                fmt::format("member {} is back", options.id));
+}
+
+}  // namespace
+
+void add_own_member_commands(CLI::App& member, Run& chosen) {
+    auto options = std::make_shared<OwnArguments>();
+    const auto add = [&](const char* name, const char* about,
+                         Result<ExitCode> (*act)(const OwnArguments&)) {
+        CLI::App* verb = member.add_subcommand(name, about);
+        add_rpc_option(*verb, options->connection);
+        verb->add_flag("--json", options->json, "Print JSON");
+        verb->add_option("--id", options->id, "Id of the member");
+        verb->add_option("--key", options->key,
+                         "Key of its operator: a file, a PKCS#11 URI, 0x..., or dev:0 to dev:9");
+        add_wait_option(*verb, options->wait_ms);
+        on_verb(*verb, chosen, options, act);
+        return verb;
+    };
+    CLI::App* moving = add("move", "Change the address of a member", move);
+    CLI::App* rekeying = add("rekey", "Change the keys of a member", rekey);
+    CLI::App* placing = add("zone", "Set the building, region or provider of a member", set_zone);
+    CLI::App* leaving = add("away", "Announce an absence, so that it has no penalty", leave);
+    CLI::App* returning = add("back", "End an announced absence", come_back);
+    CLI::App* filling =
+        add("capacity", "Set the disk space that a member has for old blocks", set_capacity)
+            ->alias("room");
+    for (CLI::App* verb : {moving, placing, filling, leaving, returning}) {
+        verb->get_option("--id")->required();
+        verb->get_option("--key")->required();
+    }
+    moving
+        ->add_option("--endpoint", options->endpoint,
+                     "New address for the other members, as host:port")
+        ->required();
+    rekeying->add_option("--config", options->config,
+                         "config.toml of the node, on its own machine: create new keys");
+    rekeying->add_option("--voting-key", options->voting_key,
+                         "New public voting key, as printed there");
+    rekeying->add_option("--transport-key", options->transport_key,
+                         "New public transport key, as printed there");
+    rekeying->add_option("--proof", options->proof, "Signature by both new keys, as printed there");
+    placing->add_option("--zone", options->zone, "Name of the zone, such as north-1; empty: none")
+        ->required();
+    filling
+        ->add_option("--gigabytes", options->gigabytes,
+                     "Space for old blocks, in gigabytes; 0: none")
+        ->required();
+    const std::map<std::string, int64_t> units{{"m", 60}, {"h", 3'600}, {"d", 86'400}};
+    leaving
+        ->add_option_function<int64_t>(
+            "--for",
+            [options](int64_t seconds) { options->duration = std::chrono::seconds(seconds); },
+            "Maximum duration, such as 90m, 36h or 3d; up to a week")
+        ->required()
+        ->transform(CLI::AsNumberWithUnit(units, CLI::AsNumberWithUnit::UNIT_REQUIRED, "TIME"));
+}
+
+}  // namespace holdfast::app

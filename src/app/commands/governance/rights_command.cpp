@@ -1,0 +1,266 @@
+// holdfast rights: roles for sending, deploying and reading, quotas of gas, and stamps that extend
+// a quota.
+#include "app/commands/governance/rights_command.h"
+
+#include <memory>
+#include <set>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "app/client/connection.h"
+#include "app/client/operator_approvals.h"
+#include "app/client/rights_client.h"
+#include "app/commands/verbs.h"
+#include "app/config/keys.h"
+#include "crypto/typed_address.h"
+
+namespace holdfast::app {
+namespace {
+
+namespace json = boost::json;
+
+struct RightsArguments {
+    Connection connection;
+    std::string account, key;
+    std::vector<std::string> roles, keys, approvals, administrators;
+    ledger::Quota quota;
+    std::optional<uint64_t> nonce;
+    uint64_t gas = 0, wait_ms = 30'000;
+    bool json = false, prints_approval = false;
+};
+
+std::string quota_text(const ledger::Quota& quota) {
+    if (quota.gas == 0) return "no limit for gas";
+    return fmt::format(
+        "each account may use {} gas in {} s, {}", quota.gas, quota.period_s,
+        quota.hashes_per_gas == 0
+            ? "and stamps do not extend this"
+            : fmt::format("or more with a stamp of {} hashes for each gas", quota.hashes_per_gas));
+}
+
+json::object rules_json(const RightsSettings& in_force) {
+    json::array demanded;
+    for (const std::string& name : names_of(in_force.rules.demanded)) demanded.emplace_back(name);
+    return {{"demanded", std::move(demanded)},
+            {"gas", in_force.rules.quota.gas},
+            {"periodSeconds", in_force.rules.quota.period_s},
+            {"hashesPerGas", in_force.rules.quota.hashes_per_gas},
+            {"administrators", in_force.administrators},
+            {"decision", in_force.decision}};
+}
+
+Result<ExitCode> list(const RightsArguments& options) {
+    const auto client = connect_to(endpoints_of(options.connection));
+    const auto in_force = TRY(fetch_rights(*client));
+    const auto holders = TRY(fetch_holders(*client, in_force.listed));
+    if (!options.json) {
+        const std::string demanded =
+            fmt::format("{}", fmt::join(names_of(in_force.rules.demanded), ", "));
+        fmt::print(
+            "demanded roles: {}\n"
+            "{}\n",
+            demanded.empty() ? "none" : demanded, quota_text(in_force.rules.quota));
+    }
+    json::array all;
+    for (const RightsHolder& one : holders) {
+        if (one.roles == 0 && one.own_gas == 0) continue;
+        const auto names = names_of(one.roles);
+        if (!options.json)
+            fmt::print("{}  {}{}\n", crypto::with_checksum(one.account), fmt::join(names, ", "),
+                       one.own_gas == 0 ? "" : fmt::format("  {} gas", one.own_gas));
+        json::array roles;
+        for (const std::string& name : names) roles.emplace_back(name);
+        all.push_back(json::object{{"account", to_hex0x(one.account.view())},
+                                   {"roles", std::move(roles)},
+                                   {"gas", one.own_gas}});
+    }
+    if (!options.json) return ExitCode::ok;
+    json::object out = rules_json(in_force);
+    out["holders"] = std::move(all);
+    return print_json(out);
+}
+
+/// Calls `afterwards` with the settings from before the transaction.
+Result<ExitCode> send(const RightsArguments& options, const std::string& typed_key,
+                      const Bytes& call, void (*afterwards)(const RightsSettings&) = nullptr) {
+    const auto key = TRY(read_account_key(typed_key));
+    const auto client = connect_to(endpoints_of(options.connection));
+    client->read_as(key);
+    const auto in_force = TRY(fetch_rights(*client));
+    const auto done = TRY(execute(
+        *client, key,
+        {.to = ledger::rights_address(), .value = {}, .data = call, .wait_ms = options.wait_ms}));
+    if (options.json)
+        print_json(done.to_json());
+    else
+        fmt::print("done, in block {}\n", done.height());
+    if (afterwards != nullptr) afterwards(in_force);
+    return ExitCode::ok;
+}
+
+using EncodeRoles = Bytes (*)(const Address&, ledger::Roles);
+
+Result<ExitCode> change_roles(const RightsArguments& options, EncodeRoles encode) {
+    const auto account = TRY(crypto::typed_address(options.account));
+    return send(options, options.key, encode(account, TRY(typed_roles(options.roles))));
+}
+
+Result<ExitCode> demand(const RightsArguments& options) {
+    const bool is_none = options.roles == std::vector<std::string>{"none"};
+    const auto roles = TRY(is_none ? Result<ledger::Roles>(0) : typed_roles(options.roles));
+    if ((roles & ledger::administrator_role) != 0)
+        return fail(errc::rights_argument,
+                    "only deployer, sender and reader can be demanded: to grant roles, an "
+                    "account always needs administrator");
+    return send(options, options.key, ledger::encode_demand(roles));
+}
+
+/// If gas is free, new accounts cost nothing, and each has its own quota.
+void warn_of_new_accounts(const RightsSettings& in_force) {
+    if ((in_force.rules.demanded & ledger::sender_role) == 0)
+        fmt::print(stderr,
+                   "new accounts cost nothing, and each has this quota. To stop that, let only "
+                   "accounts with a role send: holdfast rights demand {}\n",
+                   fmt::join(names_of(in_force.rules.demanded | ledger::sender_role), " "));
+}
+
+Result<ExitCode> limit(const RightsArguments& options) {
+    if (options.account.empty())
+        return send(options, options.key, ledger::encode_limit(options.quota),
+                    options.quota.gas == 0 ? nullptr : &warn_of_new_accounts);
+    const auto account = TRY(crypto::typed_address(options.account));
+    return send(options, options.key, ledger::encode_allow(account, options.quota.gas));
+}
+
+/// Each operator signs an approval, and one of them sends all.
+Result<ExitCode> appoint(const RightsArguments& options) {
+    const auto account = TRY(crypto::typed_address(options.account));
+    const auto client = connect_to(endpoints_of(options.connection));
+    const auto in_force = TRY(fetch_rights(*client));
+    const auto id = TRY(fetch_ledger_id(*client));
+    const std::string text = ledger::appointment_text(id, in_force.decision + 1, account);
+    const auto collected =
+        TRY(collect_approvals(text, options.approvals, options.keys, errc::rights_argument));
+    if (options.prints_approval) {
+        print_approvals(text, collected.approvals);
+        return ExitCode::ok;
+    }
+    TRY(check_enough(*client, text, collected.approvals));
+    return send(options, options.keys.front(),
+                ledger::encode_appoint(in_force.decision + 1, account, collected.approvals));
+}
+
+Result<ExitCode> stamp(const RightsArguments& options) {
+    const auto account = TRY(crypto::typed_address(options.account));
+    const auto client = connect_to(endpoints_of(options.connection));
+    const auto chain_id = TRY(fetch_number(*client, "eth_chainId"));
+    const auto nonce = TRY(options.nonce ? Result<uint64_t>(*options.nonce)
+                                         : fetch_number(*client, "eth_getTransactionCount",
+                                                        {to_hex0x(account.view()), "pending"}));
+    const auto entry = TRY(make_stamp(
+        *client, {.chain_id = chain_id, .sender = account, .nonce = nonce}, options.gas));
+    const json::object shown{
+        {"address", to_hex0x(entry.address.view())},
+        {"storageKeys", json::array{to_hex0x(entry.storage_keys.front().view())}}};
+    return print_json(
+        json::object{{"nonce", nonce}, {"gas", options.gas}, {"accessList", json::array{shown}}});
+}
+
+/// Prints an account for the genesis of a new ledger.
+Result<ExitCode> print_alloc(const RightsArguments& options) {
+    std::set<Address> administrators;
+    for (const std::string& typed : options.administrators) {
+        const auto account = TRY(crypto::typed_address(typed));
+        administrators.insert(account);
+    }
+    const chain::GenesisAccount contract =
+        ledger::first_rights({administrators.begin(), administrators.end()},
+                             ledger::sender_role | ledger::deployer_role);
+    json::object storage;
+    for (const auto& [key, value] : contract.storage)
+        storage[to_hex0x(key.view())] = to_hex0x(value.view());
+    const json::object account{{"balance", "0"},
+                               {"nonce", contract.nonce},
+                               {"code", to_hex0x(contract.code)},
+                               {"storage", std::move(storage)}};
+    json::object alloc;
+    alloc[to_hex0x(ledger::rights_address().view())] = account;
+    return print_json(alloc);
+}
+
+}  // namespace
+
+void add_rights_command(CLI::App& app, Run& chosen) {
+    auto options = std::make_shared<RightsArguments>();
+    CLI::App* command = app.add_subcommand("rights", "Control who may send, deploy and read");
+    command->require_subcommand(1);
+    const auto verb = [&](const char* name, const char* about,
+                          Result<ExitCode> (*act)(const RightsArguments&)) {
+        CLI::App* one = command->add_subcommand(name, about);
+        add_rpc_option(*one, options->connection);
+        on_verb(*one, chosen, options, act);
+        return one;
+    };
+    const auto with_account = [&](CLI::App* one) {
+        one->add_option("account", options->account, "Address of the account")->required();
+        return one;
+    };
+    const auto with_key = [&](CLI::App* one) {
+        add_key_option(*one, options->key, "an administrator");
+        add_wait_option(*one, options->wait_ms);
+        one->add_flag("--json", options->json, "Print JSON");
+        return one;
+    };
+    const auto with_roles = [&](CLI::App* one, const char* which) {
+        one->add_option("roles", options->roles, which)->required();
+        return one;
+    };
+    constexpr const char* all = "One or more of administrator, deployer, sender, reader";
+    verb("list", "List demanded roles, the quota, and role holders", list)
+        ->add_flag("--json", options->json, "Print JSON");
+    with_roles(with_account(with_key(verb("grant", "Grant roles to an account",
+                                          [](const RightsArguments& given) {
+                                              return change_roles(given, ledger::encode_grant);
+                                          }))),
+               all);
+    with_roles(with_account(with_key(verb("revoke", "Revoke roles of an account",
+                                          [](const RightsArguments& given) {
+                                              return change_roles(given, ledger::encode_revoke);
+                                          }))),
+               all);
+    with_roles(with_key(verb("demand", "Demand roles: without them, accounts are refused", demand)),
+               "One or more of deployer, sender, reader; or none, to demand no role");
+    CLI::App* limited = with_key(verb("limit", "Limit the gas that accounts may use", limit));
+    limited->add_option("--gas", options->quota.gas, "Gas in each period; 0: no limit")->required();
+    limited->add_option("--period", options->quota.period_s, "Length of a period, in seconds");
+    limited->add_option(
+        "--hashes", options->quota.hashes_per_gas,
+        "Hashes that a stamp needs for each gas above the limit (default: 0, no stamps)");
+    limited->add_option("--account", options->account,
+                        "Set only the limit of this account; --gas 0: the same as for all");
+    CLI::App* appointed =
+        with_account(verb("appoint", "Appoint an administrator, as operators", appoint));
+    appointed->add_option("--key", options->keys, "Key of an operator; repeat it for each operator")
+        ->required();
+    appointed->add_option(
+        "--approval", options->approvals,
+        "Approval that --print-approval printed for another operator; may be repeated");
+    appointed->add_flag("--print-approval,--word", options->prints_approval,
+                        "Only print the approvals, for the operator who sends them");
+    add_wait_option(*appointed, options->wait_ms);
+    CLI::App* begun =
+        command->add_subcommand("alloc", "Print an account for `alloc` of a new genesis");
+    begun
+        ->add_option("administrators", options->administrators,
+                     "Administrators of the new ledger, which will demand roles from the start")
+        ->required();
+    on_verb(*begun, chosen, options, print_alloc);
+    CLI::App* stamped =
+        with_account(verb("stamp", "Create a stamp for a transaction above the quota", stamp));
+    stamped->add_option("--gas", options->gas, "Highest gas limit of the transaction")->required();
+    stamped->add_option("--nonce", options->nonce,
+                        "Nonce of the transaction (default: the next one)");
+}
+
+}  // namespace holdfast::app

@@ -1,0 +1,133 @@
+// Uses the same function that gives seats at the end of an epoch.
+#include "app/commands/governance/stake_forecast.h"
+
+#include <algorithm>
+#include <numeric>
+
+#include <fmt/ranges.h>
+
+#include "app/client/json_at.h"
+#include "app/client/losses.h"
+#include "app/client/member_changes.h"
+#include "app/commands/governance/stake_holdings.h"
+#include "app/config/genesis_file.h"
+#include "ledger/contracts/links/arrivals.h"
+#include "ledger/contracts/members/validators.h"
+#include "ledger/contracts/policy/policy_committee.h"
+#include "ledger/contracts/staking/staking.h"
+
+namespace holdfast::app {
+namespace {
+
+std::set<NodeId> ids_of(const chain::MemberSet& set) {
+    std::set<NodeId> ids;
+    for (const chain::Member& member : set.members) ids.insert(member.id);
+    return ids;
+}
+
+}  // namespace
+
+Result<std::optional<std::set<NodeId>>> fetch_expected(RpcClient& client) {
+    const auto rules = client.call("holdfast_rules");
+    if (!rules || !chain::RuleSet{number_at(*rules, "/rules")}.seats_only_arrived())
+        return std::nullopt;
+    const auto response =
+        TRY(query_contract(client, ledger::validators_address(), ledger::encode_expected_call()));
+    const auto expected = ledger::read_members(response);
+    if (!expected) return fail(errc::rpc_malformed, client.url());
+    return ids_of(*expected);
+}
+
+chain::MemberSet seats_by_stake(const ledger::Candidates& candidates,
+                                const chain::BftParameters& rules,
+                                const std::set<NodeId>& expected) {
+    std::vector<ledger::Applicant> applicants;
+    applicants.reserve(candidates.all.size());
+    for (const ledger::Candidate& one : candidates.all)
+        applicants.push_back(
+            {.id = one.member.id,
+             .stake = one.stake,
+             .barred = one.is_jailed || one.never_returns || expected.contains(one.member.id)});
+    chain::MemberSet set;
+    for (const ledger::Seat& seat : ledger::committee(std::move(applicants), rules))
+        set.members.push_back({.id = seat.id, .weight = seat.weight});
+    return set;
+}
+
+std::string absent_text(const chain::MemberSet& then, const std::set<NodeId>& absent) {
+    if (absent.empty()) return {};
+    std::vector<uint64_t> present;
+    for (const chain::Member& member : then.members)
+        if (!absent.contains(member.id)) present.push_back(member.weight);
+    std::ranges::sort(present);
+    const uint64_t total = then.total_weight();
+    uint64_t weight = std::accumulate(present.begin(), present.end(), uint64_t{0});
+    const auto is_enough = [&] {
+        return chain::is_quorum(weight, total, chain::quorum_rule_of(chain::EngineKind::bft));
+    };
+    const std::string until =
+        fmt::format("until all new nodes ({}) have caught up, ", fmt::join(absent, ", "));
+    if (!is_enough()) return until + "the ledger has no quorum and stops: start them first";
+    size_t may_fail = 0;
+    for (; !present.empty(); ++may_fail) {
+        weight -= present.back();
+        present.pop_back();
+        if (!is_enough()) break;
+    }
+    return until + fmt::format("the ledger can lose {} of the others",
+                               may_fail == 0 ? "none" : fmt::format("any {}", may_fail));
+}
+
+ledger::Candidates moved(ledger::Candidates candidates, const StakeMove& move) {
+    const auto find = [&](NodeId id) {
+        return std::ranges::find(candidates.all, id,
+                                 [](const ledger::Candidate& one) { return one.member.id; });
+    };
+    U256 value = move.value;
+    if (move.from) {
+        const auto from = find(*move.from);
+        if (from == candidates.all.end()) return candidates;
+        value = std::min(value, from->stake);
+        from->stake = from->stake - value;
+    }
+    if (move.to) {
+        const auto to = find(*move.to);
+        if (to != candidates.all.end())
+            to->stake = to->stake + value;
+        else
+            candidates.all.push_back({.member = {.id = *move.to}, .stake = value});
+    }
+    return candidates;
+}
+
+Result<std::string> fetch_forecast(RpcClient& client, const Address& account, StakeMove move) {
+    auto candidates = TRY(fetch_candidates(client));
+    if (move.from) {  // an account can move only its own stake
+        const auto held = TRY(query_contract(client, ledger::staking_address(),
+                                             ledger::encode_holding_call(*move.from, account)));
+        move.value = std::min(move.value, ledger::read_holding(held).value_or(U256{}));
+    }
+    const auto response = TRY(client.call("holdfast_genesis"));
+    const boost::json::object* object = response.if_object();
+    if (object == nullptr || !object->contains("genesis"))
+        return fail(errc::rpc_malformed, client.url());
+    const auto genesis = TRY(chain::parse_genesis(boost::json::serialize(object->at("genesis"))));
+    const auto expected = TRY(fetch_expected(client));
+    std::set<NodeId> waiting = expected.value_or(std::set<NodeId>{});
+    const chain::MemberSet now = seats_by_stake(candidates, genesis.bft, waiting);
+    const bool is_new = move.to && std::ranges::none_of(candidates.all, [&](const auto& one) {
+                            return one.member.id == *move.to;
+                        });
+    if (expected && is_new) waiting.insert(*move.to);
+    const chain::MemberSet then =
+        seats_by_stake(moved(std::move(candidates), move), genesis.bft, waiting);
+    std::string text = losses_text(now, then, chain::EngineKind::bft, fetch_zones(client));
+    if (expected || text.empty()) return text;
+    const auto members = TRY(fetch_members(client));
+    std::set<NodeId> absent = ids_of(then);
+    for (const chain::Member& member : members.members) absent.erase(member.id);
+    const std::string until = absent_text(then, absent);
+    return until.empty() ? text : text + "; " + until;
+}
+
+}  // namespace holdfast::app

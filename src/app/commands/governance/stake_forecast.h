@@ -1,0 +1,36 @@
+// Predicts which members will have a seat after a move of stake, before it is sent.
+#pragma once
+
+#include <set>
+
+#include "app/client/contract_client.h"
+#include "chain/genesis/genesis.h"
+#include "ledger/contracts/view_results.h"
+
+namespace holdfast::app {
+
+struct StakeMove {
+    std::optional<NodeId> from, to;  ///< none: from the account, or to it
+    U256 value;
+};
+
+/// Candidates that get no seat until their nodes have arrived. Null if the ledger's rules do not
+/// require that.
+Result<std::optional<std::set<NodeId>>> fetch_expected(RpcClient& client);
+
+/// The members by the stakes of `candidates`. Those in `expected` get no seat until their nodes
+/// have arrived. Ignores absences until the end of the epoch.
+chain::MemberSet seats_by_stake(const ledger::Candidates& candidates,
+                                const chain::BftParameters& rules,
+                                const std::set<NodeId>& expected = {});
+/// Describes the risk while the nodes of these members do not run; empty if there are none. For
+/// ledgers under rules up to 5, which give them seats anyway.
+std::string absent_text(const chain::MemberSet& then, const std::set<NodeId>& absent);
+/// Applies `move` to the candidates. Adds a new one if necessary.
+ledger::Candidates moved(ledger::Candidates candidates, const StakeMove& move);
+
+/// How many members the ledger can lose now, and after `account` has made the move; empty if that
+/// changes no seat. Nodes that have not arrived count as absent.
+Result<std::string> fetch_forecast(RpcClient& client, const Address& account, StakeMove move);
+
+}  // namespace holdfast::app

@@ -1,0 +1,352 @@
+// holdfast link: linked ledgers, and the bundles of payments between them.
+#include <csignal>
+#include <memory>
+#include <set>
+#include <thread>
+
+#include <fmt/format.h>
+
+#include "app/client/contract_client.h"
+#include "app/commands/governance/rules.h"
+#include "app/commands/verbs.h"
+#include "app/config/keys.h"
+#include "app/links/bundle_text.h"
+#include "app/links/difference_text.h"
+#include "app/links/link_arguments.h"
+#include "app/links/link_service.h"
+#include "crypto/typed_address.h"
+#include "ledger/contracts/links/links.h"
+#include "node/shared/config.h"
+
+namespace holdfast::app {
+namespace {
+
+namespace json = boost::json;
+
+Result<ExitCode> add(const LinkArguments& options) {
+    const auto nodes = TRY(connect_all(options));
+    TRY(register_ledgers(options, nodes));
+    return ExitCode::ok;
+}
+
+/// The moves of a bundle are in the block in which it began, and only the archive may have that.
+bool lacks_old_block(const CallError& error) {
+    return error.is(node::errc::not_archived) || error.is(node::errc::out_of_reach);
+}
+bool lacks_old_block(const Error&) = delete;
+
+bool any_lacks_old_block(const LinkedNodes& nodes) {
+    return std::ranges::any_of(nodes, [](const auto& node) {
+        const auto bundles = node->fetch_open_bundles();
+        return !bundles && lacks_old_block(bundles.error());
+    });
+}
+
+struct OpenBundles {
+    std::set<Hash32> unfinished;
+    /// On this ledger, which waits for no other. It keeps them until their deadline.
+    size_t done = 0;
+};
+
+/// A bundle whose moves the node cannot read counts as unfinished.
+Result<OpenBundles> open_bundles_at(LinkedNode& node) {
+    const auto names = TRY(node.open_names());
+    const auto moves = node.fetch_open_bundles();
+    if (!moves && !lacks_old_block(moves.error())) return std::unexpected(moves.error());
+    const auto parts = TRY(node.reports(names));
+    OpenBundles open;
+    for (size_t i = 0; i < names.size(); ++i) {
+        const ledger::StatusRecord& record = parts[i].newest.record;
+        const chain::Bundle* bundle =
+            moves && moves->contains(names[i]) ? &moves->at(names[i]) : nullptr;
+        const bool has_all_reports =
+            bundle != nullptr &&
+            (bundle->coordinator() != node.ledger() || ledger::have_all_reported(record, *bundle));
+        if (ledger::is_over(record.status) && record.awaited == 0 && has_all_reports)
+            ++open.done;
+        else
+            open.unfinished.insert(names[i]);
+    }
+    return open;
+}
+
+Result<std::vector<links::Difference>> all_differences(const LinkedNodes& nodes) {
+    std::vector<links::Difference> all;
+    for (size_t i = 0; i < nodes.size(); ++i)
+        for (size_t k = 0; k < i; ++k) {
+            const auto found = TRY(differences_between(*nodes[k], *nodes[i], nodes));
+            all.insert(all.end(), found.begin(), found.end());
+        }
+    return all;
+}
+
+/// Returns the names of the other ledgers.
+Result<std::vector<std::string>> list_closed_links(const LinkArguments& options, LinkedNode& node,
+                                                   const LinkedNodes& nodes) {
+    std::vector<std::string> closed;
+    for (const auto& other : nodes) {
+        const auto link = TRY(closed_link(node, *other));
+        if (!link) continue;
+        closed.emplace_back(to_hex0x(other->ledger().view()));
+        if (!options.json)
+            fmt::print(
+                "  {0} cannot follow the restart of {1}, so no payment passes\n    holdfast link "
+                "reopen {0} {1}\n",
+                node.name(), other->name());
+    }
+    return closed;
+}
+
+Result<ExitCode> list(const LinkArguments& options) {
+    auto nodes = TRY(connect_some(options));
+    const auto differences = all_differences(nodes);
+    if (!differences && !any_lacks_old_block(nodes)) return std::unexpected(differences.error());
+    json::array all;
+    for (const auto& node : nodes) {
+        const auto [open, done] = TRY(open_bundles_at(*node));
+        if (!options.json)
+            fmt::print("{}  {}  {} open{}\n", node->name(), to_hex0x(node->ledger().view()),
+                       open.size(),
+                       done == 0 ? "" : fmt::format(", {} done but not cleared yet", done));
+        const auto rules = TRY(node->rules());
+        if (const std::string risk = risk_under(rules); !risk.empty() && !options.json)
+            fmt::print("  {}: its operators should vote for rules {}\n", risk,
+                       chain::final_rules.number);
+        json::array debts;
+        for (const links::Difference& one :
+             differences.value_or(std::vector<links::Difference>{})) {
+            if (one.debtor().ledger != node->ledger()) continue;
+            debts.push_back(difference_json(one));
+            if (!options.json)
+                fmt::print("  {}\n    {}\n", difference_text(one), correcting_command(one));
+        }
+        const auto closed = TRY(list_closed_links(options, *node, nodes));
+        json::array names;
+        for (const Hash32& name : open) {
+            names.push_back(json::string(to_hex0x(name.view())));
+            if (!options.json) fmt::print("  {}\n", to_hex0x(name.view()));
+        }
+        all.push_back(json::object{{"name", node->name()},
+                                   {"ledger", to_hex0x(node->ledger().view())},
+                                   {"rules", rules.number},
+                                   {"open", std::move(names)},
+                                   {"done", done},
+                                   {"debts", differences ? std::move(debts) : json::value()},
+                                   {"closed", json::array(closed.begin(), closed.end())}});
+    }
+    if (options.json) print_json(all);
+    if (differences) return ExitCode::ok;
+    return fail(differences.error().code,
+                "debts are not known without an old block: " + differences.error().detail);
+}
+
+/// The balance of an account on each ledger, for the money of each ledger.
+Result<ExitCode> balance(const LinkArguments& options) {
+    const auto account = TRY(crypto::typed_address(options.account));
+    auto nodes = TRY(connect_some(options));
+    json::array all;
+    for (const auto& here : nodes)
+        for (const auto& home : nodes) {
+            const bool is_own = here == home;
+            const auto amount = TRY(is_own ? fetch_quantity(here->client(), "eth_getBalance",
+                                                            {to_hex0x(account.view()), "latest"})
+                                           : here->balance(home->ledger(), account));
+            all.push_back(json::object{
+                {"on", here->name()}, {"moneyOf", home->name()}, {"amount", amount.to_decimal()}});
+            if (!options.json && (is_own || !amount.is_zero()))
+                fmt::print("{:<16} {} of {}'s money\n", here->name(), amount_text(amount),
+                           home->name());
+        }
+    if (options.json) print_json(all);
+    return ExitCode::ok;
+}
+
+/// Finds the bundle with this name on one of the ledgers.
+Result<chain::Bundle> find_bundle(const LinkedNodes& nodes, const Hash32& name) {
+    for (const auto& node : nodes) {
+        auto open = TRY(node->open_bundles());
+        if (const auto place = open.find(name); place != open.end()) return place->second;
+    }
+    return fail(errc::no_bundle,
+                "these ledgers have no bundle with this name, or have already cleared it");
+}
+
+Result<Hash32> typed_name(const std::string& text) {
+    const auto name = fixed_from_hex<Hash32>(text);
+    if (!name)
+        return fail(errc::no_bundle,
+                    text + " is not the name of a bundle: use 0x and 64 hexadecimal digits");
+    return *name;
+}
+
+Result<ExitCode> show(const LinkArguments& options) {
+    const auto name = TRY(typed_name(options.bundle));
+    auto nodes = TRY(connect_some(options));
+    const auto bundle = TRY(find_bundle(nodes, name));
+    std::map<Hash32, ledger::BundlePart> parts;
+    LedgerNames names;
+    for (const auto& node : nodes) {
+        names.emplace(node->ledger(), node->name());
+        const auto reported = TRY(node->reports({name}));
+        parts.emplace(node->ledger(), reported.front().part);
+    }
+    if (options.json)
+        print_json(bundle_json(bundle, parts, names));
+    else
+        fmt::print("{}", bundle_text(bundle, parts, names));
+    return ExitCode::ok;
+}
+
+volatile std::sig_atomic_t is_interrupted = 0;
+
+Result<ExitCode> run_relay(const LinkArguments& options) {
+    TRY(read_account_key(options.key));
+    const auto places = TRY(places_of(options));
+    links::Ledgers relayed(rpc_connectors(places)), moved(rpc_connectors(places));
+    links::Relayer relayer(relayed);
+    links::AccountMover mover(moved, random_number());
+    std::signal(SIGINT, [](int) { is_interrupted = 1; });
+    std::signal(SIGTERM, [](int) { is_interrupted = 1; });
+    std::set<std::string> reported;
+    while (is_interrupted == 0) {
+        const links::AccountMover::Round moves = mover.move(time_now());
+        const links::Relayer::Round round = relayer.relay(time_now());
+        for (const std::string& problem : new_problems(reported, moves, round))
+            fmt::print(stderr, "holdfast: {}\n", problem);
+        if (moves.moved > 0) fmt::print("moving {} accounts to their home ledgers\n", moves.moved);
+        if (round.sent > 0)
+            fmt::print("relayed {} steps; {} bundles are open\n", round.sent, round.open);
+        std::fflush(stdout);
+        if (options.once) return reported.empty() ? ExitCode::ok : ExitCode::failed;
+        std::this_thread::sleep_for(links::relay_interval);
+    }
+    return ExitCode::ok;
+}
+
+/// Sends a call about a bundle to each ledger where the key's account pays in it.
+Result<ExitCode> send_as_payer(
+    const LinkArguments& options,
+    const std::function<std::optional<Bytes>(const chain::Bundle&, bool decides)>& call_for) {
+    const auto key = TRY(read_account_key(options.key));
+    const auto name = TRY(typed_name(options.bundle));
+    auto nodes = TRY(connect_some(options));
+    const auto bundle = TRY(find_bundle(nodes, name));
+    const Address payer = account_of(key);
+    if (std::ranges::find(bundle.moves, payer, &chain::Move::from) == bundle.moves.end())
+        return fail(errc::rpc_refused, "it takes nothing from the caller");
+    for (const auto& node : nodes) {
+        const bool is_concerned = std::ranges::any_of(bundle.moves, [&](const chain::Move& move) {
+            return move.from_ledger == node->ledger() && move.from == payer;
+        });
+        auto call =
+            is_concerned ? call_for(bundle, bundle.coordinator() == node->ledger()) : std::nullopt;
+        if (!call) continue;
+        const auto done = TRY(execute(node->client(), key,
+                                      {.to = ledger::links_address(),
+                                       .value = {},
+                                       .data = std::move(*call),
+                                       .wait_ms = options.wait_ms}));
+        fmt::print("done on {}, in block {}\n", node->name(), done.height());
+    }
+    return ExitCode::ok;
+}
+
+Result<ExitCode> agree(const LinkArguments& options) {
+    return send_as_payer(options, [](const chain::Bundle& bundle, bool decides) {
+        return decides ? std::nullopt : std::optional(ledger::encode_agree(bundle.name()));
+    });
+}
+
+Result<ExitCode> cancel(const LinkArguments& options) {
+    return send_as_payer(options, [](const chain::Bundle& bundle, bool decides) {
+        return std::optional(decides ? ledger::encode_cancel(bundle)
+                                     : ledger::encode_refuse(bundle));
+    });
+}
+
+/// For verbs that need a quorum of operators.
+void add_operator_options(CLI::App& verb, LinkArguments& options) {
+    verb.add_option("--key", options.keys, "Key of an operator; repeat it for each operator")
+        ->required();
+    verb.add_option("--approval", options.approvals,
+                    "Approval that --print-approval printed for another operator; may be repeated");
+    verb.add_flag("--print-approval,--word", options.prints_approval,
+                  "Only print the approvals, for the operator who sends them");
+}
+
+void add_correction_options(CLI::App& verb, LinkArguments& options) {
+    verb.add_option("debtor", options.here, "Name of the ledger that has lost blocks")->required();
+    verb.add_option("other", options.other, "Name of the other ledger")->required();
+    verb.add_option("--money-of", options.money_of, "Name of the ledger whose money it is")
+        ->required();
+    verb.add_option("--value", options.value, "Amount, such as 5ether")->required();
+}
+
+}  // namespace
+
+void add_link_command(CLI::App& app, Run& chosen) {
+    auto options = std::make_shared<LinkArguments>();
+    CLI::App* command =
+        app.add_subcommand("link", "Link ledgers, and manage payments between them");
+    command->require_subcommand(1);
+    const auto verb = [&](const char* name, const char* about,
+                          Result<ExitCode> (*act)(const LinkArguments&)) {
+        CLI::App* one = command->add_subcommand(name, about);
+        one->add_option("--ledger", options->ledgers,
+                        "Node of a ledger, as NAME=HOST:PORT; repeat it for each ledger")
+            ->envname(ledgers_variable)
+            ->delimiter(',');
+        on_verb(*one, chosen, options, act);
+        return one;
+    };
+    const auto with_key = [&](CLI::App* one) {
+        add_key_option(*one, options->key, "the account that pays the fees");
+        return one;
+    };
+    const auto with_bundle = [&](CLI::App* one) {
+        one->add_option("bundle", options->bundle, "Name of the bundle, 0x...")->required();
+        return one;
+    };
+    with_key(verb("add", "Link these ledgers with each other", add))
+        ->add_option("--allowance", options->allowance,
+                     "Amount of the family's money that the other ledger may send (default: 0)");
+    verb("list", "List unfinished bundles, and debts", list)
+        ->add_flag("--json", options->json, "Print JSON");
+    CLI::App* balances = verb("balance", "Show what an account has on each ledger", balance);
+    balances->add_option("account", options->account, "Address of the account")->required();
+    balances->add_flag("--json", options->json, "Print JSON");
+    with_bundle(verb("show", "Show the state of a bundle, and the next step", show))
+        ->add_flag("--json", options->json, "Print JSON");
+    with_key(verb("relay", "Relay proofs between these ledgers, until Ctrl-C", run_relay))
+        ->alias("carry")
+        ->add_flag("--once", options->once, "Stop after one round");
+    verb("parts", "Show which ledgers the accounts are spread over", show_parts)
+        ->add_flag("--json", options->json, "Print JSON");
+    CLI::App* spread =
+        verb("spread", "Spread accounts over these ledgers, as operators", spread_accounts);
+    spread->add_option(
+        "parts", options->parts,
+        "Ledgers, as NAME or NAME:WEIGHT; weight 0 moves all accounts away (default: all ledgers)");
+    add_operator_options(*spread, *options);
+    with_key(verb("home", "Move an account, with its money, to another ledger", move_home))
+        ->add_option("to", options->to, "Name of the ledger")
+        ->required();
+    with_key(with_bundle(verb("agree", "Agree to what this account pays in a bundle", agree)));
+    with_key(with_bundle(verb("cancel", "Cancel a bundle in which this account pays", cancel)));
+    CLI::App* repay = verb("repay", "Pay a debt that a restart from a backup has left", repay_debt);
+    add_correction_options(*repay, *options);
+    add_key_option(*repay, options->key, "the account that pays the debt");
+    CLI::App* release =
+        verb("release", "Credit payments that a restart has lost, as operators", release_missing);
+    add_correction_options(*release, *options);
+    release->add_option("--to", options->to, "Address of the account that gets the money")
+        ->required();
+    add_operator_options(*release, *options);
+    CLI::App* reopen = verb("reopen", "Follow another ledger's restart, as operators", reopen_link);
+    reopen->add_option("here", options->here, "Name of the operators' ledger")->required();
+    reopen->add_option("other", options->other, "Name of the ledger that has restarted")
+        ->required();
+    add_operator_options(*reopen, *options);
+}
+
+}  // namespace holdfast::app

@@ -1,0 +1,173 @@
+// holdfast link parts, spread and home: accounts that are spread over several ledgers.
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "app/client/contract_client.h"
+#include "app/client/json_at.h"
+#include "app/client/operator_approvals.h"
+#include "app/commands/verbs.h"
+#include "app/config/keys.h"
+#include "app/links/link_arguments.h"
+#include "app/links/link_transfer.h"
+#include "ledger/contracts/links/links.h"
+#include "placement/ring.h"
+
+namespace holdfast::app {
+namespace {
+
+namespace json = boost::json;
+
+/// The state of an account on one ledger.
+struct Seen {
+    bool is_here = false;
+    U256 balance;
+};
+Result<Seen> fetch_home(LinkedNode& node, const Address& account) {
+    const auto response = TRY(node.client().call("holdfast_home", {to_hex0x(account.view())}));
+    const json::value* is_here = field_at(response, "/isHere");
+    const auto balance = U256::parse(text_at(response, "/balance"));
+    if (is_here == nullptr || !is_here->is_bool() || !balance)
+        return fail(errc::rpc_malformed,
+                    node.client().url() + ": the answer does not contain the home of the account");
+    return Seen{.is_here = is_here->get_bool(), .balance = *balance};
+}
+
+Result<uint64_t> last_decision(const LinkedNodes& nodes) {
+    uint64_t last = 0;
+    for (const auto& node : nodes) {
+        const auto parts = TRY(node->client().call("holdfast_parts"));
+        if (!parts.is_null())
+            last =
+                std::max(last, U256::parse(text_at(parts, "/decision")).value_or(U256{}).low64());
+    }
+    return last;
+}
+
+/// Parses "NAME" or "NAME:WEIGHT". Without names, takes all ledgers.
+Result<std::vector<ledger::Part>> typed_parts(const LinkArguments& options,
+                                              const LinkedNodes& nodes) {
+    std::vector<ledger::Part> parts;
+    if (options.parts.empty())
+        for (const auto& node : nodes)
+            parts.push_back({.ledger = node->ledger(), .weight = placement::Keeper::weight_usual});
+    for (const std::string& text : options.parts) {
+        const size_t colon = text.find(':');
+        const auto node = std::ranges::find(nodes, text.substr(0, colon),
+                                            [](const auto& one) { return one->name(); });
+        if (node == nodes.end())
+            return fail(errc::ledger_unnamed, fmt::format("{}: no ledger has this name", text));
+        const auto weight = colon == std::string::npos ? U256(placement::Keeper::weight_usual)
+                                                       : U256::parse(text.substr(colon + 1));
+        if (!weight || *weight > U256(placement::Keeper::weight_max))
+            return fail(errc::ledger_unnamed,
+                        fmt::format("{}: the weight must be a number up to {}", text,
+                                    placement::Keeper::weight_max));
+        parts.push_back({.ledger = (*node)->ledger(), .weight = weight->low64()});
+    }
+    return parts;
+}
+
+}  // namespace
+
+Result<ExitCode> show_parts(const LinkArguments& options) {
+    const auto nodes = TRY(connect_all(options));
+    json::array all;
+    for (const auto& node : nodes) {
+        const auto parts = TRY(node->client().call("holdfast_parts"));
+        all.push_back(json::object{{"name", node->name()}, {"says", parts}});
+        if (options.json) continue;
+        if (parts.is_null()) {
+            fmt::print("{}: accounts are not spread over several ledgers\n", node->name());
+            continue;
+        }
+        fmt::print("{}: decision {}\n", node->name(),
+                   U256::parse(text_at(parts, "/decision")).value_or(U256{}).to_decimal());
+        for (const json::value& part : parts.at("parts").as_array()) {
+            const auto is_it = [&](const auto& one) {
+                return to_hex0x(one->ledger().view()) == text_at(part, "/ledger");
+            };
+            const auto named = std::ranges::find_if(nodes, is_it);
+            fmt::print(
+                "  {:<16} weight {}\n",
+                named == nodes.end() ? std::string(text_at(part, "/ledger")) : (*named)->name(),
+                U256::parse(text_at(part, "/weight")).value_or(U256{}).to_decimal());
+        }
+    }
+    if (options.json) print_json(all);
+    return ExitCode::ok;
+}
+
+Status decide_parts(const LinkArguments& options, const LinkedNodes& nodes) {
+    auto parts = TRY(typed_parts(options, nodes));
+    const auto last = TRY(last_decision(nodes));
+    const ledger::PartitionMap spread{.number = last + 1, .parts = std::move(parts)};
+    const std::string text = ledger::spread_text(spread);
+    const auto collected =
+        TRY(collect_approvals(text, options.approvals, options.keys, errc::link_argument));
+    if (options.prints_approval) {
+        print_approvals(text, collected.approvals);
+        return {};
+    }
+    for (const ledger::Part& part : spread.parts) {
+        const auto node =
+            std::ranges::find(nodes, part.ledger, [](const auto& one) { return one->ledger(); });
+        const auto done = TRY(execute((*node)->client(), *collected.payer,
+                                      {.to = ledger::links_address(),
+                                       .value = {},
+                                       .data = ledger::encode_spread(spread, collected.approvals),
+                                       .wait_ms = options.wait_ms}));
+        fmt::print("{}: decided in block {}\n", (*node)->name(), done.height());
+    }
+    return {};
+}
+
+Result<ExitCode> spread_accounts(const LinkArguments& options) {
+    const auto nodes = TRY(connect_all(options));
+    TRY(decide_parts(options, nodes));
+    return ExitCode::ok;
+}
+
+// Moves all money of the account. The rest that was kept for gas follows later, through a relayer.
+Result<ExitCode> move_home(const LinkArguments& options) {
+    const auto key = TRY(read_account_key(options.key));
+    const auto nodes = TRY(connect_all(options));
+    const Address account = account_of(key);
+    const auto to =
+        std::ranges::find(nodes, options.to, [](const auto& one) { return one->name(); });
+    if (to == nodes.end())
+        return fail(errc::ledger_unnamed, options.to + ": no ledger has this name");
+    // If no ledger has the account, ask the target: it returns the error.
+    LinkedNode* from = to->get();
+    U256 balance;
+    for (const auto& node : nodes) {
+        const auto seen = TRY(fetch_home(*node, account));
+        if (!seen.is_here || node == *to || seen.balance < balance) continue;
+        from = node.get();
+        balance = seen.balance;
+    }
+    const auto price = TRY(fetch_quantity(from->client(), "eth_gasPrice"));
+    const auto money = TRY(from->money());
+    constexpr uint64_t gas_for_it = 2'000'000;
+    const auto rest = checked_sub(balance, price * U256(2 * gas_for_it)).value_or(U256{});
+    chain::Move move{.from_ledger = from->ledger(),
+                     .from = account,
+                     .to_ledger = (*to)->ledger(),
+                     .to = account,
+                     .asset = money,
+                     .amount = {}};
+    std::vector<chain::Move> moves{move};
+    move.amount = rest;
+    if (!rest.is_zero()) moves.push_back(move);
+    const auto done = TRY(run_bundle(*from, **to, std::move(moves),
+                                     {.key = key, .within_s = 600, .wait_ms = options.wait_ms}));
+    if (done.here != chain::BundleStatus::committed) {
+        fmt::print(stderr, "holdfast: not complete yet, {}: holdfast link show {}\n",
+                   done.waits_for, to_hex0x(done.bundle.view()));
+        return ExitCode::failed;
+    }
+    fmt::print("the home of {} is now {}\n", to_hex0x(account.view()), (*to)->name());
+    return ExitCode::ok;
+}
+
+}  // namespace holdfast::app

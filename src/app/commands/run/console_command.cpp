@@ -1,0 +1,44 @@
+// The link leads to the operator's listener, which needs no pass. The key is in its fragment, which
+// browsers send to no server.
+#include "app/commands/run/console_command.h"
+
+#include "api/http/console_access.h"
+#include "app/commands/verbs.h"
+#include "app/config/config.h"
+#include "app/config/keys.h"
+#include "app/config/node_address.h"
+
+namespace holdfast::app {
+namespace {
+
+Result<ExitCode> print_console_link(const std::string& config_file) {
+    const Config config = TRY(read_config(config_file));
+    const bool is_operators = !config.listen.operators.empty();
+    const std::string& listens = is_operators ? config.listen.operators : config.listen.api;
+    if (!config.api.console || listens.empty())
+        return fail(
+            errc::config_invalid,
+            fmt::format("{}: this node serves no console: set {}, and restart it", config_file,
+                        listens.empty() ? "listen.api" : "api.console = true"));
+    std::string fragment;
+    if (is_operators && !config.listen.operator_token.empty()) {
+        const auto token = TRY(read_node_key(config.path(config.listen.operator_token)));
+        fragment = "#key=" + api::console_key(to_hex(token.view()));
+    }
+    Endpoint place = TRY(parse_endpoint(listens));
+    if (place.host == "0.0.0.0" || place.host == "::") place.host = "127.0.0.1";
+    fmt::print("{}://{}/console{}\n", local_address(config, listens).is_https ? "https" : "http",
+               sockets::endpoint_text(place.host, place.port), fragment);
+    return ExitCode::ok;
+}
+
+}  // namespace
+
+void add_console_command(CLI::App& app, Run& chosen) {
+    auto config_file = std::make_shared<std::string>();
+    CLI::App* command = app.add_subcommand("console", "Print the link to a node's web console");
+    command->add_option("--config", *config_file, "The node's configuration")->required();
+    on_verb(*command, chosen, config_file, print_console_link);
+}
+
+}  // namespace holdfast::app

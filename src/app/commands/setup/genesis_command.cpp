@@ -1,0 +1,159 @@
+// holdfast genesis: checks a genesis file and summarizes it, for people and programs.
+#include <memory>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "app/client/connection.h"
+#include "app/client/parameters_client.h"
+#include "app/client/sender.h"
+#include "app/commands/verbs.h"
+#include "app/config/genesis_file.h"
+#include "chain/genesis/genesis_reading.h"
+#include "chain/genesis/terms.h"
+#include "chain/members/tolerance.h"
+
+namespace holdfast::app {
+namespace {
+
+namespace json = boost::json;
+
+struct GenesisArguments {
+    Connection connection;
+    std::string file = "genesis.json";
+    bool json = false;
+};
+
+U256 balance_of(const chain::Genesis& genesis, const Address& account) {
+    const auto found = genesis.alloc.find(account);
+    return found == genesis.alloc.end() ? U256{} : found->second.balance;
+}
+
+std::string_view policy_text(chain::Policy policy) {
+    switch (policy) {
+        case chain::Policy::poa:
+            return "the members' operators approve each change";
+        case chain::Policy::pos:
+            return "the candidates with the most stake are members, with weight by stake";
+        case chain::Policy::dpos:
+            return "the candidates with the most delegated stake are members";
+    }
+    return "";
+}
+
+std::string text_of_tolerance(const chain::Genesis& genesis) {
+    if (genesis.traits().is_open) return "attackers with less than half of the computing power";
+    const auto found = chain::tolerance_of(genesis.members, genesis.engine);
+    return fmt::format("{} of {} members failing, {} dishonest", found.failing,
+                       genesis.members.members.size(), found.lying);
+}
+
+void print_text(const chain::Genesis& genesis, const std::vector<std::string>& warnings) {
+    fmt::print("hash      {}\nchain id  {}\nengine    {}\npurpose   {}\naccounts  {}\n",
+               to_hex0x(chain::genesis_hash(genesis).view()), genesis.chain_id,
+               chain::to_string(genesis.engine), genesis.dev ? "development" : "production",
+               genesis.alloc.size());
+    if (genesis.imported)
+        fmt::print("imported  more accounts with {}, root {}\n",
+                   amount_text(genesis.imported->supply), to_hex0x(genesis.imported->root.view()));
+    fmt::print("money     {}\n", amount_text(genesis.supply().value_or(U256{})));
+    if (genesis.has_stakes())
+        fmt::print("stakes    {}, not included in money\n", amount_text(genesis.founding_stake()));
+    fmt::print("rules     {}\n", genesis.rules.number);
+    if (genesis.engine == chain::EngineKind::bft)
+        fmt::print("policy    {}: {}\n", chain::to_string(genesis.bft.policy),
+                   policy_text(genesis.bft.policy));
+    fmt::print("survives  {}\n", text_of_tolerance(genesis));
+    for (const chain::Member& member : genesis.members.members)
+        fmt::print("member {:<3} {}  operator {}  weight {}  balance {}\n", member.id.value,
+                   member.endpoint, to_hex0x(member.operator_account.view()), member.weight,
+                   amount_text(balance_of(genesis, member.operator_account)));
+    for (const std::string& warning : warnings) fmt::print("warning   {}\n", warning);
+}
+
+json::object json_of(const chain::Member& member, const chain::Genesis& genesis) {
+    return {{"id", member.id.value},
+            {"endpoint", member.endpoint},
+            {"votingKey", to_hex0x(member.voting_key.view())},
+            {"transportKey", to_hex0x(member.transport_key.view())},
+            {"account", to_hex0x(member.operator_account.view())},
+            {"weight", member.weight},
+            {"balance", balance_of(genesis, member.operator_account).to_decimal()}};
+}
+
+/// As in REST answers, amounts are strings of wei in decimal, because they do not fit a double.
+json::object json_of(const chain::Genesis& genesis, const std::vector<std::string>& warnings) {
+    json::object all{{"hash", to_hex0x(chain::genesis_hash(genesis).view())},
+                     {"chainId", genesis.chain_id},
+                     {"engine", chain::to_string(genesis.engine)},
+                     {"dev", genesis.dev},
+                     {"rules", genesis.rules.number},
+                     {"accounts", genesis.alloc.size()},
+                     {"supply", genesis.supply().value_or(U256{}).to_decimal()},
+                     {"stakes", genesis.founding_stake().to_decimal()}};
+    if (genesis.imported)
+        all["imported"] = json::object{{"root", to_hex0x(genesis.imported->root.view())},
+                                       {"supply", genesis.imported->supply.to_decimal()}};
+    if (genesis.engine == chain::EngineKind::bft) {
+        all["policy"] = chain::to_string(genesis.bft.policy);
+        all["epochBlocks"] = genesis.bft.epoch_blocks;
+    }
+    if (!genesis.traits().is_open) {
+        const auto found = chain::tolerance_of(genesis.members, genesis.engine);
+        all["failingMax"] = found.failing;
+        all["lyingMax"] = found.lying;
+    }
+    json::array members;
+    for (const chain::Member& member : genesis.members.members)
+        members.push_back(json_of(member, genesis));
+    all["members"] = std::move(members);
+    all["warnings"] = json::array(warnings.begin(), warnings.end());
+    return all;
+}
+
+void print_parameters(const chain::Genesis& genesis) {
+    fmt::print(
+        "parameters at the start; `holdfast parameters show` has those of a running node:\n");
+    for (const auto& [name, value] : chain::values_of(chain::terms_of(genesis), genesis.engine))
+        fmt::print("{:<18} {}\n", name, value.to_decimal());
+}
+
+Result<ExitCode> show(const GenesisArguments& options) {
+    std::vector<std::string> warnings;
+    const auto genesis = TRY(read_genesis(options.file, warnings));
+    warn_of_old_rules(genesis, warnings);
+    if (options.json) return print_json(json_of(genesis, warnings));
+    print_text(genesis, warnings);
+    if (options.connection.rpc.empty()) {
+        print_parameters(genesis);
+        return ExitCode::ok;
+    }
+    const auto client = connect_to(endpoints_of(options.connection));
+    const auto now = TRY(client->call("holdfast_parameters"));
+    fmt::print("parameters of the running ledger:\n{}", parameters_text(now, true));
+    return ExitCode::ok;
+}
+
+Result<ExitCode> print_hash(const GenesisArguments& options) {
+    const auto genesis = TRY(read_genesis(options.file));
+    fmt::print("{}\n", to_hex0x(chain::genesis_hash(genesis).view()));
+    return ExitCode::ok;
+}
+
+}  // namespace
+
+void add_genesis_command(CLI::App& app, Run& chosen) {
+    auto options = std::make_shared<GenesisArguments>();
+    CLI::App* command = app.add_subcommand("genesis", "Create, check or show a genesis file");
+    command->require_subcommand(1);
+    CLI::App* show_verb = command->add_subcommand("show", "Check a genesis file, and summarize it");
+    CLI::App* hash = command->add_subcommand("hash", "Print the hash that identifies the ledger");
+    for (CLI::App* verb : {show_verb, hash})
+        verb->add_option("file", options->file, "Genesis file")->capture_default_str();
+    add_rpc_option(*show_verb, options->connection);
+    show_verb->add_flag("--json", options->json, "Print JSON");
+    on_verb(*show_verb, chosen, options, show);
+    on_verb(*hash, chosen, options, print_hash);
+}
+
+}  // namespace holdfast::app

@@ -1,0 +1,410 @@
+// holdfast init: creates a ledger, the folder of a new member or a founder, or replaces lost data.
+#include <algorithm>
+#include <iostream>
+#include <iterator>
+#include <memory>
+
+#include <CLI/CLI.hpp>
+#include <boost/json.hpp>
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include "app/client/operators_line.h"
+#include "app/commands/commands.h"
+#include "app/commands/develop/import_report.h"
+#include "app/commands/other_process.h"
+#include "app/config/cluster_folder.h"
+#include "app/config/development.h"
+#include "app/config/genesis_file.h"
+#include "app/setup/engine_choice.h"
+#include "app/setup/founder.h"
+#include "app/setup/init.h"
+#include "app/setup/init_refound.h"
+#include "app/setup/new_node.h"
+#include "crypto/typed_address.h"
+
+namespace holdfast::app {
+namespace {
+
+namespace json = boost::json;
+
+struct InitArguments {
+    InitOptions ledger;
+    std::string out, genesis, config, data, rpc, peer, state, key;
+    std::vector<std::string> addresses;
+    bool found = false, join = false, rejoin = false, discard = false, refound = false;
+    bool founder = false, prompts = false, yes = false, json = false;
+    uint64_t id = 0;
+};
+
+json::object member_json(const chain::Member& member, const std::filesystem::path& config) {
+    return {{"id", member.id.value},
+            {"votingKey", to_hex0x(member.voting_key.view())},
+            {"transportKey", to_hex0x(member.transport_key.view())},
+            {"account", to_hex0x(member.operator_account.view())},
+            {"endpoint", member.endpoint},
+            {"config", config.string()}};
+}
+
+ExitCode print_ledger(const InitOptions& ledger, const ImportedState& imported) {
+    const auto file = ledger.out / "genesis.json";
+    const auto genesis = read_genesis(file);
+    if (!genesis) return report(genesis.error());
+    json::array nodes;
+    for (const ClusterNode& node : cluster_nodes(ledger.out))
+        nodes.push_back(json::object{{"id", node.id},
+                                     {"config", node.config_file.string()},
+                                     {"api", node.api},
+                                     {"peers", node.peers}});
+    json::object made{{"genesis", file.string()},
+                      {"hash", to_hex0x(chain::genesis_hash(*genesis).view())},
+                      {"chainId", genesis->chain_id},
+                      {"engine", chain::to_string(genesis->engine)},
+                      {"nodes", std::move(nodes)}};
+    add_imported(made, imported);
+    fmt::print("{}\n", json::serialize(made));
+    return ExitCode::ok;
+}
+
+/// A node that finds another one there does not start, and founders have sent the address by then.
+std::vector<std::string> warnings_about_ports(size_t first, size_t nodes) {
+    constexpr size_t ports_used = 3;  // API, peers, operator
+    for (size_t i = 0; i < nodes; ++i)
+        for (size_t port = first + i * ports_per_node, end = port + ports_used; port < end; ++port)
+            if (is_port_in_use(static_cast<uint16_t>(port)))
+                return {
+                    fmt::format("port {} of this machine is in use. If another node has it, "
+                                "choose other ports with --port-base",
+                                port)};
+    return {};
+}
+
+ExitCode create_ledger(const InitArguments& options) {
+    InitOptions ledger = options.ledger;
+    ledger.out = options.out;
+    ledger.state = options.state;
+    if (options.prompts) ledger.engine = prompt_for_engine(std::cin, std::cout, ledger.nodes);
+    ImportedState imported;
+    if (auto ok = init_ledger(ledger, &imported); !ok) return report(ok.error());
+    auto warnings = warnings_about(ledger, ledger.node_count());
+    std::ranges::move(warnings_about_ports(ledger.port_base, ledger.node_count()),
+                      std::back_inserter(warnings));
+    print_warnings(warnings);
+    if (options.json) return print_ledger(ledger, imported);
+    print_imported(imported);
+    fmt::print(
+        "Created {0}/genesis.json and a folder for each node. Start each node with its own file:\n"
+        "  holdfast node --config {0}/node1/config.toml\n",
+        options.out);
+    return ExitCode::ok;
+}
+
+/// The format of --value: "1ether", or wei if it is not a whole number of ether.
+std::string option_value(const U256& wei) {
+    const bool is_whole = (wei % ether(1)).is_zero();
+    return is_whole ? (wei / ether(1)).to_decimal() + "ether" : wei.to_decimal();
+}
+
+/// Prints the commands that make the new node a member, as complete as possible.
+void print_next_steps(const Joined& joined, const InitArguments& options) {
+    const chain::Member& member = joined.member;
+    const std::string keys =
+        fmt::format("--id {} --voting-key {} \\\n    --transport-key {} \\\n", member.id,
+                    to_hex0x(member.voting_key.view()), to_hex0x(member.transport_key.view()));
+    if (!joined.stake) {
+        fmt::print(
+            "Created {}. More than half of the members' operators must run:\n"
+            "  holdfast member add {}    --account {} --endpoint {} --key OPERATOR_KEY\n"
+            "Then start the node:\n"
+            "  holdfast node --config {}\n",
+            options.out, keys, to_hex0x(member.operator_account.view()), member.endpoint,
+            joined.config.string());
+        return;
+    }
+    fmt::print(
+        "Created {0}. Start the node first; it waits for its stake:\n"
+        "  holdfast node --config {6}\n"
+        "Members are chosen by stake: its operator {1} needs the stake,\n"
+        "and some money for fees. Then run:\n"
+        "  holdfast stake bond {2}    --endpoint {3} --value {4} --key {0}/keys/operator.key{5}\n",
+        options.out, crypto::with_checksum(member.operator_account), keys, member.endpoint,
+        option_value(*joined.stake),
+        options.rpc.empty() ? "" : " --rpc " + without_password(options.rpc),
+        joined.config.string());
+}
+
+ExitCode create_member(const InitArguments& options) {
+    const auto joined = init_join({.out = options.out,
+                                   .genesis = options.genesis,
+                                   .id = options.id,
+                                   .host = options.ledger.host,
+                                   .port_base = options.ledger.port_base,
+                                   .rpc = options.rpc,
+                                   .peer = options.peer,
+                                   .state = options.state});
+    if (!joined) return report(joined.error());
+    if (joined->is_unreachable)
+        print_warnings(
+            {fmt::format("the members are on other machines, and cannot reach {}: give the address "
+                         "of this machine with --host",
+                         joined->member.endpoint)});
+    if (options.json) {
+        json::object made = member_json(joined->member, joined->config);
+        if (joined->stake) made["stakeMin"] = joined->stake->to_decimal();
+        fmt::print("{}\n", json::serialize(made));
+    } else if (options.id == 0) {
+        fmt::print(
+            "Created {0}. Any node may join this ledger. Start the node:\n"
+            "  holdfast node --config {1}\n"
+            "Then start mining:\n"
+            "  holdfast mine on --operator 127.0.0.1:{2}\n",
+            options.out, joined->config.string(), options.ledger.port_base + 2);
+    } else {
+        print_next_steps(*joined, options);
+    }
+    return ExitCode::ok;
+}
+
+ExitCode create_founder(const InitArguments& options) {
+    const auto founder = init_founder({.out = options.out,
+                                       .id = options.id,
+                                       .host = options.ledger.host,
+                                       .port_base = options.ledger.port_base});
+    if (!founder) return report(founder.error());
+    print_warnings(warnings_about_ports(options.ledger.port_base, 1));
+    if (options.json) {
+        json::object made = member_json(founder->member, founder->config);
+        made["file"] = founder->file.string();
+        fmt::print("{}\n", json::serialize(made));
+        return ExitCode::ok;
+    }
+    fmt::print(
+        "Created {0}, for a node at {1}.\n"
+        "Send {2} to the founder who creates the genesis. It contains no secrets.\n"
+        "Keep {0}/keys here. With the files of all founders, that founder runs\n"
+        "  holdfast genesis new member*.json\n"
+        "Then each founder runs, with the genesis.json that this creates,\n"
+        "  holdfast init --found --config {3} --genesis genesis.json\n",
+        options.out, founder->member.endpoint, founder->file.string(), founder->config.string());
+    return ExitCode::ok;
+}
+
+ExitCode found_node(const InitArguments& options) {
+    const auto config = read_config(options.config);
+    if (!config) return report(config.error());
+    const auto hash = init_found(*config, options.state, options.genesis);
+    restore_owner(*config);
+    if (!hash) return report_for(*config, options.config, hash.error());
+    const std::string text = to_hex0x(hash->view());
+    if (options.json) {
+        fmt::print("{}\n", json::serialize(json::object{{"id", config->id}, {"hash", text}}));
+        return ExitCode::ok;
+    }
+    fmt::print(
+        "node {} has block 0 and an empty journal. The hash of its genesis is\n"
+        "  {}\n"
+        "Compare it with the other founders: all must have the same. Then start the node:\n"
+        "  holdfast node --config {}\n",
+        config->id, text, options.config);
+    return ExitCode::ok;
+}
+
+ExitCode begin_again(const InitArguments& options) {
+    std::filesystem::path data = options.data;
+    if (!data.has_filename()) data = data.parent_path();  // "node1/data/"
+    const std::filesystem::path file = options.config.empty()
+                                           ? data.parent_path() / "config.toml"
+                                           : std::filesystem::path(options.config);
+    const auto config = read_config(file);
+    if (!config) return report(config.error());
+    const auto done = init_rejoin(*config, options.discard ? Discard::everything : Discard::nothing,
+                                  options.state);
+    restore_owner(*config);
+    if (!done) return report_for(*config, file, done.error());
+    fmt::print("node {}: {}\n", config->id, *done);
+    return ExitCode::ok;
+}
+
+ExitCode restart_from_backup(const InitArguments& options) {
+    const auto config = read_config(options.config);
+    if (!config) return report(config.error());
+    const auto done =
+        refound(*config, {.discard = options.discard ? Discard::everything : Discard::nothing,
+                          .key = options.key,
+                          .addresses = options.addresses});
+    restore_owner(*config);
+    if (!done) return report_for(*config, options.config, done.error());
+    fmt::print("node {} restarts from block {}.\n", config->id, done->head);
+    const std::string file = done->file.string();
+    if (done->file.empty()) {
+        fmt::print("Start it:\n  holdfast node --config {}\n", options.config);
+        return ExitCode::ok;
+    }
+    fmt::print("The other members will connect to it at {}; it listens at {}.\n", done->endpoint,
+               config->listen.peers);
+    if (done->missing.empty())
+        fmt::print(
+            "{} is complete. Run this command for every remaining member, then start them all:\n"
+            "  holdfast node --config {}\n",
+            file, options.config);
+    else
+        fmt::print(
+            "{0} is not complete: {1}. Run this command for the next member. If that is on another "
+            "machine, first copy {0} there, next to its genesis.json.\n"
+            "If an operator's key is elsewhere:\n"
+            "  holdfast recover approve {0} --key OPERATOR_KEY\n",
+            file, done->missing);
+    return ExitCode::ok;
+}
+
+void add_beginning_options(CLI::App& command, InitArguments& options) {
+    command.add_option("--out", options.out, "Folder to create");
+    command.add_option("--nodes", options.ledger.nodes,
+                       "Number of members of the new ledger (default: 4 with bft, otherwise 3)");
+    add_ledger_options(command, options.ledger);
+    command
+        .add_option("--chain-id", options.ledger.chain_id, "Chain id, for wallets and signatures")
+        ->capture_default_str();
+    command.add_flag("--dev", options.ledger.dev,
+                     "Fund the ten public development accounts. Never use them for real money");
+    command
+        .add_option("--host", options.ledger.host,
+                    "Address where the other members reach the nodes")
+        ->capture_default_str();
+    command
+        .add_option("--port-base", options.ledger.port_base,
+                    "API port of the first node. Each node uses three ports; the next node starts "
+                    "10 higher")
+        ->capture_default_str()
+        ->check(CLI::Range(0, 65'535));
+    command.add_option(
+        "--alloc", options.ledger.alloc,
+        "Initial balance, as ADDRESS=AMOUNT, in ether or such as 20gwei; may be repeated");
+    command
+        .add_option("--state", options.state,
+                    "Import the accounts of another network: a genesis.json of geth or Besu, or "
+                    "the output of `geth dump`. Founders and new members need the file too")
+        ->check(CLI::ExistingFile);
+    command.add_flag("-y,--yes", options.yes, "Ask no questions; without --engine, use bft");
+    command.add_flag("--json", options.json, "Print JSON, and ask no questions");
+}
+
+void add_member_options(CLI::App& command, InitArguments& options) {
+    command.add_flag("--founder", options.founder,
+                     "Create the folder of one of several founders, each with its own keys, and a "
+                     "file for the others. Needs --id and --host");
+    command.add_flag("--found", options.found,
+                     "Create block 0 and a journal for a founder. Needs --config, and --genesis "
+                     "unless the file is in place");
+    command.add_flag(
+        "--join", options.join,
+        "Create the folder of a new member. Needs --genesis and, except with pow, --id");
+    command.add_option("--genesis", options.genesis, "genesis.json of the ledger to join or found");
+    command.add_option("--id", options.id,
+                       "Id of the founder or new member: a number that no member has ever had");
+    command.add_option("--rpc", options.rpc,
+                       "With --join: ask this node for the current members; host:port of its API");
+    command.add_option("--peer", options.peer,
+                       "With --join and pow: address for peers of any other node, as host:port");
+}
+
+void add_again_options(CLI::App& command, InitArguments& options) {
+    command.add_flag("--rejoin", options.rejoin,
+                     "Replace the lost journal of a member. Needs --config or --data");
+    command.add_flag("--refound", options.refound,
+                     "Restart a ledger that lost all disks, from the store in place, which must be "
+                     "the same for all members. Needs --config");
+    command.add_option("--address", options.addresses,
+                       "With --refound, for the first member: new address of a member, as "
+                       "ID=HOST:PORT; may be repeated");
+    command.add_option("--key", options.key,
+                       "With --refound: key file of the operator (default: keys/operator.key)");
+    command.add_option("--config", options.config,
+                       "config.toml of the node, for --found, --rejoin and --refound");
+    command.add_option("--data", options.data,
+                       "With --rejoin: data folder of the node, if config.toml is next to it");
+    command.add_flag("--discard", options.discard,
+                     "With --rejoin: set journal and store aside even if they seem intact. With "
+                     "--refound: set only the journal aside");
+}
+
+/// Selects the function for the given options, and checks that it has all that it needs.
+ExitCode (*choose(const CLI::App& command, const InitArguments& options))(const InitArguments&) {
+    if (options.rejoin) {
+        if (options.config.empty() == options.data.empty())
+            throw CLI::ValidationError("--rejoin", "give --config or --data");
+        return begin_again;
+    }
+    if (options.refound || options.found) {
+        if (options.config.empty()) throw CLI::RequiredError("--config");
+        return options.refound ? restart_from_backup : found_node;
+    }
+    if (options.out.empty()) throw CLI::RequiredError("--out");
+    if (options.founder) {
+        for (const char* needed : {"--id", "--host"})
+            if (command.count(needed) == 0) throw CLI::RequiredError(needed);
+        return create_founder;
+    }
+    if (options.join && options.genesis.empty()) throw CLI::RequiredError("--genesis");
+    return options.join ? create_member : create_ledger;
+}
+
+}  // namespace
+
+bool may_prompt_for_engine(const CLI::App& command) {
+    for (const char* option : {"--engine", "--policy", "--yes", "--json"})
+        if (command.count(option) > 0) return false;
+    return ::isatty(STDIN_FILENO) == 1 && ::isatty(STDOUT_FILENO) == 1;
+}
+
+void add_ledger_options(CLI::App& command, InitOptions& options) {
+    command.add_option("--engine", options.engine, "How the nodes agree: bft, raft, paxos or pow")
+        ->capture_default_str();
+    // A script whose `holdfast genesis hash` failed gives an empty one.
+    const auto check_family = [](const std::string& hash) {
+        return hash.empty() ? "give the hash that `holdfast genesis hash` prints" : "";
+    };
+    command
+        .add_option("--family", options.family,
+                    "Share the money of the ledger with this genesis hash")
+        ->check(CLI::Validator(check_family, ""));
+    command.add_option("--part", options.part,
+                       "Number of this ledger, if accounts are spread over several");
+    command.add_flag("--free-gas", options.is_gas_free, "Charge no fees for transactions");
+    command.add_option("--rules", options.rules, "Rules of execution, by number")
+        ->capture_default_str();
+    command.add_option("--policy", options.policy,
+                       "With bft: how members are chosen: poa (default), pos or dpos");
+    command.add_option("--epoch-blocks", options.epoch_blocks,
+                       "With bft: members can change after this number of blocks (default: 256)");
+    command.add_option("--stake", options.stake_ether,
+                       "With pos and dpos: initial stake of each founder, in ether (default: 1)");
+    command.add_option(
+        "--interval-ms", options.interval_ms,
+        "With pow: milliseconds between blocks (default: 15000; for development 500)");
+    command.add_option(
+        "--hashes-per-second", options.hashes_per_second,
+        "With pow: maximum speed of each node (default: no limit; for development 20000)");
+    command.add_option("--final-depth", options.final_depth,
+                       "With pow: number of later blocks that make a block final (default: 40; for "
+                       "development 6)");
+    command.add_option("--contract", options.contracts,
+                       "Contract from block 0 on: create2, or ADDRESS=FILE with its code; may be "
+                       "repeated");
+}
+
+void add_init_command(CLI::App& app, Run& chosen) {
+    auto options = std::make_shared<InitArguments>();
+    CLI::App* command =
+        app.add_subcommand("init", "Create a ledger or a node, or replace lost data");
+    add_beginning_options(*command, *options);
+    add_member_options(*command, *options);
+    add_again_options(*command, *options);
+    command->callback([options, command, &chosen] {
+        const auto begin = choose(*command, *options);
+        options->prompts = may_prompt_for_engine(*command);
+        chosen = [options, begin] { return begin(*options); };
+    });
+}
+
+}  // namespace holdfast::app

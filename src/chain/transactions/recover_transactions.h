@@ -1,0 +1,16 @@
+// Lists of transactions from outside: to recover their senders together costs a fraction of
+// recovering them one by one.
+#pragma once
+
+#include <span>
+#include <vector>
+
+#include "chain/transactions/transaction.h"
+
+namespace holdfast::chain {
+
+/// The results of `recover_transaction`, in the same order.
+std::vector<Result<RecoveredTransaction>> recover_transactions(std::span<const ByteView> raw,
+                                                               const TxRules& rules);
+
+}  // namespace holdfast::chain

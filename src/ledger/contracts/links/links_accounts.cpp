@@ -1,0 +1,233 @@
+// Holds, settles and undoes moves.
+#include "ledger/contracts/links/links_accounts.h"
+
+#include <algorithm>
+
+#include "ledger/contracts/links/homes.h"
+#include "ledger/contracts/links/links_sources.h"
+
+namespace holdfast::ledger {
+namespace {
+
+/// For the supply of a token, so that no sum of balances exceeds 256 bits.
+constexpr unsigned supply_bits_max = 255;
+
+bool is_reserved_early(const chain::Bundle& bundle, const chain::Move& move, bool is_late) {
+    return !is_late || move.from_ledger == bundle.coordinator();
+}
+
+}  // namespace
+
+LinkAccounts::LinkAccounts(LinksStore& store, const Rules& rules)
+    : store_(store), here_(rules.ledger), verifies_each_source_(rules.set.verifies_each_source()) {
+    const U256 family = store.storage().read(family_slot());
+    money_ = family.is_zero() ? here_ : Hash32{family.to_big_endian()};
+}
+
+U256 LinkAccounts::reserve() {
+    const U256 owed = store_.owed();
+    // Without gas, `owed` reads as zero, and money with an owner would be paid out again.
+    if (store_.storage().out_of_gas()) return {};
+    const U256 balance = store_.host().account(links_address()).balance;
+    return checked_sub(balance, owed).value_or(U256{});
+}
+
+Reason LinkAccounts::hold_debit(const chain::Move& move) {
+    if (move.asset == money_) {
+        if (store_.host().account(move.from).balance < move.amount) return "insufficient funds";
+        store_.host().take_balance(move.from, move.amount);
+        store_.host().add_balance(links_address(), move.amount);
+        store_.put_owed(store_.owed() + move.amount);
+        return std::nullopt;
+    }
+    const auto left = checked_sub(store_.balance(move.asset, move.from), move.amount);
+    if (!left) return "insufficient funds";
+    store_.put_balance(move.asset, move.from, *left);
+    return std::nullopt;
+}
+
+Hash32 LinkAccounts::counting_name(const Hash32& other, const Hash32& asset) {
+    const auto read = [this](const Hash32& key) { return store_.storage().read(key); };
+    if (asset != money_ || !is_part(read, other)) return other;
+    return is_here(money_) ? parts_account() : money_;
+}
+
+Reason LinkAccounts::reserve_credit(const chain::Move& move) {
+    if (is_here(move.from_ledger)) return std::nullopt;  // what is held here is paid out here
+    const Hash32 other = counting_name(move.from_ledger, move.asset);
+    if (move.asset != other) {
+        const auto left = checked_sub(store_.there(other, move.asset), move.amount);
+        if (!left) return returns_too_much;
+        store_.put_there(other, move.asset, *left);
+        return std::nullopt;
+    }
+    if (move.asset == money_) {
+        if (reserve() < move.amount) return "more than the reserve";
+        store_.put_owed(store_.owed() + move.amount);
+        return std::nullopt;
+    }
+    const auto supply = checked_add(store_.supply(move.asset), move.amount);
+    if (!supply || supply->bit_length() > supply_bits_max) return "more than can be counted";
+    store_.put_supply(move.asset, *supply);
+    return std::nullopt;
+}
+
+Reason LinkAccounts::hold(const chain::Bundle& bundle, bool is_late) {
+    for (const chain::Move& move : bundle.moves) {
+        if (is_here(move.from_ledger))
+            if (const Reason why = hold_debit(move)) return why;
+        if (is_here(move.to_ledger) && is_reserved_early(bundle, move, is_late))
+            if (const Reason why = reserve_credit(move)) return why;
+    }
+    return std::nullopt;
+}
+
+std::vector<chain::Move> LinkAccounts::third_party_credits(const chain::Bundle& bundle) const {
+    std::vector<chain::Move> late;
+    std::ranges::copy_if(bundle.moves, std::back_inserter(late), [&](const chain::Move& move) {
+        return is_here(move.to_ledger) && !is_here(move.from_ledger) &&
+               !is_reserved_early(bundle, move, true);
+    });
+    return late;
+}
+
+Reason LinkAccounts::check_third_party_credits(const chain::Bundle& bundle) {
+    const auto late = third_party_credits(bundle);
+    for (const chain::Move& move : late)
+        if (const Reason why = reserve_credit(move)) return why;
+    for (const chain::Move& move : late) leave_with(move.from_ledger, move);
+    return std::nullopt;
+}
+
+bool LinkAccounts::reserve(const chain::Bundle& bundle) {
+    const auto late = third_party_credits(bundle);
+    const auto failed = std::ranges::find_if(
+        late, [this](const chain::Move& move) { return reserve_credit(move).has_value(); });
+    if (failed == late.end()) return true;
+    for (auto move = late.begin(); move != failed; ++move) leave_with(move->from_ledger, *move);
+    return false;
+}
+
+void LinkAccounts::pay(const Hash32& asset, const Address& to, const U256& amount) {
+    if (asset == money_) {
+        store_.put_owed(store_.owed() - amount);
+        store_.host().take_balance(links_address(), amount);
+        store_.host().add_balance(to, amount);
+    } else {
+        store_.put_balance(asset, to, store_.balance(asset, to) + amount);
+    }
+}
+
+// Back where it began, money is no longer counted. On other ledgers it is, because it can return.
+void LinkAccounts::leave_with(const Hash32& ledger, const chain::Move& move) {
+    const Hash32 other = counting_name(ledger, move.asset);
+    if (move.asset != other)
+        store_.put_there(other, move.asset, store_.there(other, move.asset) + move.amount);
+    else if (move.asset == money_)
+        store_.put_owed(store_.owed() - move.amount);
+    else
+        store_.put_supply(move.asset, store_.supply(move.asset) - move.amount);
+}
+
+void LinkAccounts::count(const chain::Move& move) {
+    if (move.amount.is_zero()) return;
+    if (is_here(move.from_ledger))
+        store_.add_total(move.to_ledger, move.asset, Total::sent, move.amount);
+    else if (is_here(move.to_ledger))
+        store_.add_total(move.from_ledger, move.asset, Total::received, move.amount);
+}
+
+void LinkAccounts::settle(const chain::Bundle& bundle, uint64_t counting) {
+    for (const chain::Move& move : bundle.moves) {
+        if (has_own_source(bundle, move, counting)) continue;
+        if (is_counted(bundle, move, counting)) count(move);
+        if (is_here(move.to_ledger))
+            pay(move.asset, move.to, move.amount);
+        else if (is_here(move.from_ledger))
+            leave_with(move.to_ledger, move);
+    }
+}
+
+bool LinkAccounts::has_own_source(const chain::Bundle& bundle, const chain::Move& move,
+                                  uint64_t counting) const {
+    return verifies_each_source_ && ledger::has_own_source(bundle, move, here_, counting);
+}
+
+Reason LinkAccounts::receive(const chain::Bundle& bundle, const Hash32& source, bool is_reserved,
+                             uint64_t counting) {
+    for (const chain::Move& move : bundle.moves) {
+        if (move.from_ledger != source || !is_here(move.to_ledger)) continue;
+        if (!is_reserved)
+            if (const Reason why = reserve_credit(move)) return why;
+        pay(move.asset, move.to, move.amount);
+        if (is_counted(bundle, move, counting)) count(move);
+    }
+    return std::nullopt;
+}
+
+Reason LinkAccounts::take_back(const chain::Bundle& bundle, const Hash32& receiver) {
+    for (const chain::Move& move : bundle.moves) {
+        if (!is_here(move.from_ledger) || move.to_ledger != receiver) continue;
+        chain::Move back = move;
+        std::swap(back.from_ledger, back.to_ledger);
+        if (const Reason why = reserve_credit(back)) return why;
+        pay(move.asset, move.from, move.amount);
+        store_.add_total(receiver, move.asset, Total::sent, U256{} - move.amount);
+    }
+    return std::nullopt;
+}
+
+Reason LinkAccounts::repeat_debit(const chain::Move& move) {
+    if (const Reason why = hold_debit(move)) return why;
+    leave_with(move.to_ledger, move);
+    count(move);
+    return std::nullopt;
+}
+
+Reason LinkAccounts::repeat_credit(const chain::Move& move) {
+    if (const Reason why = reserve_credit(move)) return why;
+    pay(move.asset, move.to, move.amount);
+    count(move);
+    return std::nullopt;
+}
+
+void LinkAccounts::release(const chain::Bundle& bundle, const Hash32& source) {
+    for (const chain::Move& move : bundle.moves)
+        if (move.from_ledger == source && is_here(move.to_ledger)) leave_with(source, move);
+}
+
+void LinkAccounts::undo(const chain::Bundle& bundle, bool is_late) {
+    for (const chain::Move& move : bundle.moves) {
+        if (is_here(move.from_ledger))
+            pay(move.asset, move.from, move.amount);
+        else if (is_here(move.to_ledger) && is_reserved_early(bundle, move, is_late))
+            leave_with(move.from_ledger, move);
+    }
+}
+
+Reason LinkAccounts::allow(const Hash32& ledger, const U256& amount) {
+    if (reserve() < amount) return "more than the reserve";
+    store_.put_owed(store_.owed() + amount);
+    store_.put_there(ledger, money_, store_.there(ledger, money_) + amount);
+    return std::nullopt;
+}
+
+void LinkAccounts::join(const Hash32& ledger) {
+    const U256 amount = store_.there(ledger, money_);
+    store_.put_there(ledger, money_, {});
+    if (is_here(money_))
+        store_.put_there(parts_account(), money_, store_.there(parts_account(), money_) + amount);
+    else
+        store_.put_owed(store_.owed() - amount);
+}
+
+Reason LinkAccounts::send(const Hash32& asset, const Address& from, const Address& to,
+                          const U256& amount) {
+    const auto left = checked_sub(store_.balance(asset, from), amount);
+    if (!left) return "insufficient funds";
+    store_.put_balance(asset, from, *left);
+    store_.put_balance(asset, to, store_.balance(asset, to) + amount);
+    return std::nullopt;
+}
+
+}  // namespace holdfast::ledger

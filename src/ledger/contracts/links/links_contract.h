@@ -1,0 +1,139 @@
+// The links contract as a class, for the files that share its functions. Each step of a bundle does
+// its part or finds it done. A step that comes too early, or with other data, reverts.
+#pragma once
+
+#include "ledger/contracts/links/links.h"
+#include "ledger/contracts/links/links_accounts.h"
+#include "ledger/contracts/links/links_calls.h"
+#include "ledger/contracts/links/links_follow.h"
+
+namespace holdfast::ledger {
+
+namespace links {
+inline constexpr std::string_view malformed = "malformed arguments";
+/// No transaction is larger.
+inline constexpr size_t argument_bytes_max = chain::transaction_bytes_max;
+}  // namespace links
+
+class Links {
+  public:
+    Links(Host& host, Meter& meter, const NativeCall& call, const Rules& rules)
+        : store_(host, meter),
+          accounts_(store_, rules),
+          rules_(rules),
+          caller_(call.caller),
+          here_(rules.ledger) {
+        if (rules.set.charges_links_by_size())
+            meter.charge(call.data.size() / abi::word_bytes * contract_gas::input_word);
+    }
+
+    static std::span<const Method<Links>> methods() {
+        static constexpr Method<Links> all[] = {
+            {admit_signature, false, &Links::on_admit},
+            {follow_signature, false, &Links::on_follow},
+            {follow_all_signature, false, &Links::on_follow_all},
+            {agree_signature, false, &Links::on_agree},
+            {refuse_signature, false, &Links::on_refuse},
+            {retract_signature, false, &Links::on_retract},
+            {claim_signature, false, &Links::on_claim},
+            {begin_signature, false, &Links::on_begin},
+            {prepare_signature, false, &Links::on_prepare},
+            {vote_signature, false, &Links::on_vote},
+            {cancel_signature, false, &Links::on_cancel},
+            {finish_signature, false, &Links::on_finish},
+            {acknowledge_signature, false, &Links::on_acknowledge},
+            {forget_signature, false, &Links::on_forget},
+            {send_signature, false, &Links::on_send},
+            {status_of_signature, false, &Links::on_status_of},
+            {balance_of_signature, false, &Links::on_balance_of},
+            {supply_of_signature, false, &Links::on_supply_of},
+            {money_with_signature, false, &Links::on_money_with},
+            {link_of_signature, false, &Links::on_link_of},
+            {spread_signature, false, &Links::on_spread},
+            {home_of_signature, false, &Links::on_home_of},
+            {adopt_signature, false, &Links::on_adopt},
+            {repay_signature, false, &Links::on_repay},
+            {release_signature, false, &Links::on_release},
+            {reopen_signature, false, &Links::on_reopen},
+        };
+        return all;
+    }
+    Bytes output;
+
+  private:
+    Reason on_admit(abi::Decoder& in);
+    Reason on_follow(abi::Decoder& in);
+    Reason on_follow_all(abi::Decoder& in);
+    Reason on_agree(abi::Decoder& in);
+    Reason on_refuse(abi::Decoder& in);
+    Reason on_retract(abi::Decoder& in);
+    Reason on_claim(abi::Decoder& in);
+    Reason on_begin(abi::Decoder& in);
+    Reason on_prepare(abi::Decoder& in);
+    Reason on_vote(abi::Decoder& in);
+    Reason on_cancel(abi::Decoder& in);
+    Reason on_finish(abi::Decoder& in);
+    Reason on_acknowledge(abi::Decoder& in);
+    Reason on_forget(abi::Decoder& in);
+    Reason on_send(abi::Decoder& in);
+    Reason on_status_of(abi::Decoder& in);
+    Reason on_balance_of(abi::Decoder& in);
+    Reason on_supply_of(abi::Decoder& in);
+    Reason on_money_with(abi::Decoder& in);
+    Reason on_link_of(abi::Decoder& in);
+    Reason on_spread(abi::Decoder& in);
+    Reason on_home_of(abi::Decoder& in);
+    Reason on_adopt(abi::Decoder& in);
+    Reason on_repay(abi::Decoder& in);
+    Reason on_release(abi::Decoder& in);
+    Reason on_reopen(abi::Decoder& in);
+
+    /// The bundle of a call, and its state on this ledger.
+    struct BundleContext {
+        chain::Bundle bundle;
+        Hash32 name;
+        StatusRecord record;
+    };
+    Reason look_up(ByteView bundle, BundleContext& found);
+    Reason read_case(abi::Decoder& in, BundleContext& found);
+    /// The same with a proof from another ledger after the bundle. If `participant` is set, that
+    /// ledger's name is before the bundle.
+    Reason read_case(abi::Decoder& in, BundleContext& found, ByteView& proof,
+                     Hash32* participant = nullptr);
+    [[nodiscard]] bool is_coordinator(const BundleContext& it) const {
+        return it.bundle.coordinator() == here_;
+    }
+    [[nodiscard]] bool takes_from_caller(const chain::Bundle& bundle) const;
+    Reason refuse(ByteView bundle);
+    Reason retract(const Hash32& bundle);
+    /// The bits of the coordinator's StatusRecord::counting that this ledger can confirm.
+    [[nodiscard]] uint64_t believed(const chain::Bundle& bundle, uint64_t counting);
+    /// False: a bundle with this deadline that is unknown here has had no effect here.
+    [[nodiscard]] bool may_be_over(uint64_t deadline);
+    /// A lost payment arrives again. The operators may just be about to pay it out themselves.
+    void void_releases(const chain::Bundle& bundle);
+    Reason hold(BundleContext& it);
+    /// Ends the bundle here, except for money that comes with another ledger's own statement.
+    void decide(BundleContext& it, chain::BundleStatus status);
+    /// Records what a participant has done. Its money arrives with this statement, or never will.
+    Reason record_statement(BundleContext& it, const Hash32& participant, uint64_t bit,
+                            const ForeignStatus& peer);
+    Reason receive_money(const BundleContext& it, const Hash32& participant,
+                         const ForeignStatus& peer);
+    /// Whether the coordinator's decision proves where the account belongs now.
+    [[nodiscard]] bool proves_new_home(const chain::Bundle& bundle, const chain::Move& move);
+    void notify_consenting(const BundleContext& it, chain::BundleStatus status);
+    void put(BundleContext& it, StatusRecord next);
+    void log_moves(const BundleContext& it);
+    /// Whether this ledger knows all ledgers whose statements it will need.
+    [[nodiscard]] bool knows_sources(const chain::Bundle& bundle);
+    [[nodiscard]] uint64_t now() { return store_.host().block().timestamp; }
+
+    LinksStore store_;
+    LinkAccounts accounts_;
+    const Rules& rules_;
+    Address caller_;
+    Hash32 here_;
+};
+
+}  // namespace holdfast::ledger

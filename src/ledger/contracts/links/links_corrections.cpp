@@ -1,0 +1,185 @@
+// Each correction is one half of a move, with the checks of any other move.
+#include "ledger/contracts/links/links_corrections.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "chain/members/operator_approval.h"
+#include "ledger/contracts/governance/approvals.h"
+#include "ledger/contracts/links/links_contract.h"
+#include "ledger/contracts/links/links_work.h"
+
+namespace holdfast::ledger {
+namespace {
+
+constexpr std::string_view repaid_event = "Repaid(bytes32,bytes32,address,uint256)",
+                           released_event = "Released(bytes32,bytes32,address,uint256)",
+                           reopened_event = "Reopened(bytes32,bytes32)";
+
+abi::Encoder correction_call(std::string_view signature, const Correction& correction) {
+    abi::Encoder out = abi::call_to(signature);
+    out.hash(correction.ledger).hash(correction.asset).word(correction.number);
+    return out;
+}
+
+/// The arguments that both functions begin with.
+Correction read_correction(abi::Decoder& in) {
+    Correction correction;
+    correction.ledger = in.hash();
+    correction.asset = in.hash();
+    correction.number = in.number64();
+    return correction;
+}
+
+Reason use_number(LinksStore& store, const Correction& correction, Total calls) {
+    if (!store.link(correction.ledger)) return "this ledger is not known here";
+    if (store.total(correction.ledger, correction.asset, calls) != U256(correction.number))
+        return "another correction came first";
+    store.add_total(correction.ledger, correction.asset, calls, 1);
+    return std::nullopt;
+}
+
+Reason refuse_correction(LinksStore& store, const Rules& rules, ByteView approvals,
+                         std::string_view text) {
+    if (approvals.size() % chain::approval_bytes != 0) return links::malformed;
+    if (!rules.traits().has_operators) return "proof of work has no operators";
+    return refuse_approvals(store.storage(), rules, approvals, text);
+}
+
+/// A private ledger makes new blocks before its restart, also at the height of a lost change of
+/// members. Then no step up to that restart starts from the known members.
+bool has_other_history(const Link& known, std::span<const chain::MemberStep> steps) {
+    for (const chain::MemberStep& step : steps) {
+        if (step.members.hash() == known.members) return false;
+        const auto* restart = std::get_if<chain::Recovery>(&step.next);
+        if (restart != nullptr && restart->instance == known.instance) return true;
+    }
+    return false;
+}
+
+}  // namespace
+
+std::string release_text(const Hash32& instance, const Correction& correction, const Address& to) {
+    return fmt::format(
+        "Instance {}: pay {} wei of the money of ledger {} to {}. Ledger {} sent it in blocks that "
+        "are lost. (Release {})",
+        to_hex0x(instance.view()), correction.amount.to_decimal(),
+        to_hex0x(correction.asset.view()), to_hex0x(to.view()), to_hex0x(correction.ledger.view()),
+        correction.number);
+}
+
+Bytes encode_repay(const Correction& correction) {
+    return correction_call(repay_signature, correction).word(correction.amount).take();
+}
+
+Bytes encode_release(const Correction& correction, const Address& to,
+                     const std::vector<crypto::RecoverableSignature>& approvals) {
+    return correction_call(release_signature, correction)
+        .address(to)
+        .word(correction.amount)
+        .word(6 * abi::word_bytes)
+        .bytes(join_approvals(approvals))
+        .take();
+}
+
+std::optional<Link> reopened_link(const Link& known, const chain::Recoveries& recoveries,
+                                  std::span<const chain::MemberStep> steps) {
+    if (recoveries.empty() || recoveries.back().name() == known.instance) return std::nullopt;
+    const auto after = std::ranges::find(recoveries, known.instance, &chain::Recovery::instance);
+    if (after != recoveries.end() && after->certified >= known.height &&
+        !has_other_history(known, steps))
+        return std::nullopt;
+    Link next = known;
+    next.height = recoveries.back().height;
+    next.members = recoveries.back().members.hash();
+    next.instance = recoveries.back().name();
+    return next;
+}
+
+std::string reopen_text(const Hash32& here, const Hash32& ledger, const Link& known,
+                        const Link& next) {
+    return fmt::format(
+        "Ledger {}: follow ledger {} after block {}, with the members {}, in its restart {} "
+        "instead of {}.",
+        to_hex0x(here.view()), to_hex0x(ledger.view()), next.height, to_hex0x(next.members.view()),
+        to_hex0x(next.instance.view()), to_hex0x(known.instance.view()));
+}
+
+Bytes encode_reopen(const Hash32& ledger, const Link& next,
+                    const std::vector<crypto::RecoverableSignature>& approvals) {
+    abi::Encoder out = abi::call_to(reopen_signature);
+    out.hash(ledger).word(next.height.value).hash(next.members).hash(next.instance);
+    return out.word(5 * abi::word_bytes).bytes(join_approvals(approvals)).take();
+}
+
+void Links::void_releases(const chain::Bundle& bundle) {
+    if (!rules_.set.counts_link_totals()) return;
+    for (const chain::Move& move : bundle.moves)
+        if (move.to_ledger == here_ && move.from_ledger != here_ && !move.amount.is_zero())
+            store_.add_total(move.from_ledger, move.asset, Total::releases, 1);
+}
+
+Reason Links::on_repay(abi::Decoder& in) {
+    if (!rules_.set.counts_link_totals()) return unknown_function;
+    Correction it = read_correction(in);
+    it.amount = in.number();
+    if (!in.done()) return links::malformed;
+    if (const Reason why = use_number(store_, it, Total::repayments)) return why;
+    store_.storage().emit(repaid_event, it.ledger, it.asset,
+                          abi::Encoder().address(caller_).word(it.amount).take());
+    return accounts_.repeat_debit({.from_ledger = here_,
+                                   .from = caller_,
+                                   .to_ledger = it.ledger,
+                                   .to = {},
+                                   .asset = it.asset,
+                                   .amount = it.amount});
+}
+
+Reason Links::on_release(abi::Decoder& in) {
+    if (!rules_.set.counts_link_totals()) return unknown_function;
+    Correction it = read_correction(in);
+    const Address to = in.address();
+    it.amount = in.number();
+    in.expect(6 * abi::word_bytes);
+    const ByteView approvals = in.bytes(links::argument_bytes_max);
+    if (!in.done()) return links::malformed;
+    if (const Reason why = use_number(store_, it, Total::releases)) return why;
+    if (const Reason why =
+            refuse_correction(store_, rules_, approvals, release_text(rules_.genesis, it, to)))
+        return why;
+    store_.put_released_at(now());
+    store_.storage().emit(released_event, it.ledger, it.asset,
+                          abi::Encoder().address(to).word(it.amount).take());
+    return accounts_.repeat_credit({.from_ledger = it.ledger,
+                                    .from = {},
+                                    .to_ledger = here_,
+                                    .to = to,
+                                    .asset = it.asset,
+                                    .amount = it.amount});
+}
+
+Reason Links::on_reopen(abi::Decoder& in) {
+    if (!rules_.set.counts_link_totals()) return unknown_function;
+    const Hash32 ledger = in.hash();
+    const auto known = store_.link(ledger);
+    Link next = known.value_or(Link{});
+    next.height = Height(in.number64());
+    next.members = in.hash();
+    next.instance = in.hash();
+    in.expect(5 * abi::word_bytes);
+    const ByteView approvals = in.bytes(links::argument_bytes_max);
+    if (!in.done()) return links::malformed;
+    if (!known) return "this ledger is not known here";
+    if (next.instance == known->instance) return "that restart is followed already";
+    if (const Reason why =
+            refuse_correction(store_, rules_, approvals, reopen_text(here_, ledger, *known, next)))
+        return why;
+    store_.put_link(ledger, next);
+    if (chain::traits_of(next.engine).is_mined)
+        restart_work(store_, ledger, next.height, next.members);
+    store_.storage().emit(reopened_event, ledger, next.instance, {});
+    return std::nullopt;
+}
+
+}  // namespace holdfast::ledger

@@ -1,0 +1,113 @@
+// One record has the list, and another the number of those that the ledger has reached.
+#include "ledger/recovery/recoveries.h"
+
+#include <algorithm>
+#include <ranges>
+
+#include "chain/members/recovery_restart.h"
+#include "ledger/state/meta.h"
+#include "ledger/state/store_layout.h"
+
+namespace holdfast::ledger {
+
+using env::Column;
+
+chain::Recoveries recoveries(const env::StateView& view) {
+    const auto record = view.get(Column::meta, view_of(keys::recoveries));
+    if (!record) return {};
+    return chain::decode_recoveries(*record).value_or(chain::Recoveries{});
+}
+
+size_t recoveries_reached(const env::StateView& view) {
+    return meta_number(view, keys::recoveries_reached).value_or(0);
+}
+
+Hash32 newest_instance(const env::StateView& view, const Hash32& genesis) {
+    const chain::Recoveries all = recoveries(view);
+    return all.empty() ? genesis : all.back().name();
+}
+
+Buffer greeting(const env::StateView& view) {
+    const chain::Recoveries all = recoveries(view);
+    return all.empty() ? nullptr : make_buffer(chain::encode_recoveries(all));
+}
+
+bool follows(const chain::Recoveries& all, const chain::Recoveries& known) {
+    return all.size() >= known.size() &&
+           std::ranges::equal(known, all | std::views::take(known.size()), {},
+                              &chain::Recovery::name, &chain::Recovery::name);
+}
+
+namespace {
+
+std::string ids_of(const std::vector<chain::Member>& members) {
+    std::string text;
+    for (const chain::Member& member : members)
+        text += fmt::format("{}{}", text.empty() ? "" : ",", member.id);
+    return text;
+}
+
+/// How to save the blocks that were certified here and discarded by `other`.
+std::string way_to_keep(const chain::Recovery& other) {
+    if (chain::is_restart(other))
+        return "To keep this node's blocks, back it up, and restart every member from that backup";
+    return fmt::format(
+        "To keep this node's blocks, stop the other nodes and begin with `holdfast recover plan "
+        "--lost {} --without-journal {}`, which changes nothing",
+        ids_of(other.lost), ids_of(other.members.members));
+}
+
+}  // namespace
+
+Status check_way(const LedgerView& reader, const chain::Recoveries& all) {
+    const auto both_ways = [](const std::string& what) {
+        return fail(errc::histories_conflict,
+                    what +
+                        ". There are two ledgers now, and the operators have to decide which "
+                        "one counts");
+    };
+    const chain::Recoveries known = recoveries(reader.view());
+    for (size_t i = 0; i < std::min(known.size(), all.size()); ++i)
+        if (known[i].name() != all[i].name())
+            return both_ways(fmt::format(
+                "block {} is followed by {} here, and block {} by {} elsewhere, by the word of "
+                "operators who gave it for both",
+                known[i].height, to_hex0x(known[i].name().view()), all[i].height,
+                to_hex0x(all[i].name().view())));
+    if (all.size() <= known.size()) return {};
+    const chain::Recovery& next = all[known.size()];
+    const Height certified = reader.certified();
+    // Up to the last certified block of the others, there was one ledger.
+    if (certified <= next.certified && certified != next.height) return {};
+    if (reader.block_hash(certified) == next.block_at(certified)) return {};
+    auto refused = both_ways(
+        fmt::format("here the members certified block {}, and the operators let others go on from "
+                    "block {} without it",
+                    certified, next.height));
+    refused.error().detail += ". " + way_to_keep(next);
+    return refused;
+}
+
+void put_recoveries(env::Batch& batch, const chain::Recoveries& all) {
+    batch.push_back({Column::meta, to_bytes(keys::recoveries), chain::encode_recoveries(all)});
+}
+
+void put_recoveries_reached(env::Batch& batch, size_t count) {
+    batch.push_back({Column::meta, to_bytes(keys::recoveries_reached), encode_number(count)});
+}
+
+// A recovery can follow another one without a block between them. Then the first one's set decides,
+// and the store has the second one's in its place.
+std::optional<chain::MemberSet> deciding_members(const env::StateView& view,
+                                                 const chain::Recoveries& all, size_t index) {
+    if (const auto kept = view.get(Column::meta, keys::recovery_members_at(index))) {
+        if (auto set = decoded<chain::MemberSet>(*kept)) return *std::move(set);
+    }
+    const Height certified = all[index].certified;
+    // The store has the new members in their place.
+    if (certified == all[index].height && index < recoveries_reached(view)) return std::nullopt;
+    if (index > 0 && certified <= all[index - 1].height) return all[index - 1].members;
+    return reader_at_head(view).members(certified);
+}
+
+}  // namespace holdfast::ledger

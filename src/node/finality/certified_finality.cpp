@@ -1,0 +1,275 @@
+// Execution, certificates, changes of members, and catching up with what is certified.
+#include "node/finality/certified_finality.h"
+
+#include "base/check.h"
+#include "base/overload.h"
+#include "base/sometimes.h"
+#include "ledger/rules/rules_at.h"
+#include "ledger/rules/rules_vote.h"
+#include "node/shared/engine_view.h"
+
+namespace holdfast::node {
+namespace {
+
+/// Blocks delivered but not executed. With more, the node proposes nothing.
+constexpr size_t pipeline_busy_depth = 16;
+/// The same while blocks are slow. Transactions then wait in the pool, where a higher tip goes
+/// first, and not in ordered blocks, which nothing overtakes.
+constexpr size_t pipeline_busy_depth_if_slow = 2;
+
+}  // namespace
+
+CertifiedFinality::CertifiedFinality(Parts parts)
+    : Finality(std::move(parts)),
+      attestor_(context_, {.certified = [this](Height) { on_certified(); },
+                           .diverged =
+                               [this](std::string why) {
+                                   parts_.stop({.code = errc::diverged, .detail = std::move(why)});
+                               }}),
+      sync_(context_, parts_.ledger, parts_.pipeline,
+            {.caught_up = [this] { on_caught_up(); },
+             .jumped = [this](const chain::Header& header,
+                              const chain::MemberSet& members) { on_jumped(header, members); },
+             .saving = [this](Height below) { return parts_.archive.saving(below); }}) {}
+
+consensus::Base CertifiedFinality::base() {
+    const ledger::LedgerView reader = context_.reader();
+    const Height applied = head_for_engine();
+    if (applied < context_.head.number)
+        members_ahead_ = {.boundary = context_.head.number,
+                          .members = engine_members(context_.members)};
+    return {.applied = applied,
+            .checkpoint = reader.checkpoint(applied).value_or(Bytes{}),
+            .members = engine_members(reader.members(applied).value_or(context_.members)),
+            .origin = engine_origin(reader, applied),
+            .earlier = {},
+            .final = {}};
+}
+
+// Members come first: requests and transactions of followers get half of the capacity at most.
+bool CertifiedFinality::accepts_from(NodeId from, const Message& message) const {
+    if (!context_.is_follower(from)) return true;
+    if (!Peers::follower_may_send(message)) return false;
+    if (std::holds_alternative<BlocksReply>(message)) return true;
+    if (std::holds_alternative<Transactions>(message)) return !parts_.intake.is_half_full();
+    return !parts_.sync_server.is_half_busy();
+}
+
+void CertifiedFinality::on_message(NodeId from, Message& message) {
+    std::visit(
+        Overload{
+            [&](Attestations& it) { attestor_.on_attestations(from, it); },
+            [&](AttestationRetry& it) { attestor_.on_attestation_retry(from, it.attestation); },
+            [&](chain::Certificate& it) { attestor_.on_certificate(it); },
+            [&](CertificatesRequest& it) { attestor_.on_certificates_request(from, it); },
+            [&](Certificates& it) { attestor_.on_certificates(from, it); },
+            [&](BlocksReply& it) { sync_.on_blocks(from, it); },
+            [&](SnapshotOffer& it) { sync_.on_offer(from, it); },
+            [&](ChunkReply& it) { sync_.on_chunk(from, it); },
+            [&](HistoryReply& it) { sync_.on_history(from, it); },
+            [](auto&) { CHECK(false, "node: a message that is the node's own"); },
+        },
+        message);
+}
+
+void CertifiedFinality::on_executed(PipelineItem& item) {
+    const ledger::Executed& executed = *item.executed;
+    const Height height = executed.block.header.number;
+    // A peer that does not know the newer rules has used the old ones, and will notice. It executed
+    // the same order.
+    const bool is_outdated = item.by_first_rules && !executed.block.header.extra_preimage.empty();
+    if (is_outdated) HF_SOMETIMES("node.block_of_an_outdated_peer");
+    if (item.expected_hash && *item.expected_hash != executed.block.hash && !is_outdated) {
+        parts_.stop(
+            {.code = errc::diverged,
+             .detail = fmt::format(
+                 "block {} from a peer executes to {} here, not to {}: one of the two is wrong; "
+                 "compare `holdfast verify` on both, wipe the wrong one and run `holdfast init "
+                 "--rejoin` there",
+                 height, to_hex0x(executed.block.hash.view()),
+                 to_hex0x(item.expected_hash->view()))});
+        return;
+    }
+    if (executed.is_at_turn) return context_.ports.events.on_turn({}, {});
+    const chain::MemberSet attesting = context_.members;
+    context_.counters.transactions_executed += executed.block.transactions.size();
+    if (executed.next_genesis) take_parameters(height.next(), *executed.next_genesis);
+    move_head(executed.block.header, executed.block.hash);
+    // At the end of an epoch, the engine waits for the next voters, whether they change or not.
+    if (executed.members_changed || context_.genesis.is_boundary(height))
+        members_ahead_ = {.boundary = height, .members = engine_members(executed.members)};
+    if (executed.members_changed) {
+        change_members(executed.members);
+        log_if_outside();
+    }
+    parts_.peers.on_executed(executed);
+    parts_.intake.on_executed(executed);
+    context_.ports.events.on_block(item.executed);
+    if (item.certified_by) {
+        attestor_.on_executed_certified(*item.certificate, *item.certified_by);
+    } else {
+        attestor_.on_executed(height, executed.block.hash, attesting);
+        if (item.certificate) attestor_.on_certificate(*item.certificate);
+    }
+    change_rules(height.next(), executed.next_rules);
+    if (executed.next_genesis) announce_parameters();
+    parts_.reads.on_executed(context_.head.number);
+    sync_.on_executed();
+    carry_out_forgets();
+    prune();
+    parts_.proposer.on_executed(*item.payload);
+    parts_.proposer.poke();
+}
+
+void CertifiedFinality::log_if_outside() const {
+    if (!context_.is_member())
+        context_.log().warn(
+            "node", "this node is no member: it follows for as long as its peers let it in");
+}
+
+// The engine continues without the members that leave, and the certificate allows that. No node may
+// need these members for it again, so it is flushed first.
+void CertifiedFinality::on_certified() {
+    if (members_ahead_ && attestor_.has_certificate(members_ahead_->boundary)) {
+        consensus::MembersChanged change = std::move(*members_ahead_);
+        members_ahead_.reset();
+        // If the engine has not reached the boundary itself, it learns by which block the ledger
+        // did.
+        if (parts_.host.delivered() < change.boundary)
+            on_caught_up();
+        else
+            context_.once_flushed([this, change = std::move(change)]() mutable {
+                parts_.host.step(std::move(change));
+            });
+    }
+    parts_.proposer.poke();
+}
+
+void CertifiedFinality::on_jumped(const chain::Header& header, const chain::MemberSet& members) {
+    if (context_.awaited && header.number >= context_.awaited->height)
+        return context_.ports.events.on_turn({}, {});
+    const chain::Genesis genesis =
+        ledger::genesis_at(context_.reader(), context_.genesis, header.number.next());
+    const bool is_tuned = genesis != context_.genesis;
+    if (is_tuned) take_parameters(header.number.next(), genesis);
+    move_head(header, chain::header_hash(header));
+    if (members != context_.members) {
+        change_members(members);
+        log_if_outside();
+    }
+    change_rules(header.number.next(),
+                 ledger::rules_after(header.number, context_.reader(), context_.genesis));
+    attestor_.on_snapshot(header.number);
+    parts_.peers.on_jumped();
+    parts_.archive.on_jumped();
+    parts_.pipeline.on_jumped();
+    parts_.intake.on_jumped();
+    if (is_tuned) announce_parameters();
+    parts_.reads.on_executed(header.number);
+}
+
+// At the end of an epoch, the engine stops until a quorum of the outgoing set has certified the
+// last block: that set may still need this node's vote to agree on it. The blocks before need no
+// certificate of their own: a node that has just fetched them may lack a few.
+Height CertifiedFinality::head_for_engine() const {
+    const Height head = context_.head.number;
+    const bool waits = context_.genesis.is_boundary(head) && !attestor_.has_certificate(head);
+    return waits ? head.previous() : head;
+}
+
+// The engine continues from the ledger's head, which must not be lost again: so it is flushed
+// first.
+void CertifiedFinality::on_caught_up() {
+    const Height position = head_for_engine();
+    if (position.value == 0) return;
+    context_.once_flushed([this, position] {
+        const ledger::LedgerView reader = context_.reader();
+        const auto checkpoint = reader.checkpoint(position);
+        const auto members = reader.members(position);
+        CHECK(checkpoint && members, "node: the block just synced is not in the store");
+        parts_.host.step(consensus::Synced{.position = position,
+                                           .checkpoint = *checkpoint,
+                                           .members = engine_members(*members),
+                                           .origin = engine_origin(reader, position)});
+    });
+}
+
+// A node that is behind gets the state of the newest certified block, and executes the blocks after
+// it. The certificates may wait for the signature of that very node.
+Height CertifiedFinality::keep_from(Height wanted) const {
+    return std::min(wanted, attestor_.certified());
+}
+
+bool CertifiedFinality::is_busy() const {
+    const Pipeline& pipeline = parts_.pipeline;
+    return pipeline.depth() >=
+           (pipeline.is_slow() ? pipeline_busy_depth_if_slow : pipeline_busy_depth);
+}
+
+// Otherwise blocks without certificates would pile up. But where members do not need each other,
+// any of them may be away for long.
+std::string CertifiedFinality::hold() const {
+    if (!attestor_.dispute().empty())
+        return attestor_.dispute() +
+               "; compare `holdfast verify` on the members and replace the wrong";
+    const uint64_t lag = context_.head.number - attestor_.certified();
+    if (context_.traits.members_vote && lag > context_.genesis.parameters.certificate_lag_max)
+        return fmt::format(
+            "the newest certified block is {} behind the head; start the members that are down",
+            lag);
+    return {};
+}
+
+// There is a block at least every empty interval. If a node sees none, there may be no leader, or
+// no peer may hear this node. Or it is a future member that knows the members of genesis only, and
+// they may all be gone. In each case, another peer may have blocks. A node without a seat gets no
+// blocks unasked: it asks more often while there are any, so that it is close when it gets its
+// seat.
+Duration CertifiedFinality::stall_timeout() const {
+    constexpr Duration follower = 1s;
+    constexpr Duration follower_at_work = 250ms;
+    constexpr Duration least = 2s;
+    constexpr int64_t intervals = 4;
+    if (!context_.is_member()) return sync_.found_blocks() ? follower_at_work : follower;
+    if (parts_.host.leader() == NodeId{}) return least;
+    const std::chrono::milliseconds interval(context_.genesis.parameters.empty_interval_ms);
+    return std::max<Duration>(least, intervals * interval);
+}
+
+void CertifiedFinality::poll_when_quiet() {
+    if (!context_.traits.members_vote) return;  // then no peer has blocks for this node
+    if (sync_.active()) moved_at_ = context_.now();
+    if (context_.now() < moved_at_ + stall_timeout()) return;
+    moved_at_ = context_.now();
+    sync_.explore();
+}
+
+void CertifiedFinality::on_tick() {
+    attestor_.on_tick();
+    poll_when_quiet();
+    sync_.on_tick();
+}
+
+std::optional<Instant> CertifiedFinality::deadline() const {
+    std::optional<Instant> earliest = attestor_.deadline();
+    const auto consider = [&earliest](const std::optional<Instant>& at) {
+        if (at && (!earliest || *at < *earliest)) earliest = at;
+    };
+    consider(sync_.deadline());
+    if (context_.traits.members_vote && !context_.is_member())
+        consider(moved_at_ + stall_timeout());
+    return earliest;
+}
+
+bool CertifiedFinality::is_far_behind() const {
+    return sync_.active() &&
+           (context_.is_member() || sync_.target() > context_.head.number + Sync::trail_max);
+}
+
+void CertifiedFinality::describe(NodeStatus& status) const {
+    status.certified = attestor_.certified();
+    status.is_member = context_.is_member();
+    status.queues.emplace_back("uncertified", attestor_.pending());
+}
+
+}  // namespace holdfast::node

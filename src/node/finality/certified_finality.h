@@ -1,0 +1,48 @@
+// A block is final when a quorum of the members has signed it.
+#pragma once
+
+#include "node/finality/attestor.h"
+#include "node/finality/finality.h"
+#include "node/sync/sync.h"
+
+namespace holdfast::node {
+
+class CertifiedFinality final : public Finality {
+  public:
+    explicit CertifiedFinality(Parts parts);
+
+    [[nodiscard]] consensus::Base base() override;
+    void start() override { attestor_.start(); }
+    [[nodiscard]] bool accepts_from(NodeId from, const Message& message) const override;
+    void on_message(NodeId from, Message& message) override;
+    void on_catch_up(const consensus::CatchUp& wanted) override { sync_.on_catch_up(wanted); }
+    void on_executed(PipelineItem& item) override;
+    [[nodiscard]] bool is_busy() const override;
+    [[nodiscard]] std::string hold() const override;
+    void on_tick() override;
+    [[nodiscard]] std::optional<Instant> deadline() const override;
+    [[nodiscard]] bool is_fetching() const override { return sync_.active(); }
+    [[nodiscard]] bool is_far_behind() const override;
+    [[nodiscard]] Height target() const override { return sync_.target(); }
+    void describe(NodeStatus& status) const override;
+
+  private:
+    [[nodiscard]] bool is_done(Height delivered) const override {
+        return delivered <= context_.head.number;
+    }
+    [[nodiscard]] Height keep_from(Height wanted) const override;
+    void on_certified();
+    void on_jumped(const chain::Header& header, const chain::MemberSet& members);
+    void on_caught_up();
+    [[nodiscard]] Height head_for_engine() const;
+    void log_if_outside() const;
+    void poll_when_quiet();
+    [[nodiscard]] Duration stall_timeout() const;
+
+    Attestor attestor_;
+    Sync sync_;
+    /// A change of membership. The engine learns of it when its block is certified.
+    std::optional<consensus::MembersChanged> members_ahead_;
+};
+
+}  // namespace holdfast::node

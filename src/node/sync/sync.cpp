@@ -1,0 +1,123 @@
+// Blocks are fetched as long as a peer keeps them. Otherwise a snapshot comes first.
+#include "node/sync/sync.h"
+
+namespace holdfast::node {
+
+Sync::Sync(const Context& context, ledger::Ledger& ledger, Pipeline& pipeline, Hooks hooks)
+    : context_(context),
+      pipeline_(pipeline),
+      hooks_(std::move(hooks)),
+      source_(context),
+      blocks_(context, pipeline, source_, [this] { finish_if_caught_up(); }),
+      snapshot_(context, ledger, source_,
+                {.taken = [this](const SnapshotOffer& taken) { on_snapshot(taken); },
+                 .saving = [this](Height below) { return hooks_.saving(below); }}) {}
+
+void Sync::on_catch_up(const consensus::CatchUp& wanted) {
+    blocks_.need(wanted.upto);
+    is_notable_ = true;
+    // A request that was only to explore may be lost, if that peer is down. This source is not.
+    if (active()) return;
+    context_.log().info("sync", "behind: at block {}, fetching up to {} from peers",
+                        context_.head.number, blocks_.target());
+    source_.start_with(wanted.source);
+    source_.want(SyncGoal::blocks);
+    blocks_.start();
+}
+
+void Sync::explore() {
+    if (source_.wanted() != SyncGoal::nothing || context_.stopped()) return;
+    source_.next();
+    source_.want(SyncGoal::news);
+    blocks_.look_for_more();
+    blocks_.start();
+}
+
+void Sync::on_blocks(NodeId from, BlocksReply& reply) {
+    if (!source_.expects_blocks(from)) return snapshot_.on_blocks(from, reply);
+    source_.on_useful_reply();
+    if (source_.wanted() == SyncGoal::news && !learn_news(from, reply)) return;
+    is_by_choice_ = reply.lowest <= pipeline_.next_height();
+    if (is_by_choice_ && !prefers_snapshot(from, reply.head)) return blocks_.on_blocks(reply);
+    if (is_by_choice_)
+        context_.log().info("sync", "node {} is at block {}; fetching a snapshot", from,
+                            reply.head);
+    else
+        context_.log().info("sync", "node {} keeps blocks from {} only; fetching a snapshot", from,
+                            reply.lowest);
+    source_.want(SyncGoal::snapshot);
+    blocks_.pause();
+    snapshot_.start();
+}
+
+// Only a node without blocks has the choice: a snapshot deletes the blocks and the old states that
+// are here, and they may be the last copy.
+bool Sync::prefers_snapshot(NodeId from, Height its_head) {
+    const uint64_t most = context_.config.catch_up_blocks_max;
+    return most != 0 && its_head.value > most && pipeline_.next_height() == Height(1) &&
+           tried_by_choice_.insert(from).second;
+}
+
+// The blocks are there, and their certificates may be waiting for this node's attestation.
+void Sync::on_offer(NodeId from, SnapshotOffer& offer) {
+    if (is_by_choice_ && !offer.block && source_.expects_snapshot(from))
+        return source_.give_up("it has no snapshot yet");
+    snapshot_.on_offer(from, offer);
+}
+
+// False: the peer has nothing new.
+bool Sync::learn_news(NodeId from, const BlocksReply& reply) {
+    const Height next = pipeline_.next_height();
+    blocks_.raise_target(reply.head);
+    found_ = reply.head >= next;
+    source_.want(found_ ? SyncGoal::blocks : SyncGoal::nothing);
+    if (!found_) {
+        source_.stop_waiting();
+        return false;
+    }
+    is_notable_ = !blocks_.is_trailing() || reply.head > next + trail_max;
+    if (is_notable_)
+        context_.log().info("sync", "behind: at block {}, node {} is at {}", context_.head.number,
+                            from, reply.head);
+    return true;
+}
+
+void Sync::on_snapshot(const SnapshotOffer& taken) {
+    const chain::Header& header = taken.block->header;
+    hooks_.jumped(header, taken.members);
+    context_.log().info("sync", "snapshot of block {} is in place", header.number);
+    source_.want(SyncGoal::blocks);
+    finish_if_caught_up();
+    if (active()) blocks_.request();
+}
+
+void Sync::on_executed() {
+    if (source_.wanted() != SyncGoal::blocks) return;
+    finish_if_caught_up();
+    if (active()) blocks_.on_executed();
+}
+
+void Sync::finish_if_caught_up() {
+    if (source_.wanted() != SyncGoal::blocks || !blocks_.is_done()) return;
+    source_.want(SyncGoal::nothing);
+    source_.stop_waiting();
+    snapshot_.on_caught_up();
+    if (is_notable_) context_.log().info("sync", "caught up at block {}", context_.head.number);
+    hooks_.caught_up();
+}
+
+void Sync::on_tick() {
+    if (!source_.deadline() || context_.now() < *source_.deadline()) return;
+    source_.stop_waiting();
+    // No news: the next peer is asked when the node explores again.
+    if (source_.wanted() == SyncGoal::news) source_.want(SyncGoal::nothing);
+    if (source_.wanted() == SyncGoal::nothing || context_.stopped()) return;
+    if (source_.wanted() == SyncGoal::snapshot) return snapshot_.on_timeout();
+    finish_if_caught_up();
+    if (!active()) return;
+    if (blocks_.is_full()) return source_.retry_later();
+    source_.next();
+    blocks_.request();
+}
+
+}  // namespace holdfast::node
