@@ -54,6 +54,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_BUILD_TYPE STREQUAL "Release")
     # What gcc 12 concludes from inlining its own library is wrong too often; clang-tidy looks too.
     list(APPEND HOLDFAST_WARNINGS -Wno-array-bounds -Wno-maybe-uninitialized -Wno-restrict
         -Wno-stringop-overflow -Wno-stringop-overread)
+    # gcc collects its garbage only above 512 MB: the same code, in a tenth less time.
+    add_compile_options(--param=ggc-min-heapsize=524288)
 endif()
 # A newer compiler has new warnings, and they shall not keep anybody from building.
 if(HOLDFAST_WERROR AND NOT (CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND

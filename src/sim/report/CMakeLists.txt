@@ -1,2 +1,2 @@
 holdfast_module(sim_report DEPS base chain consensus bft ledger node_shared sim_plan sim_run
-                sim_campaign EXCEPTIONS)
+                sim_campaign EXCEPTIONS COLD)
