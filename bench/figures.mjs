@@ -73,13 +73,10 @@ export const runs = () => [
     `${repetitions} for each row, in turns; ${seconds} s each, after a warm-up of 1 s`,
 ];
 
-/** What the warm-up adds to the processor time of each counted request. */
-export const excess = `${Math.round(100 / seconds)} %`;
 /** What the columns of these rows mean. */
 export const row_notes = `- **in flight**: requests that wait for their answers at the same time.
 - **a second**: acknowledged requests, with the slowest and the fastest run in brackets.
 - **p50, p99, p99.9**: 50, 99 and 99.9 % of the requests were acknowledged within this time.
-- **processor µs**: processor time of all nodes together for one request. It includes the
-  warm-up, so it is about ${excess} too high.
+- **processor µs**: processor time of all nodes together for one request.
 
 All figures are medians of the runs.`;

@@ -7,7 +7,6 @@ import { LinkedLedgers, payer } from "../tests/functional/lib/linked.mjs";
 import { SpreadLedger } from "../tests/functional/lib/spread.mjs";
 import {
     command,
-    excess,
     facts,
     folder,
     here,
@@ -110,8 +109,7 @@ const lines = [
     `in flight in total. Figures are medians of ${runs.get(1).length} runs in turns.`,
     "",
     "The ledgers share the cores, so more of them are not faster together. The table shows what",
-    "each ledger costs, and so what it can add on its own machine. Processor time includes the",
-    `warm-up: it is too high by ${excess} or more.`,
+    "each ledger costs, and so what it can add on its own machine.",
     "",
     "| ledgers | transfers a second, all ledgers | compared with one | processor µs for each |",
     "| --- | --- | --- | --- |",

@@ -33,16 +33,17 @@ export function cpu_of(pid) {
         return 0;
     }
 }
-/** Runs `load` and adds the cores that the nodes used meanwhile. */
+/** Runs `load`, and adds the processor time of the nodes. If the load names the `seconds` that it
+ * has measured, only those last seconds count, and not its warm-up. */
 export async function with_cpu(pids, load) {
-    const before = pids.map(cpu_of);
-    const from = Date.now();
-    const figures = JSON.parse(await load());
-    const used = pids.reduce(
-        (sum, pid, index) => sum + Math.max(cpu_of(pid) - before[index], 0),
-        0,
-    );
-    return { ...figures, node_cpu_s: used, wall_s: (Date.now() - from) / 1000 };
+    const sample = () => ({ at_s: performance.now() / 1000, used: pids.map(cpu_of) });
+    const samples = [sample()];
+    const timer = setInterval(() => samples.push(sample()), 50);
+    const figures = JSON.parse(await load().finally(() => clearInterval(timer)));
+    const end = sample();
+    const start = samples.findLast(({ at_s }) => at_s <= end.at_s - figures.seconds) ?? samples[0];
+    const used = end.used.reduce((sum, one, node) => sum + Math.max(one - start.used[node], 0), 0);
+    return { ...figures, node_cpu_s: used, wall_s: end.at_s - samples[0].at_s };
 }
 
 export class Holdfast {
