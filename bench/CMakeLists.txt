@@ -41,3 +41,7 @@ add_executable(holdfast_long_ledger long_ledger.cpp)
 target_compile_options(holdfast_long_ledger PRIVATE ${HOLDFAST_WARNINGS})
 target_link_libraries(holdfast_long_ledger PRIVATE holdfast_app_config holdfast_ledger
                       holdfast_storage PkgConfig::JEMALLOC)
+
+if(HOLDFAST_TESTS)
+    add_subdirectory(parts)
+endif()

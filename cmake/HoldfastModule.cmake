@@ -19,6 +19,7 @@ function(holdfast_module name)
     list(FILTER sources EXCLUDE REGEX "_test\\.cpp$")
 
     set(target holdfast_${name})
+    set_property(DIRECTORY PROPERTY HOLDFAST_TARGET ${target})
     if(sources)
         add_library(${target} STATIC ${sources})
         set(scope PUBLIC)
@@ -63,6 +64,19 @@ function(holdfast_module name)
                              WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
                              PROPERTIES TIMEOUT 300)
     endif()
+endfunction()
+
+# Links a program with the modules whose headers its source includes.
+function(holdfast_link_included program source)
+    file(STRINGS ${source} includes REGEX "^#include \".*/")
+    foreach(line ${includes})
+        string(REGEX REPLACE "^#include \"(.*)/.*" "${PROJECT_SOURCE_DIR}/src/\\1" folder "${line}")
+        while(NOT EXISTS ${folder}/CMakeLists.txt)
+            cmake_path(GET folder PARENT_PATH folder)
+        endwhile()
+        get_directory_property(module DIRECTORY ${folder} HOLDFAST_TARGET)
+        target_link_libraries(${program} PRIVATE ${module})
+    endforeach()
 endfunction()
 
 # main() is not in a library: the tests have one of their own.

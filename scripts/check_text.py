@@ -158,8 +158,8 @@ def check_built(root: str, files: list[str]) -> list[str]:
             with open(os.path.join(root, folder, "CMakeLists.txt"), encoding="utf-8") as file:
                 if name not in file.read():
                     problems.append(f"{path}: not in {folder}/CMakeLists.txt")
-        elif folder in ("tests/fuzz", "tests/bench"):
-            kind = folder.rpartition("/")[2]
+        elif folder in ("tests/fuzz", "bench/parts"):
+            kind = "fuzz" if folder == "tests/fuzz" else "bench"
             if not name.endswith(f"_{kind}.cpp") and name != "replay.cpp":
                 problems.append(f"{path}: the build takes *_{kind}.cpp only")
         else:

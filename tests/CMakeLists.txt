@@ -31,6 +31,3 @@ add_custom_target(for_functional_tests)
 add_dependencies(for_functional_tests holdfast holdfast-sim holdfast_malicious holdfast_proof
                  holdfast_wrong_clock holdfast_test_device holdfast_run_programs
                  holdfast_journal_writer)
-if(HOLDFAST_BENCH)
-    add_subdirectory(bench)
-endif()

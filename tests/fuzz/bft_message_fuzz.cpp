@@ -1,6 +1,6 @@
 // Byzantine agreement's decoder, and a member's life behind it, with a Byzantine node among the
 // other three. Whatever they send, and whenever its machine stops: the engine keeps its invariants,
-// delivers one chain, never contradicts itself, accuses nobody honest, and does not fall silent.
+// delivers one chain, never contradicts itself, accuses no honest member, and does not fall silent.
 #include <deque>
 
 #include "base/overload.h"
@@ -170,7 +170,8 @@ class Boot {
     }
     void carry_out(const consensus::Accuse& accuse) {
         const auto evidence = chain::decode_evidence(accuse.evidence);
-        CHECK(evidence && evidence->offender == fuzz::byzantine_node, "nobody honest is accused");
+        CHECK(evidence && evidence->offender == fuzz::byzantine_node,
+              "no honest member is accused");
         CHECK(chain::conflict(evidence->first.statement, evidence->second.statement),
               "an accusation shows a contradiction");
     }

@@ -1,5 +1,5 @@
 // The cost of agreement for whole nodes, in verified signatures: what their engines need without
-// faults (tests/bench/agreement_bench.cpp), plus a block's certificate.
+// faults (bench/parts/agreement_bench.cpp), plus a block's certificate.
 #include <gtest/gtest.h>
 
 #include "node/node.h"
