@@ -335,8 +335,7 @@ class Simulation {
             if (!write_file(path, json)) throw std::system_error(errno, std::generic_category());
         };
         sim::Pool pool({.run = sim::recording(runner_of(options_),
-                                              {.command = command_of_shown(), .save = save}),
-                        .waiting = {}});
+                                              {.command = command_of_shown(), .save = save})});
         const sim::Outcome outcome = pool.run_one({.plan = plan_}).outcome;
         if (outcome.verdict == sim::Verdict::crash && outcome.violations.front().checker != "CHECK")
             return fail(errc::cannot_save, path + ": " + outcome.violations.front().what);

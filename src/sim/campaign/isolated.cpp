@@ -307,7 +307,6 @@ void Pool::wait_for_any() {
     const auto now = Clock::now();
     for (const auto& child : children_)
         if (child) child->look_at(now);
-    if (options_.waiting) options_.waiting();
 }
 
 void Pool::run(const Next& next, const Done& done) {

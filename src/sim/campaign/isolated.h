@@ -17,8 +17,6 @@ struct IsolationOptions {
     size_t jobs = 1;
     /// Real time after which a run counts as stuck: a simulated hour takes seconds.
     std::chrono::milliseconds stuck_after = 300s;
-    /// Called now and then while children work; null: never.
-    std::function<void()> waiting;
 };
 
 struct Request {

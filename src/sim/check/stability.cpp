@@ -34,7 +34,7 @@ class Stability final : public Checker {
         bool began = false, lost = false;
         uint64_t incarnation = 0;
         std::deque<consensus::JournalRecord> records;  ///< written and not deleted
-        consensus::Token on_disk, forgotten;
+        consensus::Token on_disk;
         Height shown;  ///< executed, so visible to clients
         Height held;   ///< shown, and its entry was durable
         uint64_t sent_term = 0;

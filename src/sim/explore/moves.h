@@ -70,11 +70,6 @@ class Moves {
         std::optional<std::pair<StateId, InputId>> origin;  ///< none for a start, which is kept
         std::vector<std::pair<InputId, StepId>> known;      ///< by ascending input
     };
-    struct DigestHash {
-        size_t operator()(const Hash32& digest) const {
-            return std::hash<std::string_view>()(text_of(digest.view()));
-        }
-    };
 
     StepId execute(StateId state, InputId input);
     void take(Member& member, InputId input, StepOutput& visible) const;
@@ -88,7 +83,7 @@ class Moves {
     std::vector<NodeId> honest_;
     std::deque<State> states_;
     std::deque<StateId> kept_;  ///< oldest first
-    std::unordered_map<Hash32, StateId, DigestHash> state_ids_;
+    std::unordered_map<Hash32, StateId> state_ids_;
     std::deque<Step> steps_;
     std::unordered_map<std::string, StepId> step_ids_;
     std::deque<Fact> facts_;

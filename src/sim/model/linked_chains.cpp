@@ -80,8 +80,7 @@ void LinkedChain::read(const ledger::LedgerView& reader, std::span<const Hash32>
     const auto slot = [&](const Hash32& key) {
         return reader.slot(contract, key, at_).value_or(U256{});
     };
-    LinkState now{
-        .statuses = {}, .there = {}, .supply = {}, .tokens = {}, .owed = {}, .balance = {}};
+    LinkState now;
     for (const auto& [name, part] : model_.parts()) {
         if (forgotten_.contains(name)) continue;
         const uint64_t record = slot(links_slot(statuses, name)).low64();
@@ -114,10 +113,6 @@ void LinkedChain::compare_statuses() {
             "bundle {} is {} by its storage and {} by its logs{}", to_hex(name.view()),
             to_string(found), to_string(part.status), may_be_gone ? ", before its deadline" : ""));
     }
-}
-
-std::vector<std::string> LinkedChain::take_problems() {
-    return std::exchange(problems_, {});
 }
 
 LinkedChains::LinkedChains(std::span<const chain::Genesis* const> geneses) {

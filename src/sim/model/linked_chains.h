@@ -35,11 +35,10 @@ class LinkedChain {
     /// The block of `state`. The model is at the same one unless `is_behind`.
     [[nodiscard]] Height at() const { return state_at_; }
     [[nodiscard]] bool is_behind() const { return state_at_ < touched_at_; }
-    [[nodiscard]] uint64_t time() const { return time_; }
     /// Bundles that were known here once, and are not any more.
     [[nodiscard]] const std::set<Hash32>& forgotten() const { return forgotten_; }
     /// Broken rules since the last call.
-    std::vector<std::string> take_problems();
+    std::vector<std::string> take_problems() { return std::exchange(problems_, {}); }
 
   private:
     void follow();

@@ -122,7 +122,7 @@ bool ModelLog::take_entries(const raft::Record& record, uint64_t token, bool rep
             configuration =
                 std::make_shared<const raft::Configuration>(std::move(change->configuration));
         }
-        append({entry.term.value, entry.kind, entry.position.value, print_of(entry), token},
+        append({entry.term.value, entry.position.value, print_of(entry), token},
                std::move(configuration));
     }
     return true;
@@ -200,7 +200,6 @@ void RaftModel::on_start(NodeId id, const consensus::Base& base,
     if (is_new_journal && node.has_identity) retired_.insert_or_assign(node.voter_id, node);
     if (is_new_journal) node = {};
     node.incarnation = incarnation;
-    node.up = true;
     node.promises.clear();
     node.probe = {};
     node.hard_state = node.durable_promise = {};
@@ -236,7 +235,6 @@ void RaftModel::on_start(NodeId id, const consensus::Base& base,
 }
 
 void RaftModel::on_end(NodeId id) {
-    nodes_[id].up = false;
     nodes_[id].probe = {};
 }
 
@@ -274,8 +272,7 @@ void RaftModel::take_record(NodeId id, ModelNode& node, const consensus::Persist
 void RaftModel::on_effects(NodeId id, const consensus::Engine& engine,
                            std::span<const consensus::Effect> effects) {
     ModelNode& node = nodes_[id];
-    step_ = {.node = id,
-             .before = std::move(node.probe),
+    step_ = {.before = std::move(node.probe),
              .after = read_probe(engine.probe()),
              .last_before = node.log.last(),
              .configuration_before = node.log.configuration(),

@@ -29,7 +29,6 @@ using ConfigurationPtr = std::shared_ptr<const raft::Configuration>;
 
 struct ModelEntry {
     uint64_t term = 0;
-    raft::EntryKind kind = raft::EntryKind::payload;
     uint64_t position = 0;
     uint64_t print = 0;  ///< hash of everything in it
     uint64_t token = 0;  ///< of the record that holds it
@@ -83,8 +82,7 @@ ModelProbe read_probe(const consensus::Probe& probe);
 struct ModelNode {
     VoterId voter_id;
     bool has_identity = false;  ///< `voter_id` is known, from the first record
-    bool up = false;
-    uint64_t incarnation = 0;  ///< of the journal, as the node reported it at its start
+    uint64_t incarnation = 0;   ///< of the journal, as the node reported it at its start
     ModelLog log;
     uint64_t written = 0;                                       ///< newest token
     uint64_t on_disk = 0;                                       ///< newest durable token
@@ -99,7 +97,6 @@ struct ModelNode {
 
 /// The current step.
 struct ModelStep {
-    NodeId node;
     ModelProbe before, after;
     uint64_t last_before = 0;
     ConfigurationPtr configuration_before;
@@ -123,8 +120,6 @@ class RaftModel {
 
     [[nodiscard]] const ModelNode& node(NodeId id) const { return nodes_.at(id); }
     [[nodiscard]] const std::map<NodeId, ModelNode>& nodes() const { return nodes_; }
-    /// Journals that are gone, as they were when that was noticed.
-    [[nodiscard]] const std::map<VoterId, ModelNode>& retired() const { return retired_; }
     [[nodiscard]] const ModelStep& step() const { return step_; }
     /// Null if no journal ever spoke with this identity.
     [[nodiscard]] const ModelNode* find(const VoterId& voter_id) const;
@@ -140,7 +135,7 @@ class RaftModel {
     [[nodiscard]] bool majority_of(const std::vector<raft::Seat>& seats, F has) const;
 
     std::map<NodeId, ModelNode> nodes_;
-    std::map<VoterId, ModelNode> retired_;
+    std::map<VoterId, ModelNode> retired_;  ///< journals that are gone, as they were last seen
     ModelStep step_;
     std::optional<NodeId> started_, synced_;
     std::vector<std::string> problems_;

@@ -67,7 +67,6 @@ struct CallResponse {
     Duration at{};
     Height height;  ///< transfers: of the block with it; reads: the point in the order
     U256 balance;   ///< reads: of the account at that height, as the node's store has it
-    NodeId node;
 };
 
 /// One rule, or one small family of rules.
@@ -118,7 +117,6 @@ class Checker {
     virtual void on_store_flushed(NodeId /*node*/) {}
     /// With proof of work: its ledger rolled blocks back, and others will follow.
     virtual void on_rolled_back(NodeId /*node*/, const ledger::RolledBack& /*taken*/) {}
-    virtual void on_stopped(NodeId /*node*/, const Error& /*reason*/) {}
     /// A client or an operator created this transaction.
     virtual void on_made(const Hash32& /*transaction*/) {}
     /// A node told a client that it admitted this transaction.

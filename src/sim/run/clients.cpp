@@ -291,7 +291,7 @@ void Clients::send_request_at(NodeId node, Waiting& waiting) {
     const bool is_pow = context_.plan.is_pow();
     if (const auto place = reader.place_of(hash)) {
         if (is_pow && place->height > reader.final()) return;
-        return acknowledge(hash, node, place->height);
+        return acknowledge(hash, place->height);
     }
     // A node loses what it admitted only when its process ends, or when its pool is full.
     const bool relies =
@@ -322,20 +322,18 @@ void Clients::on_executed(NodeId node, const ledger::Executed& executed) {
     for (const auto& transaction : executed.block.transactions) {
         const auto at = waiting_.find(transaction->hash);
         if (at != waiting_.end() && at->second.queried == node)
-            acknowledge(transaction->hash, node, executed.block.header.number);
+            acknowledge(transaction->hash, executed.block.header.number);
     }
 }
 
-void Clients::acknowledge(const Hash32& hash, NodeId node, Height height) {
+void Clients::acknowledge(const Hash32& hash, Height height) {
     const auto at = waiting_.find(hash);
     const Waiting waiting = std::move(at->second);
     waiting_.erase(at);
     for (const Hash32& rival : waiting.rivals) waiting_.erase(rival);
     if (!waiting.is_ours) return;
     ++acknowledged;
-    context_.watch.responded(
-        waiting.call,
-        {.at = context_.schedule.now(), .height = height, .balance = {}, .node = node});
+    context_.watch.responded(waiting.call, {.at = context_.schedule.now(), .height = height});
 }
 
 bool Clients::operators_wait() const {
@@ -379,10 +377,8 @@ void Clients::complete_read(const Call& call, const Machine& machine, Height hei
     const auto found = reader.account(account(call.account), height);
     if (!found) return;
     ++reads_completed;
-    context_.watch.responded(call, {.at = context_.schedule.now(),
-                                    .height = height,
-                                    .balance = found->balance,
-                                    .node = machine.id()});
+    context_.watch.responded(
+        call, {.at = context_.schedule.now(), .height = height, .balance = found->balance});
 }
 
 }  // namespace holdfast::sim

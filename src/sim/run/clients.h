@@ -91,7 +91,7 @@ class Clients {
     void read(uint64_t account, NodeId node);
     void complete_read(const Call& call, const Machine& machine, Height height);
     [[nodiscard]] Duration retry_timeout() const;
-    void acknowledge(const Hash32& hash, NodeId node, Height height);
+    void acknowledge(const Hash32& hash, Height height);
     [[nodiscard]] NodeId honest(NodeId node) const;
     [[nodiscard]] NodeId someone(Random& random) const;
     Random random(std::string_view what) { return draw(context_.plan.seed, what, ++draws_); }

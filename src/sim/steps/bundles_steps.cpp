@@ -179,13 +179,7 @@ void BundlesObserver::audit(const ledger::LedgerView& reader) {
 
 class BundlesWriter final : public StepWriter {
   public:
-    explicit BundlesWriter(StepList& steps)
-        : all_{.steps = steps,
-               .ledgers = {},
-               .issued = {},
-               .ledger_numbers = {},
-               .names = {},
-               .bundles = {}} {}
+    explicit BundlesWriter(StepList& steps) : all_{.steps = steps} {}
 
     std::unique_ptr<Checker> observe(const RunView& stage) override {
         const chain::Genesis& genesis = stage.genesis();

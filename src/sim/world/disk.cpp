@@ -11,22 +11,19 @@ void JournalDisk::append(uint64_t file, ByteView bytes) {
     HF_SOMETIMES("sim.journal_append");
     if (!allow_effect()) return;
     if (full_ && kill_switch_ != nullptr) return kill_switch_->end(CrashCause::disk_failed);
-    const size_t begin = device_.size_bytes(file);
     device_.append(file, bytes);
-    locate(file, begin, bytes);
+    locate(file, bytes);
 }
 
 // The records of a group arrive in their order, each complete.
-void JournalDisk::locate(uint64_t file, size_t begin, ByteView bytes) {
+void JournalDisk::locate(uint64_t file, ByteView bytes) {
     auto from = bytes.begin();
     while (!expected_.empty()) {
         const Bytes& record = *expected_.front().record;
         const auto at = std::search(from, bytes.end(), record.begin(), record.end());
         if (at == bytes.end() && !record.empty()) return;
         from = at + static_cast<ptrdiff_t>(record.size());
-        written_.push_back({.file = file,
-                            .end = begin + static_cast<size_t>(from - bytes.begin()),
-                            .token = expected_.front().token});
+        written_.push_back({.file = file, .token = expected_.front().token});
         expected_.pop_front();
     }
 }

@@ -53,14 +53,13 @@ class JournalDisk final : public env::ByteDevice {
     bool misdirect_a_write(Random& random);
 
   private:
-    struct RecordEnd {
+    struct WrittenRecord {
         uint64_t file = 0;
-        size_t end = 0;
         consensus::Token token;
     };
     bool allow_effect() { return kill_switch_ == nullptr || kill_switch_->allow_effect(); }
     bool sync_fails();
-    void locate(uint64_t file, size_t begin, ByteView bytes);
+    void locate(uint64_t file, ByteView bytes);
     /// A file, and how much of it the newest durable superblock or record confirms.
     [[nodiscard]] std::optional<std::pair<uint64_t, size_t>> vouched_for(Random& random) const;
 
@@ -69,7 +68,7 @@ class JournalDisk final : public env::ByteDevice {
     bool full_ = false, fail_next_sync_ = false;
     std::function<void(consensus::Token)> listener_;
     std::deque<consensus::Persist> expected_;
-    std::deque<RecordEnd> written_;  ///< located, not yet synced
+    std::deque<WrittenRecord> written_;  ///< located, not yet synced
     /// Sizes at the last sync; in the last written superblock; and confirmed by something durable:
     /// a superblock, or a later record.
     std::map<uint64_t, size_t> synced_, in_superblock_, vouched_;

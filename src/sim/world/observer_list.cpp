@@ -224,7 +224,6 @@ void ObserverList::stopped(NodeId node, const Error& reason) {
     line(node, "stopped: " + describe(reason));
     if (stage_.plan().lies(node) || is_third_dishonest(stage_.plan())) return;
     violation("stopped", fmt::format("node {} stopped: {}", node, describe(reason)));
-    each_of(node, [&](Checker& it) { it.on_stopped(node, reason); });
 }
 
 void ObserverList::made(const Hash32& transaction) {

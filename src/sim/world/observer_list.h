@@ -59,7 +59,6 @@ class ObserverList {
     [[nodiscard]] uint64_t trace() const { return trace_; }
     [[nodiscard]] const Plan& plan() const { return stage_.plan(); }
     [[nodiscard]] bool recording() const { return recorder_ != nullptr; }
-    [[nodiscard]] Recorder* recorder() { return recorder_; }
     [[nodiscard]] const std::vector<Violation>& violations() const { return violations_; }
     void violation(std::string_view checker, std::string what);
     /// The number of views in which a leader was seen.

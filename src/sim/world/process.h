@@ -34,7 +34,6 @@ class Process final : public env::Transport, public env::Lanes, public node::Eve
     void on_broken(NodeId peer, ConnectionId connection);
 
     [[nodiscard]] KillSwitch& kill_switch() { return kill_switch_; }
-    [[nodiscard]] uint64_t boot() const { return boot_; }
     [[nodiscard]] node::Node* node() { return node_.get(); }
     [[nodiscard]] const consensus::Engine* engine() const { return engine_; }
     [[nodiscard]] bool knows(NodeId peer) const { return links_.contains(peer); }
