@@ -25,7 +25,7 @@ Status lock_file(int fd, int how, const std::filesystem::path& path) {
                     fmt::format("{}: another process works in this folder; stop it, or give this "
                                 "node a folder of its own",
                                 path.native()));
-    return fail(errc::cannot_open, fmt::format("{}: {}", path.native(), errno_text(reason)));
+    return fail_at(errc::cannot_open, path, errno_text(reason));
 }
 
 /// Gives a new file to the owner of the folder: after a command of root, the node's own user must
@@ -42,13 +42,21 @@ int open_lock(const std::filesystem::path& folder, const std::filesystem::path& 
 
 }  // namespace
 
+std::unexpected<Error> fail_at(Errc code, const std::filesystem::path& path, std::string_view why) {
+    return fail(code, fmt::format("{}: {}", path.native(), why));
+}
+
+bool is_there(const std::filesystem::path& path) {
+    std::error_code ignored;
+    return std::filesystem::exists(path, ignored);
+}
+
 Result<FolderLock> FolderLock::take(const std::filesystem::path& folder) {
     const auto path = folder / "LOCK";
     // Never removed: a process that had just opened it would lock a file without a name.
     const int fd = open_lock(folder, path);
-    if (fd < 0 && errno == EROFS)
-        return fail(errc::cannot_write, fmt::format("{}: {}", path.native(), errno_text()));
-    if (fd < 0) return fail(errc::cannot_open, fmt::format("{}: {}", path.native(), errno_text()));
+    if (fd < 0 && errno == EROFS) return fail_at(errc::cannot_write, path, errno_text());
+    if (fd < 0) return fail_at(errc::cannot_open, path, errno_text());
     TRY(lock_file(fd, LOCK_EX, path));
     return FolderLock(fd);
 }
@@ -59,7 +67,7 @@ Result<FolderLock> FolderLock::take_to_read(const std::filesystem::path& folder)
     const auto path = folder / "LOCK";
     const int fd = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
     if (fd < 0 && errno == ENOENT) return FolderLock(-1);
-    if (fd < 0) return fail(errc::cannot_open, fmt::format("{}: {}", path.native(), errno_text()));
+    if (fd < 0) return fail_at(errc::cannot_open, path, errno_text());
     // A process with write access uses the same folder through another mount. An exclusive lock may
     // need a file that is open for writing.
     TRY(lock_file(fd, LOCK_SH, path));
@@ -79,24 +87,21 @@ FolderLock::~FolderLock() {
 
 Result<Bytes> read_file(const std::filesystem::path& path, size_t bytes_max) {
     const FileHandle file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-    if (!file) return fail(errc::cannot_read, fmt::format("{}: {}", path.native(), errno_text()));
+    if (!file) return fail_at(errc::cannot_read, path, errno_text());
     struct stat about{};
-    if (::fstat(file.fd(), &about) != 0)
-        return fail(errc::cannot_read, fmt::format("{}: {}", path.native(), errno_text()));
+    if (::fstat(file.fd(), &about) != 0) return fail_at(errc::cannot_read, path, errno_text());
     if (!S_ISREG(about.st_mode) && !S_ISFIFO(about.st_mode) && !S_ISCHR(about.st_mode))
-        return fail(errc::cannot_read, fmt::format("{}: not a file", path.native()));
+        return fail_at(errc::cannot_read, path, "not a file");
     // The size from stat may be zero (pipes, /proc) or change meanwhile: read to the end.
     Bytes bytes;
     bytes.reserve(std::min(static_cast<size_t>(about.st_size), bytes_max));
     std::array<uint8_t, 65536> chunk{};
     for (;;) {
         const ssize_t got = retry([&] { return ::read(file.fd(), chunk.data(), chunk.size()); });
-        if (got < 0)
-            return fail(errc::cannot_read, fmt::format("{}: {}", path.native(), errno_text()));
+        if (got < 0) return fail_at(errc::cannot_read, path, errno_text());
         if (got == 0) return bytes;
         if (bytes.size() + static_cast<size_t>(got) > bytes_max)
-            return fail(errc::cannot_read,
-                        fmt::format("{}: larger than {} bytes", path.native(), bytes_max));
+            return fail_at(errc::cannot_read, path, fmt::format("larger than {} bytes", bytes_max));
         append(bytes, ByteView(chunk).first(static_cast<size_t>(got)));
     }
 }

@@ -17,6 +17,18 @@ inline constexpr Errc cannot_read{"storage.cannot_read"};
 inline constexpr Errc damaged{"storage.damaged"};  ///< synced data is lost
 }  // namespace errc
 
+/// An error with the detail "PATH: WHY".
+std::unexpected<Error> fail_at(Errc code, const std::filesystem::path& path, std::string_view why);
+/// Puts the path before the detail of an error.
+template <class T>
+Result<T> with_path(const std::filesystem::path& path, Result<T> result) {
+    if (result) return result;
+    return fail_at(result.error().code, path, result.error().detail);
+}
+
+/// Also false if this user cannot find out.
+bool is_there(const std::filesystem::path& path);
+
 enum class LockMode : uint8_t { write, read };
 
 /// Files `NNNNNNNN.journal` and the superblock `mark` in `folder`, which must exist. For reading,

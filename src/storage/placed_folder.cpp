@@ -37,11 +37,6 @@ std::unexpected<Error> cannot_move(const fs::path& path, const std::error_code& 
                 fmt::format("{} cannot be moved: {}", path.string(), error.message()));
 }
 
-bool is_there(const fs::path& path) {
-    std::error_code ignored;
-    return fs::exists(path, ignored);
-}
-
 /// RocksDB's LOCK and LOG say nothing about the data, and even a failed start creates them.
 bool is_of_kind(std::string_view name, std::string_view kind) {
     constexpr std::string_view of_store[] = {"#.sst",    "#.log",   "#.blob",     "CURRENT",

@@ -386,8 +386,7 @@ Status check_whole(const std::filesystem::path& folder, const Database& database
 std::optional<uint64_t> last_write_in_tables(
     const std::filesystem::path& folder, rocksdb::Options options,
     const std::vector<rocksdb::ColumnFamilyDescriptor>& columns) {
-    std::error_code error;
-    if (!std::filesystem::exists(folder / "CURRENT", error)) return std::nullopt;
+    if (!is_there(folder / "CURRENT")) return std::nullopt;
     NoLogs no_logs;
     options.wal_filter = &no_logs;
     options.max_open_files = 0;  // as few as possible

@@ -14,6 +14,7 @@
 #include "base/utc.h"
 #include "ledger/ledger.h"
 #include "storage/disk_space.h"
+#include "storage/files.h"
 #include "storage/rocks_store.h"
 #include "storage/store_copy.h"
 
@@ -147,7 +148,7 @@ Result<Manifest> write_parts(const fs::path& folder, BackupOrigin& origin,
     TRY(write_manifest(data, manifest));
     TRY(storage::sync_tree(data));
     if (const auto error = storage::rename_durably(data, folder / config.data))
-        return fail(storage::errc::cannot_write, folder.string() + ": " + error.message());
+        return storage::fail_at(storage::errc::cannot_write, folder, error.message());
     TRY(storage::write_file(folder / config.genesis,
                             view_of(chain::genesis_to_json(origin.genesis)), 0644));
     TRY(storage::write_file(folder / "README.txt", view_of(readme_text(manifest, config)), 0644));
@@ -207,10 +208,9 @@ void clean_up_folder(const fs::path& folder, bool is_new) {
 }
 
 bool is_unfinished(const fs::path& folder) {
-    std::error_code error;
-    return !fs::exists(folder / "config.toml", error) &&
-           (fs::exists(folder / unfinished_name, error) ||
-            fs::exists(folder / "data" / manifest_name, error));
+    return !storage::is_there(folder / "config.toml") &&
+           (storage::is_there(folder / unfinished_name) ||
+            storage::is_there(folder / "data" / manifest_name));
 }
 
 Result<Manifest> write_backup(const fs::path& folder, BackupOrigin& origin,
@@ -218,9 +218,7 @@ Result<Manifest> write_backup(const fs::path& folder, BackupOrigin& origin,
     TRY(check_empty(folder));
     std::error_code error;
     const bool is_new = fs::create_directories(folder, error);
-    if (error)
-        return fail(storage::errc::cannot_write,
-                    fmt::format("{}: {}", folder.string(), error.message()));
+    if (error) return storage::fail_at(storage::errc::cannot_write, folder, error.message());
     Result<Manifest> written = fail(storage::errc::no_space);
     if (auto space = check_free_space(folder, origin.store_bytes + spare_bytes, "are"); !space)
         written = std::unexpected(space.error());

@@ -73,8 +73,7 @@ class EncryptedBytes {
         storage::FileHandle file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
         struct stat about{};
         if (!file || ::fstat(file.fd(), &about) != 0)
-            return fail(storage::errc::cannot_read,
-                        fmt::format("{}: {}", path.string(), storage::errno_text()));
+            return storage::fail_at(storage::errc::cannot_read, path, storage::errno_text());
         const auto size = static_cast<uint64_t>(about.st_size);
         const Bytes beginning =
             TRY(read_at(file, path, 0, std::min<uint64_t>(size, age::header_bytes_max + 16)));
@@ -118,9 +117,8 @@ class EncryptedBytes {
                                static_cast<off_t>(offset + done));
             });
             if (got <= 0)
-                return fail(storage::errc::cannot_read,
-                            fmt::format("{}: {}", path.string(),
-                                        got == 0 ? "it became shorter" : storage::errno_text()));
+                return storage::fail_at(storage::errc::cannot_read, path,
+                                        got == 0 ? "it became shorter" : storage::errno_text());
             done += static_cast<size_t>(got);
         }
         return bytes;

@@ -88,15 +88,13 @@ Result<Hash32> label_secret() {
 Result<age::Recipients> read_recipients(const std::vector<std::string>& given) {
     age::Recipients all;
     for (const std::string& one : given) {
-        std::error_code error;
-        if (!fs::exists(one, error)) {
+        if (!storage::is_there(one)) {
             all.push_back(TRY(age::parse_recipient(one)));
             continue;
         }
         const std::string text = TRY(read_list(one, age::errc::bad_recipient));
-        const auto some = age::parse_recipients(text);
-        if (!some) return fail(some.error().code, fmt::format("{}: {}", one, some.error().detail));
-        all.insert(all.end(), some->begin(), some->end());
+        const auto some = TRY(storage::with_path(one, age::parse_recipients(text)));
+        all.insert(all.end(), some.begin(), some.end());
     }
     if (all.size() > recipients_max)
         return fail(age::errc::bad_recipient, fmt::format("more than {} of them", recipients_max));
@@ -107,9 +105,8 @@ Result<age::Identities> read_identities(const std::vector<std::string>& files) {
     age::Identities all;
     for (const std::string& file : files) {
         const std::string text = TRY(read_list(file, age::errc::bad_identity));
-        const auto some = age::parse_identities(text);
-        if (!some) return fail(some.error().code, fmt::format("{}: {}", file, some.error().detail));
-        all.insert(all.end(), some->begin(), some->end());
+        const auto some = TRY(storage::with_path(file, age::parse_identities(text)));
+        all.insert(all.end(), some.begin(), some.end());
     }
     return all;
 }

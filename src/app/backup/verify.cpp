@@ -38,9 +38,7 @@ std::string_view to_string(journal::Finding finding) {
 // config.toml is the last file of a backup, so an incomplete one has none.
 Result<Config> read_settings_of_data(const std::filesystem::path& file) {
     const auto folder = file.has_parent_path() ? file.parent_path() : std::filesystem::path(".");
-    std::error_code error;
-    if (is_backup_file(folder.string()) ||
-        std::filesystem::exists(folder / encrypted_marker, error))
+    if (is_backup_file(folder.string()) || storage::is_there(folder / encrypted_marker))
         return fail(app::errc::backup_locked, folder.string());
     if (is_unfinished(folder))
         return fail(app::errc::backup_unfinished,
@@ -55,8 +53,7 @@ Result<Verified> verify_data(const Config& config) {
     const auto data = config.path(config.data);
     const auto lock = TRY(storage::FolderLock::take_to_read(data));
     Verified result;
-    std::error_code error;
-    if (std::filesystem::exists(data / manifest_name, error)) {
+    if (storage::is_there(data / manifest_name)) {
         result.backup = TRY(read_manifest(data));
     }
     storage::RocksOptions options{.cache_bytes = config.store.cache_bytes, .read_only = true};

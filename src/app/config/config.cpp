@@ -324,12 +324,9 @@ Result<Config> parse_config(std::string_view file) {
 Result<Config> read_config(const std::filesystem::path& file) {
     auto bytes = storage::read_file(file, config_bytes_max);
     if (!bytes) return fail(errc::config_unreadable, bytes.error().detail);
-    auto config = parse_config(text_of(*bytes));
-    if (!config)
-        return fail(config.error().code,
-                    fmt::format("{}: {}", file.string(), config.error().detail));
-    config->folder = file.has_parent_path() ? file.parent_path() : std::filesystem::path(".");
-    config->file_name = file.filename().string();
+    auto config = TRY(storage::with_path(file, parse_config(text_of(*bytes))));
+    config.folder = file.has_parent_path() ? file.parent_path() : std::filesystem::path(".");
+    config.file_name = file.filename().string();
     return config;
 }
 

@@ -69,9 +69,7 @@ Status check_links(const fs::path& data) {
 }
 
 bool is_restored(const std::filesystem::path& data) {
-    std::error_code error;
-    return std::filesystem::exists(data / manifest_name, error) &&
-           !storage::has_content(journal_folder(data));
+    return storage::is_there(data / manifest_name) && !storage::has_content(journal_folder(data));
 }
 
 Status check_data(const Config& config, const chain::Genesis& genesis) {

@@ -133,9 +133,8 @@ std::optional<Result<std::string>> passphrase_in_file() {
     if (const char* named = std::getenv(passphrase_variable)) return first_line_of(named);
     const char* folder = std::getenv("CREDENTIALS_DIRECTORY");
     if (folder == nullptr) return std::nullopt;
-    std::error_code error;
     const auto file = std::filesystem::path(folder) / credential;
-    if (!std::filesystem::exists(file, error)) return std::nullopt;
+    if (!storage::is_there(file)) return std::nullopt;
     return first_line_of(file);
 }
 

@@ -7,6 +7,7 @@
 #include "app/config/data_folder.h"
 #include "app/config/state_file.h"
 #include "ledger/ledger.h"
+#include "storage/files.h"
 #include "storage/rocks_store.h"
 
 namespace holdfast::app {
@@ -16,9 +17,7 @@ namespace fs = std::filesystem;
 Status make_folder(const fs::path& folder) {
     std::error_code error;
     fs::create_directories(folder, error);
-    if (error)
-        return fail(storage::errc::cannot_write,
-                    fmt::format("{}: {}", folder.string(), error.message()));
+    if (error) return storage::fail_at(storage::errc::cannot_write, folder, error.message());
     return {};
 }
 
@@ -27,9 +26,7 @@ Status create_store(const fs::path& data, const chain::Genesis& genesis, const f
         TRY(make_folder(folder));
         std::error_code error, ignored;
         if (fs::is_directory(state, ignored)) fs::copy(state, folder, error);
-        if (error)
-            return fail(storage::errc::cannot_write,
-                        fmt::format("{}: {}", folder.string(), error.message()));
+        if (error) return storage::fail_at(storage::errc::cannot_write, folder, error.message());
         auto store = TRY(storage::open_rocks_store(folder, {.create = true}));
         if (fs::is_regular_file(state, ignored)) TRY(import_state_file(state, *store));
         TRY(ledger::Ledger::create(*store, genesis));

@@ -15,11 +15,7 @@ namespace {
 
 Result<chain::Genesis> parse_with(ByteView text, const fs::path& file,
                                   chain::GenesisDiagnostics& diagnostics) {
-    auto genesis = chain::read_genesis(text_of(text), diagnostics);
-    if (!genesis)
-        return fail(genesis.error().code,
-                    fmt::format("{}: {}", file.string(), genesis.error().detail));
-    return genesis;
+    return storage::with_path(file, chain::read_genesis(text_of(text), diagnostics));
 }
 
 Result<chain::Genesis> read_with(const fs::path& file, chain::GenesisDiagnostics& diagnostics) {

@@ -42,10 +42,8 @@ Result<std::string> read_secret_text(const std::filesystem::path& file) {
                                 static_cast<unsigned>(status.permissions()) & 07777U));
     auto bytes = storage::read_file(file, key_file_bytes_max);
     if (!bytes) return fail(errc::key_unreadable, bytes.error().detail);
-    const auto text = saved_text(text_of(*bytes), errc::key_unreadable);
-    if (!text)
-        return fail(text.error().code, fmt::format("{}: {}", file.string(), text.error().detail));
-    return std::string(*text);
+    return std::string(
+        TRY(storage::with_path(file, saved_text(text_of(*bytes), errc::key_unreadable))));
 }
 
 Result<Bytes> read_key_file(const std::filesystem::path& file) {
@@ -186,8 +184,7 @@ bool give_to_owner(const struct stat& about, const std::filesystem::path& file) 
 }  // namespace
 
 Status write_key(const std::filesystem::path& file, ByteView key, KeyForm form) {
-    std::error_code error;
-    if (std::filesystem::exists(file, error))
+    if (storage::is_there(file))
         return fail(
             errc::key_exists,
             fmt::format("{} already exists, and keys are never overwritten: give another name",

@@ -9,6 +9,7 @@
 
 #include "app/config/development.h"
 #include "pkcs11/device_keys.h"
+#include "storage/files.h"
 
 namespace holdfast::app {
 namespace {
@@ -65,8 +66,7 @@ Result<VotingKeys> read_voting_keys(const Config& config, const chain::Genesis& 
     const bool is_uri = is_in_device(config.voting_key);
     const fs::path file = config.path(is_uri ? Config{}.voting_key : config.voting_key);
     VotingKeys keys;
-    std::error_code error;
-    if (!is_uri || fs::exists(file, error))
+    if (!is_uri || storage::is_there(file))
         for (const crypto::NodeSeed& seed : TRY(read_all(file, genesis)))
             keys.all.emplace_back(seed);
     keys.in_files = keys.all.size();
@@ -129,8 +129,7 @@ Result<Made<crypto::VotingKey>> next_voting_key(const Config& config, const Voti
 
 std::vector<fs::path> key_files_at(const fs::path& file) {
     std::vector<fs::path> files{file};
-    std::error_code error;
-    while (fs::exists(numbered(file, files.size() + 1), error))
+    while (storage::is_there(numbered(file, files.size() + 1)))
         files.push_back(numbered(file, files.size() + 1));
     return files;
 }

@@ -12,6 +12,7 @@
 #include "chain/genesis/json_tree.h"
 #include "crypto/hash.h"
 #include "crypto/typed_address.h"
+#include "storage/files.h"
 
 namespace holdfast::app {
 namespace {
@@ -137,42 +138,42 @@ Result<Json> read_object(std::ifstream& in, AccountReader& accounts) {
          }});
 }
 
+Result<ImportedState> import_stream(std::ifstream& in, env::StateStore& store,
+                                    chain::LedgerAge age) {
+    const bool by_line = TRY(has_lines(in));
+    ledger::AccountImport import(store);
+    AccountReader accounts(import, age);
+    auto parsed = by_line ? read_lines(in, accounts) : read_object(in, accounts);
+    if (accounts.error()) return std::unexpected(*accounts.error());
+    const Json top = TRY(std::move(parsed));
+    if (age == chain::LedgerAge::begins) {
+        if (const auto problem = problem_with_top(top, by_line))
+            return fail(chain::errc::genesis_malformed, *problem);
+        if (import.accounts() == 0)
+            return fail(chain::errc::genesis_malformed,
+                        "has no account with a balance, a nonce or code: give a genesis with "
+                        "\"alloc\", or the output of `geth dump`" +
+                            std::string(preimages));
+    }
+    const auto imported = TRY(import.finish());
+    const Json* root = top.find("root");
+    if (const auto named = root == nullptr ? imported.root : fixed_from_hex<Hash32>(root->text);
+        named != imported.root && named != import.root_with_empty_accounts())
+        return fail(
+            chain::errc::genesis_invalid,
+            fmt::format("says that its root is {}, and the accounts have {}: was it made "
+                        "without storage, or of a part?{}",
+                        root->text.substr(0, 80), to_hex0x(imported.root.view()), preimages));
+    return ImportedState{.in_genesis = imported, .accounts = import.accounts()};
+}
+
 }  // namespace
 
 Result<ImportedState> import_state_file(const std::filesystem::path& file, env::StateStore& store,
                                         chain::LedgerAge age) {
     std::ifstream in(file, std::ios::binary);
     if (!in) return fail(Errc{"genesis.unreadable"}, file.string());
-    const auto wrong = [&](const Error& error) {
-        return fail(error.code, fmt::format("{}: {}", file.string(), error.detail));
-    };
-    const auto by_line = has_lines(in);
-    if (!by_line) return wrong(by_line.error());
-    ledger::AccountImport import(store);
-    AccountReader accounts(import, age);
-    const auto top = *by_line ? read_lines(in, accounts) : read_object(in, accounts);
-    if (accounts.error()) return wrong(*accounts.error());
-    if (!top) return wrong(top.error());
-    if (age == chain::LedgerAge::begins) {
-        if (const auto problem = problem_with_top(*top, *by_line))
-            return wrong({chain::errc::genesis_malformed, *problem});
-        if (import.accounts() == 0)
-            return wrong({chain::errc::genesis_malformed,
-                          "has no account with a balance, a nonce or code: give a genesis with "
-                          "\"alloc\", or the output of `geth dump`" +
-                              std::string(preimages)});
-    }
-    const auto imported = import.finish();
-    if (!imported) return wrong(imported.error());
-    const Json* root = top->find("root");
-    if (const auto named = root == nullptr ? imported->root : fixed_from_hex<Hash32>(root->text);
-        named != imported->root && named != import.root_with_empty_accounts())
-        return wrong(
-            {chain::errc::genesis_invalid,
-             fmt::format("says that its root is {}, and the accounts have {}: was it made "
-                         "without storage, or of a part?{}",
-                         root->text.substr(0, 80), to_hex0x(imported->root.view()), preimages)});
-    return ImportedState{.in_genesis = *imported, .accounts = import.accounts()};
+    return storage::with_path(file, import_stream(in, store, age));
 }
 
 }  // namespace holdfast::app

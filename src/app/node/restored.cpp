@@ -6,14 +6,14 @@
 #include "app/config/keys.h"
 #include "base/check.h"
 #include "env/memory_device.h"
+#include "storage/files.h"
 
 namespace holdfast::app {
 
 bool is_for_looking(const Config& config) {
-    std::error_code error;
     return is_restored(config.path(config.data)) && !is_in_device(config.voting_key) &&
-           !std::filesystem::exists(config.path(config.voting_key), error) &&
-           !std::filesystem::exists(config.path(config.transport_key), error);
+           !storage::is_there(config.path(config.voting_key)) &&
+           !storage::is_there(config.path(config.transport_key));
 }
 
 Result<Observer> make_observer(Config& config, const chain::Genesis& genesis) {
@@ -26,13 +26,12 @@ Result<Observer> make_observer(Config& config, const chain::Genesis& genesis) {
         // Members reject nodes that they do not know: repeated calls would only fill their logs.
         if (genesis.traits().members_vote) config.bootstrap = {.epoch = UINT64_MAX, .members = {}};
     }
-    std::error_code error;
     if (!config.listen.operator_token.empty() &&
-        !std::filesystem::exists(config.path(config.listen.operator_token), error)) {
+        !storage::is_there(config.path(config.listen.operator_token))) {
         config.listen.operators.clear();  // never open without its token
         config.listen.operator_token.clear();
     }
-    if (!config.tls.key.empty() && !std::filesystem::exists(config.path(config.tls.key), error)) {
+    if (!config.tls.key.empty() && !storage::is_there(config.path(config.tls.key))) {
         // Without certificates, nothing else may guard it.
         if (!config.tls.clients.empty() && config.listen.operator_token.empty())
             config.listen.operators.clear();

@@ -50,11 +50,10 @@ bool has_settings_or_member_file(const fs::path& folder) {
 
 /// Existing keys stay. An interrupted call may have left only some of them.
 Status take_keys(const fs::path& folder, NewNode& node) {
-    std::error_code error;
-    if (!fs::exists(folder / "keys", error)) return write_keys(folder, node);
+    if (!storage::is_there(folder / "keys")) return write_keys(folder, node);
     const Config config;
     const auto complete = [&](const fs::path& file, ByteView key) {
-        const bool stays = fs::exists(file, error) || has_settings_or_member_file(folder);
+        const bool stays = storage::is_there(file) || has_settings_or_member_file(folder);
         return stays ? Status() : write_key(file, key);
     };
     TRY(complete(folder / config.voting_key, node.voting.view()));
@@ -177,30 +176,20 @@ Result<chain::Member> founder_from_json(std::string_view text) {
 }
 
 Result<std::vector<chain::Member>> read_founders(const std::vector<fs::path>& files) {
-    struct Given {
-        chain::Member member;
-        std::string file;
-    };
-    std::vector<Given> all;
+    std::vector<chain::Member> members;
     for (const fs::path& file : files) {
         const auto text = storage::read_file(file, file_bytes_max);
         if (!text)
             return fail(errc::founder_unreadable,
                         text.error().detail + "; give the file of each founder");
-        auto member = founder_from_json(text_of(*text));
-        if (!member)
-            return fail(member.error().code,
-                        fmt::format("{}: {}", file.string(), member.error().detail));
-        for (const Given& other : all)
-            if (const std::string both = conflict_between(other.member, *member); !both.empty())
+        auto member = TRY(storage::with_path(file, founder_from_json(text_of(*text))));
+        for (size_t i = 0; i < members.size(); ++i)
+            if (const std::string both = conflict_between(members[i], member); !both.empty())
                 return fail(errc::founder_repeated,
-                            fmt::format("{} and {} {}", other.file, file.string(), both));
-        all.push_back({.member = std::move(*member), .file = file.string()});
+                            fmt::format("{} and {} {}", files[i].string(), file.string(), both));
+        members.push_back(std::move(member));
     }
-    std::ranges::sort(all, {}, [](const Given& one) { return one.member.id; });
-    std::vector<chain::Member> members;
-    members.reserve(all.size());
-    for (Given& one : all) members.push_back(std::move(one.member));
+    std::ranges::sort(members, {}, &chain::Member::id);
     return members;
 }
 

@@ -65,12 +65,11 @@ fs::path folder_of(const InitOptions& options, NodeId id) {
 Status check_unused(const InitOptions& options) {
     const fs::path genesis = options.out / "genesis.json";
     const fs::path key = folder_of(options, NodeId(1)) / Config{}.voting_key;
-    std::error_code error;
-    if (fs::exists(genesis, error))
+    if (storage::is_there(genesis))
         return fail(errc::init_exists, fmt::format("{} belongs to an existing ledger; nothing was "
                                                    "changed: give another folder with --out",
                                                    genesis.string()));
-    if (fs::exists(key, error))
+    if (storage::is_there(key))
         return fail(errc::init_exists,
                     fmt::format("{} is there, and no {}: what an `init` left that was broken off. "
                                 "Remove the nodes' folders there, or give another place with "
@@ -214,9 +213,8 @@ Status begin_journal(const fs::path& data, const journal::Identity& identity) {
         found.last == consensus::Token{})
         return {};
     // An empty folder may be a disk that is not mounted. Only a node that has run has a history.
-    std::error_code error;
     const bool has_run =
-        fs::exists(store_folder(data), error) && fs::exists(data / history_folder_name, error);
+        storage::is_there(store_folder(data)) && storage::is_there(data / history_folder_name);
     if (found.finding != journal::Finding::missing || storage::has_content(store_folder(data)) ||
         has_run)
         return fail_founded(data);
@@ -233,8 +231,7 @@ Status place_genesis(const fs::path& from, const fs::path& place) {
 
 /// With --genesis, the configured file may be missing, but must not be another genesis.
 Result<chain::Genesis> read_founding(const fs::path& given, const fs::path& place) {
-    std::error_code error;
-    const bool is_there = fs::exists(place, error);
+    const bool is_there = storage::is_there(place);
     if (given.empty() && !is_there)
         return fail(
             Errc{"genesis.unreadable"},

@@ -112,8 +112,7 @@ Result<RecoveryFile> read_or_plan(const fs::path& file, const env::StateView& st
                                   const chain::Genesis& genesis, const Endpoints& endpoints,
                                   const Member& self) {
     auto recovery = TRY(node::plan_restart(store, genesis, endpoints, random_hash()));
-    std::error_code error;
-    if (!fs::exists(file, error)) return RecoveryFile{.recovery = std::move(recovery)};
+    if (!storage::is_there(file)) return RecoveryFile{.recovery = std::move(recovery)};
     auto plan = TRY(read_recovery_file(file));
     TRY(check_fits(plan, recovery.newest(), self, file));
     for (const auto& [id, endpoint] : endpoints) {
@@ -130,9 +129,8 @@ Result<RecoveryFile> read_or_plan(const fs::path& file, const env::StateView& st
 
 /// If the operator's key is elsewhere, its approval comes from `recover approve`.
 Status approve(RecoveryFile& plan, const Config& config, const std::string& key) {
-    std::error_code error;
     const fs::path usual = config.path(std::string(operator_key_file));
-    if (key.empty() && !fs::exists(usual, error)) return {};
+    if (key.empty() && !storage::is_there(usual)) return {};
     const auto account = TRY(read_account_key(key.empty() ? usual.string() : key));
     const auto approval = add_approval(plan, account);
     const bool is_anothers = !approval && approval.error().code == errc::recovery_no_operator;
@@ -203,8 +201,7 @@ Result<Planned> plan_here(const Config& config, const chain::Genesis& genesis, c
 }  // namespace
 
 bool store_exists(const fs::path& data) {
-    std::error_code error;
-    return fs::exists(store_folder(data) / "CURRENT", error);
+    return storage::is_there(store_folder(data) / "CURRENT");
 }
 
 Result<bool> is_journal_intact(const fs::path& data, const journal::Identity& identity) {

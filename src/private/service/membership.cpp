@@ -227,8 +227,7 @@ Result<std::optional<Error>> PrivateMember::refusal_of(const Found& ledger,
 
 Status PrivateMember::check_free(const std::string& name) const {
     const fs::path home = folder() / name;
-    std::error_code error;
-    if (!fs::exists(home / "config.toml", error)) return {};
+    if (!storage::is_there(home / "config.toml")) return {};
     return fail(errc::private_exists, fmt::format("{} is there already", home.string()));
 }
 

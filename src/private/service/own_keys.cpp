@@ -11,6 +11,7 @@
 #include "app/config/encrypted_key.h"
 #include "app/config/first_store.h"
 #include "app/config/node_keys.h"
+#include "storage/files.h"
 
 namespace holdfast::app {
 
@@ -18,8 +19,7 @@ namespace fs = std::filesystem;
 
 // This one is written last.
 bool PrivateKeys::exist() const {
-    std::error_code error;
-    return fs::exists(folder_ / operator_file, error);
+    return storage::is_there(folder_ / operator_file);
 }
 
 std::vector<fs::path> PrivateKeys::files() const {
@@ -34,9 +34,8 @@ Status PrivateKeys::create(KeyForm form) const {
     TRY(make_folder(folder_));
     fs::permissions(folder_.parent_path(), fs::perms::owner_all);
     fs::permissions(folder_, fs::perms::owner_all);
-    std::error_code error;
     for (const std::string_view name : {voting_file, sealing_file})
-        if (!fs::exists(folder_ / name, error))
+        if (!storage::is_there(folder_ / name))
             TRY(write_key(folder_ / name, new_node_key().view(), form));
     return write_key(folder_ / operator_file, new_account_key().view(), form);
 }
@@ -53,8 +52,7 @@ Result<sealing::Card> PrivateKeys::card(NodeId member) const {
 }
 
 Result<std::vector<sealing::SealingKey>> PrivateKeys::sealing_keys() const {
-    std::error_code error;
-    if (!fs::exists(folder_ / sealing_file, error))
+    if (!storage::is_there(folder_ / sealing_file))
         return fail(errc::private_off, fmt::format("{} has no key", folder_.string()));
     std::vector<sealing::SealingKey> keys;
     for (const fs::path& file : key_files_at(folder_ / sealing_file))

@@ -12,6 +12,7 @@
 #include "crypto/typed_address.h"
 #include "private/service/cards.h"
 #include "private/service/inbox.h"
+#include "storage/files.h"
 
 namespace holdfast::app {
 
@@ -20,8 +21,7 @@ Result<std::optional<crypto::AccountKey>> find_operator_key(const Config& node,
     for (const std::string& place : {std::string("keys/operator.key"), node.report_key}) {
         if (place.empty()) continue;
         const std::string source = node.key_source(place);
-        std::error_code error;
-        if (!is_in_device(source) && !std::filesystem::exists(source, error)) continue;
+        if (!is_in_device(source) && !storage::is_there(source)) continue;
         auto key = TRY(read_account_key(source));
         if (account_of(key) == member.operator_account) return key;
     }

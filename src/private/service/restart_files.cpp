@@ -35,8 +35,7 @@ fs::path lost_transactions_file(const Config& config) {
 }
 
 bool has_lost_transactions(const Config& config) {
-    std::error_code error;
-    return fs::exists(lost_transactions_file(config), error);
+    return storage::is_there(lost_transactions_file(config));
 }
 
 fs::path left_transactions_file(const Config& config) {
