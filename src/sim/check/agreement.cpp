@@ -14,13 +14,12 @@ class Agreement final : public Checker {
     explicit Agreement(const Models& models) : stage_(models.stage), chain_(models.chain) {}
     [[nodiscard]] std::string_view name() const override { return "agreement"; }
 
-    void on_start(NodeId node, const consensus::Base& base,
-                  const std::vector<consensus::JournalRecord>& /*records*/,
-                  consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) override {
+    void on_start(NodeId node, const NodeStart& start) override {
         // The last block of an epoch may be in the ledger before the engine counts it.
         const env::StateStore* store = stage_.view(node).store;
         const Height head = store != nullptr ? ledger::reader_at_head(*store).head() : Height{};
-        boots_[node] = {.delivered = base.applied, .executed = std::max(base.applied, head)};
+        boots_[node] = {.delivered = start.base.applied,
+                        .executed = std::max(start.base.applied, head)};
     }
     void on_input(NodeId node, const consensus::Input& input) override {
         if (const auto* synced = std::get_if<consensus::Synced>(&input))

@@ -26,9 +26,7 @@ class ArchiveMargin final : public Checker {
     }
     // After a power failure, its ledger may end below the block that sealed a range. It cannot know
     // of that range until it has executed the block again.
-    void on_start(NodeId node, const consensus::Base& /*base*/,
-                  const std::vector<consensus::JournalRecord>& /*records*/,
-                  consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) override {
+    void on_start(NodeId node, const NodeStart& /*start*/) override {
         ledger::ArchiveCounts& known = holdings_[node].known;
         const ledger::ArchiveCounts left = model_.read(node);
         known.ranges = std::min(known.ranges, left.ranges);

@@ -147,7 +147,7 @@ TEST_F(ArchiveMarginTest, SeesWhoLetsGoWithoutItsOwnPieces) {
 TEST_F(ArchiveMarginTest, DemandsNothingForARangeThatAPowerFailureUndid) {
     has_blocks({1, 2, 3, 4, 5});
     stage_.restarted = NodeId(1);
-    checker_->on_start(NodeId(1), {}, {}, {}, 2);
+    checker_->on_start(NodeId(1), {{}, {}, {}, 2});
     stage_.restarted = {};
     lets_blocks_go(1);
     EXPECT_EQ(findings(), 0U);
@@ -155,7 +155,7 @@ TEST_F(ArchiveMarginTest, DemandsNothingForARangeThatAPowerFailureUndid) {
 
 TEST_F(ArchiveMarginTest, DemandsOwnPiecesAfterARestartWithTheWholeLedger) {
     has_blocks({1, 2, 3, 4, 5});
-    checker_->on_start(NodeId(1), {}, {}, {}, 2);
+    checker_->on_start(NodeId(1), {{}, {}, {}, 2});
     lets_blocks_go(1);
     EXPECT_EQ(findings(), 1U);
 }

@@ -32,8 +32,8 @@ void History::start(NodeId node, std::vector<consensus::JournalRecord> records) 
     consensus::Base base{.applied = {}, .checkpoint = {}, .members = {}};
     for (const NodeId id : nodes()) base.members.voters.push_back({.id = id, .voting_key = {}});
     notify([&](Checker& it) {
-        it.on_start(node, base, records, consensus::JournalHealth::intact,
-                    incarnation_base + node.value);
+        it.on_start(
+            node, {base, records, consensus::JournalHealth::intact, incarnation_base + node.value});
     });
 }
 

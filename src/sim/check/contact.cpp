@@ -16,11 +16,7 @@ class Contact final : public Checker {
     explicit Contact(const RunView& stage) : stage_(stage) {}
     [[nodiscard]] std::string_view name() const override { return "contact"; }
 
-    void on_start(NodeId node, const consensus::Base& /*base*/,
-                  const std::vector<consensus::JournalRecord>& /*records*/,
-                  consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) override {
-        silent_.erase(node);
-    }
+    void on_start(NodeId node, const NodeStart& /*start*/) override { silent_.erase(node); }
     void on_input(NodeId node, const consensus::Input& input) override {
         if (const auto* reported = std::get_if<consensus::SilentMembers>(&input))
             silent_[node] = reported->members;

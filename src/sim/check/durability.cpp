@@ -14,10 +14,8 @@ class Durability final : public Checker {
     explicit Durability(const Models& models) : raft_(models.raft) {}
     [[nodiscard]] std::string_view name() const override { return "durability"; }
 
-    void on_start(NodeId node, const consensus::Base& base,
-                  const std::vector<consensus::JournalRecord>& /*records*/,
-                  consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) override {
-        in_ledger_[node] = base.applied;
+    void on_start(NodeId node, const NodeStart& start) override {
+        in_ledger_[node] = start.base.applied;
     }
     void on_input(NodeId node, const consensus::Input& input) override {
         // Blocks from peers are flushed before the engine learns of them.

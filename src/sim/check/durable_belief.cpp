@@ -10,11 +10,9 @@ class DurableBelief final : public Checker {
   public:
     [[nodiscard]] std::string_view name() const override { return "durable-belief"; }
 
-    void on_start(NodeId node, const consensus::Base& /*base*/,
-                  const std::vector<consensus::JournalRecord>& records,
-                  consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) override {
+    void on_start(NodeId node, const NodeStart& start) override {
         on_disk_[node] = {};
-        for (const consensus::JournalRecord& record : records)
+        for (const consensus::JournalRecord& record : start.records)
             on_disk_[node] = std::max(on_disk_[node], record.token);
     }
     void on_disk_synced(NodeId node, consensus::Token token) override {

@@ -14,11 +14,10 @@ class ReleaseOrder final : public Checker {
     ReleaseOrder() : tag_(node::encode_message(node::EngineMessage{})->front()) {}
     [[nodiscard]] std::string_view name() const override { return "release-order"; }
 
-    void on_start(NodeId node, const consensus::Base& /*base*/,
-                  const std::vector<consensus::JournalRecord>& records,
-                  consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) override {
+    void on_start(NodeId node, const NodeStart& start) override {
         Boot& boot = boots_[node] = {};
-        for (const auto& record : records) boot.on_disk = std::max(boot.on_disk, record.token);
+        for (const auto& record : start.records)
+            boot.on_disk = std::max(boot.on_disk, record.token);
     }
     // All that a journal holds counts as durable in the boot that reads it, but a process that was
     // killed may have left it in memory only.

@@ -15,9 +15,7 @@ class Stability final : public Checker {
     explicit Stability(const Models& models) : raft_(models.raft) {}
     [[nodiscard]] std::string_view name() const override { return "stability"; }
 
-    void on_start(NodeId node, const consensus::Base& base,
-                  const std::vector<consensus::JournalRecord>& records,
-                  consensus::JournalHealth health, uint64_t incarnation) override;
+    void on_start(NodeId node, const NodeStart& start) override;
     void on_journal_lost(NodeId node) override { machines_[node].lost = true; }
     void on_effects(NodeId node, const consensus::Engine& engine,
                     std::span<const consensus::Effect> effects) override;
@@ -63,30 +61,30 @@ void Stability::note_held(NodeId node, Machine& machine) {
     }
 }
 
-void Stability::on_start(NodeId node, const consensus::Base& base,
-                         const std::vector<consensus::JournalRecord>& records,
-                         consensus::JournalHealth health, uint64_t incarnation) {
+void Stability::on_start(NodeId node, const NodeStart& start) {
     Machine& machine = machines_[node];
     // A journal stays "lost" for its whole lifetime, so only its incarnation shows that it is new.
-    const bool is_new_journal =
-        health == consensus::JournalHealth::damaged || incarnation != machine.incarnation;
+    const bool is_new_journal = start.health == consensus::JournalHealth::damaged ||
+                                start.incarnation != machine.incarnation;
     if (machine.began && !machine.lost) {
         if (is_new_journal)
             violated(fmt::format("node {} starts a new journal, though it was not harmed", node));
-        if (const auto lost = lost_record(machine.records, machine.on_disk, records); !lost.empty())
+        if (const auto lost = lost_record(machine.records, machine.on_disk, start.records);
+            !lost.empty())
             violated(fmt::format("node {} comes back {}", node, lost));
         const ModelLog& log = raft_->node(node).log;
-        const Height reaches(std::max(base.applied.value, log.last_position()));
+        const Height reaches(std::max(start.base.applied.value, log.last_position()));
         if (reaches < machine.held)
             violated(fmt::format("node {} comes back knowing blocks up to {}, and has shown {}",
                                  node, reaches, machine.held));
     }
     if (machine.lost || is_new_journal) machine = {};
     machine.began = true;
-    machine.incarnation = incarnation;
-    machine.records.assign(records.begin(), records.end());
+    machine.incarnation = start.incarnation;
+    machine.records.assign(start.records.begin(), start.records.end());
     machine.term = 0;
-    for (const auto& record : records) machine.on_disk = std::max(machine.on_disk, record.token);
+    for (const auto& record : start.records)
+        machine.on_disk = std::max(machine.on_disk, record.token);
 }
 
 void Stability::on_effects(NodeId node, const consensus::Engine& /*engine*/,

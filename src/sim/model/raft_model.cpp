@@ -190,21 +190,19 @@ const ModelNode* RaftModel::find(const VoterId& voter_id) const {
     return gone == retired_.end() ? nullptr : &gone->second;
 }
 
-void RaftModel::on_start(NodeId id, const consensus::Base& base,
-                         const std::vector<consensus::JournalRecord>& records,
-                         consensus::JournalHealth health, uint64_t incarnation) {
+void RaftModel::on_start(NodeId id, const NodeStart& start) {
     ModelNode& node = nodes_[id];
     // A journal stays "lost" for its whole lifetime, so only its incarnation shows that it is new.
-    const bool damaged = health == consensus::JournalHealth::damaged;
-    const bool is_new_journal = damaged || node.incarnation != incarnation;
+    const bool damaged = start.health == consensus::JournalHealth::damaged;
+    const bool is_new_journal = damaged || node.incarnation != start.incarnation;
     if (is_new_journal && node.has_identity) retired_.insert_or_assign(node.voter_id, node);
     if (is_new_journal) node = {};
-    node.incarnation = incarnation;
+    node.incarnation = start.incarnation;
     node.promises.clear();
     node.probe = {};
     node.hard_state = node.durable_promise = {};
-    const raft::Checkpoint applied = checkpoint_of(base);
-    if (damaged || records.empty()) {
+    const raft::Checkpoint applied = checkpoint_of(start.base);
+    if (damaged || start.records.empty()) {
         node.log.reset(applied);
     } else {
         raft::Checkpoint founding = applied;
@@ -212,7 +210,7 @@ void RaftModel::on_start(NodeId id, const consensus::Base& base,
         founding.term = {};
         ModelLog log;
         log.reset(founding);
-        for (const consensus::JournalRecord& stored : records) {
+        for (const consensus::JournalRecord& stored : start.records) {
             const auto record = raft::decode_record(*stored.bytes);
             if (!record || !log.take(*record, stored.token.value, true)) {
                 problems_.push_back(fmt::format(
@@ -227,7 +225,7 @@ void RaftModel::on_start(NodeId id, const consensus::Base& base,
     }
     // Records that were torn off never counted as durable, so their tokens are used again.
     node.written = 0;
-    for (const consensus::JournalRecord& stored : records)
+    for (const consensus::JournalRecord& stored : start.records)
         node.written = std::max(node.written, stored.token.value);
     // Opening a journal syncs its records, because the engine takes them for durable.
     node.on_disk = node.written;

@@ -12,6 +12,7 @@
 
 #include "consensus/engine.h"
 #include "consensus/raft/records.h"
+#include "sim/plan/observer.h"
 
 namespace holdfast::sim {
 
@@ -109,9 +110,7 @@ struct ModelStep {
 
 class RaftModel {
   public:
-    void on_start(NodeId node, const consensus::Base& base,
-                  const std::vector<consensus::JournalRecord>& records,
-                  consensus::JournalHealth health, uint64_t incarnation);
+    void on_start(NodeId node, const NodeStart& start);
     void on_end(NodeId node);
     void on_input(NodeId node, const consensus::Input& input);
     void on_effects(NodeId node, const consensus::Engine& engine,

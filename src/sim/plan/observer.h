@@ -39,6 +39,14 @@ struct NodeView {
     std::function<uint64_t(env::Column)> fingerprint = {};
 };
 
+/// What a node's engine is restored from.
+struct NodeStart {
+    const consensus::Base& base;
+    const std::vector<consensus::JournalRecord>& records;
+    consensus::JournalHealth health;
+    uint64_t incarnation;  ///< of the journal
+};
+
 /// What checkers may ask at any time.
 class RunView {
   public:
@@ -77,9 +85,7 @@ class Checker {
     [[nodiscard]] virtual std::string_view name() const = 0;
 
     /// A boot begins. Called before the first step of its engine.
-    virtual void on_start(NodeId /*node*/, const consensus::Base& /*base*/,
-                          const std::vector<consensus::JournalRecord>& /*records*/,
-                          consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) {}
+    virtual void on_start(NodeId /*node*/, const NodeStart& /*start*/) {}
     /// The boot that has just begun was restored from records that are not all durable.
     virtual void on_unsynced_start(NodeId /*node*/) {}
     virtual void on_end(NodeId /*node*/, CrashCause /*why*/) {}

@@ -45,11 +45,7 @@ class BundlesObserver final : public Checker {
     [[nodiscard]] std::string_view name() const override { return "bundles-steps"; }
 
     // A node may die after it has executed a block and before it reports that.
-    void on_start(NodeId node, const consensus::Base& /*base*/,
-                  const std::vector<consensus::JournalRecord>& /*records*/,
-                  consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) override {
-        catch_up(node);
-    }
+    void on_start(NodeId node, const NodeStart& /*start*/) override { catch_up(node); }
     void on_block(NodeId node, const ledger::Executed& /*executed*/) override { catch_up(node); }
 
   private:

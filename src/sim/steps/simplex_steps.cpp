@@ -44,16 +44,14 @@ class SimplexObserver final : public Checker {
           genesis_(chain::genesis_hash(stage.genesis())) {}
     [[nodiscard]] std::string_view name() const override { return "simplex-steps"; }
 
-    void on_start(NodeId node, const consensus::Base& base,
-                  const std::vector<consensus::JournalRecord>& records,
-                  consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) override {
+    void on_start(NodeId node, const NodeStart& start) override {
         // A record may have reached the disk without a report.
-        if (!records.empty()) on_disk_synced(node, records.back().token);
+        if (!start.records.empty()) on_disk_synced(node, start.records.back().token);
         Journal& journal = journals_[node];
         for (const Written& erased : journal.unsynced)
             for (const Statement& it : erased.statements) journal.statements.erase(it);
         journal.unsynced.clear();
-        add(fmt::format("restart({}, {})", node, base.applied));
+        add(fmt::format("restart({}, {})", node, start.base.applied));
     }
     void on_end(NodeId node, CrashCause /*why*/) override { add(fmt::format("crash({})", node)); }
     void on_journal_lost(NodeId node) override {

@@ -95,14 +95,13 @@ void ObserverList::violation(std::string_view checker, std::string what) {
         {.checker = std::string(checker), .what = std::move(what), .at = stage_.now()});
 }
 
-void ObserverList::started(NodeId node, const consensus::Base& base,
-                           const std::vector<consensus::JournalRecord>& records,
-                           consensus::JournalHealth health, uint64_t incarnation) {
-    note(mix(node.value, incarnation));
+void ObserverList::started(NodeId node, const NodeStart& start) {
+    note(mix(node.value, start.incarnation));
     up_since_[node] = stage_.now();
     if (recording())
-        line(node, fmt::format("starts at block {} with {} records", base.applied, records.size()));
-    each_of(node, [&](Checker& it) { it.on_start(node, base, records, health, incarnation); });
+        line(node, fmt::format("starts at block {} with {} records", start.base.applied,
+                               start.records.size()));
+    each_of(node, [&](Checker& it) { it.on_start(node, start); });
 }
 
 void ObserverList::unsynced_start(NodeId node) {

@@ -19,9 +19,7 @@ class ObserverList {
         : stage_(stage), recorder_(recorder), checkers_(std::move(checkers)) {}
 
     void add(std::unique_ptr<Checker> checker) { checkers_.push_back(std::move(checker)); }
-    void started(NodeId node, const consensus::Base& base,
-                 const std::vector<consensus::JournalRecord>& records,
-                 consensus::JournalHealth health, uint64_t incarnation);
+    void started(NodeId node, const NodeStart& start);
     void unsynced_start(NodeId node);
     void on_process_end(NodeId node, CrashCause why);
     void journal_lost(NodeId node);

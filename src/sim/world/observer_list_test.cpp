@@ -26,11 +26,7 @@ class Starts final : public Checker {
   public:
     explicit Starts(std::vector<NodeId>& seen) : seen_(seen) {}
     [[nodiscard]] std::string_view name() const override { return "starts"; }
-    void on_start(NodeId node, const consensus::Base& /*base*/,
-                  const std::vector<consensus::JournalRecord>& /*records*/,
-                  consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) override {
-        seen_.push_back(node);
-    }
+    void on_start(NodeId node, const NodeStart& /*start*/) override { seen_.push_back(node); }
     void on_unsynced_start(NodeId node) override { seen_.push_back(node); }
 
   private:
@@ -43,7 +39,7 @@ TEST(ObserverList, ReportsNoStartOfADishonestNode) {
     ObserverList watch(stage, nullptr, {});
     watch.add(std::make_unique<Starts>(seen));
     for (const NodeId node : {dishonest, honest}) {
-        watch.started(node, {}, {}, consensus::JournalHealth::intact, 1);
+        watch.started(node, {{}, {}, consensus::JournalHealth::intact, 1});
         watch.unsynced_start(node);
     }
     EXPECT_EQ(seen, (std::vector{honest, honest}));

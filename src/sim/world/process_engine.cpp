@@ -43,8 +43,8 @@ std::unique_ptr<consensus::Engine> Process::make_engine(const node::RestoreArgum
             machine_.harmed())
             machine_.note_journal_lost();
         machine_.incarnation_ = arguments.incarnation;
-        watch.started(self, arguments.base, arguments.records, arguments.health,
-                      arguments.incarnation);
+        watch.started(self,
+                      {arguments.base, arguments.records, arguments.health, arguments.incarnation});
         if (!machine_.journal_disk_.all_synced()) watch.unsynced_start(self);
     }
     auto engine = restore(arguments);

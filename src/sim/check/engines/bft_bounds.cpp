@@ -22,9 +22,7 @@ class BftBounds final : public Checker {
     explicit BftBounds(const Models& models) : stage_(models.stage), bft_(models.bft) {}
     [[nodiscard]] std::string_view name() const override { return "bft-bounds"; }
 
-    void on_start(NodeId node, const consensus::Base& /*base*/,
-                  const std::vector<consensus::JournalRecord>& /*records*/,
-                  consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) override {
+    void on_start(NodeId node, const NodeStart& /*start*/) override {
         boots_[node] = {.since = stage_.now()};
     }
     void on_effects(NodeId node, const consensus::Engine& engine,

@@ -15,11 +15,7 @@ class NoEquivocation final : public Checker {
     explicit NoEquivocation(const Models& models) : bft_(models.bft) {}
     [[nodiscard]] std::string_view name() const override { return "bft-one-voice"; }
 
-    void on_start(NodeId /*node*/, const consensus::Base& /*base*/,
-                  const std::vector<consensus::JournalRecord>& /*records*/,
-                  consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) override {
-        look();
-    }
+    void on_start(NodeId /*node*/, const NodeStart& /*start*/) override { look(); }
     void on_disk_synced(NodeId /*node*/, consensus::Token /*token*/) override { look(); }
 
   private:

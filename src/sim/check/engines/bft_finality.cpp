@@ -17,11 +17,7 @@ class Finality final : public Checker {
     explicit Finality(const Models& models) : bft_(models.bft) {}
     [[nodiscard]] std::string_view name() const override { return "bft-finality"; }
 
-    void on_start(NodeId /*node*/, const consensus::Base& /*base*/,
-                  const std::vector<consensus::JournalRecord>& /*records*/,
-                  consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) override {
-        look();
-    }
+    void on_start(NodeId /*node*/, const NodeStart& /*start*/) override { look(); }
     void on_disk_synced(NodeId /*node*/, consensus::Token /*token*/) override { look(); }
     void on_effects(NodeId node, const consensus::Engine& /*engine*/,
                     std::span<const consensus::Effect> effects) override {

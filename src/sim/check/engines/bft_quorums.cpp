@@ -17,11 +17,7 @@ class OfStatements : public Checker {
   public:
     explicit OfStatements(const Models& models) : bft_(models.bft), plan_(models.stage.plan()) {}
 
-    void on_start(NodeId /*node*/, const consensus::Base& /*base*/,
-                  const std::vector<consensus::JournalRecord>& /*records*/,
-                  consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) override {
-        look();
-    }
+    void on_start(NodeId /*node*/, const NodeStart& /*start*/) override { look(); }
     void on_disk_synced(NodeId /*node*/, consensus::Token /*token*/) override { look(); }
 
   protected:

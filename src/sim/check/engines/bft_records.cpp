@@ -10,10 +10,8 @@ class BftRecords final : public Checker {
     explicit BftRecords(const Models& models) : bft_(models.bft) {}
     [[nodiscard]] std::string_view name() const override { return "bft-records"; }
 
-    void on_start(NodeId node, const consensus::Base& /*base*/,
-                  const std::vector<consensus::JournalRecord>& records,
-                  consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) override {
-        bft_->on_start(node, records);
+    void on_start(NodeId node, const NodeStart& start) override {
+        bft_->on_start(node, start.records);
         report_problems();
     }
     void on_effects(NodeId node, const consensus::Engine& /*engine*/,

@@ -16,9 +16,7 @@ class BftStability final : public Checker {
   public:
     [[nodiscard]] std::string_view name() const override { return "bft-stability"; }
 
-    void on_start(NodeId node, const consensus::Base& base,
-                  const std::vector<consensus::JournalRecord>& records,
-                  consensus::JournalHealth health, uint64_t incarnation) override;
+    void on_start(NodeId node, const NodeStart& start) override;
     void on_journal_lost(NodeId node) override { machines_[node].lost = true; }
     void on_effects(NodeId node, const consensus::Engine& engine,
                     std::span<const consensus::Effect> effects) override;
@@ -72,22 +70,20 @@ void BftStability::note_held(Machine& machine) {
     }
 }
 
-void BftStability::on_start(NodeId node, const consensus::Base& base,
-                            const std::vector<consensus::JournalRecord>& records,
-                            consensus::JournalHealth health, uint64_t incarnation) {
+void BftStability::on_start(NodeId node, const NodeStart& start) {
     Machine& machine = machines_[node];
     // A journal stays "lost" for its whole lifetime, so only its incarnation shows that it is new.
-    const bool is_new_journal =
-        health == consensus::JournalHealth::damaged || incarnation != machine.incarnation;
+    const bool is_new_journal = start.health == consensus::JournalHealth::damaged ||
+                                start.incarnation != machine.incarnation;
     if (machine.began && !machine.lost) {
         if (is_new_journal)
             violated(fmt::format("node {} starts a new journal, though it was not harmed", node));
         if (const auto lost =
-                lost_record(machine.records, machine.on_disk, records, &Record::stored);
+                lost_record(machine.records, machine.on_disk, start.records, &Record::stored);
             !lost.empty())
             violated(fmt::format("node {} comes back {}", node, lost));
-        Height reaches = base.applied;
-        for (const consensus::JournalRecord& stored : records)
+        Height reaches = start.base.applied;
+        for (const consensus::JournalRecord& stored : start.records)
             reaches = std::max(reaches, read(stored).highest);
         if (reaches < machine.held)
             violated(fmt::format("node {} comes back with blocks up to {}, and has shown {}", node,
@@ -95,11 +91,11 @@ void BftStability::on_start(NodeId node, const consensus::Base& base,
     }
     if (machine.lost || is_new_journal) machine = {};
     machine.began = true;
-    machine.incarnation = incarnation;
+    machine.incarnation = start.incarnation;
     machine.view = machine.final = {};
     machine.delivered = {};
     machine.records.clear();
-    for (const auto& stored : records) {
+    for (const auto& stored : start.records) {
         machine.records.push_back(read(stored));
         machine.on_disk = std::max(machine.on_disk, stored.token);
     }

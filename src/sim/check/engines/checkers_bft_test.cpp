@@ -58,8 +58,10 @@ class BftCheckers : public ::testing::Test, public RunView {
     }
     void start(NodeId node, const std::vector<consensus::JournalRecord>& records) {
         notify([&](Checker& it) {
-            it.on_start(node, {.applied = {}, .checkpoint = {}, .members = {}}, records,
-                        consensus::JournalHealth::intact, 100 + node.value);
+            it.on_start(node, {{.applied = {}, .checkpoint = {}, .members = {}},
+                               records,
+                               consensus::JournalHealth::intact,
+                               100 + node.value});
         });
     }
     void effects(NodeId node, const std::vector<consensus::Effect>& what) {

@@ -165,7 +165,7 @@ TEST_F(RaftCheckers, InvariantsPassOnWhatAnEngineSays) {
     real->on_effects(one, *engine, {});
     EXPECT_THAT(healthy->take_findings(), ::testing::IsEmpty());
     EXPECT_THAT(real->take_findings(), ::testing::IsEmpty());
-    real->on_start(one, {}, {}, consensus::JournalHealth::intact, 7);
+    real->on_start(one, {{}, {}, consensus::JournalHealth::intact, 7});
     real->on_effects(one, h.engines[one], {});
     EXPECT_FALSE(real->take_findings().empty());
 }

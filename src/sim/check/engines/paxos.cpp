@@ -14,12 +14,10 @@ class PaxosChosen final : public Checker {
         : paxos_(models.paxos), tag_(node::encode_message(node::EngineMessage{})->front()) {}
     [[nodiscard]] std::string_view name() const override { return "paxos-chosen"; }
 
-    void on_start(NodeId node, const consensus::Base& /*base*/,
-                  const std::vector<consensus::JournalRecord>& records,
-                  consensus::JournalHealth health, uint64_t incarnation) override {
-        const bool readable = health != consensus::JournalHealth::damaged;
-        paxos_->on_start(node, readable ? records : std::vector<consensus::JournalRecord>{},
-                         incarnation);
+    void on_start(NodeId node, const NodeStart& start) override {
+        const bool readable = start.health != consensus::JournalHealth::damaged;
+        paxos_->on_start(node, readable ? start.records : std::vector<consensus::JournalRecord>{},
+                         start.incarnation);
     }
     void on_end(NodeId node, CrashCause /*why*/) override { paxos_->on_end(node); }
     void on_effects(NodeId node, const consensus::Engine& /*engine*/,

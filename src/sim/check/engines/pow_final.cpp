@@ -13,11 +13,7 @@ class PowFinal final : public Checker {
     explicit PowFinal(const Models& models) : stage_(models.stage), chain_(models.chain) {}
     [[nodiscard]] std::string_view name() const override { return "pow-final"; }
 
-    void on_start(NodeId node, const consensus::Base& /*base*/,
-                  const std::vector<consensus::JournalRecord>& /*records*/,
-                  consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) override {
-        compared_.erase(node);
-    }
+    void on_start(NodeId node, const NodeStart& /*start*/) override { compared_.erase(node); }
     void on_block(NodeId node, const ledger::Executed& /*executed*/) override { look(node); }
     void on_rolled_back(NodeId node, const ledger::RolledBack& taken) override {
         const Height lowest = taken.blocks.back().header.number;

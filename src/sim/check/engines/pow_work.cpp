@@ -33,12 +33,10 @@ class PowWork final : public Checker {
     }
     [[nodiscard]] std::string_view name() const override { return "pow-work"; }
 
-    void on_start(NodeId node, const consensus::Base& base,
-                  const std::vector<consensus::JournalRecord>& records,
-                  consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) override {
+    void on_start(NodeId node, const NodeStart& start) override {
         boots_[node] = {};
-        stand_on(node, base.checkpoint);
-        if (!has_bodies(base, records)) boots_[node].bare = base.applied;
+        stand_on(node, start.base.checkpoint);
+        if (!has_bodies(start.base, start.records)) boots_[node].bare = start.base.applied;
     }
     void on_input(NodeId node, const consensus::Input& input) override {
         if (const auto* synced = std::get_if<consensus::Synced>(&input)) {

@@ -13,11 +13,7 @@ class RaftInvariants final : public InvariantChecker {
         : InvariantChecker(models, std::move(self_check)), raft_(models.raft) {}
     [[nodiscard]] std::string_view name() const override { return "raft-invariants"; }
 
-    void on_start(NodeId node, const consensus::Base& /*base*/,
-                  const std::vector<consensus::JournalRecord>& /*records*/,
-                  consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) override {
-        steps_[node] = 0;
-    }
+    void on_start(NodeId node, const NodeStart& /*start*/) override { steps_[node] = 0; }
     void on_effects(NodeId node, const consensus::Engine& engine,
                     std::span<const consensus::Effect> /*effects*/) override {
         const ModelStep& step = raft_->step();

@@ -11,11 +11,7 @@ class ReadIndex final : public Checker {
     explicit ReadIndex(std::string_view name) : name_(name) {}
     [[nodiscard]] std::string_view name() const override { return name_; }
 
-    void on_start(NodeId node, const consensus::Base& /*base*/,
-                  const std::vector<consensus::JournalRecord>& /*records*/,
-                  consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) override {
-        requested_[node].clear();
-    }
+    void on_start(NodeId node, const NodeStart& /*start*/) override { requested_[node].clear(); }
     void on_input(NodeId node, const consensus::Input& input) override {
         if (const auto* read = std::get_if<consensus::Read>(&input))
             requested_[node][read->id] = final_;

@@ -10,10 +10,8 @@ class RaftRecords final : public Checker {
     explicit RaftRecords(const Models& models) : raft_(models.raft) {}
     [[nodiscard]] std::string_view name() const override { return "raft-records"; }
 
-    void on_start(NodeId node, const consensus::Base& base,
-                  const std::vector<consensus::JournalRecord>& records,
-                  consensus::JournalHealth health, uint64_t incarnation) override {
-        raft_->on_start(node, base, records, health, incarnation);
+    void on_start(NodeId node, const NodeStart& start) override {
+        raft_->on_start(node, start);
         report();
     }
     void on_end(NodeId node, CrashCause /*why*/) override { raft_->on_end(node); }
