@@ -80,7 +80,7 @@ void Clients::send_excess(const Operation& operation) {
     context_.watch.made(transaction->hash);
     machines_.at(operation.node)->handle([this, node = operation.node, transaction] {
         if (machines_.at(node)->node()->submit(transaction))
-            context_.watch.admitted(node, *transaction);
+            context_.watch.notify(&Checker::on_admitted, node, *transaction);
     });
 }
 
@@ -303,7 +303,7 @@ void Clients::send_request_at(NodeId node, Waiting& waiting) {
     }
     const Status admitted = machine.node()->submit(transaction);
     if (admitted) waiting.admitted_in = machine.boots();
-    if (admitted) return context_.watch.admitted(node, *transaction);
+    if (admitted) return context_.watch.notify(&Checker::on_admitted, node, *transaction);
     // A rival was executed, or the receipt was pruned: the client does not learn which. With proof
     // of work, the rival's block may still be rolled back.
     if (admitted.error().code != mempool::errc::nonce_too_low || is_pow) return;

@@ -20,13 +20,14 @@ Machine::Machine(RunContext& context, NodeId id, Twin twin)
       is_old_(context.plan.is_old(id)) {
     journal_disk_.on_disk_synced([this](consensus::Token token) {
         is_journal_new_ = false;
-        context_.watch.disk_synced(id_, token);
+        context_.watch.notify(&Checker::on_disk_synced, id_, token);
     });
-    store_disk_.on_change([this] { context_.watch.blocks_erased(id_); },
-                          [this] { context_.watch.store_flushed(id_); });
+    store_disk_.on_change([this] { context_.watch.notify(&Checker::on_blocks_erased, id_); },
+                          [this] { context_.watch.notify(&Checker::on_store_flushed, id_); });
     pieces_disk_.on_change([this](const Hash32& name, const ByteView* written) {
-        if (written != nullptr) return context_.watch.piece_written(id_, name, *written);
-        context_.watch.piece_removed(id_, name);
+        if (written != nullptr)
+            return context_.watch.notify(&Checker::on_piece_written, id_, name, *written);
+        context_.watch.notify(&Checker::on_piece_removed, id_, name);
     });
     clock_.leap(std::chrono::milliseconds(context.plan.age_ms));
     if (twin == Twin::none)

@@ -43,7 +43,7 @@ class Watched final : public consensus::Engine {
                 disk_.expect(*persist);
         for (const consensus::Effect& effect : effects)
             if (const auto* timer = std::get_if<consensus::SetTimer>(&effect))
-                watch_.timer(node_, timer->at - now);
+                watch_.notify(&Checker::on_timer, node_, timer->at - now);
         watch_.effects(node_, *engine_, effects);
     }
     [[nodiscard]] consensus::EngineStatus status() const override { return engine_->status(); }
@@ -101,11 +101,7 @@ void ObserverList::started(NodeId node, const NodeStart& start) {
     if (recording())
         line(node, fmt::format("starts at block {} with {} records", start.base.applied,
                                start.records.size()));
-    each_of(node, [&](Checker& it) { it.on_start(node, start); });
-}
-
-void ObserverList::unsynced_start(NodeId node) {
-    each_of(node, [&](Checker& it) { it.on_unsynced_start(node); });
+    notify(&Checker::on_start, node, start);
 }
 
 void ObserverList::on_process_end(NodeId node, CrashCause why) {
@@ -118,24 +114,24 @@ void ObserverList::on_process_end(NodeId node, CrashCause why) {
         line(node, std::string(to_string(why)));
     }
     roles_.erase(node);
-    each_of(node, [&](Checker& it) { it.on_end(node, why); });
+    notify(&Checker::on_end, node, why);
 }
 
 void ObserverList::journal_lost(NodeId node) {
     line(node, "its journal is not what it was");
-    each_of(node, [&](Checker& it) { it.on_journal_lost(node); });
+    notify(&Checker::on_journal_lost, node);
 }
 
 void ObserverList::input(NodeId node, const consensus::Input& input) {
     trace_ = mix(mix(trace_, node.value), input);
     ++engine_steps;
-    each_of(node, [&](Checker& it) { it.on_input(node, input); });
+    notify(&Checker::on_input, node, input);
 }
 
 void ObserverList::effects(NodeId node, const consensus::Engine& engine,
                            std::span<const consensus::Effect> effects) {
     for (const consensus::Effect& effect : effects) trace_ = mix(trace_, effect);
-    each_of(node, [&](Checker& it) { it.on_effects(node, engine, effects); });
+    notify(&Checker::on_effects, node, engine, effects);
     if (engine_steps % role_is_looked_at_every != 0) return;
     const consensus::EngineStatus status = engine.status();
     if (status.role == "leader") views_led_.insert(status.view);
@@ -151,39 +147,11 @@ void ObserverList::effects(NodeId node, const consensus::Engine& engine,
     line(node, fmt::format("{} in view {}", status.role, status.view));
 }
 
-void ObserverList::timer(NodeId node, Duration wait) {
-    each_of(node, [&](Checker& it) { it.on_timer(node, wait); });
-}
-
 void ObserverList::sent(NodeId from, NodeId to, ByteView message) {
     if (stage_.plan().lies(from))
         each([&](Checker& it) { it.on_lie(from, to, message); });
     else
         each([&](Checker& it) { it.on_send(from, to, message); });
-}
-
-void ObserverList::session(NodeId node, NodeId peer) {
-    each_of(node, peer, [&](Checker& it) { it.on_session(node, peer); });
-}
-
-void ObserverList::connected(NodeId node, NodeId peer, uint64_t connection) {
-    each_of(node, peer, [&](Checker& it) { it.on_connected(node, peer, connection); });
-}
-
-void ObserverList::queued(NodeId from, NodeId to, env::Priority priority, ByteView message) {
-    each_of(from, to, [&](Checker& it) { it.on_queued(from, to, priority, message); });
-}
-
-void ObserverList::handed(NodeId node, NodeId from, uint64_t connection, ByteView message) {
-    each_of(node, from, [&](Checker& it) { it.on_handed(node, from, connection, message); });
-}
-
-void ObserverList::blamed(NodeId node, NodeId peer, const Error& why) {
-    each_of(node, peer, [&](Checker& it) { it.on_blamed(node, peer, why); });
-}
-
-void ObserverList::disk_synced(NodeId node, consensus::Token token) {
-    each_of(node, [&](Checker& it) { it.on_disk_synced(node, token); });
 }
 
 void ObserverList::block(NodeId node, const ledger::Executed& executed) {
@@ -194,29 +162,13 @@ void ObserverList::block(NodeId node, const ledger::Executed& executed) {
         line(node, fmt::format("executes block {} with {} transactions",
                                executed.block.header.number, executed.block.transactions.size()));
     }
-    each_of(node, [&](Checker& it) { it.on_block(node, executed); });
-}
-
-void ObserverList::piece_written(NodeId node, const Hash32& name, ByteView bytes) {
-    each_of(node, [&](Checker& it) { it.on_piece_written(node, name, bytes); });
-}
-
-void ObserverList::piece_removed(NodeId node, const Hash32& name) {
-    each_of(node, [&](Checker& it) { it.on_piece_removed(node, name); });
-}
-
-void ObserverList::blocks_erased(NodeId node) {
-    each_of(node, [&](Checker& it) { it.on_blocks_erased(node); });
-}
-
-void ObserverList::store_flushed(NodeId node) {
-    each_of(node, [&](Checker& it) { it.on_store_flushed(node); });
+    notify(&Checker::on_block, node, executed);
 }
 
 void ObserverList::rolled_back(NodeId node, const ledger::RolledBack& taken) {
     note(mix(node.value, taken.blocks.size()));
     if (recording()) line(node, fmt::format("takes {} blocks back", taken.blocks.size()));
-    each_of(node, [&](Checker& it) { it.on_rolled_back(node, taken); });
+    notify(&Checker::on_rolled_back, node, taken);
 }
 
 void ObserverList::stopped(NodeId node, const Error& reason) {
@@ -227,10 +179,6 @@ void ObserverList::stopped(NodeId node, const Error& reason) {
 
 void ObserverList::made(const Hash32& transaction) {
     each([&](Checker& it) { it.on_made(transaction); });
-}
-
-void ObserverList::admitted(NodeId node, const chain::RecoveredTransaction& taken) {
-    each_of(node, [&](Checker& it) { it.on_admitted(node, taken); });
 }
 
 void ObserverList::call(const Call& call) {

@@ -19,30 +19,30 @@ class ObserverList {
         : stage_(stage), recorder_(recorder), checkers_(std::move(checkers)) {}
 
     void add(std::unique_ptr<Checker> checker) { checkers_.push_back(std::move(checker)); }
+    /// Calls this hook of each checker. Of a dishonest node, checkers see only what others receive
+    /// from it.
+    template <class Hook, class... Args>
+    void notify(Hook hook, NodeId node, const Args&... args) {
+        if (plan().lies(node)) return;
+        for (const auto& checker : checkers_) (*checker.*hook)(node, args...);
+    }
+    /// The same for a hook about two nodes, if both are honest.
+    template <class Hook, class... Args>
+    void notify_with_peer(Hook hook, NodeId node, NodeId peer, const Args&... args) {
+        if (!plan().lies(peer)) notify(hook, node, peer, args...);
+    }
+
     void started(NodeId node, const NodeStart& start);
-    void unsynced_start(NodeId node);
     void on_process_end(NodeId node, CrashCause why);
     void journal_lost(NodeId node);
     void input(NodeId node, const consensus::Input& input);
     void effects(NodeId node, const consensus::Engine& engine,
                  std::span<const consensus::Effect> effects);
-    void timer(NodeId node, Duration wait);
     void sent(NodeId from, NodeId to, ByteView message);
-    void session(NodeId node, NodeId peer);
-    void connected(NodeId node, NodeId peer, uint64_t connection);
-    void queued(NodeId from, NodeId to, env::Priority priority, ByteView message);
-    void handed(NodeId node, NodeId from, uint64_t connection, ByteView message);
-    void blamed(NodeId node, NodeId peer, const Error& why);
-    void disk_synced(NodeId node, consensus::Token token);
     void block(NodeId node, const ledger::Executed& executed);
-    void piece_written(NodeId node, const Hash32& name, ByteView bytes);
-    void piece_removed(NodeId node, const Hash32& name);
-    void blocks_erased(NodeId node);
-    void store_flushed(NodeId node);
     void rolled_back(NodeId node, const ledger::RolledBack& taken);
     void stopped(NodeId node, const Error& reason);
     void made(const Hash32& transaction);
-    void admitted(NodeId node, const chain::RecoveredTransaction& taken);
     void call(const Call& call);
     void responded(const Call& call, const CallResponse& response);
     void fault(const Fault& fault, std::string why_not);
@@ -69,15 +69,6 @@ class ObserverList {
     template <class Call>
     void each(Call&& call) {
         for (const auto& checker : checkers_) call(*checker);
-    }
-    /// Of a dishonest node, checkers see only what others receive from it.
-    template <class Call>
-    void each_of(NodeId node, Call&& call) {
-        if (!stage_.plan().lies(node)) each(std::forward<Call>(call));
-    }
-    template <class Call>
-    void each_of(NodeId node, NodeId peer, Call&& call) {
-        if (!stage_.plan().lies(peer)) each_of(node, std::forward<Call>(call));
     }
 
     const RunView& stage_;

@@ -40,7 +40,7 @@ TEST(ObserverList, ReportsNoStartOfADishonestNode) {
     watch.add(std::make_unique<Starts>(seen));
     for (const NodeId node : {dishonest, honest}) {
         watch.started(node, {{}, {}, consensus::JournalHealth::intact, 1});
-        watch.unsynced_start(node);
+        watch.notify(&Checker::on_unsynced_start, node);
     }
     EXPECT_EQ(seen, (std::vector{honest, honest}));
 }

@@ -232,7 +232,7 @@ void Process::receive_message(NodeId from, const Buffer& message) {
     constexpr uint64_t every = 16;
     if (++messages_received_ % every == 0)
         if (const auto read = node::decode_message(*incoming); !read)
-            context_.watch.blamed(machine_.id_, from, read.error());
+            context_.watch.notify_with_peer(&Checker::on_blamed, machine_.id_, from, read.error());
     look_at_message(incoming);
     node_->on_message(from, incoming);
 }
@@ -250,7 +250,7 @@ void Process::dispatch(NodeId to, env::Priority priority, Buffer message) {
         return context_.network.send(machine_.address_for(to), machine_.address_of(to), message);
     const auto at = links_.find(to);
     if (at == links_.end()) return;
-    context_.watch.queued(machine_.id_, to, priority, *message);
+    context_.watch.notify_with_peer(&Checker::on_queued, machine_.id_, to, priority, *message);
     apply(to, at->second,
           at->second.session.send(machine_.clock_.now(), priority, std::move(message)));
     pump(to, at->second);
@@ -368,7 +368,7 @@ void Process::set_peers(const node::PeerSet& peers) {
         at->second.calls = calls;
         if (fresh) ++identity_.incarnation;
         if (!context_.plan.streams) continue;
-        if (fresh) context_.watch.session(machine_.id_, id);
+        if (fresh) context_.watch.notify_with_peer(&Checker::on_session, machine_.id_, id);
         if (begins) dial_later(id);
     }
 }
@@ -410,7 +410,7 @@ void Process::on_connected(NodeId peer, ConnectionId connection) {
     }
     link.connection = connection;
     link.since = now;
-    context_.watch.connected(machine_.id_, peer, connection.value);
+    context_.watch.notify_with_peer(&Checker::on_connected, machine_.id_, peer, connection.value);
     apply(peer, link, link.session.connected(machine_.clock_.now()));
 }
 
@@ -443,13 +443,14 @@ void Process::apply(NodeId peer, Link& link, session::Output output) {
     if (output.close && link.connection) {
         context_.watch.line(machine_.id_, fmt::format("closes the connection to node {}: {}", peer,
                                                       describe(*output.close)));
-        context_.watch.blamed(machine_.id_, peer, *output.close);
+        context_.watch.notify_with_peer(&Checker::on_blamed, machine_.id_, peer, *output.close);
         context_.network.close(*link.connection, machine_.address_for(peer));
         lost(peer, link);
     }
     // Last, because it may change everything, this link included.
     for (const Buffer& message : output.messages) {
-        context_.watch.handed(machine_.id_, peer, connection.value, *message);
+        context_.watch.notify_with_peer(&Checker::on_handed, machine_.id_, peer, connection.value,
+                                        *message);
         receive_message(peer, message);
     }
 }

@@ -45,7 +45,7 @@ std::unique_ptr<consensus::Engine> Process::make_engine(const node::RestoreArgum
         machine_.incarnation_ = arguments.incarnation;
         watch.started(self,
                       {arguments.base, arguments.records, arguments.health, arguments.incarnation});
-        if (!machine_.journal_disk_.all_synced()) watch.unsynced_start(self);
+        if (!machine_.journal_disk_.all_synced()) watch.notify(&Checker::on_unsynced_start, self);
     }
     auto engine = restore(arguments);
     engine_ = engine.get();
