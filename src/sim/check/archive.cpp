@@ -34,8 +34,7 @@ class ArchiveKept final : public Checker {
 
   private:
     [[nodiscard]] std::string permanently_lost() const {
-        std::vector<NodeView> all;
-        for (const NodeId id : stage_.nodes()) all.push_back(stage_.view(id));
+        const std::vector<NodeView> all = stage_.node_views();
         return lost_range(all, all, PiecesCounted::everything);
     }
     [[nodiscard]] static bool has_rot(const env::PieceStore& pieces) {
@@ -51,9 +50,7 @@ class ArchiveKept final : public Checker {
                 promised = std::max(promised, node->archive().may_lose.value_or(0));
         // What dishonest members claim to keep may be nowhere.
         if (promised == 0 || stage_.plan().byzantine != 0) return {};
-        std::vector<NodeView> all;
-        for (const NodeId id : stage_.nodes()) all.push_back(stage_.view(id));
-        const std::string lost = lost_without_any(all, promised);
+        const std::string lost = lost_without_any(stage_.node_views(), promised);
         if (lost.empty()) return {};
         return fmt::format("any {} members may be lost, says a node, and {} would be gone",
                            promised, lost);

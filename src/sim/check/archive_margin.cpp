@@ -121,10 +121,9 @@ bool ArchiveMargin::has(NodeId node, uint64_t range, uint64_t placement) {
 }
 
 void ArchiveMargin::expect_readable(uint64_t range) {
-    std::vector<NodeView> all;
-    for (const NodeId id : stage_.nodes()) all.push_back(stage_.view(id));
     const chain::SealedRange& sealed = model_.ranges()[range].range;
-    if (const std::string why = why_lost(all, sealed, PiecesCounted::everything); !why.empty())
+    if (const std::string why = why_lost(stage_.node_views(), sealed, PiecesCounted::everything);
+        !why.empty())
         violated(fmt::format("blocks {} to {} are gone: {}", sealed.from, sealed.upto, why));
 }
 

@@ -51,7 +51,7 @@ class Conservation final : public Checker {
     void follow(const env::StateStore& store) {
         if (branches_) branches_->switch_to(store);
         interpreter_->advance();
-        for (std::string& problem : interpreter_->take_problems()) violated(std::move(problem));
+        violated_all(interpreter_->take_problems());
     }
     void scan(NodeId node, const env::StateStore& store);
     const Bytes& key_of(const Address& account);

@@ -28,14 +28,14 @@ class LinksStatus final : public Checker {
     void on_block(NodeId node, const ledger::Executed& executed) override {
         if (stage_.plan().is_pow()) return;
         here().take(executed, *stage_.view(node).store, chains_->ids);
-        for (std::string& problem : here().take_problems()) violated(std::move(problem));
+        violated_all(here().take_problems());
     }
     // With proof of work, only final blocks count, from the event on that makes them final.
     void after_event() override {
         if (!stage_.plan().is_pow()) return;
         for (const NodeId node : stage_.nodes())
             here().take_final(*stage_.view(node).store, chains_->ids);
-        for (std::string& problem : here().take_problems()) violated(std::move(problem));
+        violated_all(here().take_problems());
     }
 
   private:

@@ -31,9 +31,7 @@ ledger::ArchiveCounts ArchiveModel::read(NodeId node) {
 const archive::Manifest* ArchiveModel::manifest(uint64_t range) {
     const auto known = manifests_.find(range);
     if (known != manifests_.end()) return &known->second;
-    std::vector<NodeView> all;
-    for (const NodeId id : stage_.nodes()) all.push_back(stage_.view(id));
-    auto found = find_manifest(all, ranges_.at(range).range);
+    auto found = find_manifest(stage_.node_views(), ranges_.at(range).range);
     return found ? &manifests_.emplace(range, std::move(*found)).first->second : nullptr;
 }
 

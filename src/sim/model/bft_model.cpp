@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "base/codec.h"
 #include "ledger/ledger_view.h"
 #include "node/shared/messages.h"
 
@@ -27,6 +28,24 @@ std::string to_string(const Statement& statement) {
     if (statement.kind != StatementKind::skip)
         text += " " + to_hex(statement.digest.view()).substr(0, 8);
     return text;
+}
+
+bool is_signed_by(const crypto::NodePublicKey& key, const Hash32& genesis,
+                  const chain::SignedStatement& signed_statement) {
+    const Statement& statement = signed_statement.statement;
+    ByteWriter body;
+    body.u8(static_cast<uint8_t>(statement.kind));
+    body.u64(statement.view);
+    body.fixed(statement.digest);
+    const Bytes message = crypto::signing_bytes("statement", genesis, statement.epoch, body.take());
+    return crypto::verify(key, message, signed_statement.signature);
+}
+
+Statement proposal_statement(const bft::Candidate& candidate) {
+    return {.kind = StatementKind::propose,
+            .epoch = candidate.proposal.place.epoch,
+            .view = candidate.proposal.place.view,
+            .digest = candidate.digest};
 }
 
 BftModel::BftModel(const RunView& stage)

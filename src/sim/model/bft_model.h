@@ -18,6 +18,11 @@ namespace holdfast::sim {
 /// No honest node signs both.
 bool contradict(const chain::Statement& one, const chain::Statement& other);
 std::string to_string(const chain::Statement& statement);
+/// Encodes the signed bytes itself, to stay independent of chain/.
+bool is_signed_by(const crypto::NodePublicKey& key, const Hash32& genesis,
+                  const chain::SignedStatement& signed_statement);
+/// What its leader has signed.
+chain::Statement proposal_statement(const bft::Candidate& candidate);
 /// More than two thirds.
 constexpr bool is_quorum(uint64_t part, uint64_t whole) {
     return part * 3 > whole * 2;

@@ -166,18 +166,8 @@ bool MemberModel::place(const Call& call) {
 bool MemberModel::proves(const chain::Evidence& evidence) const {
     if (!contradict(evidence.first.statement, evidence.second.statement)) return false;
     const crypto::NodePublicKey key = key_in(evidence.offender, evidence.first.statement.epoch);
-    for (const auto* part : {&evidence.first, &evidence.second}) {
-        ByteWriter body;
-        body.u8(static_cast<uint8_t>(part->statement.kind));
-        body.u64(part->statement.view);
-        body.fixed(part->statement.digest);
-        if (!crypto::verify(key,
-                            crypto::signing_bytes("statement", genesis_hash_, part->statement.epoch,
-                                                  body.take()),
-                            part->signature))
-            return false;
-    }
-    return true;
+    return is_signed_by(key, genesis_hash_, evidence.first) &&
+           is_signed_by(key, genesis_hash_, evidence.second);
 }
 
 MemberModel::Effect MemberModel::accuse(const Call& call) {

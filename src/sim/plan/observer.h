@@ -56,6 +56,11 @@ class RunView {
     [[nodiscard]] virtual Duration now() const = 0;  ///< simulated, since the start
     [[nodiscard]] virtual std::vector<NodeId> nodes() const = 0;
     [[nodiscard]] virtual NodeView view(NodeId node) const = 0;
+    [[nodiscard]] std::vector<NodeView> node_views() const {
+        std::vector<NodeView> all;
+        for (const NodeId id : nodes()) all.push_back(view(id));
+        return all;
+    }
     /// The nodes healed at the end. Empty if not known: then it is the nodes that are up.
     [[nodiscard]] virtual std::vector<NodeId> core() const { return {}; }
     /// All honest nodes are healed, also those without a seat.
@@ -140,6 +145,9 @@ class Checker {
 
   protected:
     void violated(std::string what) { findings_.push_back(std::move(what)); }
+    void violated_all(std::vector<std::string> problems) {
+        for (std::string& what : problems) violated(std::move(what));
+    }
 
   private:
     std::vector<std::string> findings_;

@@ -238,13 +238,11 @@ std::string Run::strike_pieces(const Fault& fault, Machine& machine) {
 bool Run::are_pieces_spare(NodeId without) const {
     const Machine* newest = newest_machine();
     if (newest == nullptr) return false;
-    std::vector<NodeView> all, others;
-    for (const NodeId id : nodes()) {
-        all.push_back(view(id));
+    std::vector<NodeView> others;
+    for (const NodeId id : nodes())
         if (id != without && newest->node()->members().find(id) != nullptr)
             others.push_back(view(id));
-    }
-    return lost_range(others, all, PiecesCounted::their_own_pieces).empty();
+    return lost_range(others, node_views(), PiecesCounted::their_own_pieces).empty();
 }
 
 /// Whether a member stays that can take over the pieces of this one.

@@ -233,11 +233,7 @@ void SimplexObserver::on_send(NodeId from, NodeId /*to*/, ByteView message) {
     if (const auto* it = std::get_if<bft::CheckpointHint>(body))
         send(from, it->checkpoint.certificate);
     if (const auto* it = std::get_if<bft::Propose>(body)) {
-        const bft::EpochView place = it->candidate.proposal.place;
-        send(from, Statement{.kind = StatementKind::propose,
-                             .epoch = place.epoch,
-                             .view = place.view,
-                             .digest = it->candidate.digest});
+        send(from, proposal_statement(it->candidate));
         for (const bft::Certificate& one : it->justification) send(from, one);
     }
 }

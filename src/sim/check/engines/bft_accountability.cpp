@@ -13,7 +13,6 @@ namespace {
 
 using chain::SignedStatement;
 using chain::Statement;
-using chain::StatementKind;
 
 class Accountability final : public Checker {
   public:
@@ -45,14 +44,8 @@ class Accountability final : public Checker {
         const bft::Body* body = bft_->message();
         if (body == nullptr) return;
         if (const auto* vote = std::get_if<bft::Vote>(body)) note(from, vote->signed_statement);
-        if (const auto* propose = std::get_if<bft::Propose>(body)) {
-            const bft::Candidate& it = propose->candidate;
-            note(from, {{.kind = StatementKind::propose,
-                         .epoch = it.proposal.place.epoch,
-                         .view = it.proposal.place.view,
-                         .digest = it.digest},
-                        it.signature});
-        }
+        if (const auto* propose = std::get_if<bft::Propose>(body))
+            note(from, {proposal_statement(propose->candidate), propose->candidate.signature});
         if (const auto* certified = std::get_if<bft::Certified>(body))
             for (const auto& [signer, signature] : certified->certificate.signatures)
                 note(signer, {certified->certificate.statement, signature});
@@ -61,8 +54,6 @@ class Accountability final : public Checker {
         signatures_[{signer, bft::place_of(signed_statement.statement)}].emplace(
             signed_statement.statement, signed_statement.signature);
     }
-    [[nodiscard]] bool is_signed(const chain::Member& member, const Statement& statement,
-                                 const crypto::NodeSignature& signature) const;
     [[nodiscard]] std::set<NodeId> offenders(const chain::MemberSet& set);
     void judge(NodeId node, const consensus::Deliver& deliver);
 
@@ -74,17 +65,6 @@ class Accountability final : public Checker {
     std::map<Height, uint64_t> delivered_;
 };
 
-bool Accountability::is_signed(const chain::Member& member, const Statement& statement,
-                               const crypto::NodeSignature& signature) const {
-    ByteWriter body;
-    body.u8(static_cast<uint8_t>(statement.kind));
-    body.u64(statement.view);
-    body.fixed(statement.digest);
-    return crypto::verify(
-        member.voting_key,
-        crypto::signing_bytes("statement", genesis_, statement.epoch, body.take()), signature);
-}
-
 std::set<NodeId> Accountability::offenders(const chain::MemberSet& set) {
     std::set<NodeId> found;
     for (const auto& [who, of_signer] : signatures_) {
@@ -93,8 +73,8 @@ std::set<NodeId> Accountability::offenders(const chain::MemberSet& set) {
         for (auto one = of_signer.begin(); one != of_signer.end(); ++one)
             for (auto other = std::next(one); other != of_signer.end(); ++other)
                 if (contradict(one->first, other->first) &&
-                    is_signed(*member, one->first, one->second) &&
-                    is_signed(*member, other->first, other->second))
+                    is_signed_by(member->voting_key, genesis_, {one->first, one->second}) &&
+                    is_signed_by(member->voting_key, genesis_, {other->first, other->second}))
                     found.insert(who.first);
     }
     return found;

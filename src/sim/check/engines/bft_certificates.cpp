@@ -66,12 +66,6 @@ std::string BftCertificates::wrong(const bft::Certificate& certificate) {
     if (statement.kind == chain::StatementKind::propose) return "which no member votes on";
     const chain::MemberSet* set = bft_->set(statement.epoch);
     if (set == nullptr) return "of an epoch that has not begun";
-    ByteWriter body;
-    body.u8(static_cast<uint8_t>(statement.kind));
-    body.u64(statement.view);
-    body.fixed(statement.digest);
-    const Bytes message =
-        crypto::signing_bytes("statement", genesis_, statement.epoch, body.take());
     uint64_t weight = 0, whole = 0;
     for (const chain::Member& member : set->members) whole += member.weight;
     std::set<NodeId> signers;
@@ -79,7 +73,7 @@ std::string BftCertificates::wrong(const bft::Certificate& certificate) {
         const chain::Member* member = set->find(signer);
         if (member == nullptr) return fmt::format("signed by node {}, no validator", signer);
         if (!signers.insert(signer).second) return fmt::format("signed twice by node {}", signer);
-        if (!crypto::verify(member->voting_key, message, signature))
+        if (!is_signed_by(member->voting_key, genesis_, {statement, signature}))
             return fmt::format("that node {} has not signed", signer);
         if (!bft_->is_byzantine(signer) && !bft_->has_signed(signer, statement))
             return fmt::format("which is not on the platter of its signer, node {}", signer);

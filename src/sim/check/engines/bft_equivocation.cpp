@@ -8,7 +8,6 @@ namespace holdfast::sim {
 namespace {
 
 using chain::Statement;
-using chain::StatementKind;
 
 class NoEquivocation final : public Checker {
   public:
@@ -49,11 +48,7 @@ class BftPromise final : public Checker {
         if (const auto* vote = std::get_if<bft::Vote>(body))
             expect(from, to, vote->signed_statement.statement);
         if (const auto* propose = std::get_if<bft::Propose>(body))
-            expect(from, to,
-                   {.kind = StatementKind::propose,
-                    .epoch = propose->candidate.proposal.place.epoch,
-                    .view = propose->candidate.proposal.place.view,
-                    .digest = propose->candidate.digest});
+            expect(from, to, proposal_statement(propose->candidate));
     }
 
   private:

@@ -36,16 +36,9 @@ class Evidences final : public Checker {
         const chain::MemberSet* set = bft_->set(evidence->first.statement.epoch);
         const chain::Member* offender = set == nullptr ? nullptr : set->find(evidence->offender);
         if (offender == nullptr) return wrong("who was no validator then");
-        for (const auto* part : {&evidence->first, &evidence->second}) {
-            ByteWriter body;
-            body.u8(static_cast<uint8_t>(part->statement.kind));
-            body.u64(part->statement.view);
-            body.fixed(part->statement.digest);
-            const Bytes message =
-                crypto::signing_bytes("statement", genesis_, part->statement.epoch, body.take());
-            if (!crypto::verify(offender->voting_key, message, part->signature))
+        for (const auto* part : {&evidence->first, &evidence->second})
+            if (!is_signed_by(offender->voting_key, genesis_, *part))
                 wrong("by a signature that is not his");
-        }
     }
     std::shared_ptr<BftModel> bft_;
     Hash32 genesis_;

@@ -77,8 +77,7 @@ void Members::on_block(NodeId node, const ledger::Executed& executed) {
     interpreter_->advance();
     judge_absences();
     judge_arrivals();
-    for (std::string& problem : interpreter_->take_contract_problems())
-        violated(std::move(problem));
+    violated_all(interpreter_->take_contract_problems());
     for (; judged_ < interpreter_->offences().size(); ++judged_) {
         const auto& [height, offender] = interpreter_->offences()[judged_];
         if (!bft_->is_byzantine(offender))

@@ -12,12 +12,12 @@ class BftRecords final : public Checker {
 
     void on_start(NodeId node, const NodeStart& start) override {
         bft_->on_start(node, start.records);
-        report_problems();
+        violated_all(bft_->take_problems());
     }
     void on_effects(NodeId node, const consensus::Engine& /*engine*/,
                     std::span<const consensus::Effect> effects) override {
         bft_->on_effects(node, effects);
-        report_problems();
+        violated_all(bft_->take_problems());
     }
     void on_disk_synced(NodeId node, consensus::Token token) override {
         bft_->on_disk_synced(node, token);
@@ -33,9 +33,6 @@ class BftRecords final : public Checker {
     }
 
   private:
-    void report_problems() {
-        for (std::string& problem : bft_->take_problems()) violated(std::move(problem));
-    }
     std::shared_ptr<BftModel> bft_;
 };
 

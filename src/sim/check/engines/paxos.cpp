@@ -36,10 +36,7 @@ class PaxosChosen final : public Checker {
         if (!message.empty() && message.front() == tag_)
             paxos_->on_message(from, message.subspan(1));
     }
-    void after_event() override {
-        for (std::string& problem : std::exchange(paxos_->problems.chosen, {}))
-            violated(std::move(problem));
-    }
+    void after_event() override { violated_all(std::exchange(paxos_->problems.chosen, {})); }
 
   private:
     std::shared_ptr<PaxosModel> paxos_;
@@ -50,10 +47,7 @@ class PaxosPromise final : public Checker {
   public:
     explicit PaxosPromise(const Models& models) : paxos_(models.paxos) {}
     [[nodiscard]] std::string_view name() const override { return "paxos-promise"; }
-    void after_event() override {
-        for (std::string& problem : std::exchange(paxos_->problems.promise, {}))
-            violated(std::move(problem));
-    }
+    void after_event() override { violated_all(std::exchange(paxos_->problems.promise, {})); }
 
   private:
     std::shared_ptr<PaxosModel> paxos_;
@@ -63,10 +57,7 @@ class PaxosOrder final : public Checker {
   public:
     explicit PaxosOrder(const Models& models) : paxos_(models.paxos) {}
     [[nodiscard]] std::string_view name() const override { return "paxos-order"; }
-    void after_event() override {
-        for (std::string& problem : std::exchange(paxos_->problems.order, {}))
-            violated(std::move(problem));
-    }
+    void after_event() override { violated_all(std::exchange(paxos_->problems.order, {})); }
 
   private:
     std::shared_ptr<PaxosModel> paxos_;

@@ -12,7 +12,7 @@ class RaftRecords final : public Checker {
 
     void on_start(NodeId node, const NodeStart& start) override {
         raft_->on_start(node, start);
-        report();
+        violated_all(raft_->take_problems());
     }
     void on_end(NodeId node, CrashCause /*why*/) override { raft_->on_end(node); }
     void on_input(NodeId node, const consensus::Input& input) override {
@@ -21,16 +21,13 @@ class RaftRecords final : public Checker {
     void on_effects(NodeId node, const consensus::Engine& engine,
                     std::span<const consensus::Effect> effects) override {
         raft_->on_effects(node, engine, effects);
-        report();
+        violated_all(raft_->take_problems());
     }
     void on_disk_synced(NodeId node, consensus::Token token) override {
         raft_->on_disk_synced(node, token);
     }
 
   private:
-    void report() {
-        for (std::string& problem : raft_->take_problems()) violated(std::move(problem));
-    }
     std::shared_ptr<RaftModel> raft_;
 };
 
