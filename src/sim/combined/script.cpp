@@ -13,7 +13,7 @@ Script::Script(uint64_t seed) : seed_(seed), random_(draw(seed, "script")) {}
 
 Duration Script::a_while(Duration least, Duration most) {
     const uint64_t more = random_.between(0, static_cast<uint64_t>((most - least).count()));
-    return least + Duration(static_cast<int64_t>(more));
+    return least + from_us(more);
 }
 
 void Script::after(Duration time, std::function<void()> action) {

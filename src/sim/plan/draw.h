@@ -3,8 +3,11 @@
 #pragma once
 
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "base/random.h"
+#include "base/time.h"
 #include "base/wide.h"
 
 namespace holdfast::sim {
@@ -27,6 +30,22 @@ constexpr uint64_t name_hash(std::string_view name) {
 inline Random draw(uint64_t seed, std::string_view name, uint64_t a = 0, uint64_t b = 0,
                    uint64_t c = 0) {
     return Random(mix(mix(mix(mix(seed, name_hash(name)), a), b), c));
+}
+
+/// For a drawn number of microseconds, which has no sign.
+constexpr Duration from_us(uint64_t us) {
+    return Duration(static_cast<int64_t>(us));
+}
+
+/// Uniform in [0, bound).
+inline Duration time_below(Random& random, Duration bound) {
+    return from_us(random.below(static_cast<uint64_t>(bound.count())));
+}
+
+/// The same on every compiler, which std::shuffle is not.
+template <class Item>
+void shuffle(std::vector<Item>& items, Random& random) {
+    for (size_t i = items.size(); i > 1; --i) std::swap(items[i - 1], items[random.below(i)]);
 }
 
 /// Exponential with the given mean, by table-free integer arithmetic: the same on every compiler.

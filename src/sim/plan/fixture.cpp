@@ -116,7 +116,7 @@ bool is_selfish(const Plan& plan, NodeId node) {
 }
 
 Duration time_to_final(const Plan& plan) {
-    return Duration(static_cast<int64_t>(plan.interval_us * plan.final_depth));
+    return from_us(plan.interval_us * plan.final_depth);
 }
 
 uint64_t power(const Plan& plan, NodeId node) {

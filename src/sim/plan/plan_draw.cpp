@@ -129,30 +129,26 @@ void draw_series(Plan& plan, const Fault& first, const Mask& mask, Random random
         // It restarts, but reaches no other node.
         plan.faults.push_back({.at = back_at,
                                .kind = FaultKind::isolate,
-                               .duration = Duration(static_cast<int64_t>(random.below(alone_us))),
-                               .node = first.node,
-                               .peer = {},
-                               .amount = 0});
+                               .duration = from_us(random.below(alone_us)),
+                               .node = first.node});
     }
     Fault again = first;
     const bool may_repeat = mask[network] && !plan.streams && first.node != NodeId{};
     if (may_repeat && random.chance(1, 2)) {
         // Messages to the previous boot are delivered again to this one.
         again.kind = FaultKind::replay;
-        again.at +=
-            first.duration + Duration(static_cast<int64_t>(random.below(replay_duration_us)));
-        again.duration = Duration(static_cast<int64_t>(replay_duration_us));
+        again.at += first.duration + from_us(random.below(replay_duration_us));
+        again.duration = from_us(replay_duration_us);
         again.amount = random.between(10, remembered);
     } else if (!random.chance(1, 4)) {
         return;
     } else if (mask[crash] && random.chance(1, 2)) {
         again.kind = FaultKind::kill_within;
-        again.at += Duration(
-            static_cast<int64_t>(random.below(1 + static_cast<uint64_t>(first.duration.count()))));
+        again.at += from_us(random.below(1 + static_cast<uint64_t>(first.duration.count())));
         again.amount = random.between(0, early_effects);
         if (again.node == NodeId{}) again.node = NodeId(random.between(1, plan.nodes));
     } else {
-        again.at += first.duration + Duration(static_cast<int64_t>(random.below(3 * second_us)));
+        again.at += first.duration + from_us(random.below(3 * second_us));
     }
     if (again.at < plan.duration) plan.faults.push_back(again);
 }
@@ -166,12 +162,10 @@ void draw_fault_during_change(Plan& plan, const Fault& change, const Mask& mask,
     const bool is_change = change.kind >= FaultKind::transfer_leadership;
     if (!is_change || !mask[kind < FaultKind::kill ? network : crash] || !random.chance(1, 2))
         return;
-    const Fault follow_up{.at = change.at + Duration(static_cast<int64_t>(random.below(soon_us))),
+    const Fault follow_up{.at = change.at + from_us(random.below(soon_us)),
                           .kind = kind,
-                          .duration = Duration(static_cast<int64_t>(random.below(duration_us))),
-                          .node = current_leader,
-                          .peer = {},
-                          .amount = 0};
+                          .duration = from_us(random.below(duration_us)),
+                          .node = current_leader};
     if (follow_up.at < plan.duration) plan.faults.push_back(follow_up);
 }
 
@@ -180,22 +174,14 @@ void draw_fault_during_change(Plan& plan, const Fault& change, const Mask& mask,
 void draw_final_power_cut(Plan& plan, const Mask& mask) {
     Random random = draw(plan.seed, "dark end");
     if (!mask[crash] || !random.chance(1, mask[membership] ? 3 : 8)) return;
-    plan.faults.push_back({.at = plan.duration - 1us,
-                           .kind = FaultKind::power_all,
-                           .duration = plan.duration,
-                           .node = {},
-                           .peer = {},
-                           .amount = 0});
+    plan.faults.push_back(
+        {.at = plan.duration - 1us, .kind = FaultKind::power_all, .duration = plan.duration});
     if (!mask[membership] || !random.chance(1, 2)) return;
     constexpr uint64_t just_before_us = 2 * second_us;
     plan.faults.push_back(
-        {.at =
-             plan.duration - Duration(static_cast<int64_t>(random.between(1'000, just_before_us))),
+        {.at = plan.duration - from_us(random.between(1'000, just_before_us)),
          .kind = random.chance(2, 3) ? FaultKind::add_member : FaultKind::remove_member,
-         .duration = {},
-         .node = NodeId(random.between(1, plan.nodes + plan.spares)),
-         .peer = {},
-         .amount = 0});
+         .node = NodeId(random.between(1, plan.nodes + plan.spares))});
 }
 
 /// A node loses its journal in its first boot, so whatever counts boots starts from one again.
@@ -203,12 +189,10 @@ void draw_early_loss(Plan& plan, const Mask& mask) {
     constexpr uint64_t early_us = 5 * second_us;
     Random random = draw(plan.seed, "early loss");
     if (!mask[damage] || !random.chance(1, 6)) return;
-    const Fault loss{.at = Duration(static_cast<int64_t>(random.between(second_us / 2, early_us))),
+    const Fault loss{.at = from_us(random.between(second_us / 2, early_us)),
                      .kind = FaultKind::lose_journal,
-                     .duration = Duration(static_cast<int64_t>(random.below(second_us))),
-                     .node = NodeId(random.between(1, plan.nodes)),
-                     .peer = {},
-                     .amount = 0};
+                     .duration = from_us(random.below(second_us)),
+                     .node = NodeId(random.between(1, plan.nodes))};
     std::erase_if(plan.faults, [&](const Fault& it) {
         return it.at < loss.at && ends_the_process(it) && it.node == loss.node;
     });
@@ -225,13 +209,7 @@ void draw_permanent_loss(Plan& plan, const Mask& mask, NodeId weak) {
     const bool possible = mask[kind < FaultKind::kill ? network : crash];
     const bool wanted = random.chance(1, 4);
     if (!possible || !wanted) return;
-    const auto duration = static_cast<uint64_t>(plan.duration.count());
-    Fault fault{.at = Duration(static_cast<int64_t>(random.below(duration))),
-                .kind = kind,
-                .duration = plan.duration,
-                .node = {},
-                .peer = {},
-                .amount = 0};
+    Fault fault{.at = time_below(random, plan.duration), .kind = kind, .duration = plan.duration};
     aim(fault, plan, weak, random);
     plan.faults.push_back(fault);
 }
@@ -247,12 +225,10 @@ void draw_cut_off(Plan& plan, const Mask& mask) {
     if (!mask[network] || plan.nodes < 2 || duration <= late_us || !wanted) return;
     const uint64_t node = random.between(1, plan.nodes);
     const uint64_t other = 1 + (node - 1 + random.between(1, plan.nodes - 1)) % plan.nodes;
-    Fault away{.at = Duration(static_cast<int64_t>(duration - random.between(away_us, late_us))),
+    Fault away{.at = from_us(duration - random.between(away_us, late_us)),
                .kind = mask[crash] ? FaultKind::kill : FaultKind::isolate,
-               .duration = Duration(static_cast<int64_t>(random.below(away_us))),
-               .node = NodeId(node),
-               .peer = {},
-               .amount = 0};
+               .duration = from_us(random.below(away_us)),
+               .node = NodeId(node)};
     Fault cut_off = away;
     cut_off.kind = FaultKind::cut;
     cut_off.peer = random.chance(1, 2) ? current_leader : NodeId(other);
@@ -262,13 +238,9 @@ void draw_cut_off(Plan& plan, const Mask& mask) {
     plan.faults.push_back(cut_off);
     if (!mask[membership] || !random.chance(1, 2)) return;
     // The leader is removed, and does not hear all members that stay.
-    plan.faults.push_back({.at = away.at + away.duration +
-                                 Duration(static_cast<int64_t>(random.below(2 * second_us))),
+    plan.faults.push_back({.at = away.at + away.duration + from_us(random.below(2 * second_us)),
                            .kind = FaultKind::remove_member,
-                           .duration = {},
-                           .node = current_leader,
-                           .peer = {},
-                           .amount = 0});
+                           .node = current_leader});
 }
 
 /// A fault at a random time hardly ever hits a state that lasts for one effect or a millisecond. So
@@ -289,8 +261,7 @@ void draw_faults_at_points(Plan& plan, const Mask& mask) {
         const bool possible = mask[kind == FaultKind::kill_within ? crash
                                    : kind == FaultKind::disk_slow ? disk
                                                                   : network];
-        const auto duration = static_cast<uint64_t>(plan.duration.count());
-        const Duration at(static_cast<int64_t>(random.below(duration)));
+        const Duration at = time_below(random, plan.duration);
         if (!possible || !random.chance(1, 6)) continue;
         Fault fault{.at = at, .kind = kind, .point = point};
         if (kind == FaultKind::kill_within) fault.amount = random.below(effects_max);
@@ -317,16 +288,13 @@ void draw_faults(Plan& plan, const Mask& mask) {
         for (uint64_t i = 0; i < count; ++i) {
             Random one = draw(plan.seed, "fault", number, i);
             Random more = draw(plan.seed, "more", number, i);
-            Fault fault{.at = Duration(static_cast<int64_t>(one.below(duration))),
+            Fault fault{.at = time_below(one, plan.duration),
                         .kind = shape.kind,
-                        .duration = {},
-                        .node = {},
-                        .peer = {},
                         .amount = one.between(shape.amount_low, shape.amount_high)};
             if (shape.duration_mean_ms != 0) {
                 uint64_t ms = 1 + exponential(one, shape.duration_mean_ms);
                 if (more.chance(1, 12)) ms *= long_outage;
-                fault.duration = Duration(static_cast<int64_t>(ms * 1000));
+                fault.duration = from_us(ms * 1000);
             }
             aim(fault, plan, more.chance(2, 3) ? weak : NodeId{}, one);
             plan.faults.push_back(fault);
@@ -353,13 +321,8 @@ void draw_rules(Plan& plan, const Mask& mask) {
     const bool is_quiet = std::ranges::none_of(mask, std::identity());
     if (plan.rules >= chain::final_rules.number || plan.is_pow() || is_quiet || random.chance(1, 3))
         return;
-    const auto duration = static_cast<uint64_t>(plan.duration.count());
-    plan.faults.push_back({.at = Duration(static_cast<int64_t>(random.below(duration))),
-                           .kind = FaultKind::adopt_rules,
-                           .duration = {},
-                           .node = {},
-                           .peer = {},
-                           .amount = 0});
+    plan.faults.push_back(
+        {.at = time_below(random, plan.duration), .kind = FaultKind::adopt_rules});
     std::ranges::stable_sort(plan.faults, {}, &Fault::at);
     // If members change, those that are left might all be old.
     const uint64_t spare = plan.engine == "bft" ? 4 : 3;
@@ -373,10 +336,9 @@ void draw_rules(Plan& plan, const Mask& mask) {
 void draw_parameters(Plan& plan, const Mask& mask) {
     Random random = draw(plan.seed, "parameters");
     if (plan.is_pow() || std::ranges::none_of(mask, std::identity()) || random.chance(1, 2)) return;
-    const auto duration = static_cast<uint64_t>(plan.duration.count());
     for (uint64_t left = random.between(1, 3); left > 0; --left)
-        plan.faults.push_back({.at = Duration(static_cast<int64_t>(random.below(duration))),
-                               .kind = FaultKind::change_parameters});
+        plan.faults.push_back(
+            {.at = time_below(random, plan.duration), .kind = FaultKind::change_parameters});
     std::ranges::stable_sort(plan.faults, {}, &Fault::at);
 }
 
@@ -392,13 +354,10 @@ void draw_other_keys(Plan& plan, const Mask& mask) {
     const uint64_t one = random.between(1, plan.nodes);
     for (uint64_t id = 1; id <= plan.nodes; ++id) {
         for (uint64_t left = random.between(1, 2); left > 0 && (is_all || id == one); --left)
-            plan.faults.push_back({.at = Duration(static_cast<int64_t>(
-                                       std::min(from + random.below(together_us), duration - 1))),
-                                   .kind = FaultKind::change_keys,
-                                   .duration = {},
-                                   .node = NodeId(id),
-                                   .peer = {},
-                                   .amount = 0});
+            plan.faults.push_back(
+                {.at = from_us(std::min(from + random.below(together_us), duration - 1)),
+                 .kind = FaultKind::change_keys,
+                 .node = NodeId(id)});
     }
     std::ranges::stable_sort(plan.faults, {}, &Fault::at);
 }

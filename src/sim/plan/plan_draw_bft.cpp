@@ -22,7 +22,7 @@ void draw_byzantine(Plan& plan, std::optional<uint64_t> count) {
         order.push_back(id);
         whole += member(plan, NodeId(id)).weight;
     }
-    for (size_t i = order.size(); i > 1; --i) std::swap(order[i - 1], order[random.below(i)]);
+    shuffle(order, random);
     // At least one member is honest: checkers judge no others.
     const uint64_t most = std::min(count.value_or(plan.nodes), plan.nodes - 1);
     uint64_t lying = 0;
@@ -123,18 +123,14 @@ void draw_late_newcomers(Plan& plan) {
         plan.faults.push_back(
             {.at = Duration(all_started_us),
              .kind = FaultKind::kill,
-             .duration =
-                 never ? 2 * plan.duration : Duration(static_cast<int64_t>(random.below(duration))),
-             .node = NodeId(id),
-             .peer = {},
-             .amount = 0});
+             .duration = never ? 2 * plan.duration : time_below(random, plan.duration),
+             .node = NodeId(id)});
         const uint64_t bonds_at = all_started_us + random.below(bond_within_us);
-        plan.operations.push_back(
-            {.at = Duration(static_cast<int64_t>(std::min(bonds_at, duration))),
-             .kind = OperationKind::stake,
-             .node = NodeId(random.between(1, plan.nodes)),
-             .candidate = NodeId(id),
-             .amount = random.between(1'000, 3'000)});
+        plan.operations.push_back({.at = from_us(std::min(bonds_at, duration)),
+                                   .kind = OperationKind::stake,
+                                   .node = NodeId(random.between(1, plan.nodes)),
+                                   .candidate = NodeId(id),
+                                   .amount = random.between(1'000, 3'000)});
     }
 }
 
@@ -143,14 +139,11 @@ void draw_devices(Plan& plan) {
     Random random = draw(plan.seed, "devices");
     if (!random.chance(1, 4)) return;
     plan.devices = random.between(1, (uint64_t{1} << plan.nodes) - 1);
-    const auto duration = static_cast<uint64_t>(plan.duration.count());
     for (uint64_t left = random.between(1, 8); left > 0; --left)
-        plan.faults.push_back({.at = Duration(static_cast<int64_t>(random.below(duration))),
+        plan.faults.push_back({.at = time_below(random, plan.duration),
                                .kind = FaultKind::device_hang,
-                               .duration = Duration(static_cast<int64_t>(random.below(hangs_us))),
-                               .node = NodeId(random.between(1, plan.nodes)),
-                               .peer = {},
-                               .amount = 0});
+                               .duration = from_us(random.below(hangs_us)),
+                               .node = NodeId(random.between(1, plan.nodes))});
     std::ranges::stable_sort(plan.faults, {}, &Fault::at);
 }
 
@@ -158,15 +151,13 @@ void draw_upgrade(Plan& plan) {
     constexpr uint64_t away_us = 8'000'000, between_us = 12'000'000;
     Random random = draw(plan.seed, "upgrade");
     if (!plan.has_stakes() || !random.chance(1, 4)) return;
-    Duration at(static_cast<int64_t>(random.between(1'000'000, between_us)));
+    Duration at = from_us(random.between(1'000'000, between_us));
     for (uint64_t id = 1; id <= plan.nodes && at < plan.duration; ++id) {
         plan.faults.push_back({.at = at,
                                .kind = FaultKind::kill,
-                               .duration = Duration(static_cast<int64_t>(random.below(away_us))),
-                               .node = NodeId(id),
-                               .peer = {},
-                               .amount = 0});
-        at += Duration(static_cast<int64_t>(random.between(away_us, between_us)));
+                               .duration = from_us(random.below(away_us)),
+                               .node = NodeId(id)});
+        at += from_us(random.between(away_us, between_us));
     }
 }
 
@@ -178,7 +169,7 @@ void draw_stake_operations(Plan& plan) {
     const uint64_t count = (per_minute * duration + 59'999'999) / 60'000'000;
     for (uint64_t i = 0; i < count; ++i) {
         Random one = draw(plan.seed, "stake", i);
-        const Duration at(static_cast<int64_t>(one.below(duration)));
+        const Duration at = time_below(one, plan.duration);
         plan.operations.push_back(draw_stake_operation(plan, one));
         plan.operations.back().at = at;
     }

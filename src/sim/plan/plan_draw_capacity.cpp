@@ -13,12 +13,8 @@ constexpr uint64_t rules_with_archive = 4, members_with_archive = 4;
 constexpr uint64_t capacity_second_us = 1'000'000, capacity_usual = 1'000;
 
 Fault capacity_fault(uint64_t id, uint64_t at_us, uint64_t gigabytes) {
-    return {.at = Duration(static_cast<int64_t>(at_us)),
-            .kind = FaultKind::capacity,
-            .duration = {},
-            .node = NodeId(id),
-            .peer = {},
-            .amount = gigabytes};
+    return {
+        .at = from_us(at_us), .kind = FaultKind::capacity, .node = NodeId(id), .amount = gigabytes};
 }
 
 }  // namespace
@@ -52,13 +48,11 @@ void draw_capacities(Plan& plan) {
         if (comes_back) plan.faults.push_back(capacity_fault(id, back, capacity_usual));
     }
     if (last_one != 0)
-        plan.faults.push_back({.at = Duration(static_cast<int64_t>(from + spread)),
-                               .kind = FaultKind::isolate,
-                               .duration = Duration(static_cast<int64_t>(random.between(
-                                   10 * capacity_second_us, 60 * capacity_second_us))),
-                               .node = NodeId(last_one),
-                               .peer = {},
-                               .amount = 0});
+        plan.faults.push_back(
+            {.at = from_us(from + spread),
+             .kind = FaultKind::isolate,
+             .duration = from_us(random.between(10 * capacity_second_us, 60 * capacity_second_us)),
+             .node = NodeId(last_one)});
     std::ranges::stable_sort(plan.faults, {}, &Fault::at);
 }
 

@@ -17,7 +17,7 @@ void draw_reads_after_restarts(Plan& plan) {
         const bool greeted = ends_the_process(fault) && is_one && random.chance(1, 2);
         Duration at = fault.at + fault.duration;
         for (uint64_t n = 0; greeted && n < requested; ++n) {
-            at += Duration(static_cast<int64_t>(random.between(1'000, 100'000)));
+            at += from_us(random.between(1'000, 100'000));
             if (at >= plan.duration) break;
             plan.operations.push_back({.at = at,
                                        .kind = OperationKind::read,
@@ -37,8 +37,8 @@ void draw_load_near_faults(Plan& plan) {
         const uint64_t percent = fault.node == current_leader ? 25 : 8;
         if (fault.kind > FaultKind::pause || !random.chance(percent, 100)) continue;
         for (uint64_t n = random.between(5, crowd_max); n > 0; --n) {
-            const Duration at = fault.at + Duration(static_cast<int64_t>(random.below(window_us))) -
-                                Duration(window_us / 2);
+            const Duration at =
+                fault.at + from_us(random.below(window_us)) - Duration(window_us / 2);
             if (at < Duration{} || at >= plan.duration) continue;
             plan.operations.push_back({.at = at,
                                        .kind = OperationKind::transfer,
@@ -73,7 +73,7 @@ void draw_operations(Plan& plan, uint64_t per_second) {
             at += draw(plan.seed, "spacing", i).below(2 * spacing);
         if (at >= duration) break;
         const uint64_t roll = one.below(100);
-        plan.operations.push_back({.at = Duration(static_cast<int64_t>(at)),
+        plan.operations.push_back({.at = from_us(at),
                                    .kind = roll < reads               ? OperationKind::read
                                            : roll < reads + conflicts ? OperationKind::conflict
                                            : roll >= 100 - excesses   ? OperationKind::excess

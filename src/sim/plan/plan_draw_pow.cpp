@@ -32,10 +32,9 @@ void limit_clock_faults(Plan& plan) {
         Fault& fault = plan.faults[i];
         const uint64_t most = static_cast<uint64_t>(time_to_final(plan).count()) / 4;
         if (fault.kind == FaultKind::clock_step)
-            fault.duration =
-                Duration(static_cast<int64_t>(draw(plan.seed, "set right", i).between(1, most)));
+            fault.duration = from_us(draw(plan.seed, "set right", i).between(1, most));
         if (fault.kind == FaultKind::drift)
-            fault.duration = std::min(fault.duration, Duration(static_cast<int64_t>(most)));
+            fault.duration = std::min(fault.duration, from_us(most));
     }
 }
 
@@ -62,11 +61,10 @@ void draw_standstill(Plan& plan) {
     const uint64_t still = random.between(duration / 4, duration / 2);
     const uint64_t from = random.chance(1, 2) ? 0 : random.below(duration / 4);
     const auto rate = [&](uint64_t at, uint64_t for_us, NodeId node, uint64_t per_mille) {
-        plan.faults.push_back({.at = Duration(static_cast<int64_t>(at)),
+        plan.faults.push_back({.at = from_us(at),
                                .kind = FaultKind::hash_rate,
-                               .duration = Duration(static_cast<int64_t>(for_us)),
+                               .duration = from_us(for_us),
                                .node = node,
-                               .peer = {},
                                .amount = per_mille});
     };
     rate(from, still, {}, 1);

@@ -36,8 +36,7 @@ bool is_for_private_ledgers(const Fault& fault) {
 void draw_losses(Plan& plan) {
     Random random = draw(plan.seed, "private losses");
     if (std::ranges::none_of(plan.faults, is_for_private_ledgers)) return;
-    const auto duration = static_cast<uint64_t>(plan.duration.count());
-    const auto moment = [&] { return Duration(static_cast<int64_t>(random.below(duration))); };
+    const auto moment = [&] { return time_below(random, plan.duration); };
     const auto a_while = [&] { return std::chrono::milliseconds(random.between(1, 4'000)); };
     if (random.chance(1, 4)) {
         const Duration at = moment();

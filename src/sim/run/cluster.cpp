@@ -169,10 +169,6 @@ void Cluster::restart_from_backup() {
     }
 }
 
-void Cluster::shuffle(std::vector<NodeId>& nodes) {
-    for (size_t i = nodes.size(); i > 1; --i) std::swap(nodes[i - 1], nodes[random_.below(i)]);
-}
-
 Height Cluster::head(NodeId node) const {
     return ledger::reader_at_head(machines_.at(node)->store_disk()).head();
 }
@@ -201,7 +197,7 @@ Result<node::RecoveryPlan> Cluster::plan_recovery(const std::vector<NodeId>& lef
 // All members that are left can be asked, and recover at once.
 void Cluster::lose_quorum() {
     std::vector<NodeId> left = members_;
-    shuffle(left);
+    shuffle(left, random_);
     const auto kept = static_cast<ptrdiff_t>(random_.between(1, quorum() - 1));
     const std::vector<NodeId> lost(left.begin() + kept, left.end());
     left.resize(static_cast<size_t>(kept));

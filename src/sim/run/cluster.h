@@ -72,7 +72,6 @@ class Cluster final : public RunView {
 
   private:
     void start_later(NodeId node);
-    void shuffle(std::vector<NodeId>& nodes);
     [[nodiscard]] Height head(NodeId node) const;
     [[nodiscard]] size_t quorum() const;
     [[nodiscard]] Result<node::RecoveryPlan> plan_recovery(const std::vector<NodeId>& left,

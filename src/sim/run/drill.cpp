@@ -90,7 +90,6 @@ class Drill final : public RunView {
     std::optional<node::RecoveryPlan> plan_way_back(std::vector<NodeId>& consulted,
                                                     const std::vector<NodeId>& lost,
                                                     bool is_everybody);
-    void shuffle(std::vector<NodeId>& nodes);
     std::vector<NodeId> find_worst_instant();
     void cross_an_epochs_end();
     void lose_a_quorum();
@@ -224,7 +223,7 @@ std::optional<node::RecoveryPlan> Drill::plan_way_back(std::vector<NodeId>& cons
 }
 
 void Drill::come_back(NodeId id) {
-    const Duration after(static_cast<int64_t>(random_.between(1, 8'000'000)));
+    const Duration after = from_us(random_.between(1, 8'000'000));
     schedule_.at(schedule_.now() + after, random_.next(), [this, id] {
         if (!machine(id).up()) machine(id).start();
     });
@@ -237,16 +236,12 @@ void Drill::restore_old_backup(NodeId id) {
     log_step("node {} comes back from an old backup", id);
 }
 
-void Drill::shuffle(std::vector<NodeId>& nodes) {
-    for (size_t i = nodes.size(); i > 1; --i) std::swap(nodes[i - 1], nodes[random_.below(i)]);
-}
-
 // Members in the order in which they will be lost, the last first. A minority is cut off, perhaps
 // with the leader, until the others decide without it. The node that knows of that decision dies at
 // once. The rest only have votes for it in some journals, next to older votes for something else.
 std::vector<NodeId> Drill::find_worst_instant() {
     std::vector<NodeId> order = members_;
-    shuffle(order);
+    shuffle(order, random_);
     const size_t may_miss = order.size() - quorum_of(order.size());
     if (may_miss == 0 || random_.chance(1, 3)) return order;
     if (random_.chance(1, 2))
@@ -268,7 +263,7 @@ std::vector<NodeId> Drill::find_worst_instant() {
         play(30s, [this] { return deliveries_->first != NodeId{}; });
     }
     for (const Fault& cut : cuts) network_.end(cut);
-    shuffle(order);
+    shuffle(order, random_);
     if (const auto it = std::ranges::find(order, deliveries_->first); it != order.end()) {
         std::rotate(it, it + 1, order.end());
         machine(order.back()).die(CrashCause::power_lost);

@@ -1,5 +1,6 @@
 // Raft needs majorities of voters with undamaged journals.
 #include "consensus/raft/core.h"
+#include "sim/plan/draw.h"
 #include "sim/run/fault_atlas_majority.h"
 
 namespace holdfast::sim {
@@ -132,7 +133,7 @@ std::unique_ptr<FaultAtlas> make_raft_atlas(const Plan& plan,
 std::vector<NodeId> shuffled(const FaultAtlas::Machines& machines, Random& random) {
     std::vector<NodeId> order;
     for (const auto& [id, machine] : machines) order.push_back(id);
-    for (size_t i = order.size(); i > 1; --i) std::swap(order[i - 1], order[random.below(i)]);
+    shuffle(order, random);
     return order;
 }
 

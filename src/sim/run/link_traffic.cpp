@@ -23,10 +23,6 @@ constexpr uint64_t sim_begins_s = 1'700'000'001;
 /// Of the accounts that relayers have: the first is for honest ones.
 constexpr uint64_t honest_caller = 0;
 
-Duration microseconds(uint64_t count) {
-    return Duration(static_cast<int64_t>(count));
-}
-
 }  // namespace
 
 LinkTraffic::LinkTraffic(std::vector<Run*> runs, const LinkedChains& chains)
@@ -89,7 +85,7 @@ ReadNode LinkTraffic::connect(size_t at) {
 
 void LinkTraffic::send(size_t at, uint64_t caller, Bytes call, Duration after) {
     now_ = std::max(now_, runs_.front()->schedule().now());
-    later(at, after + microseconds(random_.between(100, 5'000)),
+    later(at, after + from_us(random_.between(100, 5'000)),
           [this, at, caller, call = std::move(call)] {
               Run& run = *runs_[at];
               const bool is_honest = caller == relayer_number(honest_caller);
@@ -103,7 +99,7 @@ void LinkTraffic::send(size_t at, uint64_t caller, Bytes call, Duration after) {
 void LinkTraffic::begin_bundles(size_t at) {
     if (now_ >= runs_[at]->plan().duration) return;
     begin(at);
-    later(at, microseconds(1 + exponential(random_, begins_every_us)),
+    later(at, from_us(1 + exponential(random_, begins_every_us)),
           [this, at] { begin_bundles(at); });
 }
 
@@ -162,7 +158,7 @@ void LinkTraffic::interfere(uint64_t relayer) {
         bring(relayer, begun_[begun_.size() - 1 - last]);
         if (again_.chance(1, 16)) begin_again(begun_[again_.below(begun_.size())]);
     }
-    later(0, microseconds(1 + exponential(random_, interferes_every_us)),
+    later(0, from_us(1 + exponential(random_, interferes_every_us)),
           [this, relayer] { interfere(relayer); });
 }
 
@@ -225,7 +221,7 @@ void LinkTraffic::take_step(uint64_t relayer, const StartedBundle& one,
             static_cast<uint8_t>(1U << random_.below(8));
     const auto late = [&] {
         const auto most = static_cast<uint64_t>(one.timeout.count()) * deadlines_max;
-        return random_.chance(1, 8) ? microseconds(random_.below(most)) : Duration{};
+        return random_.chance(1, 8) ? from_us(random_.below(most)) : Duration{};
     };
     if (random_.chance(1, 8)) send(at, caller, call, late());
     sent_.emplace_back(at, call);

@@ -68,7 +68,7 @@ Run::Run(const Plan& plan, const RunOptions& options)
                .outdated =
                    [this](Machine& machine) {
                        Random random = draw(plan_.seed, "upgrade", machine.id().value);
-                       const Duration soon(static_cast<int64_t>(random.between(10'000, 2'000'000)));
+                       const Duration soon = from_us(random.between(10'000, 2'000'000));
                        schedule_.at(schedule_.now() + soon, random.next(),
                                     [this, &machine] { upgrade(machine); });
                    }},
@@ -113,7 +113,7 @@ void Run::set_the_stage() {
             machines_.emplace(node, std::make_unique<Machine>(context_, node, twin)).first->second;
         machine->install();
         Random random = draw(plan_.seed, "start", id);
-        const Duration after(static_cast<int64_t>(random.below(200'000)));
+        const Duration after = from_us(random.below(200'000));
         schedule_.at(after, random.next(), [&machine = *machine] { machine.start(); });
         if (plan_.lies(node)) add_twin(node);
     }
@@ -169,7 +169,7 @@ void Run::add_twin(NodeId byzantine_node) {
                           .first->second;
     set->machine.install();
     Random random = draw(plan_.seed, "start", byzantine_node.value + twin_offset);
-    const Duration after(static_cast<int64_t>(random.below(200'000)));
+    const Duration after = from_us(random.below(200'000));
     schedule_.at(after, random.next(), [&machine = set->machine] { machine.start(); });
 }
 

@@ -266,7 +266,7 @@ Duration Machine::lane_time(env::Lane lane) {
             us = exponential(rng, 5'000);
             break;
     }
-    return Duration(static_cast<int64_t>((1 + us) * slowness_));
+    return from_us((1 + us) * slowness_);
 }
 
 // -------------------------------------------------------------------------------------- socket

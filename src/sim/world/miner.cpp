@@ -31,7 +31,7 @@ void Miner::seek(Bytes header, const consensus::Target& target,
     const uint64_t search = ++search_;
     Random rng = machine_.random("seal");
     const uint64_t after = 1 + exponential(rng, mean_us(target));
-    machine_.handle_at(context_.schedule.now() + Duration(static_cast<int64_t>(after)),
+    machine_.handle_at(context_.schedule.now() + from_us(after),
                        [this, search, target, first = rng.next() >> 1, header = std::move(header),
                         found = std::move(found)] {
                            if (search != search_) return;

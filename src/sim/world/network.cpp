@@ -94,11 +94,10 @@ Duration Network::delay(const Condition& link, NodeId from, NodeId to, size_t by
                         Random& random) {
     const uint64_t by_chance = (link.mean_us - link.mean_us / 4) * plan_.jitter_percent / 100;
     const uint64_t us = link.mean_us - by_chance + exponential(random, by_chance);
-    Duration when = schedule_.now() + Duration(static_cast<int64_t>(us));
+    Duration when = schedule_.now() + from_us(us);
     if (link.bytes_per_ms != 0) {
         Duration& busy = busy_until_[{from, to}];
-        busy = std::max(busy, schedule_.now()) +
-               Duration(static_cast<int64_t>(1000 * bytes / link.bytes_per_ms));
+        busy = std::max(busy, schedule_.now()) + from_us(1000 * bytes / link.bytes_per_ms);
         when = std::max(when, busy);
     }
     return when;
@@ -129,7 +128,7 @@ void Network::route_message(NodeId from, NodeId to, const Buffer& message) {
     at(when, to, [this, from, to, message] { arrive(from, to, message); });
     if (rng.below(1000) < link.repeat) {
         const uint64_t mean_us = late_mean_us * (rng.chance(1, 4) ? very_late : 1);
-        const Duration again = when + Duration(static_cast<int64_t>(exponential(rng, mean_us)));
+        const Duration again = when + from_us(exponential(rng, mean_us));
         at(again, to, [this, from, to, message] { arrive(from, to, message); });
     }
 }
@@ -153,7 +152,7 @@ bool Network::replay(const Fault& fault) {
             Random rng = random(from, to);
             for (uint64_t n = 0; n < 1 + replayed_about / amount; ++n) {
                 const uint64_t us = rng.below(1 + static_cast<uint64_t>(fault.duration.count()));
-                at(schedule_.now() + Duration(static_cast<int64_t>(us)), to,
+                at(schedule_.now() + from_us(us), to,
                    [this, from, to, message] { hand_over(from, to, message); });
             }
             any = true;
