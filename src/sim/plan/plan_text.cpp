@@ -16,67 +16,66 @@ constexpr size_t events_max = 2'000'000;
 
 // ------------------------------------------------------------------------------------- settings
 
-enum class Form : uint8_t { number, time, nodes };
 /// The plans that have a setting, and write it. `some`: those in which it is not 0.
-enum class Of : uint8_t { all, bft, stakes, pow, host, some };
+enum class Of : uint8_t { all, bft, stakes, pow, some };
 /// A setting that is one number.
 struct Setting {
     std::string_view name;
     uint64_t Plan::* field;
-    Form form;
+    Unit unit;
     uint64_t low, high;
     Of of = Of::all;
 };
 // Bounds are those of the simulated machines, so that no file can break one of their own rules.
 constexpr std::array settings{
-    Setting{"seed", &Plan::seed, Form::number, 0, UINT64_MAX},
-    Setting{"rules", &Plan::rules, Form::number, 1, chain::newest_rules.number},
-    Setting{"old", &Plan::old, Form::nodes, 0, UINT64_MAX},
-    Setting{"nodes", &Plan::nodes, Form::number, 1, 16},
-    Setting{"spares", &Plan::spares, Form::number, 0, 16},
-    Setting{"accounts", &Plan::accounts, Form::number, 1, 64},
-    Setting{"segment-bytes", &Plan::segment_bytes, Form::number, 1'000, uint64_t{1} << 32},
-    Setting{"blocks-kept", &Plan::blocks_kept, Form::number, 0, uint64_t{1} << 32},
-    Setting{"archive-range-bytes", &Plan::archive_range_bytes, Form::number, 0, 64 << 20},
-    Setting{"block-bytes-kept", &Plan::block_bytes_kept, Form::number, 0, uint64_t{1} << 32},
-    Setting{"log-bytes-retained", &Plan::log_bytes_retained, Form::number, 0, uint64_t{1} << 32},
-    Setting{"delay", &Plan::delay_us, Form::time, 0, 60 * us_per_second},
-    Setting{"jitter-percent", &Plan::jitter_percent, Form::number, 0, 100},
-    Setting{"sync", &Plan::sync_us, Form::time, 0, 60 * us_per_second},
-    Setting{"execute", &Plan::execute_us, Form::time, 0, 60 * us_per_second},
-    Setting{"outbid-percent", &Plan::outbid_percent, Form::number, 0, 100},
-    Setting{"calls-percent", &Plan::calls_percent, Form::number, 0, 100},
-    Setting{"epoch-blocks", &Plan::epoch_blocks, Form::number, 1, 1'000'000'000, Of::bft},
-    Setting{"delta", &Plan::delta_us, Form::time, 1'000, 60 * us_per_second, Of::bft},
-    Setting{"weight-max", &Plan::weight_max, Form::number, 1, 1'000'000, Of::bft},
-    Setting{"liars", &Plan::byzantine, Form::nodes, 0, UINT64_MAX, Of::bft},
-    Setting{"reporters", &Plan::reporters, Form::nodes, 0, UINT64_MAX},
-    Setting{"evidence-epochs", &Plan::evidence_epochs, Form::number, 1, 64, Of::bft},
-    Setting{"devices", &Plan::devices, Form::nodes, 0, UINT64_MAX, Of::bft},
-    Setting{"misled-percent", &Plan::misled_percent, Form::number, 0, 100, Of::bft},
-    Setting{"committee-max", &Plan::committee_max, Form::number, 1, 256, Of::stakes},
-    Setting{"unbonding-epochs", &Plan::unbonding_epochs, Form::number, 2, 1'000'000, Of::stakes},
-    Setting{"block-reward", &Plan::block_reward, Form::number, 0, uint64_t{1} << 62, Of::stakes},
-    Setting{"slash-per-mille", &Plan::slash_per_mille, Form::number, 0, 1000, Of::stakes},
-    Setting{"accuser-per-mille", &Plan::accuser_per_mille, Form::number, 0, 500, Of::stakes},
-    Setting{"missed-per-mille", &Plan::missed_per_mille, Form::number, 1, 1000, Of::stakes},
-    Setting{"jail-epochs", &Plan::jail_epochs, Form::number, 1, 1'000'000, Of::stakes},
-    Setting{"guilts-max", &Plan::offences_max, Form::number, 1, 1'000'000, Of::stakes},
-    Setting{"block-interval", &Plan::interval_us, Form::time, 10'000, 3'600 * us_per_second,
+    Setting{"seed", &Plan::seed, Unit::count, 0, UINT64_MAX},
+    Setting{"rules", &Plan::rules, Unit::count, 1, chain::newest_rules.number},
+    Setting{"old", &Plan::old, Unit::nodes, 0, UINT64_MAX},
+    Setting{"nodes", &Plan::nodes, Unit::count, 1, 16},
+    Setting{"spares", &Plan::spares, Unit::count, 0, 16},
+    Setting{"accounts", &Plan::accounts, Unit::count, 1, 64},
+    Setting{"segment-bytes", &Plan::segment_bytes, Unit::count, 1'000, uint64_t{1} << 32},
+    Setting{"blocks-kept", &Plan::blocks_kept, Unit::count, 0, uint64_t{1} << 32},
+    Setting{"archive-range-bytes", &Plan::archive_range_bytes, Unit::count, 0, 64 << 20},
+    Setting{"block-bytes-kept", &Plan::block_bytes_kept, Unit::count, 0, uint64_t{1} << 32},
+    Setting{"log-bytes-retained", &Plan::log_bytes_retained, Unit::count, 0, uint64_t{1} << 32},
+    Setting{"delay", &Plan::delay_us, Unit::microseconds, 0, 60 * us_per_second},
+    Setting{"jitter-percent", &Plan::jitter_percent, Unit::count, 0, 100},
+    Setting{"sync", &Plan::sync_us, Unit::microseconds, 0, 60 * us_per_second},
+    Setting{"execute", &Plan::execute_us, Unit::microseconds, 0, 60 * us_per_second},
+    Setting{"outbid-percent", &Plan::outbid_percent, Unit::count, 0, 100},
+    Setting{"calls-percent", &Plan::calls_percent, Unit::count, 0, 100},
+    Setting{"epoch-blocks", &Plan::epoch_blocks, Unit::count, 1, 1'000'000'000, Of::bft},
+    Setting{"delta", &Plan::delta_us, Unit::microseconds, 1'000, 60 * us_per_second, Of::bft},
+    Setting{"weight-max", &Plan::weight_max, Unit::count, 1, 1'000'000, Of::bft},
+    Setting{"liars", &Plan::byzantine, Unit::nodes, 0, UINT64_MAX, Of::bft},
+    Setting{"reporters", &Plan::reporters, Unit::nodes, 0, UINT64_MAX},
+    Setting{"evidence-epochs", &Plan::evidence_epochs, Unit::count, 1, 64, Of::bft},
+    Setting{"devices", &Plan::devices, Unit::nodes, 0, UINT64_MAX, Of::bft},
+    Setting{"misled-percent", &Plan::misled_percent, Unit::count, 0, 100, Of::bft},
+    Setting{"committee-max", &Plan::committee_max, Unit::count, 1, 256, Of::stakes},
+    Setting{"unbonding-epochs", &Plan::unbonding_epochs, Unit::count, 2, 1'000'000, Of::stakes},
+    Setting{"block-reward", &Plan::block_reward, Unit::count, 0, uint64_t{1} << 62, Of::stakes},
+    Setting{"slash-per-mille", &Plan::slash_per_mille, Unit::count, 0, 1000, Of::stakes},
+    Setting{"accuser-per-mille", &Plan::accuser_per_mille, Unit::count, 0, 500, Of::stakes},
+    Setting{"missed-per-mille", &Plan::missed_per_mille, Unit::count, 1, 1000, Of::stakes},
+    Setting{"jail-epochs", &Plan::jail_epochs, Unit::count, 1, 1'000'000, Of::stakes},
+    Setting{"guilts-max", &Plan::offences_max, Unit::count, 1, 1'000'000, Of::stakes},
+    Setting{"block-interval", &Plan::interval_us, Unit::microseconds, 10'000, 3'600 * us_per_second,
             Of::pow},
-    Setting{"half-life", &Plan::half_life_us, Form::time, 10'000, duration_max_us, Of::pow},
-    Setting{"final-depth", &Plan::final_depth, Form::number, 1, 1000, Of::pow},
-    Setting{"power-max", &Plan::power_max, Form::number, 1, 1'000, Of::pow},
-    Setting{"selfish-percent", &Plan::selfish_percent, Form::number, 0, 90, Of::pow},
-    Setting{"private-ledgers", &Plan::private_ledgers, Form::number, 0, private_ledgers_max,
-            Of::host},
-    Setting{"portions", &Plan::portions, Form::number, 0, 1'000, Of::some},
-    Setting{"pool-transactions", &Plan::pool_transactions, Form::number, 0, 65'536, Of::some},
-    Setting{"age-ms", &Plan::age_ms, Form::number, 0, age_ms_max, Of::some},
-    Setting{"operators", &Plan::operators, Form::number, 0, 16, Of::some},
-    Setting{"slate-percent", &Plan::slate_percent, Form::number, 0, 100, Of::some},
-    Setting{"patient-percent", &Plan::no_resend_percent, Form::number, 0, 100, Of::some},
-    Setting{"more-lies", &Plan::more_lies, Form::number, 0, 16, Of::some},
+    Setting{"half-life", &Plan::half_life_us, Unit::microseconds, 10'000, duration_max_us, Of::pow},
+    Setting{"final-depth", &Plan::final_depth, Unit::count, 1, 1000, Of::pow},
+    Setting{"power-max", &Plan::power_max, Unit::count, 1, 1'000, Of::pow},
+    Setting{"selfish-percent", &Plan::selfish_percent, Unit::count, 0, 90, Of::pow},
+    Setting{"private-ledgers", &Plan::private_ledgers, Unit::count, 0, private_ledgers_max,
+            Of::some},
+    Setting{"portions", &Plan::portions, Unit::count, 0, 1'000, Of::some},
+    Setting{"pool-transactions", &Plan::pool_transactions, Unit::count, 0, 65'536, Of::some},
+    Setting{"age-ms", &Plan::age_ms, Unit::count, 0, age_ms_max, Of::some},
+    Setting{"operators", &Plan::operators, Unit::count, 0, 16, Of::some},
+    Setting{"slate-percent", &Plan::slate_percent, Unit::count, 0, 100, Of::some},
+    Setting{"patient-percent", &Plan::no_resend_percent, Unit::count, 0, 100, Of::some},
+    Setting{"more-lies", &Plan::more_lies, Unit::count, 0, 16, Of::some},
 };
 
 bool has(const Plan& plan, const Setting& setting) {
@@ -89,8 +88,6 @@ bool has(const Plan& plan, const Setting& setting) {
             return plan.has_stakes();
         case Of::pow:
             return plan.is_pow();
-        case Of::host:
-            return plan.private_ledgers != 0;
         case Of::some:
             return plan.*setting.field != 0;
     }
@@ -138,30 +135,6 @@ std::string operation_line(const Operation& operation) {
     if (operation.account != 0) text += fmt::format(" by {}", operation.account);
     if (operation.amount != 0) text += fmt::format(" amount {}", operation.amount);
     return text + fmt::format(" at {}\n", operation.node);
-}
-
-std::string value_text(const Setting& setting, uint64_t value) {
-    switch (setting.form) {
-        case Form::time:
-            return exact_time(value);
-        case Form::nodes:
-            return node_list(value);
-        case Form::number:
-            break;
-    }
-    return fmt::format("{}", value);
-}
-
-std::optional<uint64_t> value_of(const Setting& setting, std::string_view word) {
-    switch (setting.form) {
-        case Form::time:
-            return time_of(word);
-        case Form::nodes:
-            return node_set(word);
-        case Form::number:
-            break;
-    }
-    return whole_number(word);
 }
 
 // -------------------------------------------------------------------------------------- parsing
@@ -248,10 +221,10 @@ class Parser {
         }
         const auto known = std::ranges::find(settings, name, &Setting::name);
         if (known == settings.end()) return refuse(name, "is neither a setting nor a time");
-        const auto read = value_of(*known, value);
+        const auto read = amount_of(known->unit, value);
         if (!read || *read < known->low || *read > known->high)
             return refuse(value, fmt::format("{} is {} to {}{}", name, known->low, known->high,
-                                             known->form == Form::time ? " us" : ""));
+                                             known->unit == Unit::microseconds ? " us" : ""));
         plan_.*known->field = *read;
         return true;
     }
@@ -434,7 +407,8 @@ std::string to_text(const Plan& plan) {
     std::string text = fmt::format("engine {}\nprofile {}\n", plan.engine, plan.profile);
     if (plan.engine == "bft") text += fmt::format("policy {}\n", plan.policy);
     for (const Setting& it : settings)
-        if (has(plan, it)) text += fmt::format("{} {}\n", it.name, value_text(it, plan.*it.field));
+        if (has(plan, it))
+            text += fmt::format("{} {}\n", it.name, amount_text(it.unit, plan.*it.field));
     text += fmt::format(
         "lasts {}\nstreams {}\ncore {}\n", exact_time(static_cast<uint64_t>(plan.duration.count())),
         plan.streams ? "yes" : "no", plan.core == 0 ? "drawn" : node_list(plan.core));
