@@ -23,14 +23,7 @@ ledger::TransactionPtr signed_call(uint64_t chain_id, uint64_t caller, uint64_t 
     transaction.gas_limit = call_gas;
     transaction.to = ledger::links_address();
     transaction.data = data;
-    CHECK(chain::sign_transaction(transaction, secret_key(caller)), "sim: the cast can sign");
-    Bytes raw = chain::encode_transaction(transaction);
-    const Hash32 hash = crypto::keccak256(raw);
-    return std::make_shared<const chain::RecoveredTransaction>(
-        chain::RecoveredTransaction{.transaction = std::move(transaction),
-                                    .sender = account(caller),
-                                    .hash = hash,
-                                    .raw = std::move(raw)});
+    return signed_by(caller, std::move(transaction));
 }
 
 bool has_changes(const ledger::JournaledState& state) {

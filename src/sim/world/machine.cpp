@@ -62,18 +62,24 @@ NodeId Machine::address_for(NodeId peer) const {
     return is_aside ? NodeId(id_.value + twin_offset) : id_;
 }
 
+void Machine::create_journal(const Hash32& instance, journal::JoinMode join_mode,
+                             std::string_view draw_name) {
+    journal_disk_.clear();
+    const auto made = journal::Journal::create(journal_disk_, {.genesis = instance, .node = id_},
+                                               join_mode, random(draw_name).next() | 1);
+    CHECK(made.has_value(), "sim: an empty folder takes a journal");
+}
+
 void Machine::install() {
-    const bool made =
-        ledger::Ledger::create(store_disk_, context_.genesis).has_value() &&
-        journal::Journal::create(journal_disk_, {.genesis = context_.genesis_hash, .node = id_},
-                                 journal::JoinMode::newborn, random("birth").next() | 1)
-            .has_value();
-    CHECK(made, "sim: an empty disk takes a ledger and a journal");
+    CHECK(ledger::Ledger::create(store_disk_, context_.genesis).has_value(),
+          "sim: an empty store takes a ledger");
+    create_journal(context_.genesis_hash, journal::JoinMode::newborn, "birth");
     store_disk_.flush();
 }
 
 // What `holdfast init --rejoin` does.
-void Machine::rejoin(bool with_store) {
+void Machine::lose_journal(bool with_store) {
+    CHECK(!up(), "sim: disks are replaced while the machine is down");
     if (with_store) {
         pieces_disk_.clear();
         store_disk_.clear();
@@ -81,22 +87,14 @@ void Machine::rejoin(bool with_store) {
               "sim: an empty store takes a ledger");
         store_disk_.flush();
     }
-    journal_disk_.clear();
-    const auto made =
-        journal::Journal::create(journal_disk_, {.genesis = context_.genesis_hash, .node = id_},
-                                 journal::JoinMode::rejoin, random("rejoin").next() | 1);
-    CHECK(made.has_value(), "sim: an empty folder takes a journal");
+    create_journal(context_.genesis_hash, journal::JoinMode::rejoin, "rejoin");
     note_journal_lost();
 }
 
 // A node of a private ledger has its journal in memory, because the engine writes nothing.
 void Machine::renew_journal() {
-    journal_disk_.clear();
     const Hash32 instance = ledger::newest_instance(store_disk_, context_.genesis_hash);
-    const auto made =
-        journal::Journal::create(journal_disk_, {.genesis = instance, .node = id_},
-                                 journal::JoinMode::newborn, random("journal").next() | 1);
-    CHECK(made.has_value(), "sim: an empty journal can be created");
+    create_journal(instance, journal::JoinMode::newborn, "journal");
 }
 
 void Machine::note_journal_lost() {
@@ -107,20 +105,11 @@ void Machine::note_journal_lost() {
     context_.watch.journal_lost(id_);
 }
 
-void Machine::lose_journal(bool with_store) {
-    CHECK(!up(), "sim: disks are replaced while the machine is down");
-    rejoin(with_store);
-}
-
 Status Machine::apply_recovery(const node::RecoveryPlan& recovery, journal::JoinMode join_mode) {
     CHECK(!up(), "sim: a node is down while it recovers");
     TRY(node::apply_recovery(store_disk_, context_.genesis, recovery));
     store_disk_.flush();
-    journal_disk_.clear();
-    const auto made =
-        journal::Journal::create(journal_disk_, {.genesis = recovery.newest().name(), .node = id_},
-                                 join_mode, random("turn").next() | 1);
-    CHECK(made.has_value(), "sim: an empty folder takes a journal");
+    create_journal(recovery.newest().name(), join_mode, "turn");
     note_journal_lost();
     return {};
 }
@@ -153,7 +142,7 @@ void Machine::start() {
                                                           describe(opened.error())));
             return;
         }
-        rejoin(code == ledger::errc::no_ledger);
+        lose_journal(code == ledger::errc::no_ledger);
     }
     if (up()) after_event();
 }

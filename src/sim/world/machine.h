@@ -157,7 +157,8 @@ class Machine final : public Socket {
         context_.acting = before;
     }
     void after_event();
-    void rejoin(bool with_store);
+    void create_journal(const Hash32& instance, journal::JoinMode join_mode,
+                        std::string_view draw_name);
     void renew_journal();
     void note_journal_lost();
     /// The name of its random draws.
