@@ -173,8 +173,14 @@ Height Cluster::head(NodeId node) const {
     return ledger::reader_at_head(machines_.at(node)->store_disk()).head();
 }
 
-size_t Cluster::quorum() const {
-    return plan_.engine == "bft" ? members_.size() * 2 / 3 + 1 : members_.size() / 2 + 1;
+size_t Cluster::quorum_of(size_t members) const {
+    return plan_.engine == "bft" ? members * 2 / 3 + 1 : members / 2 + 1;
+}
+
+consensus::Salvage Cluster::salvage(const Hash32& instance) const {
+    if (plan_.engine == "raft") return raft::salvage;
+    if (plan_.engine == "paxos") return paxos::salvage;
+    return bft::salvage_for(genesis_, instance);
 }
 
 Result<node::RecoveryPlan> Cluster::plan_recovery(const std::vector<NodeId>& left,
@@ -186,19 +192,17 @@ Result<node::RecoveryPlan> Cluster::plan_recovery(const std::vector<NodeId>& lef
     for (const NodeId id : left)
         journals.push_back(
             journal::scan(machines_.at(id)->journal_disk(), {.genesis = name, .node = id}).records);
-    const consensus::Salvage salvage = plan_.engine == "raft"    ? raft::salvage
-                                       : plan_.engine == "paxos" ? paxos::salvage
-                                                                 : bft::salvage_for(genesis_, name);
-    auto made = node::plan_recovery(store, genesis_, salvage, journals, lost);
+    const consensus::Salvage how = salvage(name);
+    auto made = node::plan_recovery(store, genesis_, how, journals, lost);
     if (made || made.error().code != consensus::errc::salvage_gap) return made;
-    return node::plan_recovery(store, genesis_, salvage, journals, lost, consensus::Gap::accept);
+    return node::plan_recovery(store, genesis_, how, journals, lost, consensus::Gap::accept);
 }
 
 // All members that are left can be asked, and recover at once.
 void Cluster::lose_quorum() {
     std::vector<NodeId> left = members_;
     shuffle(left, random_);
-    const auto kept = static_cast<ptrdiff_t>(random_.between(1, quorum() - 1));
+    const auto kept = static_cast<ptrdiff_t>(random_.between(1, quorum_of(left.size()) - 1));
     const std::vector<NodeId> lost(left.begin() + kept, left.end());
     left.resize(static_cast<size_t>(kept));
     for (const NodeId id : members_)

@@ -1,5 +1,5 @@
-// The nodes of one ledger, for runs in which a whole ledger is lost (disasters.h): all of them can
-// restart from a backup, or recover after most are gone. Gas is free here, so any key can send.
+// The nodes of one ledger, for runs in which a whole ledger is lost (disasters.h, drill.h): all of
+// them can restart from a backup, or recover after most are gone. What it signs needs free gas.
 #pragma once
 
 #include <functional>
@@ -58,6 +58,9 @@ class Cluster final : public RunView {
     Status recover(std::vector<NodeId> left, const std::vector<NodeId>& lost);
     /// Of all operators that the ledger can have.
     [[nodiscard]] std::vector<crypto::RecoverableSignature> approvals(std::string_view text) const;
+    [[nodiscard]] size_t quorum_of(size_t members) const;
+    /// How its engine finds payloads in the journals that are left.
+    [[nodiscard]] consensus::Salvage salvage(const Hash32& instance) const;
     void step_clocks(std::chrono::milliseconds ahead);
 
     [[nodiscard]] ObserverList& watch() { return watch_; }
@@ -73,7 +76,6 @@ class Cluster final : public RunView {
   private:
     void start_later(NodeId node);
     [[nodiscard]] Height head(NodeId node) const;
-    [[nodiscard]] size_t quorum() const;
     [[nodiscard]] Result<node::RecoveryPlan> plan_recovery(const std::vector<NodeId>& left,
                                                            const std::vector<NodeId>& lost) const;
 

@@ -5,16 +5,13 @@
 
 #include <fmt/format.h>
 
-#include "consensus/bft/bft.h"
-#include "consensus/paxos/paxos.h"
-#include "consensus/raft/raft.h"
 #include "journal/recovery.h"
 #include "ledger/recovery/recoveries.h"
 #include "ledger/verify/verify.h"
 #include "sim/plan/draw.h"
 #include "sim/plan/fixture.h"
+#include "sim/run/cluster.h"
 #include "sim/run/deliveries.h"
-#include "sim/world/machine.h"
 
 namespace holdfast::sim {
 namespace {
@@ -34,36 +31,21 @@ Plan plan_of(const std::string& engine, uint64_t seed) {
     return plan;
 }
 
-class Drill final : public RunView {
+class Drill {
   public:
     explicit Drill(const Plan& plan)
         : plan_(plan),
-          genesis_(make_genesis(plan)),
           random_(draw(plan.seed, "drill", 1)),
-          network_(plan_, schedule_),
-          watch_(*this, nullptr, {}),
-          context_{.plan = plan_,
-                   .genesis = genesis_,
-                   .genesis_hash = chain::genesis_hash(genesis_),
-                   .schedule = schedule_,
-                   .network = network_,
-                   .watch = watch_,
-                   .executed = [this](NodeId node, const ledger::Executed& it) { note(node, it); },
-                   .dying = [](const Machine&) {},
-                   .outdated = [](Machine&) {}} {
+          cluster_(plan, make_genesis(plan), schedule_),
+          all_(cluster_.nodes()),
+          members_(all_) {
+        cluster_.context().executed = [this](NodeId, const ledger::Executed& it) { note(it); };
         auto deliveries = std::make_unique<Deliveries>();
         deliveries_ = deliveries.get();
-        watch_.add(std::move(deliveries));
+        cluster_.add(std::move(deliveries));
     }
 
     DrillOutcome run();
-
-    // Stage
-    [[nodiscard]] const Plan& plan() const override { return plan_; }
-    [[nodiscard]] const chain::Genesis& genesis() const override { return genesis_; }
-    [[nodiscard]] Duration now() const override { return schedule_.now(); }
-    [[nodiscard]] std::vector<NodeId> nodes() const override { return all_; }
-    [[nodiscard]] NodeView view(NodeId node) const override { return {.id = node}; }
 
   private:
     void violated(std::string what) {
@@ -73,19 +55,15 @@ class Drill final : public RunView {
     void log_step(fmt::format_string<Args...> format, Args&&... args) {
         outcome_.story += fmt::format(format, std::forward<Args>(args)...) + "; ";
     }
-    void note(NodeId node, const ledger::Executed& executed);
+    void note(const ledger::Executed& executed);
     void play(Duration duration, const std::function<bool()>& until = {});
     void send_to(Machine& to);
     void send_something();
-    [[nodiscard]] Machine& machine(NodeId id) { return *machines_.at(id); }
+    [[nodiscard]] Machine& machine(NodeId id) { return *cluster_.machines().at(id); }
     [[nodiscard]] ledger::LedgerView reader(NodeId id) const {
-        return ledger::reader_at_head(machines_.at(id)->store_disk());
+        return ledger::reader_at_head(cluster_.machines().at(id)->store_disk());
     }
     [[nodiscard]] Height head(NodeId id) const { return reader(id).head(); }
-    [[nodiscard]] size_t quorum_of(size_t members) const {
-        return plan_.engine == "bft" ? members * 2 / 3 + 1 : members / 2 + 1;
-    }
-    [[nodiscard]] consensus::Salvage salvage(const Hash32& instance) const;
     [[nodiscard]] consensus::JournalRecords records_of(NodeId id);
     std::optional<node::RecoveryPlan> plan_way_back(std::vector<NodeId>& consulted,
                                                     const std::vector<NodeId>& lost,
@@ -103,14 +81,10 @@ class Drill final : public RunView {
     void compare();
 
     const Plan plan_;
-    chain::Genesis genesis_;
     Random random_;
     Schedule schedule_;
-    Network network_;
-    ObserverList watch_;
-    RunContext context_;
+    Cluster cluster_;
     Deliveries* deliveries_ = nullptr;
-    std::map<NodeId, std::unique_ptr<Machine>> machines_;
     std::vector<NodeId> all_, members_, lost_;
     std::map<Height, Hash32> executed_;  ///< by the last node that executed it
     std::map<Height, Hash32> must_stay_;
@@ -123,7 +97,7 @@ class Drill final : public RunView {
     DrillOutcome outcome_;
 };
 
-void Drill::note(NodeId /*node*/, const ledger::Executed& executed) {
+void Drill::note(const ledger::Executed& executed) {
     executed_.insert_or_assign(executed.block.header.number, executed.block.hash);
     for (const auto& one : executed.block.transactions) is_done_ |= one->hash == sent_;
 }
@@ -157,15 +131,8 @@ void Drill::send_something() {
                  [this] { send_something(); });
 }
 
-consensus::Salvage Drill::salvage(const Hash32& instance) const {
-    if (plan_.engine == "raft") return raft::salvage;
-    if (plan_.engine == "paxos") return paxos::salvage;
-    return bft::salvage_for(genesis_, instance);
-}
-
 consensus::JournalRecords Drill::records_of(NodeId id) {
-    const Hash32 instance =
-        ledger::newest_instance(machine(id).store_disk(), context_.genesis_hash);
+    const Hash32 instance = ledger::newest_instance(machine(id).store_disk(), cluster_.id());
     return journal::scan(machine(id).journal_disk(), {.genesis = instance, .node = id}).records;
 }
 
@@ -191,12 +158,13 @@ std::optional<node::RecoveryPlan> Drill::plan_way_back(std::vector<NodeId>& cons
     journals.reserve(consulted.size());
     for (const NodeId id : consulted) journals.push_back(records_of(id));
     env::StateStore& store = machine(consulted.front()).store_disk();
-    const auto how = salvage(ledger::newest_instance(store, context_.genesis_hash));
-    auto made = node::plan_recovery(store, genesis_, how, journals, lost);
+    const auto how = cluster_.salvage(ledger::newest_instance(store, cluster_.id()));
+    auto made = node::plan_recovery(store, cluster_.genesis(), how, journals, lost);
     if (!made && made.error().code == consensus::errc::salvage_gap && is_everybody) {
         log_step("a block is nowhere any more");
         is_loss_accepted_ = true;
-        made = node::plan_recovery(store, genesis_, how, journals, lost, consensus::Gap::accept);
+        made = node::plan_recovery(store, cluster_.genesis(), how, journals, lost,
+                                   consensus::Gap::accept);
         const Height last = made ? made->newest().height : Height{};
         // This is right if the block's parent is lost, and another one was chosen in its place.
         if (must_stay_.contains(last.next()) && made->newest().block == executed_[last])
@@ -209,11 +177,7 @@ std::optional<node::RecoveryPlan> Drill::plan_way_back(std::vector<NodeId>& cons
         violated("no way back: " + describe(made.error()));
         return std::nullopt;
     }
-    for (const NodeId id : all_)
-        made->newest().approvals.push_back(
-            crypto::sign(chain::digest_of_text(made->newest().text()),
-                         secret_key(operator_number(id)))
-                .value());
+    made->newest().approvals = cluster_.approvals(made->newest().text());
     outcome_.tail += made->tail.size();
     if (!made->tail.empty() && made->tail.front().origin.epoch != made->tail.back().origin.epoch)
         ++outcome_.tails_across_epochs;
@@ -242,7 +206,7 @@ void Drill::restore_old_backup(NodeId id) {
 std::vector<NodeId> Drill::find_worst_instant() {
     std::vector<NodeId> order = members_;
     shuffle(order, random_);
-    const size_t may_miss = order.size() - quorum_of(order.size());
+    const size_t may_miss = order.size() - cluster_.quorum_of(order.size());
     if (may_miss == 0 || random_.chance(1, 3)) return order;
     if (random_.chance(1, 2))
         std::ranges::partition(order, [this](NodeId id) {
@@ -254,7 +218,7 @@ std::vector<NodeId> Drill::find_worst_instant() {
         for (const NodeId other : all_)
             for (const auto& [from, to] : {std::pair(order[i - 1], other), {other, order[i - 1]}})
                 cuts.push_back({.kind = FaultKind::cut, .node = from, .peer = to});
-    for (const Fault& cut : cuts) network_.begin(cut);
+    for (const Fault& cut : cuts) cluster_.context().network.begin(cut);
     if (random_.chance(1, 2)) play(std::chrono::milliseconds(random_.between(1, 2000)));
     if (machine(order.front()).up()) send_to(machine(order.front()));  // it may still lead
     // The first may have been decided earlier, without any node knowing.
@@ -262,7 +226,7 @@ std::vector<NodeId> Drill::find_worst_instant() {
         deliveries_->first = {};
         play(30s, [this] { return deliveries_->first != NodeId{}; });
     }
-    for (const Fault& cut : cuts) network_.end(cut);
+    for (const Fault& cut : cuts) cluster_.context().network.end(cut);
     shuffle(order, random_);
     if (const auto it = std::ranges::find(order, deliveries_->first); it != order.end()) {
         std::rotate(it, it + 1, order.end());
@@ -287,7 +251,7 @@ void Drill::cross_an_epochs_end() {
 void Drill::lose_a_quorum() {
     cross_an_epochs_end();
     const std::vector<NodeId> order = find_worst_instant();
-    const size_t quorum = quorum_of(order.size());
+    const size_t quorum = cluster_.quorum_of(order.size());
     const size_t left = random_.between(1, quorum - 1);
     std::vector<NodeId> remaining(order.begin(), order.begin() + static_cast<ptrdiff_t>(left));
     const std::vector<NodeId> lost(order.begin() + static_cast<ptrdiff_t>(left), order.end());
@@ -336,7 +300,7 @@ void Drill::lose_a_quorum() {
     // If too many lost their journals, nothing could be decided again.
     size_t whole = left;
     for (size_t i = queried; i < left; ++i) {
-        if (whole > quorum_of(left) && random_.chance(1, 4)) {
+        if (whole > cluster_.quorum_of(left) && random_.chance(1, 4)) {
             --whole;
             restore_old_backup(remaining[i]);
         }
@@ -386,7 +350,7 @@ void Drill::attend() {
 /// If too many have started again, nothing can be decided, and the members need a new ledger. That
 /// is not tested here.
 bool Drill::is_over() const {
-    return restarted_members_ > members_.size() - quorum_of(members_.size());
+    return restarted_members_ > members_.size() - cluster_.quorum_of(members_.size());
 }
 
 /// A new transfer was executed, and all nodes that are there have it.
@@ -418,27 +382,19 @@ void Drill::compare() {
             ledger::newest_instance(reference.view(), {}))
             violated(fmt::format("node {} is in another instance than {}", id, best));
     }
-    for (const std::string& problem : ledger::verify(reference, genesis_, {}).problems)
+    for (const std::string& problem : ledger::verify(reference, cluster_.genesis(), {}).problems)
         violated(fmt::format("node {}: {}", best, problem));
     outcome_.blocks = reference.head().value;
 }
 
 DrillOutcome Drill::run() {
-    for (uint64_t id = 1; id <= plan_.nodes; ++id) {
-        all_.emplace_back(id);
-        const auto& one =
-            machines_.emplace(NodeId(id), std::make_unique<Machine>(context_, NodeId(id)))
-                .first->second;
-        one->install();
-        one->start();
-    }
-    members_ = all_;
+    cluster_.start();
     send_something();
     attend();
     play(std::chrono::milliseconds(random_.between(1000, 12'000)));
     const size_t times = random_.chance(1, 3) ? 2 : 1;
     for (size_t i = 0; i < times && !is_over() && outcome_.violation.empty(); ++i) {
-        if (quorum_of(members_.size()) < 2) break;  // a single member is a quorum
+        if (cluster_.quorum_of(members_.size()) < 2) break;  // a single member is a quorum
         lose_a_quorum();
         play(10s);
         is_done_ = false;
@@ -456,7 +412,7 @@ DrillOutcome Drill::run() {
         }
     }
     if (outcome_.violation.empty()) compare();
-    for (const Violation& one : watch_.violations())
+    for (const Violation& one : cluster_.watch().violations())
         if (one.what.find(ledger::errc::histories_conflict.name) == std::string::npos)
             violated(one.checker + ": " + one.what);
     return outcome_;
