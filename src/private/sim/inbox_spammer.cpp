@@ -25,7 +25,7 @@ void InboxSpammer::post() {
     if (shared_.takes_calls() && shared_.clients().waiting_of(caller) < calls_at_once_max)
         shared_.clients().call(
             caller, {.to = inbox_address(inbox), .value = {}, .data = std::move(data), .gas = gas});
-    const Duration after(static_cast<int64_t>(1 + exponential(random_, posts_every_us)));
+    const Duration after = from_us(1 + exponential(random_, posts_every_us));
     shared_.schedule().at(shared_.now() + after, random_.next(), [this] { post(); });
 }
 

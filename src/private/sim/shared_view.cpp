@@ -37,7 +37,7 @@ SharedWorld world_of(Run& shared) {
 }
 
 Result<Machine*> SharedView::reach() {
-    took_ += Duration(static_cast<int64_t>(1 + exponential(setup_.random, request_mean_us)));
+    took_ += from_us(1 + exponential(setup_.random, request_mean_us));
     constexpr uint64_t lost_of = 150;  // one request of so many gets no answer
     if (is_faulty_now() && setup_.random.chance(1, lost_of))
         return fail(unreachable, "no answer in time");
@@ -156,7 +156,7 @@ Status SharedView::send(uint64_t nonce, const Bytes& honest_post) {
     if (is_faulty_now()) {
         if (setup_.random.chance(1, 12)) return {};
         if (setup_.random.chance(1, 12)) {
-            const Duration late(static_cast<int64_t>(setup_.random.below(late_max_us)));
+            const Duration late = from_us(setup_.random.below(late_max_us));
             setup_.shared.schedule.at(
                 setup_.now() + late, setup_.random.next(), [&it = **node, post] {
                     it.handle([&it, post] { std::ignore = it.node()->submit(post); });

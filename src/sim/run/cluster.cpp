@@ -134,7 +134,7 @@ void Cluster::call_links(Bytes data) {
 }
 
 void Cluster::start_later(NodeId node) {
-    const Duration after(static_cast<int64_t>(random_.between(1'000, 1'500'000)));
+    const Duration after = from_us(random_.between(1'000, 1'500'000));
     schedule_.at(now() + after, random_.next(), [&machine = *machines_.at(node)] {
         if (!machine.up()) machine.start();
     });

@@ -136,7 +136,7 @@ void Disasters::play(Duration duration, const std::function<bool()>& until) {
 
 void Disasters::every(Duration mean, void (Disasters::*action)()) {
     const auto middle = static_cast<uint64_t>(mean.count());
-    const Duration after(static_cast<int64_t>(random_.between(middle / 2, middle * 3 / 2)));
+    const Duration after = from_us(random_.between(middle / 2, middle * 3 / 2));
     schedule_.at(schedule_.now() + after, random_.next(), [this, mean, action] {
         if (is_healed_) return;
         (this->*action)();

@@ -85,7 +85,7 @@ void PartClients::start() {
 
 void PartClients::every(Duration mean, void (PartClients::*action)()) {
     const auto middle = static_cast<uint64_t>(mean.count());
-    const Duration after(static_cast<int64_t>(random_.between(middle / 2, middle * 3 / 2)));
+    const Duration after = from_us(random_.between(middle / 2, middle * 3 / 2));
     schedule_.at(schedule_.now() + after, random_.next(), [this, mean, action] {
         (this->*action)();
         every(mean, action);
