@@ -15,17 +15,16 @@ namespace holdfast::storage {
 
 namespace {
 
-/// Closes the file if it cannot lock it.
-Status lock_file(int fd, int how, const std::filesystem::path& path) {
-    if (::flock(fd, how | LOCK_NB) == 0) return {};
-    const int reason = errno;
-    ::close(fd);
-    if (reason == EWOULDBLOCK)
+/// `fd` is the result of the `open` just before.
+Result<FileHandle> lock_file(int fd, int how, const std::filesystem::path& path) {
+    FileHandle file(fd);
+    if (file && ::flock(fd, how | LOCK_NB) == 0) return file;
+    if (file && errno == EWOULDBLOCK)
         return fail(errc::in_use,
                     fmt::format("{}: another process works in this folder; stop it, or give this "
                                 "node a folder of its own",
                                 path.native()));
-    return fail_at(errc::cannot_open, path, errno_text(reason));
+    return fail_at(errc::cannot_open, path, errno_text());
 }
 
 /// Gives a new file to the owner of the folder: after a command of root, the node's own user must
@@ -56,9 +55,7 @@ Result<FolderLock> FolderLock::take(const std::filesystem::path& folder) {
     // Never removed: a process that had just opened it would lock a file without a name.
     const int fd = open_lock(folder, path);
     if (fd < 0 && errno == EROFS) return fail_at(errc::cannot_write, path, errno_text());
-    if (fd < 0) return fail_at(errc::cannot_open, path, errno_text());
-    TRY(lock_file(fd, LOCK_EX, path));
-    return FolderLock(fd);
+    return FolderLock(TRY(lock_file(fd, LOCK_EX, path)));
 }
 
 Result<FolderLock> FolderLock::take_to_read(const std::filesystem::path& folder) {
@@ -66,23 +63,10 @@ Result<FolderLock> FolderLock::take_to_read(const std::filesystem::path& folder)
     if (taken || taken.error().code != errc::cannot_write) return taken;
     const auto path = folder / "LOCK";
     const int fd = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-    if (fd < 0 && errno == ENOENT) return FolderLock(-1);
-    if (fd < 0) return fail_at(errc::cannot_open, path, errno_text());
+    if (fd < 0 && errno == ENOENT) return FolderLock(FileHandle());
     // A process with write access uses the same folder through another mount. An exclusive lock may
     // need a file that is open for writing.
-    TRY(lock_file(fd, LOCK_SH, path));
-    return FolderLock(fd);
-}
-
-FolderLock::FolderLock(FolderLock&& other) noexcept : fd_(std::exchange(other.fd_, -1)) {}
-
-FolderLock& FolderLock::operator=(FolderLock&& other) noexcept {
-    std::swap(fd_, other.fd_);
-    return *this;
-}
-
-FolderLock::~FolderLock() {
-    if (fd_ >= 0) ::close(fd_);
+    return FolderLock(TRY(lock_file(fd, LOCK_SH, path)));
 }
 
 Result<Bytes> read_file(const std::filesystem::path& path, size_t bytes_max) {

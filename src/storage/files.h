@@ -6,6 +6,7 @@
 
 #include "base/result.h"
 #include "env/byte_device.h"
+#include "storage/posix.h"
 
 namespace holdfast::storage {
 
@@ -44,15 +45,10 @@ class FolderLock {
     /// For reading only: the folder may be on a read-only file system, where no lock can be
     /// created. None is needed there, unless a process with write access has left one.
     static Result<FolderLock> take_to_read(const std::filesystem::path& folder);
-    FolderLock(FolderLock&& other) noexcept;
-    FolderLock& operator=(FolderLock&& other) noexcept;
-    FolderLock(const FolderLock&) = delete;
-    FolderLock& operator=(const FolderLock&) = delete;
-    ~FolderLock();
 
   private:
-    explicit FolderLock(int fd) : fd_(fd) {}
-    int fd_ = -1;
+    explicit FolderLock(FileHandle file) : file_(std::move(file)) {}
+    FileHandle file_;
 };
 
 /// Helpers for whole files. `write_file` writes to a temporary name, syncs and renames.

@@ -3,9 +3,7 @@
 
 #include <algorithm>
 #include <array>
-#include <chrono>
 #include <csignal>
-#include <thread>
 #include <utility>
 
 #include <fcntl.h>
@@ -91,32 +89,30 @@ Result<Process> Process::last_will(const std::string& script, const std::string&
 }
 
 Result<Process> Process::spawn(Plan plan) {
-    const int file = open(plan.log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
-    if (file < 0)
+    const storage::FileHandle log(
+        open(plan.log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
+    if (!log)
         return fail(errc::cannot_start, fmt::format("{} cannot be written", plan.log.string()));
     std::array<int, 2> ends{-1, -1};
-    if (plan.has_input && socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) {
-        close(file);
+    if (plan.has_input && socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
         return fail(errc::cannot_start, "too many open files");
-    }
+    storage::FileHandle input(ends[0]);
+    const storage::FileHandle child_input(ends[1]);
     auto environment = whole_environment(plan.environment);
     const auto argv = pointers_to(plan.argv), variables = pointers_to(environment);
     const pid_t parent = getpid(), pid = fork();
     if (pid == 0) {
-        prepare_child(ends[1], file, plan.parent_signal, parent);
+        prepare_child(child_input.fd(), log.fd(), plan.parent_signal, parent);
         execve(plan.program, argv.data(), variables.data());
         _exit(127);
     }
-    close(file);
-    if (ends[1] >= 0) close(ends[1]);
-    Process process(pid, ends[0]);
     if (pid < 0) return fail(errc::cannot_start, "fork failed");
-    return process;
+    return Process(pid, std::move(input));
 }
 
 Process::Process(Process&& other) noexcept
     : pid_(std::exchange(other.pid_, -1)),
-      input_(std::exchange(other.input_, -1)),
+      input_(std::move(other.input_)),
       status_(other.status_) {}
 
 Process& Process::operator=(Process&& other) noexcept {
@@ -128,12 +124,11 @@ Process& Process::operator=(Process&& other) noexcept {
 
 Process::~Process() {
     if (pid_ > 0) kill();
-    if (input_ >= 0) close(input_);
 }
 
 bool Process::write_input(std::string_view text) const {
-    return input_ >= 0 && send(input_, text.data(), text.size(), MSG_DONTWAIT | MSG_NOSIGNAL) ==
-                              static_cast<ssize_t>(text.size());
+    return input_ && send(input_.fd(), text.data(), text.size(), MSG_DONTWAIT | MSG_NOSIGNAL) ==
+                         static_cast<ssize_t>(text.size());
 }
 
 std::optional<int> Process::ended() {
@@ -145,16 +140,6 @@ std::optional<int> Process::ended() {
 
 void Process::send_signal(int signal) const {
     if (!status_ && pid_ > 0) ::kill(pid_, signal);
-}
-
-bool Process::stop(uint64_t timeout_ms) {
-    send_signal(SIGTERM);
-    for (uint64_t waited = 0; waited < timeout_ms; waited += 10) {
-        if (ended()) return true;
-        std::this_thread::sleep_for(std::chrono::milliseconds(10));
-    }
-    kill();
-    return false;
 }
 
 void Process::kill() {

@@ -9,6 +9,7 @@
 #include <sys/types.h>
 
 #include "base/result.h"
+#include "storage/posix.h"
 
 namespace holdfast::app {
 
@@ -45,17 +46,15 @@ class Process {
     void send_signal(int signal) const;
     /// Never blocks. False if the child has no input, or does not read it.
     [[nodiscard]] bool write_input(std::string_view text) const;
-    /// False if it had to be killed after `timeout_ms`.
-    bool stop(uint64_t timeout_ms);
     void kill();
     [[nodiscard]] pid_t pid() const { return pid_; }
 
   private:
     struct Plan;
-    Process(pid_t pid, int input) : pid_(pid), input_(input) {}
+    Process(pid_t pid, storage::FileHandle input) : pid_(pid), input_(std::move(input)) {}
     static Result<Process> spawn(Plan plan);
     pid_t pid_ = -1;
-    int input_ = -1;
+    storage::FileHandle input_;
     std::optional<int> status_;
 };
 

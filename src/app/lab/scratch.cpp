@@ -3,24 +3,12 @@
 
 #include <cstdlib>
 
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/ip/tcp.hpp>
 #include <fmt/format.h>
 
 #include "app/config/keys.h"
+#include "private/service/free_port.h"
 
 namespace holdfast::app {
-namespace {
-
-bool can_listen(uint16_t port) {
-    boost::asio::io_context io;
-    boost::asio::ip::tcp::acceptor acceptor(io);
-    boost::system::error_code error;
-    const boost::asio::ip::tcp::endpoint endpoint(boost::asio::ip::address_v4::loopback(), port);
-    return !acceptor.open(endpoint.protocol(), error) && !acceptor.bind(endpoint, error);
-}
-
-}  // namespace
 
 uint16_t free_port_base(uint16_t count) {
     constexpr uint16_t first = 30'000, last = 32'760;
@@ -29,7 +17,7 @@ uint16_t free_port_base(uint16_t count) {
         const uint64_t choices = uint64_t{last} - first - count;
         const auto base = static_cast<uint16_t>(first + random_number() % choices);
         bool all = true;
-        for (uint16_t port = base; all && port < base + count; ++port) all = can_listen(port);
+        for (uint16_t port = base; all && port < base + count; ++port) all = is_port_free(port);
         if (all) return base;
     }
     return first;

@@ -6,9 +6,9 @@
 #include <fmt/format.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 #include "app/config/config.h"
+#include "storage/posix.h"
 
 namespace holdfast::app {
 namespace {
@@ -16,20 +16,17 @@ namespace {
 constexpr uint16_t first_port = 8600, ports_each = 10, ports_of_a_member = 200;
 constexpr uint64_t members_apart = 200;
 
-/// Whether a program could listen there now.
+}  // namespace
+
 bool is_port_free(uint16_t port) {
-    const int fd = ::socket(AF_INET, SOCK_STREAM, 0);
-    if (fd < 0) return false;
+    const storage::FileHandle probe(::socket(AF_INET, SOCK_STREAM, 0));
     sockaddr_in place{};
     place.sin_family = AF_INET;
     place.sin_port = htons(port);
     place.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    const bool is_free = ::bind(fd, reinterpret_cast<const sockaddr*>(&place), sizeof place) == 0;
-    ::close(fd);
-    return is_free;
+    return probe &&
+           ::bind(probe.fd(), reinterpret_cast<const sockaddr*>(&place), sizeof place) == 0;
 }
-
-}  // namespace
 
 uint16_t free_port(NodeId member, const std::filesystem::path& folder) {
     std::set<std::string> taken;
