@@ -73,16 +73,20 @@ Result<Stanza> parse_stanza(std::string_view first_line, Lines& lines) {
 /// A nonce of zeros is safe: the key is used only once.
 constexpr Nonce once{};
 
+Hash32 wrapping_key(const Hash32& shared, const Hash32& share, const Recipient& recipient) {
+    Bytes salt = to_bytes(share.view());
+    append(salt, recipient.point.view());
+    return derive_key(shared.view(), salt, "age-encryption.org/v1/X25519");
+}
+
 Stanza wrap(const FileKey& key, const Recipient& recipient) {
     Hash32 ephemeral;
     crypto::random_bytes(ephemeral.bytes);
     const Hash32 share = public_point(ephemeral);
     // parse_recipient has refused points without a shared secret.
     const Hash32 shared = shared_secret(ephemeral, recipient.point).value_or(Hash32{});
-    Bytes salt = to_bytes(share.view());
-    append(salt, recipient.point.view());
     Stanza stanza{.arguments = {std::string(x25519), to_base64(share.view())}, .body = {}};
-    seal(derive_key(shared.view(), salt, "age-encryption.org/v1/X25519"), once, key, stanza.body);
+    seal(wrapping_key(shared, share, recipient), once, key, stanza.body);
     return stanza;
 }
 
@@ -90,10 +94,7 @@ Stanza wrap(const FileKey& key, const Recipient& recipient) {
 std::optional<FileKey> unwrap(const Hash32& share, ByteView body, const Identity& identity) {
     const auto shared = shared_secret(identity.secret, share);
     if (!shared) return std::nullopt;
-    Bytes salt = to_bytes(share.view());
-    append(salt, identity.recipient().point.view());
-    const auto opened =
-        unseal(derive_key(shared->view(), salt, "age-encryption.org/v1/X25519"), once, body);
+    const auto opened = unseal(wrapping_key(*shared, share, identity.recipient()), once, body);
     if (!opened) return std::nullopt;
     FileKey key;
     std::ranges::copy(*opened, key.begin());

@@ -31,9 +31,10 @@ constexpr RocksOptions small{.cache_bytes = 8 << 20, .write_buffer_bytes = 4 << 
 /// Otherwise, RocksDB keeps every imported table open, and there may be thousands.
 constexpr int open_tables_max = 32;
 
-Error error_from(const fs::path& path, const rocksdb::Status& status) {
-    const std::string text = fmt::format("{}: {}", path.native(), status.ToString());
-    return {.code = status.IsNoSpace() ? errc::no_space : errc::cannot_write, .detail = text};
+Status status_at(const fs::path& path, const rocksdb::Status& status) {
+    if (status.ok()) return {};
+    return fail_at(status.IsNoSpace() ? errc::no_space : errc::cannot_write, path,
+                   status.ToString());
 }
 
 Error error_from_errno(const fs::path& path, std::string_view step) {
@@ -77,22 +78,20 @@ class TableCopy final : public StoreCopy {
         options.max_open_files = open_tables_max;
         options.max_file_opening_threads = 1;
         std::vector<std::string> names;
-        auto status = rocksdb::DB::ListColumnFamilies(options, folder_.native(), &names);
-        if (!status.ok()) return std::unexpected(error_from(folder_, status));
+        TRY(status_at(folder_, rocksdb::DB::ListColumnFamilies(options, folder_.native(), &names)));
         // In the order of their creation, which is that of `Column`.
         std::vector<rocksdb::ColumnFamilyDescriptor> columns;
         columns.reserve(names.size());
         for (const std::string& name : names)
             columns.emplace_back(name, rocksdb::ColumnFamilyOptions());
         const auto [opening, database, handles] = open_database(options, folder_, columns);
-        status = opening;
-        if (!status.ok()) return std::unexpected(error_from(folder_, status));
+        TRY(status_at(folder_, opening));
+        rocksdb::Status status;
         for (size_t column = 0; status.ok() && column < handles.size(); ++column)
             status = take_in(*database, *handles[column], files_.at(column));
         for (auto* handle : handles) database->DestroyColumnFamilyHandle(handle);
         const auto closed = database->Close();
-        if (status.ok()) status = closed;
-        if (!status.ok()) return std::unexpected(error_from(folder_, status));
+        TRY(status_at(folder_, status.ok() ? closed : status));
         std::error_code ignored;
         fs::remove_all(tables_, ignored);
         return {};
@@ -110,13 +109,11 @@ class TableCopy final : public StoreCopy {
             auto& files = files_[column];
             files.push_back((tables_ / fmt::format("{}-{}.sst", column, files.size())).native());
             table_ = std::make_unique<rocksdb::SstFileWriter>(rocksdb::EnvOptions(), options_);
-            const auto opened = table_->Open(files.back());
-            if (!opened.ok()) return std::unexpected(error_from(files.back(), opened));
+            TRY(status_at(files.back(), table_->Open(files.back())));
         }
         const auto put = table_->Put(slice(key), slice(value));
         if (put.IsInvalidArgument()) return fail(errc::bad_copy, put.ToString());
-        if (!put.ok()) return std::unexpected(error_from(files_[column].back(), put));
-        return {};
+        return put.ok() ? Status() : status_at(files_[column].back(), put);
     }
 
     Status end_table() {
@@ -124,8 +121,7 @@ class TableCopy final : public StoreCopy {
         const auto finished = table_->Finish();
         bytes_ += table_->FileSize();
         table_.reset();
-        if (!finished.ok()) return std::unexpected(error_from(files_[column_].back(), finished));
-        return {};
+        return status_at(files_[column_].back(), finished);
     }
 
     static rocksdb::Status take_in(rocksdb::DB& database, rocksdb::ColumnFamilyHandle& column,

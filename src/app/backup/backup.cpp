@@ -8,7 +8,6 @@
 #include "app/backup/old_blocks.h"
 #include "app/client/json_at.h"
 #include "app/config/data_folder.h"
-#include "app/config/genesis_file.h"
 #include "app/config/node_address.h"
 #include "app/node/restored.h"
 #include "base/utc.h"
@@ -140,6 +139,7 @@ std::string readme_text(const Manifest& manifest, const Config& config) {
 
 Result<Manifest> write_parts(const fs::path& folder, BackupOrigin& origin,
                              const std::function<void(uint64_t)>& progress) {
+    TRY(check_free_space(folder, origin.store_bytes + spare_bytes, "are"));
     const fs::path data = folder / unfinished_name;
     TRY(copy_records(store_folder(data), origin, progress));
     TRY(check_free_space(folder, spare_bytes / 2, "more is"));
@@ -153,7 +153,7 @@ Result<Manifest> write_parts(const fs::path& folder, BackupOrigin& origin,
                             view_of(chain::genesis_to_json(origin.genesis)), 0644));
     TRY(storage::write_file(folder / "README.txt", view_of(readme_text(manifest, config)), 0644));
     // Last: a folder with settings is complete.
-    TRY(storage::write_file(folder / "config.toml", view_of(config_to_toml(config)), 0644));
+    TRY(write_config(folder, config));
     return manifest;
 }
 
@@ -219,11 +219,7 @@ Result<Manifest> write_backup(const fs::path& folder, BackupOrigin& origin,
     std::error_code error;
     const bool is_new = fs::create_directories(folder, error);
     if (error) return storage::fail_at(storage::errc::cannot_write, folder, error.message());
-    Result<Manifest> written = fail(storage::errc::no_space);
-    if (auto space = check_free_space(folder, origin.store_bytes + spare_bytes, "are"); !space)
-        written = std::unexpected(space.error());
-    else
-        written = write_parts(folder, origin, progress);
+    auto written = write_parts(folder, origin, progress);
     if (!written) clean_up_folder(folder, is_new);
     return written;
 }

@@ -16,6 +16,7 @@
 #include "app/config/testing/test_folder.h"
 #include "app/node/restored.h"
 #include "app/setup/init.h"
+#include "app/setup/init_refound.h"
 #include "storage/disk_space.h"
 #include "storage/files.h"
 #include "storage/store_copy.h"
@@ -223,14 +224,14 @@ TEST_F(Backup, ExportedPiecesHaveTheirNameOnlyIfTheyAreDurable) {
 }
 
 TEST_F(Backup, AMemberBeginsAgainOnlyWithoutAJournalThatKnowsMore) {
-    EXPECT_EQ(init_refound(node, Discard::nothing).error().code.name, "journal.exists");
+    EXPECT_EQ(refound(node, {.discard = Discard::nothing}).error().code.name, "journal.exists");
     fs::remove_all(journal_folder(node.path(node.data)));
-    EXPECT_EQ(init_refound(node, Discard::nothing).value(), Height(0));
+    EXPECT_EQ(refound(node, {.discard = Discard::nothing}).value().head, Height(0));
     EXPECT_TRUE(verify_data(node)->is_sound());
-    EXPECT_EQ(init_refound(node, Discard::everything).value(), Height(0));
+    EXPECT_EQ(refound(node, {.discard = Discard::everything}).value().head, Height(0));
     EXPECT_TRUE(fs::exists(node.path(node.data) / "journal.discarded-1"));
     fs::remove_all(store_folder(node.path(node.data)));
-    EXPECT_EQ(init_refound(node, Discard::everything).error().code.name, "ledger.missing");
+    EXPECT_EQ(refound(node, {.discard = Discard::everything}).error().code.name, "ledger.missing");
 }
 
 TEST(SizeText, IsNeverNothingOfSomething) {

@@ -3,7 +3,6 @@
 
 #include "app/backup/new_file.h"
 #include "app/config/data_folder.h"
-#include "app/config/genesis_file.h"
 #include "archive/manifest.h"
 #include "crypto/hash.h"
 #include "ledger/state/store_layout.h"

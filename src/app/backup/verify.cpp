@@ -53,9 +53,7 @@ Result<Verified> verify_data(const Config& config) {
     const auto data = config.path(config.data);
     const auto lock = TRY(storage::FolderLock::take_to_read(data));
     Verified result;
-    if (storage::is_there(data / manifest_name)) {
-        result.backup = TRY(read_manifest(data));
-    }
+    if (storage::is_there(data / manifest_name)) result.backup = TRY(read_manifest(data));
     storage::RocksOptions options{.cache_bytes = config.store.cache_bytes, .read_only = true};
     const auto store = storage::open_rocks_store(store_folder(data), options);
     if (!store && result.backup)

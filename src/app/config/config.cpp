@@ -58,20 +58,8 @@ class Reading {
                                          bounds.least, bounds.most));
         value = static_cast<uint64_t>(*number);
     }
-    void field(const char* name, bool& value, const char*) {
-        const toml::node* node = find(name);
-        if (node == nullptr) return;
-        const auto flag = node->value_exact<bool>();
-        if (!flag) return wrong_type(name, *node, "a boolean");
-        value = *flag;
-    }
-    void field(const char* name, std::string& value, const char*) {
-        const toml::node* node = find(name);
-        if (node == nullptr) return;
-        auto text = node->value_exact<std::string>();
-        if (!text) return wrong_type(name, *node, "a string");
-        value = std::move(*text);
-    }
+    void field(const char* name, bool& value, const char*) { read(name, value, "a boolean"); }
+    void field(const char* name, std::string& value, const char*) { read(name, value, "a string"); }
     void field_if_set(const char* name, std::string& value, const char* help) {
         field(name, value, help);
     }
@@ -130,6 +118,15 @@ class Reading {
     }
 
   private:
+    template <class Value>
+    void read(const char* name, Value& value, std::string_view wanted) {
+        const toml::node* node = find(name);
+        if (node == nullptr) return;
+        auto found = node->value_exact<Value>();
+        if (!found) return wrong_type(name, *node, wanted);
+        value = std::move(*found);
+    }
+
     const toml::node* find(const char* name) {
         known_[section_].insert(name);
         return table_ == nullptr ? nullptr : table_->get(name);
@@ -328,6 +325,10 @@ Result<Config> read_config(const std::filesystem::path& file) {
     config.folder = file.has_parent_path() ? file.parent_path() : std::filesystem::path(".");
     config.file_name = file.filename().string();
     return config;
+}
+
+Status write_config(const std::filesystem::path& folder, const Config& config) {
+    return storage::write_file(folder / "config.toml", view_of(config_to_toml(config)), 0644);
 }
 
 std::vector<std::string> warnings_of(const Config& config) {

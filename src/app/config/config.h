@@ -143,6 +143,8 @@ struct Config {
 /// Errors: errc::config_*, each naming the line or the key.
 Result<Config> parse_config(std::string_view toml);
 Result<Config> read_config(const std::filesystem::path& file);
+/// As config.toml. Call it last: a folder with a configuration is complete.
+Status write_config(const std::filesystem::path& folder, const Config& config);
 /// Settings that are accepted because running nodes may have them, but are probably mistakes.
 std::vector<std::string> warnings_of(const Config& config);
 /// Every key with its description and its value here: the reference, and what `init` writes.

@@ -16,6 +16,7 @@
 #include "base/mutex.h"
 #include "base/saved_text.h"
 #include "crypto/passphrase.h"
+#include "sockets/endpoint.h"
 #include "storage/files.h"
 
 namespace holdfast::app {
@@ -26,11 +27,6 @@ namespace json = boost::json;
 constexpr size_t passphrase_bytes_max = 4096;
 constexpr const char* credential = "holdfast.passphrase";
 
-bool are_same_letters(std::string_view a, std::string_view b) {
-    return std::ranges::equal(
-        a, b, {}, [](char c) { return std::tolower(c); }, [](char c) { return std::tolower(c); });
-}
-
 /// Reads fields, and remembers whether one was missing or had another type.
 class Fields {
   public:
@@ -40,7 +36,7 @@ class Fields {
         static const json::value none;
         if (object_ != nullptr)
             for (const auto& [key, value] : *object_)
-                if (are_same_letters(key, name)) return value;
+                if (sockets::lower_case(std::string(key)) == name) return value;
         is_whole_ = false;
         return none;
     }

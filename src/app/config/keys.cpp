@@ -47,11 +47,10 @@ Result<std::string> read_secret_text(const std::filesystem::path& file) {
 }
 
 Result<Bytes> read_key_file(const std::filesystem::path& file) {
-    const auto text = read_secret_text(file);
-    if (!text) return std::unexpected(text.error());
-    auto key = from_hex(without_outer_blanks(*text));
-    if (is_encrypted_key(*text)) {
-        auto decrypted = open_key(file, *text);
+    const std::string text = TRY(read_secret_text(file));
+    auto key = from_hex(without_outer_blanks(text));
+    if (is_encrypted_key(text)) {
+        auto decrypted = open_key(file, text);
         if (!decrypted)
             return fail(
                 decrypted.error().code,
@@ -148,6 +147,12 @@ uint64_t random_number() {
         std::memcpy(&value, bytes.data(), sizeof value);
     }
     return value;
+}
+
+Hash32 random_hash() {
+    Hash32 hash;
+    crypto::random_bytes(hash.bytes);
+    return hash;
 }
 
 crypto::NodeSeed new_node_key() {

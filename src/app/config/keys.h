@@ -36,6 +36,7 @@ Result<crypto::AccountKey> create_account_key(const std::string& uri);
 
 /// From the operating system, never zero.
 uint64_t random_number();
+Hash32 random_hash();
 crypto::NodeSeed new_node_key();
 crypto::SecretKey new_account_key();
 enum class KeyForm : uint8_t { plain, encrypted };

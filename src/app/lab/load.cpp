@@ -205,8 +205,7 @@ class Load::Worker {
 
 Load::~Load() {
     stopping_ = true;
-    for (std::thread& thread : threads_)
-        if (thread.joinable()) thread.join();
+    threads_.clear();  // joins them, before the members that they use are destroyed
 }
 
 void Load::start() {
@@ -225,7 +224,6 @@ LoadReport Load::finish() {
         note_gap(ended_);  // later receipts are of transfers in flight, and do not count
         stopping_ = true;
     }
-    for (std::thread& thread : threads_) thread.join();
     threads_.clear();
     const MutexLock lock(mutex_);
     report_.acknowledged = acknowledged_;

@@ -63,7 +63,7 @@ class Load {
     void note_gap(Clock::time_point now) REQUIRES(mutex_);
 
     LoadOptions options_;
-    std::vector<std::thread> threads_;
+    std::vector<std::jthread> threads_;
     std::atomic<bool> stopping_ = false;
     std::atomic<uint64_t> acknowledged_ = 0;
     Clock::time_point started_, ended_;

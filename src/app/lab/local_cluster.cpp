@@ -57,10 +57,7 @@ Status LocalCluster::start_all() {
 }
 
 void LocalCluster::kill(uint64_t id) {
-    const auto found = processes_.find(id);
-    if (found == processes_.end()) return;
-    found->second.kill();
-    processes_.erase(found);
+    processes_.erase(id);  // its destructor kills it, and waits
 }
 
 bool LocalCluster::stop_all() {

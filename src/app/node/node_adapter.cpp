@@ -14,6 +14,12 @@ Error overloaded() {
     return {.code = node::errc::overloaded, .detail = "too many calls wait for the core thread"};
 }
 
+/// If the queue refuses `call`, `done` gets that error.
+void post_call(CoreLoop& core, EventPriority priority, const auto& done,
+               std::function<void()> call) {
+    if (!core.post(Source::call, std::move(call), priority)) done(std::unexpected(overloaded()));
+}
+
 }  // namespace
 
 NodeAdapter::NodeAdapter(const chain::Genesis& genesis, const Config& config,
@@ -100,30 +106,22 @@ void NodeAdapter::together(const std::function<void()>& calls) {
 }
 
 void NodeAdapter::next_nonce(const Address& account, std::function<void(Result<uint64_t>)> done) {
-    const bool posted = core_.post(
-        Source::call, [this, account, done] { done(node_->pool().next_nonce(account)); },
-        EventPriority::less);
-    if (!posted) done(std::unexpected(overloaded()));
+    post_call(core_, EventPriority::less, done,
+              [this, account, done] { done(node_->pool().next_nonce(account)); });
 }
 
 void NodeAdapter::find_pending(const Hash32& hash,
                                std::function<void(Result<api::PendingTransaction>)> done) {
-    const bool posted = core_.post(
-        Source::call,
-        [this, hash, done] {
-            done(api::PendingTransaction{.transaction = node_->pool().find(hash),
-                                         .dropped_because = node_->pool().dropped_because(hash)});
-        },
-        EventPriority::less);
-    if (!posted) done(std::unexpected(overloaded()));
+    post_call(core_, EventPriority::less, done, [this, hash, done] {
+        done(api::PendingTransaction{.transaction = node_->pool().find(hash),
+                                     .dropped_because = node_->pool().dropped_because(hash)});
+    });
 }
 
 void NodeAdapter::pooled_of(const Address& sender,
                             std::function<void(Result<mempool::Mempool::SenderQueue>)> done) {
-    const bool posted = core_.post(
-        Source::call, [this, sender, done] { done(node_->pool().of(sender)); },
-        EventPriority::less);
-    if (!posted) done(std::unexpected(overloaded()));
+    post_call(core_, EventPriority::less, done,
+              [this, sender, done] { done(node_->pool().of(sender)); });
 }
 
 // It takes the core thread tens of milliseconds to read a full pool, so a client that repeats this
@@ -139,7 +137,7 @@ void NodeAdapter::pooled(std::function<void(Result<mempool::BySender>)> done) {
         if (!is_small) pool_read_at_ = now;
         done(mempool::by_sender(node_->pool()));
     };
-    if (!core_.post(Source::call, read, EventPriority::less)) done(std::unexpected(overloaded()));
+    post_call(core_, EventPriority::less, done, read);
 }
 
 std::optional<std::vector<links::Difference>> NodeAdapter::link_differences() const {
@@ -188,16 +186,12 @@ OwnLedger NodeAdapter::own_ledger() {
 }
 
 void NodeAdapter::linearizable(std::function<void(Result<Height>)> done) {
-    const bool posted =
-        core_.post(Source::call, [this, done] { node_->read(done); }, EventPriority::less);
-    if (!posted) done(std::unexpected(overloaded()));
+    post_call(core_, EventPriority::less, done, [this, done] { node_->read(done); });
 }
 
 void NodeAdapter::fetch_range(Height height, std::function<void(Result<Buffer>)> done) {
-    const bool posted = core_.post(
-        Source::call, [this, height, done] { node_->fetch_range(height, done); },
-        EventPriority::less);
-    if (!posted) done(std::unexpected(overloaded()));
+    post_call(core_, EventPriority::less, done,
+              [this, height, done] { node_->fetch_range(height, done); });
 }
 
 node::NodeStatus NodeAdapter::status_now() {
@@ -283,14 +277,12 @@ void NodeAdapter::subscribe_rolled_back(api::RolledBackListener listener) {
 }
 
 void NodeAdapter::set_mining(bool on, std::function<void(Status)> done) {
-    const bool posted = core_.post(Source::call, [this, on, done] { done(node_->set_mining(on)); });
-    if (!posted) done(std::unexpected(overloaded()));
+    post_call(core_, EventPriority::usual, done, [this, on, done] { done(node_->set_mining(on)); });
 }
 
 void NodeAdapter::transfer_leadership(NodeId to, std::function<void(Status)> done) {
-    const bool posted =
-        core_.post(Source::call, [this, to, done] { done(node_->transfer_leadership(to)); });
-    if (!posted) done(std::unexpected(overloaded()));
+    post_call(core_, EventPriority::usual, done,
+              [this, to, done] { done(node_->transfer_leadership(to)); });
 }
 
 void NodeAdapter::on_block(const std::shared_ptr<const ledger::Executed>& executed) {

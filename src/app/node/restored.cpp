@@ -2,7 +2,6 @@
 #include "app/node/restored.h"
 
 #include "app/config/data_folder.h"
-#include "app/config/genesis_file.h"
 #include "app/config/keys.h"
 #include "base/check.h"
 #include "env/memory_device.h"

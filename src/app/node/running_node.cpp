@@ -15,7 +15,6 @@
 #include "app/node/monitor.h"
 #include "app/node/restored.h"
 #include "app/node/service_manager.h"
-#include "base/check.h"
 #include "gateway/gateway.h"
 #include "ledger/queries/followers.h"
 #include "ledger/recovery/recoveries.h"
@@ -112,7 +111,7 @@ Result<std::unique_ptr<RunningNode>> RunningNode::start(Config config, Logger lo
     genesis = chain::without_accounts(std::move(genesis));
     logger.info("app", "{}, engine {}, ledger {}", version_line, chain::to_string(genesis.engine),
                 to_hex0x(chain::genesis_hash(genesis).view()));
-    if (!accounts) return std::unexpected(accounts.error());
+    TRY(accounts);
     std::optional<Observer> observer;
     const bool is_private_ledger = genesis.traits().is_private;
     if (is_private_ledger) keep_clients_out(config, logger);

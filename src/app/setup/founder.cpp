@@ -13,7 +13,6 @@
 #include "app/setup/new_node.h"
 #include "app/setup/typed.h"
 #include "base/saved_text.h"
-#include "chain/errors.h"
 #include "chain/genesis/json_tree.h"
 #include "storage/files.h"
 #include "storage/store_copy.h"

@@ -22,8 +22,6 @@
 #include "ledger/ledger.h"
 #include "storage/files.h"
 #include "storage/placed_folder.h"
-#include "storage/posix.h"
-#include "storage/rocks_store.h"
 
 namespace holdfast::app {
 namespace {
@@ -276,7 +274,7 @@ Result<Hash32> init_found(const Config& config, const fs::path& state, const fs:
     TRY(place_genesis(given, place));
     const auto created = create_store(data, genesis, state);
     if (!created && created.error().code == ledger::errc::already_exists) return fail_founded(data);
-    if (!created) return std::unexpected(created.error());
+    TRY(created);
     return identity.genesis;
 }
 

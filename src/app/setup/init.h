@@ -84,10 +84,4 @@ enum class Discard : uint8_t { nothing, everything };
 Result<std::string> init_rejoin(const Config& config, Discard discard,
                                 const std::filesystem::path& state = {});
 
-/// For a ledger that lost the journals of all members: restarts it from the store, which must be
-/// the same for each member, with a newborn's journal. Blocks after the store's head are given up.
-/// Returns that head. Errors: journal.exists if the journal still has its promises and is not to be
-/// discarded; ledger.missing without a store.
-Result<Height> init_refound(const Config& config, Discard discard);
-
 }  // namespace holdfast::app

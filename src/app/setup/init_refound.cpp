@@ -50,13 +50,6 @@ Result<Endpoints> typed_addresses(const std::vector<std::string>& typed) {
     return found;
 }
 
-Hash32 random_hash() {
-    Hash32 number;
-    for (size_t i = 0; i < number.bytes.size(); ++i)
-        number.bytes[i] = static_cast<uint8_t>(random_number());
-    return number;
-}
-
 struct Member {
     NodeId self;
     std::optional<Hash32> awaited;  ///< the restart that it is prepared for
@@ -224,11 +217,7 @@ Result<Refounded> refound(const Config& config, const RefoundOptions& options) {
     const auto genesis = TRY(read_genesis(genesis_file));
     const auto keys = TRY(read_keys(config, genesis));
     TRY(check_links(data));
-    std::optional<storage::FolderLock> lock;
-    if (auto taken = storage::FolderLock::take(data); taken)
-        lock.emplace(std::move(*taken));
-    else
-        return std::unexpected(taken.error());
+    std::optional<storage::FolderLock> lock = TRY(storage::FolderLock::take(data));
     TRY(storage::finish_move(store_folder(data)));
     if (!store_exists(data)) return fail(ledger::errc::no_ledger, store_folder(data).string());
     const journal::Identity identity{.genesis = instance_of(data, genesis),
@@ -236,13 +225,11 @@ Result<Refounded> refound(const Config& config, const RefoundOptions& options) {
     const fs::path file = genesis_file.parent_path() / restart_file_name;
     const auto turn = lock_genesis(genesis_file);
     if (auto done = is_done(file, identity, data); done) return std::move(*done);
-    if (options.discard == Discard::nothing && !prepared_restart(data)) {
-        const auto whole = TRY(is_journal_intact(data, identity));
-        if (whole)
-            return fail(journal::errc::exists,
-                        "it may have blocks after the store's last one: start the node, or set the "
-                        "journal aside with --discard");
-    }
+    if (options.discard == Discard::nothing && !prepared_restart(data) &&
+        TRY(is_journal_intact(data, identity)))
+        return fail(journal::errc::exists,
+                    "it may have blocks after the store's last one: start the node, or set the "
+                    "journal aside with --discard");
     auto planned = TRY(plan_here(config, genesis, keys, options, file));
     if (!genesis.traits().members_sign) return refound_miner(data, identity, planned.head);
 
@@ -258,11 +245,6 @@ Result<Refounded> refound(const Config& config, const RefoundOptions& options) {
     }
     remove_manifest(data);
     return describe_restart(file, plan, identity.node, std::move(planned.missing));
-}
-
-Result<Height> init_refound(const Config& config, Discard discard) {
-    const auto done = TRY(refound(config, {.discard = discard, .key = {}, .addresses = {}}));
-    return done.head;
 }
 
 }  // namespace holdfast::app

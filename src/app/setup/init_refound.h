@@ -22,7 +22,9 @@ struct Refounded {
     std::string endpoint;        ///< where the other members will reach this one
     std::string missing;         ///< which approvals are missing; empty: none
 };
-/// Errors: those of init_refound, init_invalid, recovery.impossible, recovery.no_operator.
+/// Restarts from the store, with a newborn's journal. Blocks after the store's head are given up.
+/// Errors: journal.exists if the journal still has its promises and is not to be discarded;
+/// ledger.missing without a store; init_invalid, recovery.impossible, recovery.no_operator.
 Result<Refounded> refound(const Config& config, const RefoundOptions& options);
 
 // What `init` finds in a data folder.

@@ -7,7 +7,6 @@
 
 #include "app/config/first_store.h"
 #include "app/setup/init.h"
-#include "storage/files.h"
 
 namespace holdfast::app {
 
@@ -49,10 +48,6 @@ Status write_keys(const fs::path& folder, const NewNode& node) {
     TRY(write_key(folder / config.voting_key, node.voting.view()));
     TRY(write_key(folder / config.transport_key, node.transport.view()));
     return write_key(folder / operator_key_file, node.operator_key.view());
-}
-
-Status write_config(const fs::path& folder, const Config& config) {
-    return storage::write_file(folder / "config.toml", view_of(config_to_toml(config)), 0644);
 }
 
 }  // namespace holdfast::app

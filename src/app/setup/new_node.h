@@ -34,7 +34,5 @@ inline constexpr std::string_view operator_key_file = "keys/operator.key";
 
 /// Creates their folder, which no other user may enter. Errors: those of write_key.
 Status write_keys(const std::filesystem::path& folder, const NewNode& node);
-/// Call it last: a folder with a configuration is complete.
-Status write_config(const std::filesystem::path& folder, const Config& config);
 
 }  // namespace holdfast::app

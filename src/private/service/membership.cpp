@@ -92,7 +92,7 @@ Result<PrivateMember::Joined> change_id(const fs::path& file, std::optional<Node
                                 "in the settings of the service",
                                 file.parent_path().string(), *id));
     config.id = id->value;
-    TRY(storage::write_file(file, view_of(config_to_toml(config)), 0644));
+    TRY(write_config(config.folder, config));
     return PrivateMember::Joined{.config = file, .api = config.listen.api};
 }
 
@@ -280,7 +280,7 @@ Result<PrivateMember::Joined> PrivateMember::create(const Options& options) {
     genesis.rules = chain::final_rules;
     genesis.engine = chain::EngineKind::hosted;
     // Its hash is public, and must not let others test who the members are.
-    crypto::random_bytes(genesis.mix_hash.bytes);
+    genesis.mix_hash = random_hash();
     genesis.dev = is_dev_;
     genesis.fees.base_fee_initial = genesis.fees.base_fee_min = {};
     genesis.parameters.empty_interval_ms = 60'000;
@@ -312,10 +312,8 @@ Result<PrivateMember::Joined> PrivateMember::create(const Options& options) {
     genesis.hosted = {.ledger = ledger_, .inbox = inbox};
     // As every node will read it.
     genesis = TRY(chain::parse_genesis(chain::genesis_to_json(genesis)));
-    Hash32 random;
-    crypto::random_bytes(random.bytes);
     auto draft = TRY(sealing::draft_first_key_post(
-        genesis, {.signer = id_, .sealing_key = *seal, .random = random}));
+        genesis, {.signer = id_, .sealing_key = *seal, .random = random_hash()}));
     const auto signature = voting.sign(draft.message);
     TRY(execute(*shared_, payer_key,
                 {.to = genesis.hosted.inbox,
@@ -410,13 +408,12 @@ Result<PrivateMember::Joined> PrivateMember::write_folder(const std::string& nam
     config.store.cache_bytes = 16 << 20;
     config.store.state_cache_bytes = 64 << 20;
     config.store.write_buffer_bytes = 16 << 20;
-    const fs::path file = home / "config.toml";
-    TRY(storage::write_file(file, view_of(config_to_toml(config)), 0644));
+    TRY(write_config(home, config));
     if (config_.store.blocks_kept != 0)
         warnings_.emplace_back(
             "this member's node deletes old blocks (store.blocks_kept). The private ledger can be "
             "restored from its keys only while another node keeps all blocks");
-    return Joined{.config = file, .api = config.listen.api};
+    return Joined{.config = home / "config.toml", .api = config.listen.api};
 }
 
 }  // namespace holdfast::app

@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include "app/config/data_folder.h"
 #include "app/config/encrypted_key.h"
 #include "app/config/first_store.h"
 #include "app/config/node_keys.h"

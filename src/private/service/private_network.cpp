@@ -171,11 +171,6 @@ Result<std::unique_ptr<net::Network>> start_private_network(
     voting_keys.insert(voting_keys.end(), keys.other_voting.begin(), keys.other_voting.end());
     std::vector<sealing::SealingKey> sealing_keys{sealing::SealingKey(keys.transport)};
     for (const crypto::NodeSeed& seed : keys.other_transport) sealing_keys.emplace_back(seed);
-    const auto random = [] {
-        Hash32 bytes;
-        crypto::random_bytes(bytes.bytes);
-        return bytes;
-    };
     std::error_code ignored;
     std::filesystem::remove(restart_plan_file(config), ignored);
     const auto reader = node.reader;
@@ -196,7 +191,7 @@ Result<std::unique_ptr<net::Network>> start_private_network(
                    .executed = [reader] { return reader().head(); },
                    .is_confirmed =
                        [reader](Height height) { return group::is_confirmed(reader(), height); },
-                   .random = random,
+                   .random = random_hash,
                    .records = records_in(config.path(config.data)),
                    .sync_blocks = node.flush,
                    .approvals = std::make_shared<group::Approvals>(reader),

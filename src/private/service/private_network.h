@@ -47,7 +47,6 @@ class PrivateNetwork final : public net::Network {
     struct QueuedInput {
         std::vector<private_engine::ToShared> from_engine;
         std::vector<Buffer> messages;
-        [[nodiscard]] bool is_empty() const { return from_engine.empty() && messages.empty(); }
     };
     void work();
     void offer_plan(Instant now);

@@ -199,12 +199,10 @@ Result<bool> Refounding::has_first_key_post(const Address& inbox) {
 
 Status Refounding::post_first_key(const Address& inbox) {
     TRY(check_founder());
-    Hash32 random;
-    crypto::random_bytes(random.bytes);
     auto draft = TRY(sealing::draft_first_key_post(
         setup_.genesis, {.signer = self_,
                          .sealing_key = sealing::SealingKey(setup_.keys.transport),
-                         .random = random}));
+                         .random = random_hash()}));
     const auto signature = TRY(setup_.keys.voting.sign(draft.message));
     // `private join` compares genesis with the cards before its post.
     TRY(setup_.options.publish_card());

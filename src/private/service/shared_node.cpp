@@ -6,7 +6,6 @@
 
 #include <fmt/format.h>
 
-#include "app/client/exit_code.h"
 #include "app/client/json_at.h"
 #include "app/client/recoveries.h"
 #include "app/client/sender.h"
@@ -14,7 +13,6 @@
 #include "ledger/contracts/abi.h"
 #include "ledger/contracts/governance/rights.h"
 #include "private/group/errors.h"
-#include "private/service/inbox.h"
 
 namespace holdfast::app {
 namespace {
