@@ -14,6 +14,7 @@
 namespace holdfast::app {
 namespace {
 
+namespace fs = std::filesystem;
 namespace json = boost::json;
 
 constexpr std::string_view recovery_format = "holdfast/recovery/v1";

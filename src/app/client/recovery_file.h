@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <vector>
 
+#include "app/config/config.h"
 #include "node/members/recovery.h"
 
 namespace holdfast::app {
