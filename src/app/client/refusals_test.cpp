@@ -30,8 +30,9 @@ TEST(Refusals, EachReasonOfAContractHasARepair) {
         "not above what is known", "not approved", "does not lead to the block"};
     const std::regex reason("return \"([a-z][a-z:' ]+)\";");
     size_t found = 0;
-    for (const auto& file : std::filesystem::directory_iterator(folder)) {
-        if (file.path().extension() != ".cpp") continue;
+    for (const auto& file : std::filesystem::recursive_directory_iterator(folder)) {
+        if (file.path().extension() != ".cpp" || file.path().string().ends_with("_test.cpp"))
+            continue;
         const auto bytes = storage::read_file(file.path(), 1 << 20);
         ASSERT_TRUE(bytes);
         const std::string text(text_of(*bytes));

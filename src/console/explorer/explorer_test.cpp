@@ -314,7 +314,7 @@ TEST(Amounts, HaveTheDecimalsOfTheirToken) {
 
 std::string sources_in(const std::filesystem::path& folder) {
     std::ostringstream all;
-    for (const auto& file : std::filesystem::directory_iterator(folder))
+    for (const auto& file : std::filesystem::recursive_directory_iterator(folder))
         if (file.is_regular_file() && !file.path().string().ends_with("_test.cpp"))
             all << std::ifstream(file.path()).rdbuf();
     return all.str();
@@ -333,7 +333,7 @@ TEST(ExplorerTexts, AreExactlyThoseThatThePagesUse) {
 }
 
 TEST(NativeAbi, HasOnlySignaturesOfTheLedger) {
-    const std::string code = sources_in("src/ledger/contracts") + sources_in("src/ledger");
+    const std::string code = sources_in("src/ledger");
     for (const solidity::Entry& entry : native_abi().entries())
         EXPECT_TRUE(code.contains('"' + entry.signature() + '"')) << entry.signature();
 }
