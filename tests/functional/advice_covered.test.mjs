@@ -3,7 +3,7 @@
 // @engines none
 // @covers src/app/client/refusals
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { it } from "node:test";
 import { fileURLToPath } from "node:url";
 import { commands } from "./advice/commands.mjs";
@@ -27,12 +27,28 @@ const source = read("src/app/client/refusals.cpp");
 const literals = String.raw`((?:\s*"(?:[^"\\]|\\.)*")+)`;
 const text_of = (written) =>
     [...written.matchAll(/"((?:[^"\\]|\\.)*)"/g)].map(([, part]) => part).join("");
-const repairs = [...source.matchAll(new RegExp(`Repair\\{${literals},${literals}\\}`, "g"))].map(
-    ([, words, repair]) => [text_of(words), text_of(repair)],
-);
+const contracts = readdirSync(new URL("../../src/ledger/contracts", import.meta.url), {
+    recursive: true,
+})
+    .filter((file) => /(?<!_test)\.(cpp|h)$/.test(file))
+    .map((file) => read(`src/ledger/contracts/${file}`))
+    .join("");
+const writers = contracts + read("src/api/wire/rpc_error.cpp");
+/** The first words of a reason's constant, or of the API's message for a named error. */
+const words_of = (name) =>
+    writers.match(new RegExp(`\\b${name}(?: =|, rpc_code::\\w+,)\\s+"([^",]+)`))[1];
+const row = new RegExp(`Repair\\{(?:${literals}|\\s*[\\w:]+::(\\w+)),${literals}\\}`, "g");
+const repairs = [...source.matchAll(row)].map(([, words, name, repair]) => [
+    name ? words_of(name) : text_of(words),
+    text_of(repair),
+]);
+
+it("each repair is for a refusal that a contract or the API writes", () => {
+    assert.deepEqual(repairs.filter(([words]) => !writers.includes(`"${words}`)), []);
+});
 
 it("each repair that names a command is followed", () => {
-    assert.equal(repairs.length, source.match(/^ {4}Repair\{/gm).length);
+    assert.equal(repairs.length, source.match(/^ {4}(Named)?Repair\{/gm).length);
     const named = repairs.flatMap(([words, repair]) =>
         /holdfast |--[a-z]/.test(repair) ? [words] : [],
     );

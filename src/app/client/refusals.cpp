@@ -1,9 +1,16 @@
-// Repairs, by the first words of a refusal.
+// A contract reverts with a reason and no name, so its repair is found by the first words. Other
+// contracts can read a reason, so it never changes. Tests compare the table with the contracts.
 #include "app/client/refusals.h"
 
-#include <algorithm>
 #include <array>
 
+#include "api/wire/errors.h"
+#include "api/wire/rpc_error.h"
+#include "ledger/contracts/links/links_accounts.h"
+#include "ledger/contracts/members/member_guards.h"
+#include "ledger/errors.h"
+#include "ledger/senders.h"
+#include "mempool/mempool.h"
 #include "storage/placed_folder.h"
 #include "storage/posix.h"
 
@@ -25,7 +32,7 @@ constexpr std::array repairs{
     Repair{"members are chosen by stake",
            "to join, run the command that `holdfast init --join` printed; to leave: holdfast stake "
            "unbond --id ID --value all --key FILE"},
-    Repair{"id was used before",
+    Repair{ledger::id_used_before,
            "if you have already done this, there is nothing more to do; otherwise choose an id "
            "that no member has ever had"},
     Repair{"id is zero", "ids start at 1"},
@@ -51,8 +58,7 @@ constexpr std::array repairs{
            "--genesis FILE --id ID --host HOST --out FOLDER"},
     Repair{"the members that stay could not sign the removal",
            "first admit another member to this private ledger"},
-    Repair{"the last change of members may still need this member's signature",
-           "keep its node running, and try again in two minutes"},
+    Repair{ledger::still_signing, "keep its node running, and try again in two minutes"},
     Repair{"too many members", "first remove one: holdfast member remove --id ID --key FILE"},
     Repair{"too many open proposals",
            "approve some, or wait until they expire: `holdfast member proposals` shows them"},
@@ -119,7 +125,7 @@ constexpr std::array repairs{
     Repair{"only whom genesis names may allow that",
            "omit --allowance, or use the --key of that account"},
     Repair{"more than the reserve", "use a smaller amount"},
-    Repair{"more than went there",
+    Repair{ledger::returns_too_much,
            "send less: a ledger can return only what was sent to it. If one of the two has "
            "restarted from a backup, its operators must first pay its debt"},
     Repair{"somebody does not agree",
@@ -154,18 +160,7 @@ constexpr std::array repairs{
     Repair{
         "nobody can decide that by proof of work",
         "proof of work has no operators: use another engine, or name the administrator in genesis"},
-    Repair{"the account's home is elsewhere",
-           "send it to that ledger or to a gateway, or move the account: holdfast link home LEDGER "
-           "--key FILE"},
     // roles and quotas
-    Repair{"the account lacks a role",
-           "ask an administrator to grant it (`holdfast rights list` shows them): holdfast rights "
-           "grant ACCOUNT ROLE --key FILE"},
-    Repair{"only readers are answered",
-           "create a pass: holdfast pass --key FILE; then send it: --rpc 'HOST:PORT?pass=...'"},
-    Repair{"the account's quota is used up",
-           "wait, or pay with work: `holdfast transfer --to ACCOUNT --value AMOUNT --key FILE "
-           "--stamp`; for other programs: holdfast rights stamp ACCOUNT --gas GAS"},
     Repair{"only an administrator may do that",
            "use the --key of an administrator: `holdfast rights list` shows the accounts"},
     Repair{"the last administrator stays",
@@ -191,30 +186,58 @@ constexpr std::array repairs{
            "choose a lower fee, or send the vote from an account with more money"},
     Repair{"with proof of work there are no operators", "these parameters stay as they are"},
     Repair{"there is no such decision", "decisions() of the contract returns their number"},
-    // transactions
+    // of contracts and of the pool
     Repair{"insufficient funds",
            "`holdfast balance ACCOUNT` shows what the payer has; send it more: holdfast transfer "
            "--to ACCOUNT --value AMOUNT --key FILE"},
-    Repair{
-        "already known",
+};
+
+/// A node's own refusal. It is reported as rpc.refused, with the message that the API has for it.
+struct NamedRepair {
+    Errc code;
+    std::string_view repair;
+};
+
+constexpr std::array named_repairs{
+    NamedRepair{
+        ledger::errc::home_elsewhere,
+        "send it to that ledger or to a gateway, or move the account: holdfast link home LEDGER "
+        "--key FILE"},
+    NamedRepair{
+        ledger::errc::role_missing,
+        "ask an administrator to grant it (`holdfast rights list` shows them): holdfast rights "
+        "grant ACCOUNT ROLE --key FILE"},
+    NamedRepair{
+        api::errc::pass_needed,
+        "create a pass: holdfast pass --key FILE; then send it: --rpc 'HOST:PORT?pass=...'"},
+    NamedRepair{ledger::errc::quota_used_up,
+                "wait, or pay with work: `holdfast transfer --to ACCOUNT --value AMOUNT --key FILE "
+                "--stamp`; for other programs: holdfast rights stamp ACCOUNT --gas GAS"},
+    NamedRepair{
+        mempool::errc::already_known,
         "the same transaction is already pending: run the command again only to pay a second time"},
-    Repair{"nonce too low",
-           "another transaction of this account came first: check that it was not this one, then "
-           "run the command again"},
-    Repair{"replacement transaction underpriced",
-           "another one with the same nonce is pending: `holdfast balance ACCOUNT` shows how many "
-           "are"},
-    Repair{"txpool is full", "try again in a moment, or offer a higher gas price"},
+    NamedRepair{
+        mempool::errc::nonce_too_low,
+        "another transaction of this account came first: check that it was not this one, then "
+        "run the command again"},
+    NamedRepair{
+        mempool::errc::replacement_underpriced,
+        "another one with the same nonce is pending: `holdfast balance ACCOUNT` shows how many "
+        "are"},
+    NamedRepair{mempool::errc::pool_full, "try again in a moment, or offer a higher gas price"},
 };
 
 }  // namespace
 
 std::string_view repair_of(std::string_view error_text) {
-    const auto* found = std::ranges::find_if(
-        repairs, [&](const Repair& one) { return error_text.starts_with(one.error_text); });
-    return found == repairs.end() ? std::string_view{} : found->repair;
+    for (const auto& [reason, repair] : repairs)
+        if (error_text.starts_with(reason)) return repair;
+    for (const auto& [code, repair] : named_repairs)
+        if (error_text.starts_with(api::message_of({.code = code}))) return repair;
+    return {};
 }
 
+// All these causes have the same error names. So this compares with the texts that storage writes.
 std::string_view repair_of_file_error(std::string_view detail) {
     constexpr std::string_view rights = "give the file and its folder to the user who runs this";
     constexpr std::pair<int, std::string_view> by_number[] = {
