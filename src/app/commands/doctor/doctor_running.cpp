@@ -20,6 +20,7 @@
 #include "ledger/recovery/recoveries.h"
 #include "node/shared/context.h"
 #include "session/session.h"
+#include "storage/files.h"
 
 namespace holdfast::app {
 namespace {
@@ -46,9 +47,16 @@ std::string stop(int pid) {
     return fmt::format("kill {0} && tail --pid={0} -f /dev/null", pid);
 }
 
+/// `described` has the form of `describe`: the name of an error, and perhaps its detail.
+std::string_view error_name_in(std::string_view described) {
+    return described.substr(0, described.find(':'));
+}
+
 /// The command between backticks, if this node's files are all that it needs. The operator must
 /// complete others, such as those for a new seat. And only people know that a ledger has never run,
 /// or that too many journals are lost.
+/// A status has the command nowhere else. Only names of commands and options are compared: these
+/// are the same in all releases, whatever the words around them.
 std::string command_in(const std::string& note, const Config& config, const std::string& file) {
     const size_t begin = note.find("`holdfast ");
     const size_t end = begin == std::string::npos ? begin : note.find('`', begin + 1);
@@ -98,18 +106,18 @@ Diagnosis diagnose_two_ledgers(const std::string& problem, const Config& config,
 /// For a node that has stopped. The name of the error is at the beginning of `problem`.
 Diagnosis diagnose_stopped(const std::string& problem, const Config& config,
                            const std::string& file, int pid, const json::value& status) {
-    const std::string name = problem.substr(0, problem.find(':'));
-    if (name == ledger::errc::histories_conflict.name)
+    const Errc code{error_name_in(problem)};
+    if (code == ledger::errc::histories_conflict)
         return diagnose_two_ledgers(problem, config, file, pid, status);
-    const auto all = all_advice();
-    const auto advice = std::ranges::find(all, name, &Advice::name);
-    const bool is_to_fetch = advice == all.end() || advice->repair.contains("--discard");
+    const Advice* advice = advice_on(code);
+    const bool is_to_fetch =
+        advice == nullptr || code == storage::errc::damaged || code == node::errc::diverged;
     return {
         .subject = "node",
         .health = Health::bad,
         .found = "the node has stopped working: " + problem,
         .repair =
-            advice == all.end()
+            advice == nullptr
                 ? "keep a copy of its data folder to find the cause, then fetch the ledger again"
                 : with_config_file(config, file, std::string(advice->repair)),
         .command = is_to_fetch ? fmt::format("{} && {}", stop(pid),
@@ -127,7 +135,7 @@ std::string last_error(const json::value& peers, int64_t id) {
 
 Diagnosis diagnose_missing(const json::value& member, const std::string& why, bool is_bad) {
     const std::string subject = fmt::format("member {}", number(member, "/id"));
-    if (why.starts_with(session::errc::wrong_genesis.name))
+    if (error_name_in(why) == session::errc::wrong_genesis.name)
         return {.subject = subject,
                 .health = Health::bad,
                 .found = "it has another ledger than this node",
