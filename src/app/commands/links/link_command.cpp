@@ -35,17 +35,11 @@ bool lacks_old_block(const CallError& error) {
 }
 bool lacks_old_block(const Error&) = delete;
 
-bool any_lacks_old_block(const LinkedNodes& nodes) {
-    return std::ranges::any_of(nodes, [](const auto& node) {
-        const auto bundles = node->fetch_open_bundles();
-        return !bundles && lacks_old_block(bundles.error());
-    });
-}
-
 struct OpenBundles {
     std::set<Hash32> unfinished;
     /// On this ledger, which waits for no other. It keeps them until their deadline.
     size_t done = 0;
+    bool lacks_moves = false;  ///< the node cannot read an old block
 };
 
 /// A bundle whose moves the node cannot read counts as unfinished.
@@ -54,7 +48,7 @@ Result<OpenBundles> open_bundles_at(LinkedNode& node) {
     const auto moves = node.fetch_open_bundles();
     if (!moves && !lacks_old_block(moves.error())) return std::unexpected(moves.error());
     const auto parts = TRY(node.reports(names));
-    OpenBundles open;
+    OpenBundles open{.lacks_moves = !moves};
     for (size_t i = 0; i < names.size(); ++i) {
         const ledger::StatusRecord& record = parts[i].newest.record;
         const chain::Bundle* bundle =
@@ -100,14 +94,21 @@ Result<std::vector<std::string>> list_closed_links(const LinkArguments& options,
 Result<ExitCode> list(const LinkArguments& options) {
     auto nodes = TRY(connect_some(options));
     const auto differences = all_differences(nodes);
-    if (!differences && !any_lacks_old_block(nodes)) return std::unexpected(differences.error());
+    std::vector<Result<OpenBundles>> bundles;
+    for (const auto& node : nodes) bundles.push_back(open_bundles_at(*node));
+    // Debts cannot be computed without the moves, but the rest can still be listed.
+    const auto lacks_moves = [](const auto& one) { return one && one->lacks_moves; };
+    if (!differences && std::ranges::none_of(bundles, lacks_moves))
+        return std::unexpected(differences.error());
     json::array all;
-    for (const auto& node : nodes) {
-        const auto [open, done] = TRY(open_bundles_at(*node));
+    for (size_t i = 0; i < nodes.size(); ++i) {
+        const auto& node = nodes[i];
+        const OpenBundles open = TRY(bundles[i]);
         if (!options.json)
-            fmt::print("{}  {}  {} open{}\n", node->name(), to_hex0x(node->ledger().view()),
-                       open.size(),
-                       done == 0 ? "" : fmt::format(", {} done but not cleared yet", done));
+            fmt::print(
+                "{}  {}  {} open{}\n", node->name(), to_hex0x(node->ledger().view()),
+                open.unfinished.size(),
+                open.done == 0 ? "" : fmt::format(", {} done but not cleared yet", open.done));
         const auto rules = TRY(node->rules());
         if (const std::string risk = risk_under(rules); !risk.empty() && !options.json)
             fmt::print("  {}: its operators should vote for rules {}\n", risk,
@@ -122,7 +123,7 @@ Result<ExitCode> list(const LinkArguments& options) {
         }
         const auto closed = TRY(list_closed_links(options, *node, nodes));
         json::array names;
-        for (const Hash32& name : open) {
+        for (const Hash32& name : open.unfinished) {
             names.push_back(json::string(to_hex0x(name.view())));
             if (!options.json) fmt::print("  {}\n", to_hex0x(name.view()));
         }
@@ -130,7 +131,7 @@ Result<ExitCode> list(const LinkArguments& options) {
                                    {"ledger", to_hex0x(node->ledger().view())},
                                    {"rules", rules.number},
                                    {"open", std::move(names)},
-                                   {"done", done},
+                                   {"done", open.done},
                                    {"debts", differences ? std::move(debts) : json::value()},
                                    {"closed", json::array(closed.begin(), closed.end())}});
     }
