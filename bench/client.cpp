@@ -1,4 +1,5 @@
-// One thread, one event loop; no JSON library: what is needed of an answer is found by its name.
+// One thread, one event loop. For speed, it does not use rpc_client/codec.h: that builds a tree of
+// each receipt, on the processors of the measured nodes. The needed fields are found by name.
 #include "client.h"
 
 #include <algorithm>
@@ -27,10 +28,6 @@ std::optional<uint64_t> id_of(std::string_view message) {
         id = id * 10 + static_cast<uint64_t>(message[index] - '0');
     }
     return id;
-}
-
-bool has(std::string_view message, std::string_view text) {
-    return message.find(text) != std::string_view::npos;
 }
 
 double seconds_between(Clock::time_point from, Clock::time_point to) {
@@ -184,7 +181,7 @@ void Load::Impl::on_nonce(Client& client, std::string_view message) {
 
 void Load::Impl::on_response(Client& client, size_t index, std::string_view message) {
     const Clock::time_point now = Clock::now();
-    if (has(message, "\"status\":\"0x1\"")) {
+    if (message.contains("\"status\":\"0x1\"")) {
         if (client.first_sent >= measure_from)
             result.latencies_us.push_back(seconds_between(client.first_sent, now) * 1e6);
         if (now >= measure_from)
