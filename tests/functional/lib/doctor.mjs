@@ -6,6 +6,8 @@ import { voter_again } from "./cluster.mjs";
 import { until } from "./wait.mjs";
 
 const rounds_max = 5;
+/** Rounds that only wait for a member to be reached come on top. */
+const waits_max = 10;
 /** It would set the clock of the machine that runs the tests. */
 const is_for_the_machine = (command) => command.startsWith("timedatectl ");
 
@@ -27,7 +29,8 @@ export async function ask_doctor(cluster, patient) {
  */
 export async function mend(cluster, patient, by_hand = {}) {
     const heard = [];
-    for (let round = 0; round < rounds_max; round++) {
+    let waits = 0;
+    for (let round = 0; round < rounds_max + waits; round++) {
         const [first] = await ask_doctor(cluster, patient);
         if (!first) break;
         if (first.found === "not running") {
@@ -39,10 +42,10 @@ export async function mend(cluster, patient, by_hand = {}) {
         // A node that has just started may not have reached the running members yet.
         const runs = cluster.running.some(({ id }) => first.subject === `member ${id}`);
         if (runs && first.found.startsWith("away since") && !by_hand.member) {
+            assert.ok(++waits <= waits_max, `${first.subject} is away again and again`);
             await until(`${first.subject} to be reached`, async () =>
                 (await ask_doctor(cluster, patient)).every((it) => it.subject !== first.subject),
             );
-            round--;
             continue;
         }
         heard.push(first);
