@@ -83,7 +83,7 @@ TEST_F(Console, SaysThatAllIsWell) {
 TEST_F(Console, SaysWhichMemberToStart) {
     members(5);
     lose(4);
-    contacts = {{.id = NodeId(4), .last_error = "Connection refused"}};
+    contacts = {{.id = NodeId(4), .has_failed = true, .has_no_listener = true}};
     EXPECT_EQ(title(), "The ledger keeps working without member 4.");
     EXPECT_TRUE(verdict_text().contains("can lose 1 more"));
     EXPECT_EQ(overview().members[3].cause, Cause::no_program);
@@ -115,7 +115,7 @@ TEST_F(Console, SaysHowManyHaveToComeBack) {
     EXPECT_EQ(overview().level, Level::stopped);
     EXPECT_EQ(commands().front(), "");  // this node may be the one that is cut off
     for (const uint64_t id : {2U, 3U, 4U})
-        contacts.push_back({.id = NodeId(id), .last_error = "Connection refused"});
+        contacts.push_back({.id = NodeId(id), .has_failed = true, .has_no_listener = true});
     EXPECT_EQ(title(), "The ledger has stopped.");
     status.has_quorum = status.is_ready = true;  // the node still waits for its leader
     EXPECT_EQ(title(), "The ledger has stopped.");

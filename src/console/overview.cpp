@@ -161,9 +161,8 @@ Cause cause_of(const node::MissingMember& member, std::span<const Contact> conta
         if (leaving == node::StopReason::requested) return Cause::stopped;
     }
     if (member.is_connected) return Cause::silent;
-    if (!is_known || contact->last_error.empty()) return Cause::unknown;
-    return contact->last_error.contains("Connection refused") ? Cause::no_program
-                                                              : Cause::no_response;
+    if (!is_known || !contact->has_failed) return Cause::unknown;
+    return contact->has_no_listener ? Cause::no_program : Cause::no_response;
 }
 
 bool is_clock_wrong(int64_t ahead_ms) {

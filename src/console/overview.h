@@ -53,7 +53,8 @@ std::string_view name_of(Cause cause);
 /// What this node knows of a peer, or of itself.
 struct Contact {
     NodeId id;
-    std::string last_error = {};  ///< of the last attempt to connect; empty: none
+    bool has_failed = false;       ///< the last attempt to connect
+    bool has_no_listener = false;  ///< its machine refused that attempt
     std::optional<node::MachineReport> machine_report = {};
     WallMillis received_ms = 0;  ///< when these came
 };

@@ -148,6 +148,7 @@ void Link::dial() {
         endpoint = fail(sockets::errc::bad_endpoint, "an endpoint to call needs a host");
     if (!endpoint) {
         last_error_ = describe(endpoint.error());
+        has_no_listener_ = false;
         shared_.logger.warn("net", "peer {} cannot be called: {}; correct its endpoint", peer_.id,
                             last_error_);
         return;
@@ -168,7 +169,9 @@ void Link::dial() {
 void Link::on_dialed(Result<tcp::socket> socket) {
     dial_pending_ = false;
     if (current_) return;
-    if (!socket) return dial_failed(socket.error().detail);
+    if (!socket)
+        return dial_failed(socket.error().detail,
+                           socket.error().code == sockets::errc::no_listener);
     dialing_ = std::make_shared<Connection>(
         std::move(*socket), *shared_.tls,
         shared_.tls->call(peer_.transport_key, refusals_, channel_), Side::dialed, *this);
@@ -185,7 +188,7 @@ void Link::stop_dialing() {
     dialing_.reset();
 }
 
-void Link::dial_failed(const std::string& why) {
+void Link::dial_failed(const std::string& why, bool has_no_listener) {
     ++dials_failed_;
     // No answer, or not reachable from here: so no copy of this node answers there either.
     if (shared_.is_own(peer_)) return dial_after(own_dial_interval);
@@ -197,6 +200,7 @@ void Link::dial_failed(const std::string& why) {
                                 peer_.endpoint, why, suppressed_text(*silent));
     }
     last_error_ = why;
+    has_no_listener_ = has_no_listener;
     dial_after(backoff_.next());
 }
 
@@ -271,6 +275,7 @@ void Link::lost(const std::string& why) {
     current_.reset();
     session_.disconnected();
     last_error_ = why;
+    has_no_listener_ = false;
     report_link(false);
     arm();
     // After a stable link, dialing again at once is right. After one that ended at once, it would
@@ -352,6 +357,7 @@ void Link::write_due() {
 void Link::apply(session::Output output) {
     if (!up_ && session_.is_connected()) {
         last_error_.clear();
+        has_no_listener_ = false;
         report_link(true);
     }
     if (shared_.callbacks.received)
@@ -402,6 +408,7 @@ PeerInfo Link::info() const {
                   .endpoint = peer_.endpoint,
                   .connected = session_.is_connected(),
                   .last_error = last_error_,
+                  .has_no_listener = has_no_listener_,
                   .keys_renewed = current_ ? current_->keys_renewed() : 0,
                   .counters = session_.counters()};
     if (blocks_) info.counters += blocks_->session_.counters();

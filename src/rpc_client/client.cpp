@@ -40,7 +40,7 @@ Client::Client(NodeAddress node, uint64_t timeout_ms)
     : address(std::move(node)), timeout_ms_(timeout_ms) {}
 Client::~Client() = default;
 
-Status Client::connect() {
+CallResult<void> Client::connect() {
     const auto endpoint = TRY(address.host_and_port());
     if (address.is_https && https_ == nullptr) https_ = TRY(HttpsCaller::create(address.ca));
     auto connection = std::make_unique<Connection>();
@@ -54,9 +54,12 @@ Status Client::connect() {
     const std::chrono::milliseconds timeout(timeout_ms_);
     auto socket = sockets::dial_now(connection->io, endpoint,
                                     {.lookup_timeout = timeout, .connect_timeout = timeout});
-    if (!socket)
-        return fail(errc::rpc_unreachable,
-                    fmt::format("{}: {}", address.endpoint, socket.error().detail));
+    if (!socket) {
+        CallError error(Error{errc::rpc_unreachable,
+                              fmt::format("{}: {}", address.endpoint, socket.error().detail)});
+        error.has_no_listener = socket.error().code == sockets::errc::no_listener;
+        return std::unexpected(std::move(error));
+    }
     connection->stream.socket() = std::move(*socket);
     connection->stream.expires_after(timeout);
     std::ignore = connection->stream.socket().set_option(asio::ip::tcp::no_delay(true), failure);

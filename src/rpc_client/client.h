@@ -26,7 +26,7 @@ class Client {
     struct Connection;
     Response post(const std::string& body);
     CallResult<std::string> exchange(const std::string& body);
-    Status connect();
+    CallResult<void> connect();
 
     uint64_t timeout_ms_;
     uint64_t next_id_ = 1;

@@ -27,7 +27,7 @@ bool CallError::is(Failure failure) const {
         case Failure::pruned_history:
             return rpc_code == api::rpc_code::pruned_history || has("pruned history");
         case Failure::no_listener:
-            return code == errc::rpc_unreachable && detail.contains("Connection refused");
+            return has_no_listener;
     }
     return false;
 }

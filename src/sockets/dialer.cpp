@@ -92,13 +92,14 @@ class Call : public std::enable_shared_from_this<Call> {
         if (!done_) return;
         if (!error) return finish(std::move(sockets_[index]));
         causes_[index] = error.message();
+        if (error == asio::error::connection_refused) failure_ = errc::no_listener;
         if (++failures_ == addresses_.size()) return give_up();
         try_next();
     }
     // NOLINTEND(misc-no-recursion)
 
     void give_up() {
-        if (as_address(endpoint_)) return finish(fail(errc::unreachable, causes_.front()));
+        if (as_address(endpoint_)) return finish(fail(failure_, causes_.front()));
         std::vector<std::string> parts;
         for (size_t i = 0; i < addresses_.size(); ++i)
             parts.push_back(fmt::format("{}: {}", addresses_[i].address().to_string(), causes_[i]));
@@ -106,7 +107,7 @@ class Call : public std::enable_shared_from_this<Call> {
         std::ranges::sort(parts);
         std::string text;
         for (const std::string& part : parts) text += (text.empty() ? "" : "; ") + part;
-        finish(fail(errc::unreachable, std::move(text)));
+        finish(fail(failure_, std::move(text)));
     }
 
     Endpoint endpoint_;
@@ -116,6 +117,7 @@ class Call : public std::enable_shared_from_this<Call> {
     Addresses addresses_;
     std::deque<tcp::socket> sockets_;  ///< of the addresses that were tried
     std::vector<std::string> causes_;
+    Errc failure_ = errc::unreachable;
     size_t failures_ = 0;
 };
 

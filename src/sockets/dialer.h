@@ -23,7 +23,7 @@ struct DialOptions {
 /// Any thread may call it. Destroy it before `io`.
 class Dialer {
   public:
-    /// Errors: errc::unreachable, with the cause for each address of a name.
+    /// Errors: errc::unreachable, errc::no_listener, with the cause for each address of a name.
     using Done = std::move_only_function<void(Result<tcp::socket>)>;
 
     explicit Dialer(boost::asio::io_context& io, Resolve resolve = resolve_name);

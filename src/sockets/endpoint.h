@@ -14,6 +14,7 @@ inline constexpr Errc bad_endpoint{"net.bad_endpoint"};    ///< not "host:port"
 inline constexpr Errc cannot_listen{"net.cannot_listen"};  ///< foreign, or not permitted
 inline constexpr Errc address_in_use{"net.address_in_use"};
 inline constexpr Errc unreachable{"net.unreachable"};  ///< no address is known, or none answers
+inline constexpr Errc no_listener{"net.no_listener"};  ///< none accepts, and an address refuses
 }  // namespace errc
 
 struct Endpoint {

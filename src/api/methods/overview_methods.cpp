@@ -102,10 +102,11 @@ std::string recent_overview(Service& service, const node::NodeStatus& status, bo
 std::vector<console::Contact> contacts_of(Service& service) {
     const auto& telemetry = service.config().telemetry;
     auto contacts = telemetry ? telemetry->contacts() : std::vector<console::Contact>{};
-    for (PeerStatus& peer : service.backend().peers()) {
+    for (const PeerStatus& peer : service.backend().peers()) {
         auto known = std::ranges::find(contacts, peer.id, &console::Contact::id);
         if (known == contacts.end()) known = contacts.insert(known, {.id = peer.id});
-        known->last_error = std::move(peer.last_error);
+        known->has_failed = !peer.last_error.empty();
+        known->has_no_listener = peer.has_no_listener;
     }
     return contacts;
 }

@@ -257,6 +257,7 @@ std::vector<api::PeerStatus> NodeAdapter::peers() const {
                           .endpoint = std::move(peer.endpoint),
                           .connected = peer.connected,
                           .last_error = std::move(peer.last_error),
+                          .has_no_listener = peer.has_no_listener,
                           .messages_sent = peer.counters.sent,
                           .messages_received = peer.counters.received,
                           .messages_resent = peer.counters.resent,
