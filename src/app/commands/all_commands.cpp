@@ -3,9 +3,6 @@
 
 #include "app/client/connection.h"
 #include "app/commands/commands.h"
-#include "app/commands/develop/contract_command.h"
-#include "app/commands/governance/rights_command.h"
-#include "app/commands/run/console_command.h"
 
 namespace holdfast::app {
 

@@ -32,6 +32,7 @@ void add_key_command(CLI::App& app, Run& chosen);
 void add_genesis_command(CLI::App& app, Run& chosen);
 void add_genesis_new_command(CLI::App& app, Run& chosen);  ///< a subcommand of the one before
 void add_doctor_command(CLI::App& app, Run& chosen);
+void add_console_command(CLI::App& app, Run& chosen);
 void add_verify_command(CLI::App& app, Run& chosen);
 void add_export_command(CLI::App& app, Run& chosen);
 void add_verify_proof_command(CLI::App& app, Run& chosen);
@@ -57,6 +58,9 @@ void add_sim_command(CLI::App& app, Run& chosen, std::span<char*> command_line);
 void add_status_command(CLI::App& app, Run& chosen);
 void add_transfer_command(CLI::App& app, Run& chosen);
 void add_member_command(CLI::App& app, Run& chosen);
+void add_own_member_commands(CLI::App& member, Run& chosen);  ///< subcommands of the one before
+void add_rights_command(CLI::App& app, Run& chosen);
+void add_pass_command(CLI::App& app, Run& chosen);
 void add_rules_command(CLI::App& app, Run& chosen);
 void add_parameters_command(CLI::App& app, Run& chosen);
 void add_stake_command(CLI::App& app, Run& chosen);
@@ -70,5 +74,6 @@ void add_backup_command(CLI::App& app, Run& chosen);  ///< or a stopped one
 void add_restore_command(CLI::App& app, Run& chosen);
 void add_drill_command(CLI::App& app, Run& chosen);
 void add_archive_command(CLI::App& app, Run& chosen);
+void add_contract_command(CLI::App& app, Run& chosen);
 
 }  // namespace holdfast::app

@@ -1,7 +1,5 @@
 // holdfast contract verify: compiles sources, compares the result with the code on the ledger, and
 // gives them to the node. The compiler runs here, never in the node.
-#include "app/commands/develop/contract_command.h"
-
 #include <fmt/format.h>
 
 #include "app/client/connection.h"

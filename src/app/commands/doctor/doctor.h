@@ -9,6 +9,7 @@
 
 #include <boost/json/value.hpp>
 
+#include "app/client/rpc_client.h"
 #include "app/commands/other_process.h"
 #include "app/config/config.h"
 #include "chain/genesis/genesis.h"
@@ -38,6 +39,10 @@ std::vector<Diagnosis> examine(const std::filesystem::path& config_file, const s
 std::vector<Diagnosis> examine_running(const Config& config,
                                        const std::filesystem::path& config_file,
                                        const OtherProcess& process);
+
+/// A warning for each value beyond its limit (chain/genesis/term_limits.h), now or by a decision
+/// for later. `status` is the node's answer to holdfast_status.
+std::vector<Diagnosis> examine_parameters(RpcClient& client, const boost::json::value& status);
 
 /// Debts between this ledger and linked ones. `links`: the answer of holdfast_linkedLedgers.
 std::vector<Diagnosis> examine_links(const boost::json::value& links);

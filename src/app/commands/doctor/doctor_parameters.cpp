@@ -1,12 +1,11 @@
 // Older rules accepted values that rules 8 refuse, and a ledger keeps them until a vote.
-#include "app/commands/doctor/doctor_parameters.h"
-
 #include <set>
 
 #include <fmt/format.h>
 
 #include "app/client/json_at.h"
 #include "app/client/parameter_effects.h"
+#include "app/commands/doctor/doctor.h"
 #include "chain/genesis/term_limits.h"
 
 namespace holdfast::app {

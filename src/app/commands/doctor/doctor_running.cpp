@@ -10,7 +10,6 @@
 #include "app/client/operators_line.h"
 #include "app/client/rpc_client.h"
 #include "app/commands/doctor/doctor.h"
-#include "app/commands/doctor/doctor_parameters.h"
 #include "app/commands/governance/rules.h"
 #include "app/config/node_address.h"
 #include "app/node/restored.h"

@@ -9,7 +9,6 @@
 #include "app/client/fetch_status.h"
 #include "app/client/json_at.h"
 #include "app/client/member_changes.h"
-#include "app/commands/governance/own_member_commands.h"
 #include "app/commands/verbs.h"
 #include "app/config/config.h"
 #include "app/config/keys.h"

@@ -1,6 +1,5 @@
-// Changes that need no approval of other operators.
-#include "app/commands/governance/own_member_commands.h"
-
+// holdfast member move, rekey, zone, away, back, capacity: changes that an operator makes to its
+// own member. They need no approval of other operators.
 #include <chrono>
 #include <memory>
 

@@ -1,7 +1,5 @@
 // holdfast rights: roles for sending, deploying and reading, quotas of gas, and stamps that extend
 // a quota.
-#include "app/commands/governance/rights_command.h"
-
 #include <memory>
 #include <set>
 

@@ -1,7 +1,5 @@
-// The link leads to the operator's listener, which needs no pass. The key is in its fragment, which
-// browsers send to no server.
-#include "app/commands/run/console_command.h"
-
+// holdfast console: prints the link to a node's web console. It leads to the operator's listener,
+// which needs no pass. The key is in its fragment, which browsers send to no server.
 #include "api/http/console_access.h"
 #include "app/commands/verbs.h"
 #include "app/config/config.h"

@@ -4,7 +4,6 @@
 #include <fmt/chrono.h>
 
 #include "app/client/connection.h"
-#include "app/commands/governance/rights_command.h"
 #include "app/commands/verbs.h"
 #include "app/config/keys.h"
 #include "crypto/typed_address.h"
