@@ -1,9 +1,10 @@
 // Names on the command line, and who answers to them.
 #include "app/links/link_arguments.h"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
-#include "app/client/contract_client.h"
 #include "app/config/keys.h"
 #include "ledger/contracts/links/links.h"
 #include "ledger/contracts/links/links_corrections.h"
@@ -55,6 +56,12 @@ Result<LinkedNodes> connect_some(const LinkArguments& options) {
     }
     if (nodes.empty()) return std::unexpected(std::move(*last));
     return nodes;
+}
+
+Result<LinkedNode*> linked_node_named(const LinkedNodes& nodes, const std::string& name) {
+    const auto found = std::ranges::find(nodes, name, [](const auto& one) { return one->name(); });
+    if (found == nodes.end()) return fail(errc::ledger_unnamed, name + ": no ledger has this name");
+    return found->get();
 }
 
 Result<std::vector<links::Difference>> differences_between(LinkedNode& one, LinkedNode& other,
@@ -140,11 +147,7 @@ Status register_ledgers(const LinkArguments& options, const LinkedNodes& nodes) 
             const auto known = TRY(here->link(other->ledger()));
             if (known && allowance->is_zero()) continue;
             const auto genesis = TRY(other->encoded_genesis());
-            TRY(execute(here->client(), key,
-                        {.to = ledger::links_address(),
-                         .value = {},
-                         .data = ledger::encode_admit(genesis, *allowance),
-                         .wait_ms = options.wait_ms}));
+            TRY(here->transact(key, ledger::encode_admit(genesis, *allowance), options.wait_ms));
             fmt::print("{} knows {} ({})\n", here->name(), other->name(),
                        to_hex0x(other->ledger().view()));
         }

@@ -27,6 +27,8 @@ Result<LinkedNodes> connect_all(const LinkArguments& options);
 /// Those that answer, one at least: what a payment waits for can be seen, and it can be cancelled,
 /// while the other ledger is away. Says on the terminal who is.
 Result<LinkedNodes> connect_some(const LinkArguments& options);
+/// Errors: errc::ledger_unnamed.
+Result<LinkedNode*> linked_node_named(const LinkedNodes& nodes, const std::string& name);
 
 /// Every ledger of them learns of every other; prints it.
 Status register_ledgers(const LinkArguments& options, const LinkedNodes& nodes);

@@ -6,7 +6,6 @@
 
 #include <fmt/format.h>
 
-#include "app/client/contract_client.h"
 #include "app/config/keys.h"
 #include "app/links/link_service.h"
 #include "crypto/typed_address.h"
@@ -81,11 +80,7 @@ Result<LinkReceipt> run_bundle(LinkedNode& here, LinkedNode& there, std::vector<
         how.within_s + proofs * (time_to_final_s(here) + time_to_final_s(there));
     const chain::Bundle bundle{
         .deadline = now + within_s, .salt = random_number(), .moves = std::move(moves)};
-    TRY(execute(here.client(), how.key,
-                {.to = ledger::links_address(),
-                 .value = {},
-                 .data = ledger::encode_begin(bundle),
-                 .wait_ms = how.wait_ms}));
+    TRY(here.transact(how.key, ledger::encode_begin(bundle), how.wait_ms));
 
     LinkReceipt receipt{.bundle = bundle.name(),
                         .here = chain::BundleStatus::preparing,

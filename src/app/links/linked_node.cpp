@@ -5,7 +5,6 @@
 
 #include <fmt/format.h>
 
-#include "app/client/contract_client.h"
 #include "app/client/fetch_status.h"
 #include "app/client/json_at.h"
 #include "app/client/member_changes.h"
@@ -395,6 +394,12 @@ Result<U256> LinkedNode::balance(const Hash32& asset, const Address& owner) {
     const auto response = TRY(
         query_contract(client_, ledger::links_address(), ledger::encode_balance_of(asset, owner)));
     return U256::from_big_endian(response).value_or(U256{});
+}
+
+Result<Executed> LinkedNode::transact(const crypto::AccountKey& payer, Bytes call,
+                                      uint64_t wait_ms) {
+    return execute(client_, payer,
+                   {.to = ledger::links_address(), .data = std::move(call), .wait_ms = wait_ms});
 }
 
 // A node that estimates the gas of a call also returns why it would revert.

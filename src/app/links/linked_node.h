@@ -3,7 +3,7 @@
 
 #include <memory>
 
-#include "app/client/rpc_client.h"
+#include "app/client/contract_client.h"
 #include "crypto/secp256k1.h"
 #include "links/linked_ledger.h"
 
@@ -45,6 +45,8 @@ class LinkedNode final : public links::LinkedLedger {
     Result<std::optional<ledger::Link>> link(const Hash32& ledger);
     /// Of another ledger's money, or a third one's.
     Result<U256> balance(const Hash32& asset, const Address& owner);
+    /// Sends `call` to the links contract, and waits for its receipt.
+    Result<Executed> transact(const crypto::AccountKey& payer, Bytes call, uint64_t wait_ms);
 
     [[nodiscard]] const std::string& name() const override { return place_.name; }
     [[nodiscard]] const Hash32& ledger() const override { return ledger_; }
@@ -81,7 +83,6 @@ class LinkedNode final : public links::LinkedLedger {
 
   private:
     explicit LinkedNode(const LedgerEndpoint& place);
-    /// From the members with the hash `known` on.
 
     /// As many as one answer has, from that place on. Returns how many those are, with those that
     /// cannot be read any more.

@@ -6,7 +6,6 @@
 
 #include <fmt/format.h>
 
-#include "app/client/contract_client.h"
 #include "app/commands/governance/rules.h"
 #include "app/commands/verbs.h"
 #include "app/config/keys.h"
@@ -242,11 +241,7 @@ Result<ExitCode> send_as_payer(
         auto call =
             is_concerned ? call_for(bundle, bundle.coordinator() == node->ledger()) : std::nullopt;
         if (!call) continue;
-        const auto done = TRY(execute(node->client(), key,
-                                      {.to = ledger::links_address(),
-                                       .value = {},
-                                       .data = std::move(*call),
-                                       .wait_ms = options.wait_ms}));
+        const auto done = TRY(node->transact(key, std::move(*call), options.wait_ms));
         fmt::print("done on {}, in block {}\n", node->name(), done.height());
     }
     return ExitCode::ok;

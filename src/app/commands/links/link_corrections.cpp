@@ -5,7 +5,6 @@
 
 #include <fmt/format.h>
 
-#include "app/client/contract_client.h"
 #include "app/client/operator_approvals.h"
 #include "app/config/keys.h"
 #include "app/links/difference_text.h"
@@ -22,12 +21,6 @@ struct PlannedCorrection {
     LinkedNode* debtor = nullptr;
     ledger::Correction correction;
 };
-
-Result<LinkedNode*> linked_node_named(const LinkedNodes& nodes, const std::string& name) {
-    const auto found = std::ranges::find(nodes, name, [](const auto& one) { return one->name(); });
-    if (found == nodes.end()) return fail(errc::ledger_unnamed, name + ": no ledger has this name");
-    return found->get();
-}
 
 Status check_can_correct(LinkedNode& node) {
     const chain::RuleSet rules = TRY(node.rules());
@@ -70,11 +63,7 @@ Result<PlannedCorrection> plan_correction(const LinkArguments& options, const Li
 
 Result<ExitCode> send_correction(const LinkArguments& options, LinkedNode& node,
                                  const crypto::AccountKey& payer, Bytes call) {
-    const auto done = TRY(execute(node.client(), payer,
-                                  {.to = ledger::links_address(),
-                                   .value = {},
-                                   .data = std::move(call),
-                                   .wait_ms = options.wait_ms}));
+    const auto done = TRY(node.transact(payer, std::move(call), options.wait_ms));
     fmt::print("done on {}, in block {}\n", node.name(), done.height());
     return ExitCode::ok;
 }

@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include "app/client/contract_client.h"
 #include "app/client/json_at.h"
 #include "app/client/operator_approvals.h"
 #include "app/commands/verbs.h"
@@ -35,12 +34,7 @@ Result<Seen> fetch_home(LinkedNode& node, const Address& account) {
 
 Result<uint64_t> last_decision(const LinkedNodes& nodes) {
     uint64_t last = 0;
-    for (const auto& node : nodes) {
-        const auto parts = TRY(node->client().call("holdfast_parts"));
-        if (!parts.is_null())
-            last =
-                std::max(last, U256::parse(text_at(parts, "/decision")).value_or(U256{}).low64());
-    }
+    for (const auto& node : nodes) last = std::max(last, TRY(node->decision()));
     return last;
 }
 
@@ -112,11 +106,8 @@ Status decide_parts(const LinkArguments& options, const LinkedNodes& nodes) {
     for (const ledger::Part& part : spread.parts) {
         const auto node =
             std::ranges::find(nodes, part.ledger, [](const auto& one) { return one->ledger(); });
-        const auto done = TRY(execute((*node)->client(), *collected.payer,
-                                      {.to = ledger::links_address(),
-                                       .value = {},
-                                       .data = ledger::encode_spread(spread, collected.approvals),
-                                       .wait_ms = options.wait_ms}));
+        const auto done = TRY((*node)->transact(
+            *collected.payer, ledger::encode_spread(spread, collected.approvals), options.wait_ms));
         fmt::print("{}: decided in block {}\n", (*node)->name(), done.height());
     }
     return {};
@@ -133,16 +124,13 @@ Result<ExitCode> move_home(const LinkArguments& options) {
     const auto key = TRY(read_account_key(options.key));
     const auto nodes = TRY(connect_all(options));
     const Address account = account_of(key);
-    const auto to =
-        std::ranges::find(nodes, options.to, [](const auto& one) { return one->name(); });
-    if (to == nodes.end())
-        return fail(errc::ledger_unnamed, options.to + ": no ledger has this name");
+    LinkedNode* to = TRY(linked_node_named(nodes, options.to));
     // If no ledger has the account, ask the target: it returns the error.
-    LinkedNode* from = to->get();
+    LinkedNode* from = to;
     U256 balance;
     for (const auto& node : nodes) {
         const auto seen = TRY(fetch_home(*node, account));
-        if (!seen.is_here || node == *to || seen.balance < balance) continue;
+        if (!seen.is_here || node.get() == to || seen.balance < balance) continue;
         from = node.get();
         balance = seen.balance;
     }
@@ -152,21 +140,21 @@ Result<ExitCode> move_home(const LinkArguments& options) {
     const auto rest = checked_sub(balance, price * U256(2 * gas_for_it)).value_or(U256{});
     chain::Move move{.from_ledger = from->ledger(),
                      .from = account,
-                     .to_ledger = (*to)->ledger(),
+                     .to_ledger = to->ledger(),
                      .to = account,
                      .asset = money,
                      .amount = {}};
     std::vector<chain::Move> moves{move};
     move.amount = rest;
     if (!rest.is_zero()) moves.push_back(move);
-    const auto done = TRY(run_bundle(*from, **to, std::move(moves),
+    const auto done = TRY(run_bundle(*from, *to, std::move(moves),
                                      {.key = key, .within_s = 600, .wait_ms = options.wait_ms}));
     if (done.here != chain::BundleStatus::committed) {
         fmt::print(stderr, "holdfast: not complete yet, {}: holdfast link show {}\n",
                    done.waits_for, to_hex0x(done.bundle.view()));
         return ExitCode::failed;
     }
-    fmt::print("the home of {} is now {}\n", to_hex0x(account.view()), (*to)->name());
+    fmt::print("the home of {} is now {}\n", to_hex0x(account.view()), to->name());
     return ExitCode::ok;
 }
 
