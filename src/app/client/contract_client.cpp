@@ -9,11 +9,6 @@ namespace {
 
 namespace json = boost::json;
 
-template <class Fixed>
-Fixed fixed_in(const json::value& value) {
-    return fixed_from_hex<Fixed>(string_at(value, "")).value_or(Fixed{});
-}
-
 json::array call_params(const Address& contract, const Bytes& call) {
     return {json::object{{"to", to_hex0x(contract.view())}, {"data", to_hex0x(call)}}, "latest"};
 }
@@ -52,19 +47,13 @@ json::object Executed::to_json() const {
 
 std::vector<chain::Log> Executed::logs() const {
     std::vector<chain::Log> logs;
-    const json::value* list = receipt.if_contains("logs");
-    if (list == nullptr || !list->is_array()) return logs;
-    for (const json::value& one : list->get_array()) {
-        const json::object* object = one.if_object();
-        if (object == nullptr || !object->contains("address") || !object->contains("topics") ||
-            !object->contains("data") || !object->at("topics").is_array())
-            continue;
+    const json::value whole(receipt);
+    for (const json::value& one : list_at(whole, "/logs")) {
         chain::Log log{
-            .address = fixed_in<Address>(object->at("address")), .topics = {}, .data = {}};
-        for (const json::value& topic : object->at("topics").get_array())
-            log.topics.push_back(fixed_in<Hash32>(topic));
-        if (const json::string* data = object->at("data").if_string())
-            log.data = from_hex(std::string_view(*data)).value_or(Bytes{});
+            .address = fixed_from_hex<Address>(string_at(one, "/address")).value_or(Address{}),
+            .data = from_hex(string_at(one, "/data")).value_or(Bytes{})};
+        for (const json::value& topic : list_at(one, "/topics"))
+            log.topics.push_back(fixed_from_hex<Hash32>(string_at(topic, "")).value_or(Hash32{}));
         logs.push_back(std::move(log));
     }
     return logs;

@@ -8,7 +8,6 @@
 #include <fmt/format.h>
 
 #include "app/client/rpc_client.h"
-#include "base/u256.h"
 
 namespace holdfast::app {
 namespace {
@@ -59,6 +58,11 @@ const boost::json::array& list_at(const boost::json::value& value, const char* p
     return found != nullptr && found->is_array() ? found->get_array() : none;
 }
 
+bool is_true_at(const boost::json::value& value, const char* path) {
+    const boost::json::value* found = field_at(value, path);
+    return found != nullptr && *found == true;
+}
+
 std::string text_at(const boost::json::value& value, const char* path) {
     return converted_at<std::string>(value, path, "a string", json_as_text);
 }
@@ -74,6 +78,10 @@ int64_t signed_number_at(const boost::json::value& value, const char* path) {
 
 uint64_t quantity_at(const boost::json::value& value, const char* path) {
     return converted_at<uint64_t>(value, path, "a number of 64 bits in a string", json_as_quantity);
+}
+
+U256 amount_at(const boost::json::value& value, const char* path) {
+    return U256::parse(text_at(value, path)).value_or(U256{});
 }
 
 Status check_json_types() {

@@ -6,6 +6,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "app/client/json_at.h"
 #include "app/client/operator_approvals.h"
 #include "app/config/keys.h"
 #include "base/saved_text.h"
@@ -61,8 +62,7 @@ Result<RecoveryFile> read_recovery_file(const std::filesystem::path& file) {
     const json::value tree = json::parse(text, error);
     const json::object* fields = tree.if_object();
     if (error || fields == nullptr) return malformed("not JSON");
-    const json::value* named = fields->if_contains("format");
-    if (named == nullptr || !named->is_string() || named->as_string() != recovery_format)
+    if (string_at(tree, "/format") != recovery_format)
         return malformed("not written by `holdfast recover plan`");
     const json::value* plan = fields->if_contains("plan");
     const auto encoded =

@@ -16,9 +16,7 @@ constexpr const char* genesis_hash = "holdfast_genesisHash";
 Result<api::Pass> pass_for(const RpcResponse& named, const crypto::AccountKey& key,
                            std::chrono::seconds valid, const std::optional<Hash32>& guarded = {}) {
     if (!named) return std::unexpected(named.error());
-    const json::string* text = named->if_string();
-    const auto ledger =
-        text == nullptr ? std::nullopt : fixed_from_hex<Hash32>(std::string_view(*text));
+    const auto ledger = fixed_from_hex<Hash32>(string_at(*named, ""));
     if (!ledger) return fail(errc::rpc_malformed, "the answer is not a genesis hash");
     if (ledger == guarded)
         return fail(errc::rpc_malformed,

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "app/client/json_at.h"
 #include "app/config/keys.h"
 #include "base/retry.h"
 #include "crypto/hash.h"
@@ -37,13 +38,11 @@ bool is_rival(RpcClient& client, const Signed& ours, const boost::json::value& h
 bool shows_rival(RpcClient& client, const Signed& ours) {
     const std::string account = to_hex0x(ours.from.view());
     const auto pooled = client.call("txpool_contentFrom", {account});
-    boost::system::error_code error;
-    for (const char* state : {"pending", "queued"})
-        if (const auto* found = !pooled ? nullptr
-                                        : pooled->find_pointer(
-                                              fmt::format("/{}/{}/hash", state, ours.nonce), error);
-            found != nullptr && is_rival(client, ours, *found))
-            return true;
+    for (const char* state : {"pending", "queued"}) {
+        const auto* found =
+            pooled ? field_at(*pooled, fmt::format("/{}/{}/hash", state, ours.nonce)) : nullptr;
+        if (found != nullptr && is_rival(client, ours, *found)) return true;
+    }
     const auto executed = client.call("ots_getTransactionBySenderAndNonce",
                                       {account, U256(ours.nonce).to_hex_quantity()});
     return executed && is_rival(client, ours, *executed);
@@ -74,7 +73,7 @@ CallResult<boost::json::object> send_and_wait(RpcClient& client, const Signed& t
     const auto send = [&] {
         return client.call("eth_sendRawTransaction", {to_hex0x(transaction.raw)});
     };
-    const auto sent = TRY(send());
+    TRY(send());
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(wait_ms);
     Retry retry({.first = 50ms, .cap = 1s}, transaction.hash.bytes[0]);
     int polls = 0;

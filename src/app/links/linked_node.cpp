@@ -32,9 +32,6 @@ std::unexpected<Error> malformed(const RpcClient& client, std::string_view what)
 Hash32 hash_at(const json::value& response, const char* path) {
     return fixed_from_hex<Hash32>(text_at(response, path)).value_or(Hash32{});
 }
-U256 amount_at(const json::value& response, const char* path) {
-    return U256::parse(text_at(response, path)).value_or(U256{});
-}
 
 chain::BundleStatus status_from(std::string_view name) {
     for (uint8_t one = 0; one <= static_cast<uint8_t>(chain::BundleStatus::aborted); ++one)
@@ -50,11 +47,10 @@ const json::object* newest_of(const json::value& response) {
 }
 
 ledger::BundlePart part_at(const json::value& response) {
-    const json::value* kept = field_at(response, "/kept");
     return {.record = {.status = status_from(text_at(response, "/fate")),
                        .reporters = number_at(response, "/heard"),
                        .awaited = number_at(response, "/awaited"),
-                       .is_kept = kept != nullptr && *kept == true,
+                       .is_kept = is_true_at(response, "/kept"),
                        .place = 0,
                        .since = {}},
             .time = number_at(response, "/time")};
@@ -351,9 +347,7 @@ Result<ledger::MisplacedPage> LinkedNode::misplaced(Height from) {
     }
     // Before rules 6 no money could be moved to them.
     for (const json::value& one : list_at(response, "/contracts"))
-        if (const auto address = one.is_string()
-                                     ? fixed_from_hex<Address>(std::string_view(one.get_string()))
-                                     : std::nullopt)
+        if (const auto address = fixed_from_hex<Address>(string_at(one, "")))
             page.contracts.push_back(*address);
     return page;
 }

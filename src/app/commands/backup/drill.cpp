@@ -224,8 +224,7 @@ class Drill {
                                 fmt::format("node {} has ended: {}", members_[i].config.id,
                                             last_line_of(log_of(i))));
             const auto status = client.call("holdfast_status");
-            const auto* ready = status ? field_at(*status, "/ready") : nullptr;
-            if (ready != nullptr && *ready == true) return {};
+            if (status && is_true_at(*status, "/ready")) return {};
             if (DrillClock::now() >= deadline)
                 return fail(
                     errc::drill_failed,

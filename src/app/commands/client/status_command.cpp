@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "app/client/connection.h"
+#include "app/client/json_at.h"
 #include "app/client/parameters_client.h"
 #include "app/commands/verbs.h"
 #include "base/utc.h"
@@ -16,13 +17,9 @@ namespace json = boost::json;
 constexpr uint64_t status_timeout_ms = 3'000;
 
 /// A field by its path, as text: numbers may be JSON numbers or hexadecimal quantities.
-std::string field(const json::value& value, std::initializer_list<std::string_view> path) {
-    const json::value* at = &value;
-    for (const std::string_view name : path) {
-        const json::object* object = at->if_object();
-        at = object == nullptr ? nullptr : object->if_contains(name);
-        if (at == nullptr || at->is_null()) return "-";
-    }
+std::string field(const json::value& value, std::string_view path) {
+    const json::value* at = field_at(value, path);
+    if (at == nullptr || at->is_null()) return "-";
     if (const json::string* text = at->if_string()) {
         const auto number =
             text->starts_with("0x") && text->size() <= 18 ? U256::parse(*text) : std::nullopt;
@@ -39,8 +36,8 @@ struct PolledNode {
 
 /// Prints only problems of the archive.
 void print_archive(const std::string& endpoint, const json::value& status) {
-    const auto number = [&status](std::string_view name) {
-        return U256::parse(field(status, {"archive", name})).value_or(U256{}).low64();
+    const auto number = [&status](const std::string& name) {
+        return U256::parse(field(status, "/archive/" + name)).value_or(U256{}).low64();
     };
     if (number("outOfReach") != 0)
         fmt::print("{} cannot read {} ranges of old blocks: too many of their pieces are missing\n",
@@ -55,33 +52,30 @@ void print_archive(const std::string& endpoint, const json::value& status) {
 
 /// Prints only problems of the API's certificate.
 void print_certificate(const std::string& endpoint, const json::value& status) {
-    const std::string problem = field(status, {"certificate", "trouble"});
+    const std::string problem = field(status, "/certificate/trouble");
     if (problem != "-") fmt::print("{} keeps its old certificate: {}\n", endpoint, problem);
-    if (field(status, {"certificate", "expiresSoon"}) == "true")
+    if (field(status, "/certificate/expiresSoon") == "true")
         fmt::print("{}: the API's certificate expires in {} seconds\n", endpoint,
-                   field(status, {"certificate", "secondsLeft"}));
+                   field(status, "/certificate/secondsLeft"));
 }
 
 /// Prints overload and missing members, one a line. Nodes of earlier versions do not report them.
 void print_missing(const std::string& endpoint, const json::value& status) {
-    const json::object* object = status.if_object();
-    if (const json::value* work = object == nullptr ? nullptr : object->if_contains("overloaded");
+    if (const json::value* work = field_at(status, "/overloaded");
         work != nullptr && work->is_array()) {
         std::string refused;
         for (const json::value& one : work->get_array())
-            refused += (refused.empty() ? "" : ", ") + field(one, {});
+            refused += (refused.empty() ? "" : ", ") + field(one, "");
         fmt::print("{} is overloaded, and rejects {}\n", endpoint, refused);
     }
     print_archive(endpoint, status);
     print_certificate(endpoint, status);
-    const json::value* missing = object == nullptr ? nullptr : object->if_contains("missing");
-    if (missing == nullptr || !missing->is_array()) return;
-    for (const json::value& one : missing->get_array()) {
-        const auto since = U256::parse(field(one, {"sinceMs"}));
-        const auto until = U256::parse(field(one, {"awayUntil"}));
-        fmt::print("{} misses member {} at {}: {} since {}{}\n", endpoint, field(one, {"id"}),
-                   field(one, {"endpoint"}),
-                   field(one, {"connected"}) == "true" ? "connected but silent" : "away",
+    for (const json::value& one : list_at(status, "/missing")) {
+        const auto since = U256::parse(field(one, "/sinceMs"));
+        const auto until = U256::parse(field(one, "/awayUntil"));
+        fmt::print("{} misses member {} at {}: {} since {}{}\n", endpoint, field(one, "/id"),
+                   field(one, "/endpoint"),
+                   field(one, "/connected") == "true" ? "connected but silent" : "away",
                    since ? utc_text(since->low64()) : "-",
                    until ? ", announced until " + utc_text(until->low64() * 1000) : "");
     }
@@ -98,17 +92,16 @@ void print_table(const std::vector<PolledNode>& all) {
             continue;
         }
         const json::value& status = *polled.status;
-        const std::string problem = field(status, {"trouble"});
-        const std::string note = field(status, {"agreement", "note"});
-        const std::string head = field(status, {"head", "number"});
+        const std::string problem = field(status, "/trouble");
+        const std::string note = field(status, "/agreement/note");
+        const std::string head = field(status, "/head/number");
         fmt::print("{:<22} {:<5} {:<9} {:<10} {:>6} {:>7} {:>9} {:>9} {:>9} {:>8}  {}\n",
-                   polled.endpoint, field(status, {"self"}), field(status, {"state"}),
-                   field(status, {"agreement", "role"}), field(status, {"agreement", "view"}),
-                   field(status, {"agreement", "leader"}), head,
-                   field(status, {"agreement", "final"}), field(status, {"certified"}),
-                   field(status, {"pool", "transactions"}),
+                   polled.endpoint, field(status, "/self"), field(status, "/state"),
+                   field(status, "/agreement/role"), field(status, "/agreement/view"),
+                   field(status, "/agreement/leader"), head, field(status, "/agreement/final"),
+                   field(status, "/certified"), field(status, "/pool/transactions"),
                    problem != "-" && !problem.empty() ? problem : (note == "-" ? "" : note));
-        hash_at[head][field(status, {"head", "hash"})] += " " + polled.endpoint;
+        hash_at[head][field(status, "/head/hash")] += " " + polled.endpoint;
     }
     for (const PolledNode& polled : all)
         if (polled.status) print_missing(polled.endpoint, *polled.status);
@@ -124,10 +117,10 @@ void print_table(const std::vector<PolledNode>& all) {
 
 /// A node that abstains or learns can be ready too, but it adds nothing to the quorum.
 bool is_voting(const PolledNode& polled) {
-    if (!polled.status || field(*polled.status, {"ready"}) != "true") return false;
+    if (!polled.status || field(*polled.status, "/ready") != "true") return false;
     constexpr auto voters =
         std::to_array<std::string_view>({"leader", "follower", "validator", "member", "miner"});
-    return std::ranges::find(voters, field(*polled.status, {"agreement", "role"})) != voters.end();
+    return std::ranges::find(voters, field(*polled.status, "/agreement/role")) != voters.end();
 }
 
 ExitCode show_status(const std::vector<std::string>& endpoints, bool as_json, bool must_vote) {

@@ -388,16 +388,10 @@ void Examination::check_system_limits() {
 }
 
 void Examination::compare_clocks(const boost::json::value& status, int64_t requested_ms) {
-    boost::system::error_code error;
-    const auto number = [&](const char* path) -> std::optional<int64_t> {
-        const boost::json::value* at = field_at(status, path);
-        if (at == nullptr) return std::nullopt;
-        const auto value = at->to_number<int64_t>(error);
-        return error ? std::nullopt : std::optional(value);
-    };
-    const auto clock = number("/clockMs");
-    if (!clock) return;  // the other node has an earlier version
-    const int64_t responded_ms = static_cast<int64_t>(unix_time_ms()), there_ms = *clock;
+    const boost::json::value* clock = field_at(status, "/clockMs");
+    if (clock == nullptr || !clock->is_int64()) return;  // the other node has an earlier version
+    const int64_t responded_ms = static_cast<int64_t>(unix_time_ms()),
+                  there_ms = clock->get_int64();
     const int64_t apart = there_ms < requested_ms   ? requested_ms - there_ms
                           : there_ms > responded_ms ? there_ms - responded_ms
                                                     : 0;

@@ -70,8 +70,7 @@ Diagnosis examine_certificate(const boost::json::value& status) {
                 .found = "the API's certificate " + why,
                 .repair = renewal};
     const std::string issuer = text_at(*served, "/endsWithIssuer");
-    const auto* soon = field_at(*served, "/expiresSoon");
-    return diagnose_time(left, soon != nullptr && soon->is_bool() && soon->get_bool(),
+    return diagnose_time(left, is_true_at(*served, "/expiresSoon"),
                          issuer.empty() ? std::nullopt : std::optional(issuer));
 }
 

@@ -11,7 +11,7 @@ namespace {
 Diagnosis diagnose_debt(const boost::json::value& debt, const std::string& other) {
     const bool is_missing = text_at(debt, "/kind") == "missing";
     const bool is_own = text_at(debt, is_missing ? "/receiver" : "/payer") != other;
-    const std::string amount = amount_text(U256::parse(text_at(debt, "/amount")).value_or(U256{}));
+    const std::string amount = amount_text(amount_at(debt, "/amount"));
     const std::string_view way = is_missing ? "from" : "to";
     return {.subject = "links",
             .health = Health::warning,
@@ -28,8 +28,7 @@ Diagnosis diagnose_debt(const boost::json::value& debt, const std::string& other
 
 std::vector<Diagnosis> examine_links(const boost::json::value& links) {
     std::vector<Diagnosis> all;
-    if (!links.is_array()) return all;
-    for (const boost::json::value& link : links.get_array()) {
+    for (const boost::json::value& link : list_at(links, "")) {
         for (const boost::json::value& debt : list_at(link, "/debts"))
             all.push_back(diagnose_debt(debt, text_at(link, "/ledger")));
     }

@@ -27,17 +27,11 @@ namespace {
 namespace json = boost::json;
 constexpr uint64_t status_ms_max = 3000;
 
-int64_t number(const json::value& status, const char* path) {
-    return signed_number_at(status, path);
-}
-
 /// The texts of a list, separated by commas.
 std::string joined_at(const json::value& status, const char* path) {
-    const json::value* list = field_at(status, path);
     std::string all;
-    if (list != nullptr && list->is_array())
-        for (const json::value& one : list->get_array())
-            if (one.is_string()) all += (all.empty() ? "" : ", ") + std::string(one.get_string());
+    for (const json::value& one : list_at(status, path))
+        if (one.is_string()) all += (all.empty() ? "" : ", ") + std::string(one.get_string());
     return all;
 }
 
@@ -91,7 +85,7 @@ Diagnosis diagnose_two_ledgers(const std::string& problem, const Config& config,
     if (const std::string engine = text_at(status, "/engine");
         engine == chain::to_string(chain::EngineKind::raft) ||
         engine == chain::to_string(chain::EngineKind::paxos))
-        plan = treat_unread_as_lost(plan, number(status, "/self"));
+        plan = treat_unread_as_lost(plan, signed_number_at(status, "/self"));
     return {.subject = "node",
             .health = Health::bad,
             .found = "the node has stopped working: " + problem,
@@ -126,14 +120,13 @@ Diagnosis diagnose_stopped(const std::string& problem, const Config& config,
 
 /// Why the node's last connection to this member ended.
 std::string last_error(const json::value& peers, int64_t id) {
-    if (!peers.is_array()) return {};
-    for (const json::value& peer : peers.get_array())
-        if (number(peer, "/id") == id) return text_at(peer, "/lastError");
+    for (const json::value& peer : list_at(peers, ""))
+        if (signed_number_at(peer, "/id") == id) return text_at(peer, "/lastError");
     return {};
 }
 
 Diagnosis diagnose_missing(const json::value& member, const std::string& why, bool is_bad) {
-    const std::string subject = fmt::format("member {}", number(member, "/id"));
+    const std::string subject = fmt::format("member {}", signed_number_at(member, "/id"));
     if (error_name_in(why) == session::errc::wrong_genesis.name)
         return {.subject = subject,
                 .health = Health::bad,
@@ -142,20 +135,19 @@ Diagnosis diagnose_missing(const json::value& member, const std::string& why, bo
                     "compare the output of `holdfast genesis hash genesis.json` on all nodes. "
                     "Where it differs, remove that file and the data folder, and start again with "
                     "the right file: `holdfast init --found`"};
-    if (const int64_t until = number(member, "/awayUntil"); until != 0 && !is_bad)
+    if (const int64_t until = signed_number_at(member, "/awayUntil"); until != 0 && !is_bad)
         return {.subject = subject,
                 .health = Health::good,
                 .found = fmt::format("away until {} at the latest, as its operator announced",
                                      utc_text(static_cast<WallMillis>(until) * 1000))};
-    const bool is_silent =
-        field_at(member, "/connected") != nullptr && field_at(member, "/connected")->as_bool();
+    const bool is_silent = is_true_at(member, "/connected");
     return {
         .subject = subject,
         .health = is_bad ? Health::bad : Health::warning,
-        .found = fmt::format("{} since {}, expected at {}{}",
-                             is_silent ? "connected but silent" : "away",
-                             utc_text(static_cast<WallMillis>(number(member, "/sinceMs"))),
-                             text_at(member, "/endpoint"), why.empty() ? "" : ": " + why),
+        .found = fmt::format(
+            "{} since {}, expected at {}{}", is_silent ? "connected but silent" : "away",
+            utc_text(static_cast<WallMillis>(signed_number_at(member, "/sinceMs"))),
+            text_at(member, "/endpoint"), why.empty() ? "" : ": " + why),
         .repair =
             "start it, or repair the network to it; on its own machine, `holdfast doctor` shows "
             "the cause" +
@@ -205,7 +197,8 @@ Diagnosis diagnose_node(const NodeState& state, const std::string& command,
 std::optional<Diagnosis> examine_rules(RpcClient& client, const std::string& endpoint) {
     const auto rules = client.call("holdfast_rules");
     if (!rules) return std::nullopt;
-    const std::string risk = risk_under({static_cast<uint64_t>(number(*rules, "/rules"))});
+    const std::string risk =
+        risk_under({static_cast<uint64_t>(signed_number_at(*rules, "/rules"))});
     if (risk.empty()) return std::nullopt;
     return Diagnosis{.subject = "rules",
                      .health = Health::warning,
@@ -256,22 +249,19 @@ std::vector<Diagnosis> examine_running(const Config& config,
         return {diagnose_stopped(problem, config, file, process.pid, *status)};
 
     std::vector<Diagnosis> all;
-    const bool is_ready =
-        field_at(*status, "/ready") != nullptr && field_at(*status, "/ready")->as_bool();
+    const bool is_ready = is_true_at(*status, "/ready");
     const std::string how = problem.empty() ? note : problem;
     if (is_for_looking(config))
         return {{.subject = "node", .health = Health::good, .found = "it shows a backup: " + how}};
-    const json::value* missing = field_at(*status, "/missing");
-    const bool misses_some = missing && missing->is_array() && !missing->get_array().empty();
+    const json::array& missing = list_at(*status, "/missing");
     all.push_back(diagnose_node(
-        {.phase = phase, .how = how, .is_ready = is_ready, .misses_some = misses_some},
+        {.phase = phase, .how = how, .is_ready = is_ready, .misses_some = !missing.empty()},
         command_in(how, config, file), process));
     const json::value peers = client.call("holdfast_peers").value_or(json::value{});
-    if (misses_some)
-        for (const json::value& member : missing->get_array())
-            all.push_back(
-                diagnose_missing(member, last_error(peers, number(member, "/id")), !is_ready));
-    if (const int64_t ahead = number(*status, "/clockAheadMs");
+    for (const json::value& member : missing)
+        all.push_back(diagnose_missing(member, last_error(peers, signed_number_at(member, "/id")),
+                                       !is_ready));
+    if (const int64_t ahead = signed_number_at(*status, "/clockAheadMs");
         std::abs(ahead) > node::Context::clock_apart_max_ms)
         all.push_back(diagnose_clock(ahead));
     if (const std::string refused = joined_at(*status, "/overloaded"); !refused.empty())
@@ -286,7 +276,7 @@ std::vector<Diagnosis> examine_running(const Config& config,
         std::ranges::move(examine_links(*links), std::back_inserter(all));
     std::ranges::move(examine_parameters(client, *status), std::back_inserter(all));
     if (!config.tls.certificate.empty()) all.push_back(examine_certificate(*status));
-    const auto full_in = static_cast<uint64_t>(number(*status, "/diskFullInSeconds"));
+    const auto full_in = static_cast<uint64_t>(signed_number_at(*status, "/diskFullInSeconds"));
     if (full_in > 0 && full_in < disk_soon_full_seconds)
         all.push_back({.subject = "room",
                        .health = Health::warning,

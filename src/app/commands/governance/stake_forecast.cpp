@@ -108,10 +108,9 @@ Result<std::string> fetch_forecast(RpcClient& client, const Address& account, St
         move.value = std::min(move.value, ledger::read_holding(held).value_or(U256{}));
     }
     const auto response = TRY(client.call("holdfast_genesis"));
-    const boost::json::object* object = response.if_object();
-    if (object == nullptr || !object->contains("genesis"))
-        return fail(errc::rpc_malformed, client.url());
-    const auto genesis = TRY(chain::parse_genesis(boost::json::serialize(object->at("genesis"))));
+    const boost::json::value* file = field_at(response, "/genesis");
+    if (file == nullptr) return fail(errc::rpc_malformed, client.url());
+    const auto genesis = TRY(chain::parse_genesis(boost::json::serialize(*file)));
     const auto expected = TRY(fetch_expected(client));
     std::set<NodeId> waiting = expected.value_or(std::set<NodeId>{});
     const chain::MemberSet now = seats_by_stake(candidates, genesis.bft, waiting);

@@ -75,8 +75,7 @@ Result<ExitCode> show_parts(const LinkArguments& options) {
             fmt::print("{}: accounts are not spread over several ledgers\n", node->name());
             continue;
         }
-        fmt::print("{}: decision {}\n", node->name(),
-                   U256::parse(text_at(parts, "/decision")).value_or(U256{}).to_decimal());
+        fmt::print("{}: decision {}\n", node->name(), amount_at(parts, "/decision").to_decimal());
         for (const json::value& part : parts.at("parts").as_array()) {
             const auto is_it = [&](const auto& one) {
                 return to_hex0x(one->ledger().view()) == text_at(part, "/ledger");
@@ -85,7 +84,7 @@ Result<ExitCode> show_parts(const LinkArguments& options) {
             fmt::print(
                 "  {:<16} weight {}\n",
                 named == nodes.end() ? std::string(text_at(part, "/ledger")) : (*named)->name(),
-                U256::parse(text_at(part, "/weight")).value_or(U256{}).to_decimal());
+                amount_at(part, "/weight").to_decimal());
         }
     }
     if (options.json) print_json(all);

@@ -34,15 +34,13 @@ Result<ExitCode> mine(const MineArguments& options) {
     fmt::print("mining is {}: {:.0f} threads, {:.0f} hashes per second\n",
                on->get_bool() ? "on" : "off", number(response, "/threads"),
                number(response, "/hashesPerSecond"));
-    const json::value* reversal = field_at(response, "/reversal");
     fmt::print(
         "a block is final after {:.0f} more blocks. Probability that an attacker still reverts "
         "it:\n",
         number(response, "/finalDepth"));
-    if (reversal != nullptr && reversal->is_array())
-        for (const json::value& one : reversal->get_array())
-            fmt::print("  with {:.0f} % of all computing power: {:.2g} %\n",
-                       number(one, "/attackerPercent"), 100 * number(one, "/probability"));
+    for (const json::value& one : list_at(response, "/reversal"))
+        fmt::print("  with {:.0f} % of all computing power: {:.2g} %\n",
+                   number(one, "/attackerPercent"), 100 * number(one, "/probability"));
     return ExitCode::ok;
 }
 
