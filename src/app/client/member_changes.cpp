@@ -6,6 +6,7 @@
 #include <set>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "app/client/exit_code.h"
 #include "chain/members/operator_approval.h"
@@ -73,12 +74,10 @@ Result<MemberChanges> fetch_changes(RpcClient& client) {
     const auto call_view = [&client](const Bytes& call) {
         return query_contract(client, ledger::validators_address(), call);
     };
-    auto members = TRY(fetch_members(client));
-    const auto proposals = TRY(call_view(ledger::encode_proposals_call()));
     MemberChanges changes;
-    auto open = TRY(understood(client, ledger::read_proposals(proposals)));
-    changes.members = std::move(members);
-    changes.open = std::move(open);
+    changes.members = TRY(fetch_members(client));
+    const auto proposals = TRY(call_view(ledger::encode_proposals_call()));
+    changes.open = TRY(understood(client, ledger::read_proposals(proposals)));
     // Without epochs no change is ever pending, and the contract does not have this function.
     if (const auto pending = call_view(ledger::encode_pending_call())) {
         changes.decided = TRY(understood(client, ledger::read_pending(*pending)));
@@ -201,13 +200,12 @@ Status check_remaining_quorum(const MemberChanges& changes, const ledger::Pendin
     all.push_back(proposed);
     const chain::MemberSet then = ledger::next_by_authority(changes.members, all).members;
     if (chain::is_live_without(away, then, engine)) return {};
-    std::string names;
+    std::vector<NodeId> absent;
     for (const chain::Member& member : then.members)
-        if (away.contains(member.id))
-            names += fmt::format("{}{}", names.empty() ? "" : ", ", member.id);
+        if (away.contains(member.id)) absent.push_back(member.id);
     return fail(errc::too_few_left,
-                fmt::format("{} of the {} remaining members are away: {}",
-                            std::ranges::count(names, ',') + 1, then.members.size(), names));
+                fmt::format("{} of the {} remaining members are away: {}", absent.size(),
+                            then.members.size(), fmt::join(absent, ", ")));
 }
 
 std::string losses_text(const MemberChanges& changes, const ledger::PendingChange& proposed,

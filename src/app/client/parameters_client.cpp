@@ -9,6 +9,7 @@
 #include <fmt/ranges.h>
 
 #include "app/client/json_at.h"
+#include "sockets/endpoint.h"
 
 namespace holdfast::app {
 namespace {
@@ -17,13 +18,6 @@ namespace json = boost::json;
 
 std::string shown(const json::value& value) {
     return value.is_string() ? std::string(value.get_string()) : json::serialize(value);
-}
-
-std::string lower(std::string_view name) {
-    std::string letters(name);
-    std::ranges::transform(letters, letters.begin(),
-                           [](char c) { return c >= 'A' && c <= 'Z' ? char(c + 32) : c; });
-    return letters;
 }
 
 std::string range_text(const chain::ValueRange& range) {
@@ -40,7 +34,7 @@ Result<chain::NamedValue> typed_parameter(const std::string& typed, chain::Engin
     const std::string name = typed.substr(0, equals), value = typed.substr(equals + 1);
     std::vector<std::string> names;
     for (const auto& [known, unused] : chain::values_of({}, engine)) names.push_back(known);
-    const auto known = std::ranges::find(names, lower(name), lower);
+    const auto known = std::ranges::find(names, sockets::lower_case(name), sockets::lower_case);
     if (known == names.end())
         return fail(errc::parameters_invalid,
                     fmt::format("no vote can change \"{}\" on this ledger, but {}", name,

@@ -74,6 +74,10 @@ Result<uint64_t> fetch_number(RpcClient& client, std::string_view method, json::
     return value.low64();
 }
 
+Result<U256> fetch_balance(RpcClient& client, const Address& account) {
+    return fetch_quantity(client, "eth_getBalance", {to_hex0x(account.view()), "latest"});
+}
+
 Result<api::Pass> make_pass(RpcClient& client, const crypto::AccountKey& key,
                             std::chrono::seconds valid) {
     return pass_for(client.call(genesis_hash), key, valid);

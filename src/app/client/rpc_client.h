@@ -64,6 +64,8 @@ Result<U256> fetch_quantity(RpcClient& client, std::string_view method,
                             boost::json::array params = {});
 Result<uint64_t> fetch_number(RpcClient& client, std::string_view method,
                               boost::json::array params = {});
+/// At the newest block.
+Result<U256> fetch_balance(RpcClient& client, const Address& account);
 /// A pass to read the node's ledger. It expires by this machine's clock.
 Result<api::Pass> make_pass(RpcClient& client, const crypto::AccountKey& key,
                             std::chrono::seconds valid);

@@ -18,6 +18,17 @@ void on_verb(CLI::App& command, Run& chosen, const std::shared_ptr<Options>& opt
         [options, act, &chosen] { chosen = [options, act] { return act(*options); }; });
 }
 
+/// For verbs that need a quorum of operators.
+template <class Options>
+void add_approval_options(CLI::App& verb, Options& options) {
+    verb.add_option("--key", options.keys, "Key of an operator; repeat it for each operator")
+        ->required();
+    verb.add_option("--approval", options.approvals,
+                    "Approval that --print-approval printed for another operator; may be repeated");
+    verb.add_flag("--print-approval,--word", options.prints_approval,
+                  "Only print the approvals, for the operator who sends them");
+}
+
 /// --key, which is required. `owner` is for example "an operator".
 void add_key_option(CLI::App& command, std::string& key, const std::string& owner);
 /// --wait-ms.

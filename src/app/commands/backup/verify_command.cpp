@@ -48,9 +48,6 @@ void print_report(const Verified& found) {
 }
 
 boost::json::object json_of(const Verified& found) {
-    namespace json = boost::json;
-    json::array problems;
-    for (const std::string& problem : found.ledger.problems) problems.emplace_back(problem);
     return {{"sound", found.is_sound()},
             {"head", found.ledger.head.value},
             {"head_hash", to_hex0x(found.ledger.head_hash.view())},
@@ -63,7 +60,7 @@ boost::json::object json_of(const Verified& found) {
             {"journal", to_string(found.journal)},
             {"journal_note", found.journal_note},
             {"backup", found.backup.has_value()},
-            {"problems", std::move(problems)}};
+            {"problems", boost::json::value_from(found.ledger.problems)}};
 }
 
 }  // namespace

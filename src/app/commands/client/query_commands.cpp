@@ -43,7 +43,7 @@ Result<ExitCode> balance(const QueryArguments& options) {
     for (const std::string& text : options.accounts) {
         const auto account = TRY(account_from(text));
         const std::string address = to_hex0x(account.view());
-        const auto wei = TRY(fetch_quantity(*client, "eth_getBalance", {address, "latest"}));
+        const auto wei = TRY(fetch_balance(*client, account));
         const auto sent =
             TRY(fetch_number(*client, "eth_getTransactionCount", {address, "latest"}));
         const auto next =

@@ -111,22 +111,17 @@ Result<ExitCode> transfer_once(const TransferArguments& options) {
         return payment;
     };
     const auto sent = TRY(build_and_send(client, key, make, options.wait_ms));
-    if (sent.receipt.at("status") != "0x1")
-        return fail(errc::reverted, to_hex0x(sent.transaction.hash.view()));
-    if (options.json) return print_json(sent.receipt);
-    const boost::json::value number = sent.receipt.at("blockNumber");
-    const auto height = quantity_of(number);
-    fmt::print("{} is in block {}, final\n", to_hex0x(sent.transaction.hash.view()),
-               height ? height->to_decimal() : boost::json::serialize(number));
+    const auto done = TRY(executed_of(sent));
+    if (options.json) return print_json(done.receipt);
+    fmt::print("{} is in block {}, final\n", to_hex0x(done.transaction.view()), done.height());
     return ExitCode::ok;
 }
 
 /// The public development accounts have money only on development ledgers.
 Status check_development_money(const std::vector<std::string>& endpoints) {
     const auto client = connect_to(endpoints);
-    const std::string account = to_hex0x(development_accounts().front().address.view());
     const auto price = fetch_quantity(*client, "eth_gasPrice");
-    const auto balance = fetch_quantity(*client, "eth_getBalance", {account, "latest"});
+    const auto balance = fetch_balance(*client, development_accounts().front().address);
     if (!price || !balance || price->is_zero() || !balance->is_zero()) return {};
     return fail(errc::rpc_refused,
                 "--load without --key uses the public development accounts, and these have no "

@@ -31,7 +31,7 @@ Result<std::string> query_posts(RpcClient& shared, const Address& inbox, const A
                              {"data", to_hex0x(Bytes(least_post_bytes, sealing::post_version))}}});
     if (!gas) return fail(errc::shared_refused, gas.error().detail);
     const U256 price = TRY(fetch_quantity(shared, "eth_gasPrice"));
-    const U256 balance = TRY(fetch_quantity(shared, "eth_getBalance", {account, "latest"}));
+    const U256 balance = TRY(fetch_balance(shared, payer));
     const std::string who = crypto::with_checksum(payer);
     if (price.is_zero()) return fmt::format("takes posts of {}, and gas is free", who);
     if (balance < price * U256(*gas) * U256(posts_of_a_day))

@@ -60,8 +60,7 @@ Result<ExitCode> list_proposals(const MemberArguments& options) {
 
 /// An operator pays for each approval, so one without money cannot approve anything.
 void warn_of_no_money(RpcClient& client, const Address& account) {
-    const auto balance =
-        fetch_quantity(client, "eth_getBalance", {to_hex0x(account.view()), "latest"});
+    const auto balance = fetch_balance(client, account);
     const auto price = fetch_quantity(client, "eth_gasPrice");
     if (balance && price && balance->is_zero() && !price->is_zero())
         fmt::print(stderr,

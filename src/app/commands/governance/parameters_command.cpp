@@ -49,15 +49,11 @@ Status check_changeable(RpcClient& client, chain::EngineKind engine) {
                 "this needs rules 7: holdfast rules approve, and holdfast rules adopt");
 }
 
-Result<U256> balance_at_head(RpcClient& client, const Address& account) {
-    return fetch_quantity(client, "eth_getBalance", {to_hex0x(account.view()), "latest"});
-}
-
 Status check_fee_reserve(RpcClient& client, const U256& fee) {
     const auto members = TRY(fetch_operators(client));
     const U256 reserve = chain::vote_reserve(fee, members.members.size());
     for (const Address& account : chain::operators_of(members)) {
-        const U256 balance = TRY(balance_at_head(client, account));
+        const U256 balance = TRY(fetch_balance(client, account));
         if (balance >= reserve) return {};
     }
     return fail(errc::parameters_invalid,
@@ -87,7 +83,7 @@ Status check_effects(RpcClient& client, const LedgerTerms& terms, const ledger::
 /// usual offer is more than it has, it offers the base fee for the gas that the vote needs.
 Result<chain::Transaction> prepare_vote(RpcClient& client, const Address& from, const Bytes& call) {
     auto vote = TRY(prepare(client, from, ledger::parameters_address(), {}, call));
-    const U256 balance = TRY(balance_at_head(client, from));
+    const U256 balance = TRY(fetch_balance(client, from));
     if (vote.max_fee_per_gas * U256(vote.gas_limit) <= balance) return vote;
     vote.gas_limit = TRY(fetch_number(client, "eth_estimateGas",
                                       {json::object{{"from", to_hex0x(from.view())},
@@ -162,13 +158,7 @@ void add_parameters_command(CLI::App& app, Run& chosen) {
     changed->add_option(
         "--from", options->from,
         fmt::format("First block with the new values (default: {} blocks from now)", blocks_ahead));
-    changed->add_option("--key", options->keys, "Key of an operator; repeat it for each operator")
-        ->required();
-    changed->add_option(
-        "--approval", options->approvals,
-        "Approval that --print-approval printed for another operator; may be repeated");
-    changed->add_flag("--print-approval,--word", options->prints_approval,
-                      "Only print the approvals, for the operator who sends them");
+    add_approval_options(*changed, *options);
     add_wait_option(*changed, options->wait_ms);
     on_verb(*shown, chosen, options, show);
     on_verb(*changed, chosen, options, change);

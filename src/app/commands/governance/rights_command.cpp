@@ -38,9 +38,7 @@ std::string quota_text(const ledger::Quota& quota) {
 }
 
 json::object rules_json(const RightsSettings& in_force) {
-    json::array demanded;
-    for (const std::string& name : names_of(in_force.rules.demanded)) demanded.emplace_back(name);
-    return {{"demanded", std::move(demanded)},
+    return {{"demanded", json::value_from(names_of(in_force.rules.demanded))},
             {"gas", in_force.rules.quota.gas},
             {"periodSeconds", in_force.rules.quota.period_s},
             {"hashesPerGas", in_force.rules.quota.hashes_per_gas},
@@ -67,10 +65,8 @@ Result<ExitCode> list(const RightsArguments& options) {
         if (!options.json)
             fmt::print("{}  {}{}\n", crypto::with_checksum(one.account), fmt::join(names, ", "),
                        one.own_gas == 0 ? "" : fmt::format("  {} gas", one.own_gas));
-        json::array roles;
-        for (const std::string& name : names) roles.emplace_back(name);
         all.push_back(json::object{{"account", to_hex0x(one.account.view())},
-                                   {"roles", std::move(roles)},
+                                   {"roles", json::value_from(names)},
                                    {"gas", one.own_gas}});
     }
     if (!options.json) return ExitCode::ok;
@@ -239,13 +235,7 @@ void add_rights_command(CLI::App& app, Run& chosen) {
                         "Set only the limit of this account; --gas 0: the same as for all");
     CLI::App* appointed =
         with_account(verb("appoint", "Appoint an administrator, as operators", appoint));
-    appointed->add_option("--key", options->keys, "Key of an operator; repeat it for each operator")
-        ->required();
-    appointed->add_option(
-        "--approval", options->approvals,
-        "Approval that --print-approval printed for another operator; may be repeated");
-    appointed->add_flag("--print-approval,--word", options->prints_approval,
-                        "Only print the approvals, for the operator who sends them");
+    add_approval_options(*appointed, *options);
     add_wait_option(*appointed, options->wait_ms);
     CLI::App* begun =
         command->add_subcommand("alloc", "Print an account for `alloc` of a new genesis");

@@ -1,7 +1,6 @@
 // Reads the pools of all candidates in a few requests.
 #include "app/commands/governance/stake_holdings.h"
 
-#include <algorithm>
 #include <set>
 
 #include <fmt/format.h>
@@ -31,8 +30,7 @@ namespace {
 /// still have to pay it out.
 std::set<NodeId> once_left(RpcClient& client, const Address& account) {
     const Hash32 event = ledger::abi::topic("Unstaked(uint64,address,uint256,uint64)");
-    Hash32 by;
-    std::ranges::copy(account.bytes, by.bytes.end() - account.bytes.size());
+    const Hash32 by = ledger::abi::word_of(account);
     const json::object filter{
         {"address", to_hex0x(ledger::staking_address().view())},
         {"fromBlock", "earliest"},

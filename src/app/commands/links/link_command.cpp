@@ -148,8 +148,7 @@ Result<ExitCode> balance(const LinkArguments& options) {
     for (const auto& here : nodes)
         for (const auto& home : nodes) {
             const bool is_own = here == home;
-            const auto amount = TRY(is_own ? fetch_quantity(here->client(), "eth_getBalance",
-                                                            {to_hex0x(account.view()), "latest"})
+            const auto amount = TRY(is_own ? fetch_balance(here->client(), account)
                                            : here->balance(home->ledger(), account));
             all.push_back(json::object{
                 {"on", here->name()}, {"moneyOf", home->name()}, {"amount", amount.to_decimal()}});
@@ -260,16 +259,6 @@ Result<ExitCode> cancel(const LinkArguments& options) {
     });
 }
 
-/// For verbs that need a quorum of operators.
-void add_operator_options(CLI::App& verb, LinkArguments& options) {
-    verb.add_option("--key", options.keys, "Key of an operator; repeat it for each operator")
-        ->required();
-    verb.add_option("--approval", options.approvals,
-                    "Approval that --print-approval printed for another operator; may be repeated");
-    verb.add_flag("--print-approval,--word", options.prints_approval,
-                  "Only print the approvals, for the operator who sends them");
-}
-
 void add_correction_options(CLI::App& verb, LinkArguments& options) {
     verb.add_option("debtor", options.here, "Name of the ledger that has lost blocks")->required();
     verb.add_option("other", options.other, "Name of the other ledger")->required();
@@ -323,7 +312,7 @@ void add_link_command(CLI::App& app, Run& chosen) {
     spread->add_option(
         "parts", options->parts,
         "Ledgers, as NAME or NAME:WEIGHT; weight 0 moves all accounts away (default: all ledgers)");
-    add_operator_options(*spread, *options);
+    add_approval_options(*spread, *options);
     with_key(verb("home", "Move an account, with its money, to another ledger", move_home))
         ->add_option("to", options->to, "Name of the ledger")
         ->required();
@@ -337,12 +326,12 @@ void add_link_command(CLI::App& app, Run& chosen) {
     add_correction_options(*release, *options);
     release->add_option("--to", options->to, "Address of the account that gets the money")
         ->required();
-    add_operator_options(*release, *options);
+    add_approval_options(*release, *options);
     CLI::App* reopen = verb("reopen", "Follow another ledger's restart, as operators", reopen_link);
     reopen->add_option("here", options->here, "Name of the operators' ledger")->required();
     reopen->add_option("other", options->other, "Name of the ledger that has restarted")
         ->required();
-    add_operator_options(*reopen, *options);
+    add_approval_options(*reopen, *options);
 }
 
 }  // namespace holdfast::app
