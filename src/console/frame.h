@@ -40,12 +40,12 @@ class Links {
     /// The time that plots show, and which plots the browser has already.
     [[nodiscard]] const std::string& range() const { return range_; }
     [[nodiscard]] const std::string& drawn() const { return drawn_; }
-    /// What was searched.
-    [[nodiscard]] const std::string& typed() const { return typed_; }
 
   private:
     std::string root_;  ///< what stands for the first "/" of a path
-    std::string language_, pass_, typed_, range_, drawn_;
+    std::string language_, pass_;
+    std::string typed_;  ///< what was searched
+    std::string range_, drawn_;
 };
 
 enum class NavTab : uint8_t { health, blocks, lab, other };

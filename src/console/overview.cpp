@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 #include <set>
 
 #include <fmt/format.h>
@@ -80,22 +81,18 @@ MemberView member_view(const chain::Member& member, const node::NodeStatus& stat
     return view;
 }
 
-/// The worst cases: the heaviest are lost, and the lightest come back.
-std::vector<NodeId> by_weight(const chain::MemberSet& members, bool heaviest_first) {
-    std::vector<chain::Member> all = members.members;
+/// The lightest first. In the worst case, the heaviest are lost, and the lightest come back.
+std::vector<chain::Member> by_weight(std::vector<chain::Member> all) {
     std::ranges::stable_sort(all, {}, &chain::Member::weight);
-    if (heaviest_first) std::ranges::reverse(all);
-    std::vector<NodeId> ids;
-    ids.reserve(all.size());
-    for (const chain::Member& member : all) ids.push_back(member.id);
-    return ids;
+    return all;
 }
 
 size_t more_losses(const chain::MemberSet& members, chain::EngineKind engine,
                    std::set<NodeId> gone) {
     size_t count = 0;
-    for (const NodeId id : by_weight(members, true)) {
-        if (!gone.insert(id).second) continue;
+    const auto all = by_weight(members.members);
+    for (const chain::Member& member : all | std::views::reverse) {
+        if (!gone.insert(member.id).second) continue;
         if (!chain::is_live_without(gone, members, engine)) break;
         ++count;
     }
@@ -105,9 +102,9 @@ size_t more_losses(const chain::MemberSet& members, chain::EngineKind engine,
 size_t needed_back(const chain::MemberSet& members, chain::EngineKind engine,
                    std::set<NodeId> gone) {
     size_t count = 0;
-    for (const NodeId id : by_weight(members, false)) {
+    for (const chain::Member& member : by_weight(members.members)) {
         if (chain::is_live_without(gone, members, engine)) break;
-        count += gone.erase(id);
+        count += gone.erase(member.id);
     }
     return count;
 }

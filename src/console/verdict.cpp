@@ -15,6 +15,13 @@ std::string count(size_t number) {
     return std::to_string(number);
 }
 
+/// For findings whose texts have no values.
+Verdict fixed_verdict(Finding finding, const Texts& texts) {
+    const std::string name(name_of(finding));
+    return {texts.translate("label." + name), texts.translate("title." + name),
+            texts.translate("text." + name)};
+}
+
 Verdict well(const Overview& it, const Texts& texts) {
     const size_t members = it.members.size(), spare = it.may_lose.value_or(0);
     std::string text = !it.may_lose   ? texts.translate("text.well.open")
@@ -96,25 +103,18 @@ Verdict verdict_of(const Overview& overview, const node::NodeStatus& status, con
         case Finding::standstill:
             return standstill(overview, status, texts);
         case Finding::halted:
-            return {texts.translate("label.halted"), texts.translate("title.halted"),
-                    texts.translate("text.halted")};
         case Finding::starting:
-            return {texts.translate("label.starting"), texts.translate("title.starting"),
-                    texts.translate("text.starting")};
+        case Finding::outsider:
+        case Finding::overloaded:
+            return fixed_verdict(overview.finding, texts);
         case Finding::behind:
             return behind(status, texts);
-        case Finding::outsider:
-            return {texts.translate("label.outsider"), texts.translate("title.outsider"),
-                    texts.translate("text.outsider")};
         case Finding::clock:
             return clock(status, texts);
         case Finding::disk:
             return own_disk(*status.space, texts);
         case Finding::member_disk:
             return member_disk(overview, texts);
-        case Finding::overloaded:
-            return {texts.translate("label.overloaded"), texts.translate("title.overloaded"),
-                    texts.translate("text.overloaded")};
         case Finding::noted:
             return {texts.translate("label.noted"), texts.translate("title.noted"), ""};
     }

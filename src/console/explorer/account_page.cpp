@@ -70,8 +70,8 @@ std::string tokens_panel(Names& names, const Address& address, const History& pa
                                                         : names.amount(token, *balance, false));
     }
     if (items.empty()) return {};
-    return names.panel("explorer.tokens", R"(<ul class="lines">)" + items + "</ul>" +
-                                              paragraph(names.translate("explorer.tokens.text")));
+    return names.panel("explorer.tokens",
+                       line_list(items) + paragraph(names.translate("explorer.tokens.text")));
 }
 
 std::string contract_panel(Names& names, const Address& address, size_t code_bytes) {

@@ -40,10 +40,8 @@ std::string interface_panel(const Html& html, const solidity::Abi& abi) {
             if (entry.sort == sort && entry.only_reads == only_reads && ++count <= entries_shown)
                 items += fmt::format("<li><code><b>{}</b>({})</code></li>", user_text(entry.name),
                                      user_text(entry.parameters(), parameters_shown));
-        if (count > entries_shown)
-            items += "<li>" + html.translate("explorer.more", {grouped(count - entries_shown)}) +
-                     "</li>";
-        return count == 0 ? "" : html.row(key, R"(<ul class="lines">)" + items + "</ul>");
+        items += html.more_item(count, entries_shown);
+        return count == 0 ? "" : html.row(key, line_list(items));
     };
     return html.panel("explorer.abi",
                       rows(group("explorer.abi.writes", solidity::AbiEntryKind::function, false) +
@@ -60,10 +58,8 @@ std::string filled_row(const Html& html, std::string_view key,
         if (++count <= filled_shown)
             items += fmt::format("<li>{} <code>{}</code></li>", shows_names ? user_text(name) : "",
                                  user_text(value));
-    if (count > filled_shown)
-        items +=
-            "<li>" + html.translate("explorer.more", {grouped(count - filled_shown)}) + "</li>";
-    return items.empty() ? "" : html.row(key, R"(<ul class="lines">)" + items + "</ul>");
+    items += html.more_item(count, filled_shown);
+    return items.empty() ? "" : html.row(key, line_list(items));
 }
 
 std::string facts_panel(const Html& html, const solidity::Verified& source,

@@ -81,6 +81,10 @@ std::string rows(std::string_view all) {
     return all.empty() ? "" : fmt::format("<dl>{}</dl>", all);
 }
 
+std::string line_list(std::string_view items) {
+    return fmt::format(R"(<ul class="lines">{}</ul>)", items);
+}
+
 std::string paragraph(std::string_view text) {
     return fmt::format(R"(<p class="remark">{}</p>)", text);
 }
@@ -131,6 +135,11 @@ std::string Html::transaction(const Hash32& hash) const {
 std::string Html::ether(const U256& wei) const {
     constexpr size_t decimals = 18;
     return translate("explorer.ether", {amount_text(wei, decimals)});
+}
+
+std::string Html::more_item(size_t count, size_t shown_max) const {
+    if (count <= shown_max) return {};
+    return "<li>" + translate("explorer.more", {grouped(count - shown_max)}) + "</li>";
 }
 
 std::string Html::row(std::string_view key, std::string_view value) const {

@@ -38,6 +38,8 @@ class Html {
     [[nodiscard]] std::string block(Height height) const;
     [[nodiscard]] std::string transaction(const Hash32& hash) const;
     [[nodiscard]] std::string ether(const U256& wei) const;
+    /// The last item of a list that shows only the first of `count`. Empty if all fit.
+    [[nodiscard]] std::string more_item(size_t count, size_t shown_max) const;
 
     [[nodiscard]] std::string row(std::string_view key, std::string_view value) const;
     /// A box with a heading. `aside` is next to the heading.
@@ -62,6 +64,8 @@ std::string transaction_path(const Hash32& hash);
 std::string row_of(std::string_view name, std::string_view value);
 std::string panel_of(std::string_view title, std::string_view body, std::string_view aside = {});
 std::string rows(std::string_view all);
+/// Of "<li>" elements.
+std::string line_list(std::string_view items);
 std::string paragraph(std::string_view text);
 std::string columns(std::string_view wide, std::string_view narrow);
 /// A warning at the top of a page. Empty text gives an empty element.

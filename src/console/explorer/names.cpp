@@ -186,7 +186,7 @@ std::string Names::moves(const chain::Bundle& bundle) const {
             "<li>{}</li>", translate("explorer.move", {ether(move.amount), ledger_name(move.asset),
                                                        party(move.from_ledger, move.from),
                                                        party(move.to_ledger, move.to)}));
-    return fmt::format(R"(<ul class="lines">{}</ul>)", items);
+    return line_list(items);
 }
 
 const solidity::Abi* Names::own_abi(const Address& contract) {
@@ -243,7 +243,7 @@ std::string Names::values(const solidity::Decoded& decoded) const {
         items += fmt::format("<li>{} {}</li>", soft(user_text(one.name, 2 * name_bytes_shown)),
                              value(one));
     if (decoded.has_more) items += "<li>" + soft(translate("explorer.values.more")) + "</li>";
-    return items.empty() ? "" : fmt::format(R"(<ul class="lines">{}</ul>)", items);
+    return items.empty() ? "" : line_list(items);
 }
 
 }  // namespace holdfast::console::explorer

@@ -34,11 +34,9 @@ std::string authorizations_row(Names& names, const chain::Transaction& transacti
                 : names.translate("explorer.delegation",
                                   {names.address(*signer), names.account(one.code_address)}));
     }
-    if (count > shown)
-        items += "<li>" + names.translate("explorer.more", {grouped(count - shown)}) + "</li>";
+    items += names.more_item(count, shown);
     return names.row("explorer.delegations",
-                     R"(<ul class="lines">)" + items + "</ul>" +
-                         soft(names.translate("explorer.delegations.text")));
+                     line_list(items) + soft(names.translate("explorer.delegations.text")));
 }
 
 /// The rows that the transaction alone determines.
@@ -91,11 +89,8 @@ std::string result_rows(const Context& context, Names& names,
                           "<b>" + names.status(status_of(context.reader, receipt, bundle->name())) +
                               "</b>" + names.moves(*bundle));
     }
-    if (count > transfers_max)
-        transfers +=
-            "<li>" + names.translate("explorer.more", {grouped(count - transfers_max)}) + "</li>";
-    if (!transfers.empty())
-        all += names.row("explorer.tokens", R"(<ul class="lines">)" + transfers + "</ul>");
+    transfers += names.more_item(count, transfers_max);
+    if (!transfers.empty()) all += names.row("explorer.tokens", line_list(transfers));
     return all;
 }
 
@@ -122,7 +117,7 @@ std::string event_row(Names& names, const chain::Log& log) {
     if (!log.data.empty())
         items += fmt::format("<li>{} {}</li>", soft(names.translate("explorer.data")),
                              hex_code(log.data));
-    return names.row("explorer.event.unknown", emitter + R"(<ul class="lines">)" + items + "</ul>");
+    return names.row("explorer.event.unknown", emitter + line_list(items));
 }
 
 std::string events_panel(Names& names, const chain::Receipt& receipt) {
