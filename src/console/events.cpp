@@ -112,7 +112,9 @@ void EventFinder::look_at_members(const node::NodeStatus& status,
 void EventFinder::look_at_ledger(const node::NodeStatus& status,
                                  const std::map<NodeId, uint64_t>& lies) {
     // With bft, the leader changes with each block.
-    const bool is_elected = status.engine == "raft" || status.engine == "paxos";
+    const auto engine = chain::engine_kind_from(status.engine);
+    const bool is_elected = engine && chain::traits_of(*engine).members_vote &&
+                            !chain::traits_of(*engine).leaders_take_turns;
     if (const auto leader = status.agreement.leader; is_elected && leader)
         follow({EventType::leader, {}}, leader->value,
                {.what = EventType::leader, .args = {leader->value}});

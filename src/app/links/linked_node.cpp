@@ -144,7 +144,8 @@ Result<std::unique_ptr<LinkedNode>> LinkedNode::connect(const LedgerEndpoint& pl
 
 Result<bool> LinkedNode::is_private() {
     const auto status = TRY(fetch_status(client_));
-    return text_at(status, "/engine") == chain::to_string(chain::EngineKind::hosted);
+    const auto engine = chain::engine_kind_from(text_at(status, "/engine"));
+    return engine && chain::traits_of(*engine).is_private;
 }
 
 Result<chain::Recoveries> LinkedNode::recoveries() {
