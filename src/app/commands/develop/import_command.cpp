@@ -3,10 +3,9 @@
 #include <fstream>
 #include <memory>
 
-#include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include "app/commands/commands.h"
+#include "app/commands/verbs.h"
 #include "app/config/data_folder.h"
 #include "app/config/genesis_file.h"
 #include "ethereum/chain/import.h"
@@ -82,33 +81,29 @@ Status add_all(ethereum::Import& import, const std::string& path) {
     }
 }
 
-ExitCode run_import(const ImportArguments& options) {
-    const auto text = read_genesis_text(options.genesis);
-    if (!text) return report(text.error());
-    const auto genesis = ethereum::read_genesis(text_of(*text));
-    if (!genesis) return report(genesis.error());
+Result<ExitCode> run_import(const ImportArguments& options) {
+    const auto text = TRY(read_genesis_text(options.genesis));
+    const auto genesis = TRY(ethereum::read_genesis(text_of(text)));
     const fs::path folder = store_folder(options.out);
     std::error_code error;
     const bool is_new = !fs::exists(folder, error);
     fs::create_directories(folder, error);
     if (error)
-        return report(
-            {storage::errc::cannot_write, fmt::format("{}: {}", folder.string(), error.message())});
-    const auto store = storage::open_rocks_store(folder, {.create = is_new});
-    if (!store) return report(store.error());
-    auto import = ethereum::Import::open(**store, *genesis);
-    if (!import) return report(import.error());
-    const Status added = add_all(**import, options.blocks);
-    (*store)->flush();
+        return fail(storage::errc::cannot_write,
+                    fmt::format("{}: {}", folder.string(), error.message()));
+    const auto store = TRY(storage::open_rocks_store(folder, {.create = is_new}));
+    const auto import = TRY(ethereum::Import::open(*store, genesis));
+    const Status added = add_all(*import, options.blocks);
+    store->flush();
     if (!added) {
         report(added.error());
-        fmt::print(stderr, "Blocks up to {} are stored in {}.\n", (*import)->head(), options.out);
+        fmt::print(stderr, "Blocks up to {} are stored in {}.\n", import->head(), options.out);
         return exit_of(added.error());
     }
     fmt::print(
         "Blocks 0 to {} are in {}; the hash of the last one is {}.\n"
         "To read them: holdfast explore {}\n",
-        (*import)->head(), options.out, to_hex0x((*import)->head_hash().view()), options.out);
+        import->head(), options.out, to_hex0x(import->head_hash().view()), options.out);
     return ExitCode::ok;
 }
 
@@ -127,7 +122,7 @@ void add_import_command(CLI::App& app, Run& chosen) {
     command
         ->add_option("--out", options->out, "Folder for the chain: a new one, or one to continue")
         ->required();
-    command->callback([options, &chosen] { chosen = [options] { return run_import(*options); }; });
+    on_verb(*command, chosen, options, run_import);
 }
 
 }  // namespace holdfast::app

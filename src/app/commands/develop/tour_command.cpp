@@ -157,12 +157,11 @@ class Tour {
 
     /// Every node must have every acknowledged transfer, including the killed node.
     Status count() {
-        const LoadReport& report = report_;
-        if (report.unacknowledged != 0)
-            return failed("{} transfers were never acknowledged ({})", report.unacknowledged,
-                          report.last_error);
+        if (report_.unacknowledged != 0)
+            return failed("{} transfers were never acknowledged ({})", report_.unacknowledged,
+                          report_.last_error);
         for (const ClusterNode& node : cluster_->nodes()) {
-            const auto missing = TRY(missing_at(node, report.hashes));
+            const auto missing = TRY(missing_at(node, report_.hashes));
             if (missing != 0)
                 return failed("node {} lost {} acknowledged transfers", node.id, missing);
         }

@@ -94,8 +94,7 @@ Result<Electorate> fetch_electorate(RpcClient& client, const RulesArguments& opt
 
 Result<ExitCode> show_rules(const RulesArguments& options) {
     const auto connected = connect_to(endpoints_of(options.connection));
-    RpcClient& client = *connected;
-    const auto response = TRY(fetch_rules(client));
+    const auto response = TRY(fetch_rules(*connected));
     if (options.json) return print_json(response);
     fmt::print("rules {} apply; this node knows rules up to {}\n",
                json::serialize(response.at("rules")), json::serialize(response.at("known")));
@@ -111,7 +110,7 @@ Result<ExitCode> show_rules(const RulesArguments& options) {
     return ExitCode::ok;
 }
 
-Result<std::string> approve(const RulesArguments& options) {
+Result<ExitCode> approve(const RulesArguments& options) {
     const auto key = TRY(read_account_key(options.key));
     const auto connected = connect_to(endpoints_of(options.connection));
     RpcClient& client = *connected;
@@ -132,7 +131,8 @@ Result<std::string> approve(const RulesArguments& options) {
                "Send this approval to the operator who runs: holdfast rules adopt --number {} "
                "--until {} --approval ...\n",
                text, options.number, electorate.until);
-    return to_hex0x(ledger::encode_approval(signature));
+    fmt::print("{}\n", to_hex0x(ledger::encode_approval(signature)));
+    return ExitCode::ok;
 }
 
 /// Decodes the approvals, and checks that there are enough before a transaction costs gas.
@@ -177,8 +177,7 @@ uint64_t gas_of_vote(const ledger::RulesVote& vote) {
            ledger::contract_gas::call;
 }
 
-/// The first block under the new rules.
-Result<uint64_t> adopt(const RulesArguments& options) {
+Result<ExitCode> adopt(const RulesArguments& options) {
     const auto key = TRY(read_account_key(options.key));
     const auto connected = connect_to(endpoints_of(options.connection));
     RpcClient& client = *connected;
@@ -200,21 +199,10 @@ Result<uint64_t> adopt(const RulesArguments& options) {
                     fmt::format("the vote is in block {}, but decided nothing: the members have "
                                 "changed, or it came too late",
                                 height));
-    return height + 1;
-}
-
-Result<ExitCode> report_approval(const RulesArguments& options) {
-    const auto done = TRY(approve(options));
-    fmt::print("{}\n", done);
-    return ExitCode::ok;
-}
-
-Result<ExitCode> report_adoption(const RulesArguments& options) {
-    const auto from = TRY(adopt(options));
+    const uint64_t from = height + 1;
     if (options.json)
-        print_json(json::object{{"rules", options.number}, {"fromBlock", from}});
-    else
-        fmt::print("rules {} apply from block {} on\n", options.number, from);
+        return print_json(json::object{{"rules", options.number}, {"fromBlock", from}});
+    fmt::print("rules {} apply from block {} on\n", options.number, from);
     return ExitCode::ok;
 }
 
@@ -249,8 +237,8 @@ void add_rules_command(CLI::App& app, Run& chosen) {
     adopt_verb->add_flag("--json", options->json, "Print JSON");
     add_wait_option(*adopt_verb, options->wait_ms);
     on_verb(*show, chosen, options, show_rules);
-    on_verb(*approve_verb, chosen, options, report_approval);
-    on_verb(*adopt_verb, chosen, options, report_adoption);
+    on_verb(*approve_verb, chosen, options, approve);
+    on_verb(*adopt_verb, chosen, options, adopt);
 }
 
 }  // namespace holdfast::app

@@ -3,12 +3,11 @@
 #include <iostream>
 #include <memory>
 
-#include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "app/commands/commands.h"
 #include "app/commands/develop/import_report.h"
+#include "app/commands/verbs.h"
 #include "app/config/chain_ids.h"
 #include "app/config/first_store.h"
 #include "app/setup/engine_choice.h"
@@ -66,7 +65,7 @@ void print_genesis(const chain::Genesis& genesis, const ImportedState& imported,
                                  {"engine", chain::to_string(genesis.engine)},
                                  {"members", members.size()}};
         add_imported(made, imported);
-        fmt::print("{}\n", boost::json::serialize(made));
+        print_json(made);
         return;
     }
     print_imported(imported);
@@ -98,18 +97,17 @@ std::vector<std::string> warnings_about(const chain::MemberSet& set) {
     return warnings;
 }
 
-ExitCode run_new(NewGenesisArguments options) {
+Result<ExitCode> run_new(NewGenesisArguments options) {
     options.ledger.state = options.state;
     if (options.prompts)
         options.ledger.engine = prompt_for_engine(std::cin, std::cout, options.files.size());
     ImportedState imported;
-    const auto genesis = new_genesis(options, imported);
-    if (!genesis) return report(genesis.error());
+    const auto genesis = TRY(new_genesis(options, imported));
     auto warnings = warnings_about(options.ledger, options.files.size());
-    for (std::string& warning : warnings_about(genesis->members))
+    for (std::string& warning : warnings_about(genesis.members))
         warnings.push_back(std::move(warning));
     print_warnings(warnings);
-    print_genesis(*genesis, imported, options);
+    print_genesis(genesis, imported, options);
     return ExitCode::ok;
 }
 

@@ -4,15 +4,14 @@
 #include <iterator>
 #include <memory>
 
-#include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 #include <fmt/format.h>
 #include <unistd.h>
 
 #include "app/client/operators_line.h"
-#include "app/commands/commands.h"
 #include "app/commands/develop/import_report.h"
 #include "app/commands/other_process.h"
+#include "app/commands/verbs.h"
 #include "app/config/cluster_folder.h"
 #include "app/config/development.h"
 #include "app/config/genesis_file.h"
@@ -46,10 +45,9 @@ json::object member_json(const chain::Member& member, const std::filesystem::pat
             {"config", config.string()}};
 }
 
-ExitCode print_ledger(const InitOptions& ledger, const ImportedState& imported) {
+Result<ExitCode> print_ledger(const InitOptions& ledger, const ImportedState& imported) {
     const auto file = ledger.out / "genesis.json";
-    const auto genesis = read_genesis(file);
-    if (!genesis) return report(genesis.error());
+    const auto genesis = TRY(read_genesis(file));
     json::array nodes;
     for (const ClusterNode& node : cluster_nodes(ledger.out))
         nodes.push_back(json::object{{"id", node.id},
@@ -57,13 +55,12 @@ ExitCode print_ledger(const InitOptions& ledger, const ImportedState& imported) 
                                      {"api", node.api},
                                      {"peers", node.peers}});
     json::object made{{"genesis", file.string()},
-                      {"hash", to_hex0x(chain::genesis_hash(*genesis).view())},
-                      {"chainId", genesis->chain_id},
-                      {"engine", chain::to_string(genesis->engine)},
+                      {"hash", to_hex0x(chain::genesis_hash(genesis).view())},
+                      {"chainId", genesis.chain_id},
+                      {"engine", chain::to_string(genesis.engine)},
                       {"nodes", std::move(nodes)}};
     add_imported(made, imported);
-    fmt::print("{}\n", json::serialize(made));
-    return ExitCode::ok;
+    return print_json(made);
 }
 
 /// A node that finds another one there does not start, and founders have sent the address by then.
@@ -79,13 +76,13 @@ std::vector<std::string> warnings_about_ports(size_t first, size_t nodes) {
     return {};
 }
 
-ExitCode create_ledger(const InitArguments& options) {
+Result<ExitCode> create_ledger(const InitArguments& options) {
     InitOptions ledger = options.ledger;
     ledger.out = options.out;
     ledger.state = options.state;
     if (options.prompts) ledger.engine = prompt_for_engine(std::cin, std::cout, ledger.nodes);
     ImportedState imported;
-    if (auto ok = init_ledger(ledger, &imported); !ok) return report(ok.error());
+    TRY(init_ledger(ledger, &imported));
     auto warnings = warnings_about(ledger, ledger.node_count());
     std::ranges::move(warnings_about_ports(ledger.port_base, ledger.node_count()),
                       std::back_inserter(warnings));
@@ -133,50 +130,47 @@ void print_next_steps(const Joined& joined, const InitArguments& options) {
         joined.config.string());
 }
 
-ExitCode create_member(const InitArguments& options) {
-    const auto joined = init_join({.out = options.out,
-                                   .genesis = options.genesis,
-                                   .id = options.id,
-                                   .host = options.ledger.host,
-                                   .port_base = options.ledger.port_base,
-                                   .rpc = options.rpc,
-                                   .peer = options.peer,
-                                   .state = options.state});
-    if (!joined) return report(joined.error());
-    if (joined->is_unreachable)
+Result<ExitCode> create_member(const InitArguments& options) {
+    const auto joined = TRY(init_join({.out = options.out,
+                                       .genesis = options.genesis,
+                                       .id = options.id,
+                                       .host = options.ledger.host,
+                                       .port_base = options.ledger.port_base,
+                                       .rpc = options.rpc,
+                                       .peer = options.peer,
+                                       .state = options.state}));
+    if (joined.is_unreachable)
         print_warnings(
             {fmt::format("the members are on other machines, and cannot reach {}: give the address "
                          "of this machine with --host",
-                         joined->member.endpoint)});
+                         joined.member.endpoint)});
     if (options.json) {
-        json::object made = member_json(joined->member, joined->config);
-        if (joined->stake) made["stakeMin"] = joined->stake->to_decimal();
-        fmt::print("{}\n", json::serialize(made));
+        json::object made = member_json(joined.member, joined.config);
+        if (joined.stake) made["stakeMin"] = joined.stake->to_decimal();
+        print_json(made);
     } else if (options.id == 0) {
         fmt::print(
             "Created {0}. Any node may join this ledger. Start the node:\n"
             "  holdfast node --config {1}\n"
             "Then start mining:\n"
             "  holdfast mine on --operator 127.0.0.1:{2}\n",
-            options.out, joined->config.string(), options.ledger.port_base + 2);
+            options.out, joined.config.string(), options.ledger.port_base + 2);
     } else {
-        print_next_steps(*joined, options);
+        print_next_steps(joined, options);
     }
     return ExitCode::ok;
 }
 
-ExitCode create_founder(const InitArguments& options) {
-    const auto founder = init_founder({.out = options.out,
-                                       .id = options.id,
-                                       .host = options.ledger.host,
-                                       .port_base = options.ledger.port_base});
-    if (!founder) return report(founder.error());
+Result<ExitCode> create_founder(const InitArguments& options) {
+    const auto founder = TRY(init_founder({.out = options.out,
+                                           .id = options.id,
+                                           .host = options.ledger.host,
+                                           .port_base = options.ledger.port_base}));
     print_warnings(warnings_about_ports(options.ledger.port_base, 1));
     if (options.json) {
-        json::object made = member_json(founder->member, founder->config);
-        made["file"] = founder->file.string();
-        fmt::print("{}\n", json::serialize(made));
-        return ExitCode::ok;
+        json::object made = member_json(founder.member, founder.config);
+        made["file"] = founder.file.string();
+        return print_json(made);
     }
     fmt::print(
         "Created {0}, for a node at {1}.\n"
@@ -185,63 +179,57 @@ ExitCode create_founder(const InitArguments& options) {
         "  holdfast genesis new member*.json\n"
         "Then each founder runs, with the genesis.json that this creates,\n"
         "  holdfast init --found --config {3} --genesis genesis.json\n",
-        options.out, founder->member.endpoint, founder->file.string(), founder->config.string());
+        options.out, founder.member.endpoint, founder.file.string(), founder.config.string());
     return ExitCode::ok;
 }
 
-ExitCode found_node(const InitArguments& options) {
-    const auto config = read_config(options.config);
-    if (!config) return report(config.error());
-    const auto hash = init_found(*config, options.state, options.genesis);
-    restore_owner(*config);
-    if (!hash) return report_for(*config, options.config, hash.error());
+Result<ExitCode> found_node(const InitArguments& options) {
+    const auto config = TRY(read_config(options.config));
+    const auto hash = init_found(config, options.state, options.genesis);
+    restore_owner(config);
+    if (!hash) return report_for(config, options.config, hash.error());
     const std::string text = to_hex0x(hash->view());
-    if (options.json) {
-        fmt::print("{}\n", json::serialize(json::object{{"id", config->id}, {"hash", text}}));
-        return ExitCode::ok;
-    }
+    if (options.json) return print_json(json::object{{"id", config.id}, {"hash", text}});
     fmt::print(
         "node {} has block 0 and an empty journal. The hash of its genesis is\n"
         "  {}\n"
         "Compare it with the other founders: all must have the same. Then start the node:\n"
         "  holdfast node --config {}\n",
-        config->id, text, options.config);
+        config.id, text, options.config);
     return ExitCode::ok;
 }
 
-ExitCode begin_again(const InitArguments& options) {
+Result<ExitCode> begin_again(const InitArguments& options) {
     std::filesystem::path data = options.data;
     if (!data.has_filename()) data = data.parent_path();  // "node1/data/"
     const std::filesystem::path file = options.config.empty()
                                            ? data.parent_path() / "config.toml"
                                            : std::filesystem::path(options.config);
-    const auto config = read_config(file);
-    if (!config) return report(config.error());
-    const auto done = init_rejoin(*config, options.discard ? Discard::everything : Discard::nothing,
+    const auto config = TRY(read_config(file));
+    const auto done = init_rejoin(config, options.discard ? Discard::everything : Discard::nothing,
                                   options.state);
-    restore_owner(*config);
-    if (!done) return report_for(*config, file, done.error());
-    fmt::print("node {}: {}\n", config->id, *done);
+    restore_owner(config);
+    if (!done) return report_for(config, file, done.error());
+    fmt::print("node {}: {}\n", config.id, *done);
     return ExitCode::ok;
 }
 
-ExitCode restart_from_backup(const InitArguments& options) {
-    const auto config = read_config(options.config);
-    if (!config) return report(config.error());
+Result<ExitCode> restart_from_backup(const InitArguments& options) {
+    const auto config = TRY(read_config(options.config));
     const auto done =
-        refound(*config, {.discard = options.discard ? Discard::everything : Discard::nothing,
-                          .key = options.key,
-                          .addresses = options.addresses});
-    restore_owner(*config);
-    if (!done) return report_for(*config, options.config, done.error());
-    fmt::print("node {} restarts from block {}.\n", config->id, done->head);
+        refound(config, {.discard = options.discard ? Discard::everything : Discard::nothing,
+                         .key = options.key,
+                         .addresses = options.addresses});
+    restore_owner(config);
+    if (!done) return report_for(config, options.config, done.error());
+    fmt::print("node {} restarts from block {}.\n", config.id, done->head);
     const std::string file = done->file.string();
     if (done->file.empty()) {
         fmt::print("Start it:\n  holdfast node --config {}\n", options.config);
         return ExitCode::ok;
     }
     fmt::print("The other members will connect to it at {}; it listens at {}.\n", done->endpoint,
-               config->listen.peers);
+               config.listen.peers);
     if (done->missing.empty())
         fmt::print(
             "{} is complete. Run this command for every remaining member, then start them all:\n"
@@ -328,8 +316,10 @@ void add_again_options(CLI::App& command, InitArguments& options) {
                      "--refound: set only the journal aside");
 }
 
+using InitAction = Result<ExitCode> (*)(const InitArguments&);
+
 /// Selects the function for the given options, and checks that it has all that it needs.
-ExitCode (*choose(const CLI::App& command, const InitArguments& options))(const InitArguments&) {
+InitAction choose(const CLI::App& command, const InitArguments& options) {
     if (options.rejoin) {
         if (options.config.empty() == options.data.empty())
             throw CLI::ValidationError("--rejoin", "give --config or --data");
