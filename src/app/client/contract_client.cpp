@@ -49,6 +49,7 @@ std::vector<chain::Log> Executed::logs() const {
     std::vector<chain::Log> logs;
     const json::value whole(receipt);
     for (const json::value& one : list_at(whole, "/logs")) {
+        if (field_at(one, "/data") == nullptr) continue;
         chain::Log log{
             .address = fixed_from_hex<Address>(string_at(one, "/address")).value_or(Address{}),
             .data = from_hex(string_at(one, "/data")).value_or(Bytes{})};
