@@ -162,7 +162,7 @@ class Simulation {
     }
 
     Status find_plans() {
-        options_.plan.duration = from_us(options_.minutes * 60e6);
+        options_.plan.duration = Duration(static_cast<int64_t>(options_.minutes * 60e6));
         if (options_.scenario.empty()) return {};
         scenario_ = TRY(read_scenario(options_.scenario));
         if (!options_.seed_given) options_.plan.seed = scenario_->seed;
