@@ -254,7 +254,7 @@ void Intake::admit_gossip(const std::vector<TransactionPtr>& transactions, size_
         if (!add(transaction, mempool::Admit::any)) continue;
         any = true;
         // If any node may join, not all nodes are connected to each other.
-        if (context_.traits.is_open) unsent_.push_back(transaction);
+        if (context_.genesis.traits().is_open) unsent_.push_back(transaction);
     }
     if (any) admitted_();
 }

@@ -5,6 +5,7 @@
 #include "base/overload.h"
 #include "ledger/recovery/recoveries.h"
 #include "node/reader_engine.h"
+#include "node/shared/deadlines.h"
 #include "node/shared/stopped.h"
 
 namespace holdfast::node {
@@ -24,12 +25,10 @@ std::optional<Context::RecoveryPoint> awaited_by(const env::StateView& store,
     return std::nullopt;
 }
 
-Context make_context(Config config, const Ports& ports, const chain::Genesis& genesis,
-                     const ledger::Ledger& ledger) {
+Context make_context(Config config, const Ports& ports, const ledger::Ledger& ledger) {
     return Context{
         .config = std::move(config),
         .ports = ports,
-        .traits = genesis.traits(),
         .instance = ledger.instance(),
         .awaited = awaited_by(ports.store, ledger),
         .signing = std::make_unique<Signing>(ports.lanes, ports.clock, ports.logger),
@@ -58,16 +57,15 @@ Result<std::unique_ptr<Node>> Node::open(Config config, const Ports& ports,
     if (!recovered.note.empty()) ports.logger.warn("journal", "{}", recovered.note);
 
     if (ledger->awaited()) config.engine = reader_engine(comes_after);
-    std::unique_ptr<Node> node(new Node(std::move(config), ports, genesis, std::move(ledger)));
+    std::unique_ptr<Node> node(new Node(std::move(config), ports, std::move(ledger)));
     node->start(recovered);
     return node;
 }
 
-Node::Node(Config config, const Ports& ports, const chain::Genesis& genesis,
-           std::unique_ptr<ledger::Ledger> ledger)
-    : context_(make_context(std::move(config), ports, genesis, *ledger)),
+Node::Node(Config config, const Ports& ports, std::unique_ptr<ledger::Ledger> ledger)
+    : context_(make_context(std::move(config), ports, *ledger)),
       ledger_(std::move(ledger)),
-      payloads_(context_.traits.payload_names_parent),
+      payloads_(context_.genesis.traits().payload_names_parent),
       host_(context_.ports.journal, context_.ports.lanes, context_.ports.clock, *this),
       stale_copy_detector_(context_, {.synced = [this] { return host_.durable(); },
                                       .silence = [this] { host_.stop(); }}),
@@ -159,7 +157,7 @@ void Node::start(const journal::Recovered& recovered) {
     context_.log().info("node", "node {} starts at block {} with {} journal records",
                         context_.config.self, base.applied, recovered.records.size());
     host_.start(std::move(engine), std::move(effects), base.applied,
-                context_.traits.may_roll_back ? std::optional(base.final) : std::nullopt);
+                context_.genesis.traits().may_roll_back ? std::optional(base.final) : std::nullopt);
     finality_->start();
     if (context_.genesis.first_terms != nullptr) finality_->announce_parameters();
     peers_.start();
@@ -270,7 +268,7 @@ void Node::on_effect(const consensus::Effect& effect) {
 // since it was unsigned from the start. A transaction that no longer fits the state may not be.
 void Node::check(const consensus::Check& request) {
     if (!finality_->may_check(request)) return;
-    const bool names_parent = context_.traits.payload_names_parent;
+    const bool names_parent = context_.genesis.traits().payload_names_parent;
     const auto find = [this](const Hash32& hash) { return intake_.pool().find(hash); };
     const auto payload = payloads_.know(request.payload, find);
     const auto respond = [this, request_id = request.request_id,
@@ -363,8 +361,9 @@ Status Node::set_mining(bool on) {
 
 // A leader that has used its turn would only keep transactions from the next one.
 void Node::on_idle() {
-    intake_.flush(context_.traits.leaders_take_turns ? proposer_.has_request()
-                                                     : host_.leader() == context_.config.self);
+    intake_.flush(context_.genesis.traits().leaders_take_turns
+                      ? proposer_.has_request()
+                      : host_.leader() == context_.config.self);
 }
 
 void Node::on_tick() {
@@ -389,26 +388,12 @@ void Node::on_tick() {
 
 std::optional<Instant> Node::deadline() const {
     if (context_.stopped()) return std::nullopt;
-    std::optional<Instant> earliest;
-    const auto consider = [&earliest](const std::optional<Instant>& at) {
-        if (at && (!earliest || *at < *earliest)) earliest = at;
-    };
-    consider(host_.deadline());
-    consider(context_.signing->deadline());
-    consider(proposer_.deadline());
-    consider(intake_.deadline());
-    consider(finality_->deadline());
-    consider(sync_server_.deadline());
-    consider(reads_.deadline());
-    consider(reporter_.deadline());
-    consider(known_rules_.deadline());
-    consider(latencies_.deadline());
-    consider(stale_copy_detector_.deadline());
-    consider(readiness_.deadline());
-    consider(fault_reports_.deadline());
-    consider(arrivals_.deadline());
-    consider(archive_.deadline());
-    return earliest;
+    return earliest_of({host_.deadline(), context_.signing->deadline(), proposer_.deadline(),
+                        intake_.deadline(), finality_->deadline(), sync_server_.deadline(),
+                        reads_.deadline(), reporter_.deadline(), known_rules_.deadline(),
+                        latencies_.deadline(), stale_copy_detector_.deadline(),
+                        readiness_.deadline(), fault_reports_.deadline(), arrivals_.deadline(),
+                        archive_.deadline()});
 }
 
 NodeState Node::state() const {

@@ -72,8 +72,7 @@ class Node final : private EngineClient {
     [[nodiscard]] journal::SyncPoint journal_ending() const { return context_.journal_ending(); }
 
   private:
-    Node(Config config, const Ports& ports, const chain::Genesis& genesis,
-         std::unique_ptr<ledger::Ledger> ledger);
+    Node(Config config, const Ports& ports, std::unique_ptr<ledger::Ledger> ledger);
     void start(const journal::Recovered& recovered);
 
     void on_effect(const consensus::Effect& effect) override;

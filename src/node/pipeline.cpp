@@ -90,7 +90,7 @@ std::vector<Buffer> Pipeline::unexecuted() const {
 }
 
 Height Pipeline::next_height() const {
-    if (context_.traits.may_roll_back) {
+    if (context_.genesis.traits().may_roll_back) {
         for (const auto& item : std::views::reverse(items_))
             if (item->kind != PipelineItem::Kind::finalize_upto) return item->ordered.height.next();
         return context_.head.number.next();

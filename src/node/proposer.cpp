@@ -132,10 +132,10 @@ std::optional<Instant> Proposer::deadline() const {
 
 Instant Proposer::due() const {
     // A miner needs a block at once, and an empty one is worth as much work as any.
-    if (!context_.traits.members_sign) return *requested_at_;
+    if (!context_.genesis.traits().members_sign) return *requested_at_;
     Duration interval = std::chrono::milliseconds(context_.genesis.parameters.empty_interval_ms);
     // Where members do not meet, the engine keeps an empty payload until one is due.
-    if (!context_.traits.members_vote) interval = std::min<Duration>(interval, 1s);
+    if (!context_.genesis.traits().members_vote) interval = std::min<Duration>(interval, 1s);
     return std::max(*requested_at_, quiet_since_) + interval;
 }
 
@@ -150,8 +150,8 @@ void Proposer::respond(const std::unordered_set<Hash32>& excluded) {
     const size_t bytes_max =
         std::min<size_t>({payload_request_->bytes_max,
                           context_.genesis.parameters.payload_bytes_max, chain::payload_bytes_max});
-    const bool is_mined = !context_.traits.members_sign;
-    const bool names_parent = context_.traits.payload_names_parent;
+    const bool is_mined = !context_.genesis.traits().members_sign;
+    const bool names_parent = context_.genesis.traits().payload_names_parent;
     const size_t overhead = chain::payload_overhead_bytes + (names_parent ? Hash32::size_bytes : 0);
     CHECK(bytes_max > overhead, "engine: asked for a payload without room");
     auto selection = intake_.pool().select(excluded, bytes_max - overhead,

@@ -2,6 +2,8 @@
 // while a range waits for its seal, since other ranges may wait after it.
 #include "node/archive/archive.h"
 
+#include "node/shared/deadlines.h"
+
 namespace holdfast::node {
 namespace {
 
@@ -59,12 +61,9 @@ Instant Archive::next_look() const {
 
 std::optional<Instant> Archive::deadline() const {
     if (!is_on()) return earlier_.deadline();
-    Instant earliest = next_look();
-    if (const auto at = earlier_.deadline(); at && is_followed_) earliest = std::min(earliest, *at);
-    for (const auto& at :
-         {fetch_.deadline(), challenges_.deadline(), keeper_.deadline(), places_.deadline()})
-        if (at && *at < earliest) earliest = *at;
-    return earliest;
+    return earliest_of({next_look(), is_followed_ ? earlier_.deadline() : std::nullopt,
+                        fetch_.deadline(), challenges_.deadline(), keeper_.deadline(),
+                        places_.deadline()});
 }
 
 void Archive::fetch_range(Height height, const OnRange& done) {
@@ -104,14 +103,15 @@ void Archive::before_prune(Height below, const std::function<void(Height from)>&
 }
 
 ArchiveStatus Archive::status() const {
-    ArchiveStatus status{.ranges = map_.ranges().size(), .placement = map_.placement()};
+    ArchiveStatus status = keeper_.status();
+    status.ranges = map_.ranges().size();
+    status.placement = map_.placement();
     if (!map_.ranges().empty()) {
         const ArchiveMap::Range& newest = map_.ranges().back();
         status.upto = newest.sealed.upto;
         status.needed = newest.code.needed;
         status.pieces = newest.code.pieces;
     }
-    keeper_.describe(status);
     status.unread = places_.left();
     status.suspected = challenges_.suspect_count();
     return status;

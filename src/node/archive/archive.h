@@ -45,7 +45,7 @@ class Archive {
     void look();
     [[nodiscard]] Instant next_look() const;
     [[nodiscard]] bool is_on() const {
-        return context_.rules.accepts_member_reports() && context_.traits.members_vote;
+        return context_.rules.accepts_member_reports() && context_.genesis.traits().members_vote;
     }
 
     const Context& context_;

@@ -21,7 +21,7 @@ static_assert(bytes_max >= std::max(chunk_bytes, ledger::block_records_bytes_max
 }  // namespace
 
 void EarlierBlocks::start() {
-    is_lacking_ = context_.config.blocks_kept == 0 && context_.traits.members_vote;
+    is_lacking_ = context_.config.blocks_kept == 0 && context_.genesis.traits().members_vote;
     requested_.reset();
     next_ = context_.now();
 }

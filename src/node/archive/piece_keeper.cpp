@@ -436,18 +436,11 @@ void PieceKeeper::count_losses() {
     }
 }
 
-void PieceKeeper::describe(ArchiveStatus& status) const {
+ArchiveStatus PieceKeeper::status() const {
+    ArchiveStatus status = counted_;
     status.files = files_.size();
     status.here_from = lowest_;
-    status.bytes = counted_.bytes;
-    status.lacking = counted_.lacking;
-    status.at_risk = counted_.at_risk;
-    status.out_of_reach = counted_.out_of_reach;
-    status.may_lose = counted_.may_lose;
-    status.repaired = counted_.repaired;
-    status.damaged = counted_.damaged;
-    status.held_up_by = counted_.held_up_by;
-    status.lacks_capacity = counted_.lacks_capacity;
+    return status;
 }
 
 }  // namespace holdfast::node

@@ -63,7 +63,7 @@ class PieceKeeper {
 
     void on_tick();
     [[nodiscard]] std::optional<Instant> deadline() const { return next_repair_; }
-    void describe(ArchiveStatus& status) const;
+    [[nodiscard]] ArchiveStatus status() const;
 
   private:
     enum class PieceState : uint8_t {
@@ -131,7 +131,7 @@ class PieceKeeper {
     bool is_listed_ = false, is_learning_ = false, is_repairing_ = false, is_forgetting_ = false,
          is_looking_ = false;
     Hash32 looked_at_;           ///< the last file
-    ArchiveStatus counted_;      ///< for `describe`
+    ArchiveStatus counted_;      ///< for `status`
     size_t counted_ranges_ = 0;  ///< when this was counted
     Instant count_at_;
     std::pair<Hash32, Bytes> served_;  ///< belongs to the bulk lane: the last requested piece

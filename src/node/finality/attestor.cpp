@@ -60,7 +60,8 @@ Attestor::Attestor(const Context& context, Hooks hooks)
 
 std::vector<Height> Attestor::open_heights(const ledger::LedgerView& reader) const {
     const Height head = context_.head.number;
-    const bool is_limited = !context_.traits.members_vote && head - certified_ > waiting_max;
+    const bool is_limited =
+        !context_.genesis.traits().members_vote && head - certified_ > waiting_max;
     const Height from = is_limited ? head - waiting_max : certified_;
     std::vector<Height> heights;
     // Each search finds the change before it.
@@ -74,7 +75,7 @@ std::vector<Height> Attestor::open_heights(const ledger::LedgerView& reader) con
 }
 
 void Attestor::limit_slots() {
-    if (context_.traits.members_vote || slots_.size() <= waiting_max) return;
+    if (context_.genesis.traits().members_vote || slots_.size() <= waiting_max) return;
     for (auto next = slots_.begin(); std::next(next) != slots_.end(); ++next)
         if (next->second.attesting.epoch == std::next(next)->second.attesting.epoch) {
             slots_.erase(next);
@@ -391,7 +392,8 @@ void Attestor::on_certificates(NodeId from, const Certificates& message) {
 
 void Attestor::repeat_own() {
     next_repeat_ =
-        context_.now() + (context_.traits.members_vote ? repeat_interval : repeat_interval_by_post);
+        context_.now() +
+        (context_.genesis.traits().members_vote ? repeat_interval : repeat_interval_by_post);
     if (slots_.size() > portion(repeats_max, 8)) request_certificates();
     size_t repeated = 0;
     for (auto& [height, slot] : slots_) {

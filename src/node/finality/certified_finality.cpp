@@ -6,6 +6,7 @@
 #include "base/sometimes.h"
 #include "ledger/rules/rules_at.h"
 #include "ledger/rules/rules_vote.h"
+#include "node/shared/deadlines.h"
 #include "node/shared/engine_view.h"
 
 namespace holdfast::node {
@@ -213,7 +214,8 @@ std::string CertifiedFinality::hold() const {
         return attestor_.dispute() +
                "; compare `holdfast verify` on the members and replace the wrong";
     const uint64_t lag = context_.head.number - attestor_.certified();
-    if (context_.traits.members_vote && lag > context_.genesis.parameters.certificate_lag_max)
+    if (context_.genesis.traits().members_vote &&
+        lag > context_.genesis.parameters.certificate_lag_max)
         return fmt::format(
             "the newest certified block is {} behind the head; start the members that are down",
             lag);
@@ -237,7 +239,7 @@ Duration CertifiedFinality::stall_timeout() const {
 }
 
 void CertifiedFinality::poll_when_quiet() {
-    if (!context_.traits.members_vote) return;  // then no peer has blocks for this node
+    if (!context_.genesis.traits().members_vote) return;  // then no peer has blocks for this node
     if (sync_.active()) moved_at_ = context_.now();
     if (context_.now() < moved_at_ + stall_timeout()) return;
     moved_at_ = context_.now();
@@ -251,14 +253,9 @@ void CertifiedFinality::on_tick() {
 }
 
 std::optional<Instant> CertifiedFinality::deadline() const {
-    std::optional<Instant> earliest = attestor_.deadline();
-    const auto consider = [&earliest](const std::optional<Instant>& at) {
-        if (at && (!earliest || *at < *earliest)) earliest = at;
-    };
-    consider(sync_.deadline());
-    if (context_.traits.members_vote && !context_.is_member())
-        consider(moved_at_ + stall_timeout());
-    return earliest;
+    const bool polls = context_.genesis.traits().members_vote && !context_.is_member();
+    return earliest_of({attestor_.deadline(), sync_.deadline(),
+                        polls ? std::optional(moved_at_ + stall_timeout()) : std::nullopt});
 }
 
 bool CertifiedFinality::is_far_behind() const {

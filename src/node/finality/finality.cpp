@@ -19,7 +19,7 @@ constexpr uint64_t prune_every_blocks = 64;
 }  // namespace
 
 std::unique_ptr<Finality> make_finality(Parts parts) {
-    if (parts.context.traits.members_sign)
+    if (parts.context.genesis.traits().members_sign)
         return std::make_unique<CertifiedFinality>(std::move(parts));
     return std::make_unique<WorkFinality>(std::move(parts));
 }

@@ -54,7 +54,7 @@ void MissedRecovery::warn(NodeId from, const chain::Recovery& next, const Error&
 }
 
 void MissedRecovery::on_announced(NodeId from, ByteView recoveries) {
-    if (context_.stopped() || !context_.traits.members_vote) return;
+    if (context_.stopped() || !context_.genesis.traits().members_vote) return;
     auto all = chain::decode_recoveries(recoveries);
     if (!all) {
         ++context_.counters.messages_refused;

@@ -91,7 +91,7 @@ void PeerMonitor::on_neighbours(std::vector<NodeId> reachable) {
     detector_.on_links(context_.now(), reachable);
     const auto before = std::exchange(reachable_, std::move(reachable));
     had_company_ = had_company_ || !reachable_->empty();
-    if (!context_.traits.members_vote) return;  // then any peer is as good as another
+    if (!context_.genesis.traits().members_vote) return;  // then any peer is as good as another
     for (const NodeId id : *reachable_)
         if (!before || !std::ranges::binary_search(*before, id))
             peer(id).last_seen = context_.now();

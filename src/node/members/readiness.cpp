@@ -47,7 +47,7 @@ void Readiness::on_neighbours(std::vector<NodeId> reachable) {
 }
 
 void Readiness::on_message(NodeId from, const Message& message) {
-    if (context_.traits.members_vote) contact_.on_message(from, message);
+    if (context_.genesis.traits().members_vote) contact_.on_message(from, message);
 }
 
 void Readiness::on_progress() {
@@ -64,7 +64,7 @@ void Readiness::on_tick() {
     const bool lacks = lacks_company();
     if (lacks && !lacks_) lacking_ = moment();
     lacks_ = lacks;
-    if (context_.traits.members_vote) {
+    if (context_.genesis.traits().members_vote) {
         const Facts facts = facts_();
         contact_.look();
         look_at_distance(facts);
@@ -72,7 +72,7 @@ void Readiness::on_tick() {
         look_at_leader(facts.leader);
         look_at_clock();
         look_at_ledger_time();
-    } else if (!context_.traits.is_open) {
+    } else if (!context_.genesis.traits().is_open) {
         look_at_distance(facts_());
         look_at_seat();
     }
@@ -110,8 +110,8 @@ void Readiness::look_at_seat() {
 /// A member needs a quorum. For a node without a vote, one member is enough; if any node may join,
 /// one peer.
 bool Readiness::lacks_company() const {
-    if (context_.traits.is_open) return contact_.reaches_no_peer();
-    if (!context_.traits.members_vote) return false;
+    if (context_.genesis.traits().is_open) return contact_.reaches_no_peer();
+    if (!context_.genesis.traits().members_vote) return false;
     return context_.is_member() ? !contact_.is_quorum() : !contact_.reaches_a_member();
 }
 
@@ -196,10 +196,10 @@ void Readiness::look_at_verdict() {
 
 Readiness::Verdict Readiness::judge() const {
     const Facts facts = facts_();
-    if (context_.traits.is_open) return judge_open(facts);
+    if (context_.genesis.traits().is_open) return judge_open(facts);
     if (facts.role == "reader") return judge_restored(facts);
     if (!context_.is_member() && !context_.genesis.has_stakes()) return judge_outsider(facts);
-    if (!context_.traits.members_vote) return judge_private(facts);
+    if (!context_.genesis.traits().members_vote) return judge_private(facts);
     if (auto verdict = judge_company(facts)) return *verdict;
     if (auto verdict = judge_distance(facts)) return *verdict;
     if (auto verdict = judge_progress(facts)) return *verdict;
@@ -368,7 +368,7 @@ void Readiness::describe(NodeStatus& status) const {
     const WallMillis now = context_.ports.clock.wall_millis();
     status.clock_ms = now;
     status.head_age_ms = now > status.head_time_ms ? now - status.head_time_ms : 0;
-    if (context_.traits.members_vote) {
+    if (context_.genesis.traits().members_vote) {
         status.members_in_touch = contact_.count().members_here;
         status.missing = contact_.missing();
         status.clock_ahead_ms = context_.clock_ahead_ms();

@@ -101,8 +101,7 @@ Result<RecoveryPlan> plan_recovery(const env::StateView& store, const chain::Gen
     RecoveryPlan plan{.recoveries = ledger::recoveries(scratch),
                       .tail_from = head.next(),
                       .tail = std::move(tail)};
-    auto begun = TRY(recovery_at_head(ledger, reader));
-    chain::Recovery next = std::move(begun);
+    chain::Recovery next = TRY(recovery_at_head(ledger, reader));
     for (const chain::Member& member : ledger.members().members)
         (std::ranges::find(lost, member.id) == lost.end() ? next.members.members : next.lost)
             .push_back(member);

@@ -15,7 +15,7 @@ constexpr size_t earlier_max = 8, journals_max = 8;
 
 void StaleCopyDetector::start(const journal::Recovered& recovered) {
     // Without votes, a journal has no promises.
-    if (!context_.traits.members_vote) return;
+    if (!context_.genesis.traits().members_vote) return;
     mine_.incarnation = recovered.incarnation;
     mine_.boot = context_.config.fresh_incarnation;
     if (!recovered.records.empty()) mine_.begun = recovered.records.back().token;

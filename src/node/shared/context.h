@@ -27,7 +27,6 @@ struct Context {
     // Fixed when the node opens.
     Config config;
     Ports ports;
-    chain::EngineTraits traits = {};
     Hash32 instance;  ///< all signatures name it: chain/members/recovery.h
     /// The last block of the old members, if this store has not reached it.
     struct RecoveryPoint {
@@ -74,7 +73,9 @@ struct Context {
     }
     [[nodiscard]] bool is_member() const { return members.find(config.self) != nullptr; }
     /// Members send nothing to a node without a vote. And if work decides, no node is missed.
-    [[nodiscard]] bool meets_members() const { return traits.members_vote && is_member(); }
+    [[nodiscard]] bool meets_members() const {
+        return genesis.traits().members_vote && is_member();
+    }
     /// Accepted as a peer, but without a vote.
     [[nodiscard]] bool is_follower(NodeId peer) const {
         const auto& former = outsiders.former_members;
@@ -136,7 +137,7 @@ struct Context {
     /// only the old set can give. If any node may join, to all peers in reach.
     void broadcast(env::Priority priority, const Message& message) const {
         const Buffer bytes = encode_message(message);
-        if (traits.is_open) {
+        if (genesis.traits().is_open) {
             for (const NodeId id : neighbours) send(id, priority, bytes);
             return;
         }

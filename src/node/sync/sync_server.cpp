@@ -9,6 +9,7 @@
 #include "ledger/rules/rules_vote.h"
 #include "ledger/snapshot/snapshot.h"
 #include "ledger/state/store_layout.h"
+#include "node/shared/deadlines.h"
 
 namespace holdfast::node {
 namespace {
@@ -135,8 +136,7 @@ void SyncServer::respond(NodeId from, std::function<Buffer()> read) {
 
 void SyncServer::on_blocks_request(NodeId from, const BlocksRequest& request) {
     respond(from, [this, from_height = request.from] {
-        const ledger::LedgerView reader(context_.ports.store.snapshot());
-        return encode_message(read_blocks(reader, from_height));
+        return encode_message(read_blocks(context_.reader(), from_height));
     });
 }
 
@@ -161,7 +161,7 @@ void SyncServer::on_snapshot_request(NodeId from) {
     context_.ports.lanes.run(
         env::Lane::bulk,
         [this, held, genesis = context_.genesis] {
-            const ledger::LedgerView reader(context_.ports.store.snapshot());
+            const ledger::LedgerView reader = context_.reader();
             held->offer = make_offer(reader, genesis, context_.config.newest_rules);
             if (!held->offer.block) return;
             held->reader = reader.back_at(held->offer.block->header.number);
@@ -181,7 +181,7 @@ void SyncServer::on_snapshot_request(NodeId from) {
 // If changes are missing here, the peer asks another node.
 void SyncServer::on_history_request(NodeId from, const HistoryRequest& request) {
     respond(from, [this, request] {
-        const ledger::LedgerView reader(context_.ports.store.snapshot());
+        const ledger::LedgerView reader = context_.reader();
         auto changes = ledger::member_changes_after(reader, request.after,
                                                     std::min(request.upto, reader.certified()));
         HistoryReply history{.after = request.after, .changes = {}};
@@ -244,8 +244,7 @@ void SyncServer::on_tick() {
 std::optional<Instant> SyncServer::deadline() const {
     std::optional<Instant> earliest;
     for (const auto& [peer, held] : held_)
-        if (!earliest || held.expires < *earliest) earliest = held.expires;
-    if (earliest) *earliest += Duration(1);
+        earliest = earliest_of({earliest, held.expires + Duration(1)});
     return earliest;
 }
 
