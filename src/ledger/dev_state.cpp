@@ -15,38 +15,21 @@ using env::Column;
 constexpr size_t count_max = 1 << 24;
 constexpr size_t code_bytes_max = 1 << 24;
 
-void put_word(ByteWriter& out, const U256& value) {
-    out.raw(value.to_big_endian());
-}
-
-U256 take_word(ByteReader& in) {
-    return U256::from_big_endian(in.raw(Hash32::size_bytes)).value_or(U256{});
-}
-
 void put_account(ByteWriter& out, const AccountOverride& account) {
-    out.fixed(account.address);
-    out.boolean(account.balance.has_value());
-    if (account.balance) put_word(out, *account.balance);
-    out.boolean(account.nonce.has_value());
-    if (account.nonce) out.u64(*account.nonce);
+    out(account.address, account.balance, account.nonce);
     out.boolean(account.code.has_value());
     if (account.code) out.bytes(*account.code);
-    out.count(account.slots.size());
-    for (const auto& [slot, value] : account.slots) {
-        out.fixed(slot);
-        put_word(out, value);
-    }
+    out.list(account.slots, count_max);
 }
 
 AccountOverride take_account(ByteReader& in) {
     AccountOverride account{.address = in.fixed<Address>()};
-    if (in.boolean()) account.balance = take_word(in);
-    if (in.boolean()) account.nonce = in.u64();
+    in(account.balance, account.nonce);
     if (in.boolean()) account.code = in.bytes_copy(code_bytes_max);
     const size_t slots = in.count(count_max);
     for (size_t i = 0; i < slots && !in.failed(); ++i) {
         const auto slot = in.fixed<Hash32>();
-        account.slots[slot] = take_word(in);
+        account.slots[slot] = in.read<U256>();
     }
     return account;
 }

@@ -12,7 +12,6 @@ namespace holdfast::ledger {
 namespace {
 
 using env::Column;
-using keys::BlockPart;
 
 Bytes encode_forked_from(const ForkPoint& point) {
     ByteWriter out;
@@ -67,25 +66,14 @@ void create_forked(env::StateStore& store, const chain::Genesis& genesis, const 
                       .next_members_hash = genesis.members.hash(),
                       .next_rules = genesis.rules},
                      genesis.rules);
-    const auto put_part = [&](BlockPart part, Bytes value) {
-        batch.push_back({Column::blocks, keys::block_part(part, height), std::move(value)});
-    };
-    put_part(BlockPart::header, encode_header_record(point.hash, header));
-    put_part(BlockPart::body, encode_body({}));
-    put_part(BlockPart::receipts, encode_receipts({}));
-    put_part(BlockPart::checkpoint, {});
-    batch.push_back({Column::hashes, to_bytes(point.hash.view()), encode_number(height.value)});
+    put_block(batch, {.header = header, .hash = point.hash, .transactions = {}}, {}, {});
     put_members(batch, height, genesis.members);
-    const auto put_meta = [&](std::string_view key, Bytes value) {
-        batch.push_back({Column::meta, to_bytes(key), std::move(value)});
-    };
-    put_meta(keys::head, encode_head({height, point.hash}));
-    put_meta(keys::burnt, encode_amount({}));
-    put_meta(keys::lowest_block, encode_number(height.value));
-    put_meta(keys::state_from, encode_number(height.value));
-    put_meta(keys::undo_from, encode_number(height.value + 1));
-    put_meta(keys::no_small_nodes, encode_number(1));
-    put_meta(keys::genesis, to_bytes(genesis_hash.view()));
+    put_meta(batch, keys::burnt, encode_amount({}));
+    put_meta(batch, keys::lowest_block, encode_number(height.value));
+    put_meta(batch, keys::state_from, encode_number(height.value));
+    put_meta(batch, keys::undo_from, encode_number(height.value + 1));
+    put_meta(batch, keys::no_small_nodes, encode_number(1));
+    put_meta(batch, keys::genesis, to_bytes(genesis_hash.view()));
     // The last batch makes the store a ledger, as with Ledger::create.
     store.write(std::move(batch));
     store.flush();

@@ -31,33 +31,9 @@ namespace holdfast::ledger {
 namespace {
 
 using env::Column;
-using keys::BlockPart;
 
 uint64_t seed_from(const Hash32& hash) {
     return keys::read_big_endian(hash.view());
-}
-
-void put(env::Batch& batch, Column column, ByteView key, Bytes value) {
-    batch.push_back({column, to_bytes(key), std::move(value)});
-}
-
-void put_block(env::Batch& batch, const chain::Block& block,
-               const std::vector<chain::Receipt>& receipts, ByteView checkpoint) {
-    const Height height = block.header.number;
-    batch.push_back({Column::blocks, keys::block_part(BlockPart::header, height),
-                     encode_header_record(block.hash, block.header)});
-    batch.push_back({Column::blocks, keys::block_part(BlockPart::body, height),
-                     encode_body(block.transactions)});
-    batch.push_back(
-        {Column::blocks, keys::block_part(BlockPart::receipts, height), encode_receipts(receipts)});
-    batch.push_back(
-        {Column::blocks, keys::block_part(BlockPart::checkpoint, height), to_bytes(checkpoint)});
-    put(batch, Column::hashes, block.hash.view(), encode_number(height.value));
-    for (uint32_t index = 0; index < block.transactions.size(); ++index) {
-        put(batch, Column::hashes, block.transactions[index]->hash.view(),
-            encode_place({.height = height, .index = index}));
-    }
-    put(batch, Column::meta, view_of(keys::head), encode_head({height, block.hash}));
 }
 
 /// The fields that are equal in every block.
@@ -161,17 +137,15 @@ Status Ledger::create(env::StateStore& store, const chain::Genesis& genesis) {
     block.hash = chain::header_hash(header);
     put_block(batch, block, {}, {});
     put_members(batch, Height(0), genesis.members);
-    put(batch, Column::meta, view_of(keys::genesis), to_bytes(genesis_hash.view()));
-    put(batch, Column::meta, view_of(keys::supply), encode_amount(*supply));
-    put(batch, Column::meta, view_of(keys::burnt), encode_amount({}));
-    if (rules.has_stakes())
-        put(batch, Column::meta, view_of(keys::issued), encode_amount(genesis.founding_stake()));
-    put(batch, Column::meta, view_of(keys::lowest_block), encode_number(0));
-    put(batch, Column::meta, view_of(keys::state_from), encode_number(0));
-    put(batch, Column::meta, view_of(keys::undo_from), encode_number(1));
-    put(batch, Column::meta, view_of(keys::no_small_nodes), encode_number(keys::of_all_tries));
-    if (genesis.traits().may_roll_back)
-        put(batch, Column::meta, view_of(keys::final), encode_number(0));
+    put_meta(batch, keys::genesis, to_bytes(genesis_hash.view()));
+    put_meta(batch, keys::supply, encode_amount(*supply));
+    put_meta(batch, keys::burnt, encode_amount({}));
+    if (rules.has_stakes()) put_meta(batch, keys::issued, encode_amount(genesis.founding_stake()));
+    put_meta(batch, keys::lowest_block, encode_number(0));
+    put_meta(batch, keys::state_from, encode_number(0));
+    put_meta(batch, keys::undo_from, encode_number(1));
+    put_meta(batch, keys::no_small_nodes, encode_number(keys::of_all_tries));
+    if (genesis.traits().may_roll_back) put_meta(batch, keys::final, encode_number(0));
     // The last batch makes the store a ledger. After a crash before it, the creation starts again.
     store.write(std::move(batch));
     store.flush();
@@ -330,7 +304,7 @@ void Ledger::erase_old_undo(Height height, env::Batch& batch) {
         erase_undo(store_, undo_from_, batch);
         ++undo_from_;
     }
-    put(batch, Column::meta, view_of(keys::undo_from), encode_number(undo_from_.value));
+    put_meta(batch, keys::undo_from, encode_number(undo_from_.value));
 }
 
 void Ledger::seal(const OrderedPayload& payload, JournaledState& state, const U256& burnt_here,
@@ -376,13 +350,13 @@ void Ledger::seal(const OrderedPayload& payload, JournaledState& state, const U2
     if (!lost.is_zero()) {
         keep_sum(keys::burnt);
         burnt_ += lost;
-        put(batch, Column::meta, view_of(keys::burnt), encode_amount(burnt_));
+        put_meta(batch, keys::burnt, encode_amount(burnt_));
     }
     const U256 made = counted_here(state, issued_slot()) + work_reward();
     if (!made.is_zero()) {
         keep_sum(keys::issued);
         issued_ += made;
-        put(batch, Column::meta, view_of(keys::issued), encode_amount(issued_));
+        put_meta(batch, keys::issued, encode_amount(issued_));
     }
     undo.finish(payload.height, batch);
     erase_old_undo(payload.height, batch);

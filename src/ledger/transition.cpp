@@ -59,21 +59,17 @@ bool may_send(JournaledState& state, const chain::RecoveredTransaction& recovere
     return rules.set.runs_contracts() && evm::delegate_of(state.code(sender)).has_value();
 }
 
-std::optional<Refusal> check_against_state(JournaledState& state,
-                                           const chain::RecoveredTransaction& recovered,
-                                           uint64_t gas_left, const Rules& rules) {
+std::expected<void, Refusal> check_against_state(JournaledState& state,
+                                                 const chain::RecoveredTransaction& recovered,
+                                                 uint64_t gas_left, const Rules& rules) {
     const chain::Transaction& transaction = recovered.transaction;
-    const uint64_t gas_least = std::max(chain::intrinsic_gas(transaction, rules.revision),
-                                        chain::floor_gas(transaction, rules.revision));
-    const auto because = [](Errc code, std::string detail, bool later) {
-        return Refusal{{code, std::move(detail)}, later};
-    };
+    const uint64_t gas_least = chain::least_gas(transaction, rules.revision);
     if (transaction.gas_limit < gas_least) {
-        return because(chain::errc::tx_gas_below_intrinsic,
-                       fmt::format("gas {} of {}", transaction.gas_limit, gas_least), false);
+        return refuse(chain::errc::tx_gas_below_intrinsic,
+                      fmt::format("gas {} of {}", transaction.gas_limit, gas_least), false);
     }
     if (transaction.gas_limit > rules.transaction_gas_max) {
-        return because(
+        return refuse(
             chain::errc::tx_gas_above_limit,
             fmt::format("gas {}, at most {}", transaction.gas_limit, rules.transaction_gas_max),
             false);
@@ -81,12 +77,12 @@ std::optional<Refusal> check_against_state(JournaledState& state,
     const uint64_t init_code_max = chain::init_code_bytes_max(rules.parameters.code_bytes_max);
     if (!transaction.to && transaction.data.size() > init_code_max &&
         rules.revision >= chain::Revision::shanghai) {
-        return because(chain::errc::tx_init_code_too_large,
-                       fmt::format("{} bytes, at most {}", transaction.data.size(), init_code_max),
-                       false);
+        return refuse(chain::errc::tx_init_code_too_large,
+                      fmt::format("{} bytes, at most {}", transaction.data.size(), init_code_max),
+                      false);
     }
     if (transaction.gas_limit > gas_left) {
-        return because(
+        return refuse(
             errc::block_gas_exceeded,
             fmt::format("wants {}, the block has {} left", transaction.gas_limit, gas_left),
             transaction.gas_limit <= state.block().gas_limit);
@@ -97,30 +93,30 @@ std::optional<Refusal> check_against_state(JournaledState& state,
                                ? next_nonce(slots, recovered.sender, sender, rules.parameters)
                                : next_nonce(sender, rules.parameters);
     if (transaction.nonce < nonce) {
-        return because(errc::nonce_too_low,
-                       fmt::format("{}, the account is at {}", transaction.nonce, nonce), false);
+        return refuse(errc::nonce_too_low,
+                      fmt::format("{}, the account is at {}", transaction.nonce, nonce), false);
     }
     if (transaction.nonce > nonce) {
-        return because(errc::nonce_too_high,
-                       fmt::format("{}, the account is at {}", transaction.nonce, nonce), true);
+        return refuse(errc::nonce_too_high,
+                      fmt::format("{}, the account is at {}", transaction.nonce, nonce), true);
     }
     if (auto at_home = check_home(slots, rules, recovered, sender); !at_home)
-        return Refusal{at_home.error(), false};
+        return std::unexpected(Refusal{at_home.error(), false});
     const RightsView view{
         .rights = [&state](const Hash32& key) { return state.storage(rights_address(), key); },
         .members = [&state] { return load_members(state); }};
     if (auto may = check_rights(view, rules, recovered, {.time = state.block().timestamp}); !may)
-        return Refusal{may.error(), false};
+        return std::unexpected(Refusal{may.error(), false});
     const auto cost = upfront_cost(transaction);
     if (!cost || *cost > sender.balance) {
-        return because(errc::insufficient_funds,
-                       fmt::format("has {}, needs {}", sender.balance.to_decimal(),
-                                   cost ? cost->to_decimal() : "more than any account can hold"),
-                       cost.has_value());
+        return refuse(errc::insufficient_funds,
+                      fmt::format("has {}, needs {}", sender.balance.to_decimal(),
+                                  cost ? cost->to_decimal() : "more than any account can hold"),
+                      cost.has_value());
     }
     if (!may_send(state, recovered, rules))
-        return because(errc::code_not_supported, "the sender is a contract", false);
-    return std::nullopt;
+        return refuse(errc::code_not_supported, "the sender is a contract", false);
+    return {};
 }
 
 evm::TxResult run_in_machine(JournaledState& state, const EvmContext& machine,
@@ -219,8 +215,7 @@ std::expected<Applied, Refusal> apply_transaction(JournaledState& state,
                                   block.base_fee.to_decimal()),
                       true);
     }
-    if (auto bad = check_against_state(state, recovered, gas_left, rules))
-        return std::unexpected(std::move(*bad));
+    TRY(check_against_state(state, recovered, gas_left, rules));
     if (!runs_contracts)
         if (auto target = check_target(state, transaction.to, rules); !target)
             return std::unexpected(Refusal{target.error(), false});

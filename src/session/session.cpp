@@ -93,12 +93,11 @@ Output Session::received(Instant now, ByteView bytes) {
 }
 
 Status Session::on_frame(Instant now, ByteView body, Output& out) {
-    auto frame = read_frame(body);
-    if (!frame) return std::unexpected(std::move(frame.error()));
+    const Frame frame = TRY(read_frame(body));
     const bool greeting = state_ == State::greeting;
-    if (const auto* hello = std::get_if<Hello>(&*frame))
+    if (const auto* hello = std::get_if<Hello>(&frame))
         return greeting ? on_hello(*hello, out) : fail(errc::unexpected, "a second hello");
-    if (const auto* notice = std::get_if<RecoveryNotice>(&*frame)) {
+    if (const auto* notice = std::get_if<RecoveryNotice>(&frame)) {
         if (!greeting || peer_recoveries_) return fail(errc::unexpected, "a greeting out of place");
         peer_recoveries_ = make_buffer(to_bytes(notice->recoveries));
         return {};
@@ -110,7 +109,7 @@ Status Session::on_frame(Instant now, ByteView body, Output& out) {
                  [&](const Fragment& fragment) { return on_fragment(now, fragment, out); },
                  [&](const Ack& ack) { return on_ack(ack.ack); },
                  [&](const Keepalive& keepalive) { return on_ack(keepalive.ack); }},
-        *frame);
+        frame);
 }
 
 Status Session::on_hello(const Hello& hello, Output& out) {

@@ -18,9 +18,7 @@ bool are_in_range(const PowParameters& pow, GenesisDiagnostics& diagnostics) {
 struct Decoder {
     ByteReader& in;
     void number(std::string_view, uint64_t& value, uint64_t, uint64_t) const { value = in.u64(); }
-    void amount(std::string_view, U256& value, uint64_t, unsigned) const {
-        value = U256::from_big_endian(in.raw(Hash32::size_bytes)).value_or(U256{});
-    }
+    void amount(std::string_view, U256& value, uint64_t, unsigned) const { in(value); }
 };
 
 }  // namespace

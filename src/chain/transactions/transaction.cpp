@@ -111,11 +111,6 @@ Bytes with_type(TxType type, rlp::Encoder& body) {
     return bytes;
 }
 
-Status refuse_type(uint8_t first) {
-    if (first > type_max) return fail(errc::rlp_unexpected, "a string where a transaction belongs");
-    return fail(errc::tx_type_unknown, "type " + std::to_string(first));
-}
-
 }  // namespace
 
 Result<Transaction> decode_transaction(ByteView raw) {
@@ -125,8 +120,10 @@ Result<Transaction> decode_transaction(ByteView raw) {
     if (raw.empty()) return fail(errc::rlp_truncated);
     const uint8_t first = raw[0];
     const bool legacy = first >= list_prefix_min;
+    if (!legacy && first > type_max)
+        return fail(errc::rlp_unexpected, "a string where a transaction belongs");
     if (!legacy && (first == 0 || first > static_cast<uint8_t>(newest_tx_type)))
-        return std::unexpected(refuse_type(first).error());
+        return fail(errc::tx_type_unknown, "type " + std::to_string(first));
 
     rlp::Decoder in(legacy ? raw : raw.subspan(1));
     rlp::Decoder fields = in.list();

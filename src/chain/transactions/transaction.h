@@ -102,6 +102,8 @@ Status check_transaction(const Transaction& transaction, const TxRules& rules);
 uint64_t intrinsic_gas(const Transaction& transaction, Revision revision = Revision::osaka);
 /// The least gas for the data, however little is executed. [EIP-7623]
 uint64_t floor_gas(const Transaction& transaction, Revision revision = Revision::osaka);
+/// The lowest valid gas limit: it covers both.
+uint64_t least_gas(const Transaction& transaction, Revision revision = Revision::osaka);
 
 /// Decodes, checks, recovers. All bytes from outside come through here. To save time, the signature
 /// is recovered last, if all cheaper rules hold.

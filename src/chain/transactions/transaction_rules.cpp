@@ -72,8 +72,7 @@ Status check_gas(const Transaction& transaction, const TxRules& rules) {
         return fail(errc::tx_gas_above_limit, "gas " + std::to_string(transaction.gas_limit) +
                                                   ", at most " +
                                                   std::to_string(rules.gas_limit_max));
-    const uint64_t least = std::max(intrinsic_gas(transaction, rules.revision),
-                                    floor_gas(transaction, rules.revision));
+    const uint64_t least = least_gas(transaction, rules.revision);
     if (transaction.gas_limit < least)
         return fail(errc::tx_gas_below_intrinsic, "gas " + std::to_string(transaction.gas_limit) +
                                                       ", at least " + std::to_string(least));
@@ -99,6 +98,10 @@ uint64_t floor_gas(const Transaction& transaction, Revision revision) {
     if (revision < Revision::prague) return 0;
     const DataBytes data = count_bytes(transaction.data);
     return transaction_gas + floor_token_gas * (data.zero + tokens_per_data_byte * data.other);
+}
+
+uint64_t least_gas(const Transaction& transaction, Revision revision) {
+    return std::max(intrinsic_gas(transaction, revision), floor_gas(transaction, revision));
 }
 
 Status check_transaction(const Transaction& transaction, const TxRules& rules) {

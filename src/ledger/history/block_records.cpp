@@ -35,6 +35,24 @@ env::Batch index_of(Height height, const BlockRecords& records) {
     return batch;
 }
 
+void put_block(env::Batch& batch, const chain::Block& block,
+               const std::vector<chain::Receipt>& receipts, ByteView checkpoint) {
+    const Height height = block.header.number;
+    const auto put_part = [&](keys::BlockPart part, Bytes value) {
+        batch.push_back({env::Column::blocks, keys::block_part(part, height), std::move(value)});
+    };
+    put_part(keys::BlockPart::header, encode_header_record(block.hash, block.header));
+    put_part(keys::BlockPart::body, encode_body(block.transactions));
+    put_part(keys::BlockPart::receipts, encode_receipts(receipts));
+    put_part(keys::BlockPart::checkpoint, to_bytes(checkpoint));
+    batch.push_back(
+        {env::Column::hashes, to_bytes(block.hash.view()), encode_number(height.value)});
+    for (uint32_t index = 0; index < block.transactions.size(); ++index)
+        batch.push_back({env::Column::hashes, to_bytes(block.transactions[index]->hash.view()),
+                         encode_place({.height = height, .index = index})});
+    put_meta(batch, keys::head, encode_head({height, block.hash}));
+}
+
 Bytes encode_header_record(const Hash32& hash, const chain::Header& header) {
     Bytes record = to_bytes(hash.view());
     append(record, chain::encode_header(header));

@@ -26,6 +26,9 @@ struct BlockRecords {
 /// The entries that find the block and its transactions by their hashes, as if it had been executed
 /// here.
 env::Batch index_of(Height height, const BlockRecords& records);
+/// Adds all records of the block, and makes it the head.
+void put_block(env::Batch& batch, const chain::Block& block,
+               const std::vector<chain::Receipt>& receipts, ByteView checkpoint);
 
 Bytes encode_header_record(const Hash32& hash, const chain::Header& header);
 Bytes encode_body(const std::vector<std::shared_ptr<const chain::RecoveredTransaction>>& body);

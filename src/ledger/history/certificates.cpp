@@ -15,7 +15,7 @@ using env::Column;
 void write_certified(env::StateStore& store, env::Batch batch, uint64_t certified) {
     while (store.get(Column::certificates, keys::of_height(Height(certified + 1)))) ++certified;
     if (certified > certified_upto(store).value)
-        batch.push_back({Column::meta, to_bytes(keys::certified), encode_number(certified)});
+        put_meta(batch, keys::certified, encode_number(certified));
     store.write(std::move(batch));
 }
 

@@ -66,9 +66,9 @@ Height pruning_step(const env::StateView& store, Height keep_from) {
 }
 
 void set_lowest_block(const env::StateView& store, Height lowest, env::Batch& batch) {
-    batch.push_back({Column::meta, to_bytes(keys::lowest_block), encode_number(lowest.value)});
+    put_meta(batch, keys::lowest_block, encode_number(lowest.value));
     if (meta_number(store, pruned_key).value_or(0) > lowest.value)
-        batch.push_back({Column::meta, to_bytes(pruned_key), encode_number(lowest.value)});
+        put_meta(batch, pruned_key, encode_number(lowest.value));
 }
 
 }  // namespace holdfast::ledger

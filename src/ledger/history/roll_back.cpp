@@ -104,8 +104,7 @@ Result<RolledBack> Ledger::roll_back(Height above) {
         env::Batch batch;
         restore_before(store_, height, batch);
         erase_block(store_, *block, batch);
-        batch.push_back({Column::meta, to_bytes(keys::head),
-                         encode_head({height.previous(), block->header.parent_hash})});
+        put_meta(batch, keys::head, encode_head({height.previous(), block->header.parent_hash}));
         store_.write(std::move(batch));
         taken.blocks.push_back(std::move(*block));
         taken.receipts.push_back(std::move(*receipts));

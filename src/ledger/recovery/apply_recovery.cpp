@@ -69,10 +69,8 @@ Status Ledger::adopt(const chain::Recoveries& all) {
     const chain::Recovery& next = all[known];
     // Checked now if possible, and otherwise when the ledger reaches the block.
     if (const auto deciding = deciding_members(store_, all, known))
-        if (auto good = chain::check_recovery(next, newest_instance(store_, reader.genesis()),
-                                              *deciding, genesis_.quorum_rule());
-            !good)
-            return good;
+        TRY(chain::check_recovery(next, newest_instance(store_, reader.genesis()), *deciding,
+                                  genesis_.quorum_rule()));
     // Without this block, other blocks may have been executed below it too.
     const bool is_here = reader.block_hash(next.height) == next.block;
     TRY(roll_back(is_here ? next.height : reader.certified()));

@@ -89,11 +89,11 @@ Status check_way(const LedgerView& reader, const chain::Recoveries& all) {
 }
 
 void put_recoveries(env::Batch& batch, const chain::Recoveries& all) {
-    batch.push_back({Column::meta, to_bytes(keys::recoveries), chain::encode_recoveries(all)});
+    put_meta(batch, keys::recoveries, chain::encode_recoveries(all));
 }
 
 void put_recoveries_reached(env::Batch& batch, size_t count) {
-    batch.push_back({Column::meta, to_bytes(keys::recoveries_reached), encode_number(count)});
+    put_meta(batch, keys::recoveries_reached, encode_number(count));
 }
 
 // A recovery can follow another one without a block between them. Then the first one's set decides,

@@ -4,18 +4,13 @@
 
 #include "base/check.h"
 #include "crypto/hash.h"
+#include "ledger/contracts/abi.h"
 
 namespace holdfast::ledger {
 namespace {
 
 /// More topics than code can give a log, so that no other log looks like a marker.
 constexpr size_t topics_of_marker = chain::log_topics_max + 1;
-
-Hash32 padded(const Address& address) {
-    Hash32 topic;
-    std::ranges::copy(address.bytes, topic.bytes.end() - Address::size_bytes);
-    return topic;
-}
 
 /// The address for money as a token. [EIP-7528]
 Address money() {
@@ -76,7 +71,7 @@ std::vector<SimulatedLog> PaymentLogs::finish(std::vector<chain::Log>& logs) {
         const Payment& payment = payments_.at(index.value().low64());
         if (payment.is_undone) continue;
         all.push_back({{.address = log.address,
-                        .topics = {transfer, padded(payment.from), padded(payment.to)},
+                        .topics = {transfer, abi::word_of(payment.from), abi::word_of(payment.to)},
                         .data = to_bytes(Hash32{payment.value.to_big_endian()}.view())},
                        number});
     }

@@ -45,11 +45,10 @@ void Replay::begin_ethereum(const ethereum::Forks& forks) {
 }
 
 void Replay::begin_ledger_block() {
-    const LedgerView& reader = reader_;
-    const chain::Recoveries recoveries = ledger::recoveries(reader.view());
+    const chain::Recoveries recoveries = ledger::recoveries(reader_.view());
     JournaledState first(state_, context_);
     begin_block(first, block_.header, rules_, recoveries);
-    if (const auto given = overrides_at(reader.view(), block_.header.number); !given.empty())
+    if (const auto given = overrides_at(reader_.view(), block_.header.number); !given.empty())
         give(first, given);
     state_.lay(first);
 }

@@ -117,8 +117,7 @@ Result<CallResult> simulate(const LedgerView& reader, const chain::Genesis& gene
     const uint64_t nonce = next_nonce(links, call.from, sender, genesis.parameters);
     if (nonce != sender.nonce) state.set_nonce(call.from, nonce);
     const chain::Transaction shape = shape_of(call, block, nonce);
-    const uint64_t least = std::max(chain::intrinsic_gas(shape, rules.revision),
-                                    chain::floor_gas(shape, rules.revision));
+    const uint64_t least = chain::least_gas(shape, rules.revision);
     if (shape.gas_limit < least) {
         return fail(chain::errc::tx_gas_below_intrinsic,
                     fmt::format("gas {} of {}", shape.gas_limit, least));

@@ -86,7 +86,6 @@ class Simulation {
   private:
     [[nodiscard]] chain::Header begin_header(const BlockOverride& wish) const;
     [[nodiscard]] U256 next_base_fee(const chain::Header& header) const;
-    [[nodiscard]] Status check_accounts(const std::vector<AccountOverride>& wishes) const;
     void begin(const chain::Header& header);
     void end_ethereum(chain::Header& header, const std::vector<chain::Receipt>& receipts);
     EvmContext machine(evm::Tracer* tracer = nullptr) {
@@ -156,10 +155,6 @@ chain::Header Simulation::begin_header(const BlockOverride& wish) const {
     return header;
 }
 
-Status Simulation::check_accounts(const std::vector<AccountOverride>& wishes) const {
-    return forks_ ? Status{} : check_overrides(wishes, rules_);
-}
-
 /// What happens before the first transaction.
 void Simulation::begin(const chain::Header& header) {
     if (forks_) return begin_ethereum_block(state_, *forks_, header, machine());
@@ -179,7 +174,7 @@ void Simulation::end_ethereum(chain::Header& header, const std::vector<chain::Re
 }
 
 Result<SimulatedBlock> Simulation::next(const BlockToSimulate& requested) {
-    TRY(check_accounts(requested.accounts));
+    if (!forks_) TRY(check_overrides(requested.accounts, rules_));
     TRY(money_.add(requested.accounts));
     SimulatedBlock block;
     chain::Header& header = block.block.header = begin_header(requested.block);
@@ -239,8 +234,7 @@ Result<U256> Simulation::check(JournaledState& state, const SimulatedTransaction
                       fmt::format("{} have {} want {}", who, sender.balance.to_decimal(),
                                   cost ? cost->to_decimal() : "more than any account can hold"));
     if (!forks_) TRY(check_payer(requested.from, *cost, rules_));
-    const uint64_t least = std::max(chain::intrinsic_gas(shape, rules_.revision),
-                                    chain::floor_gas(shape, rules_.revision));
+    const uint64_t least = chain::least_gas(shape, rules_.revision);
     if (shape.gas_limit < least)
         return refuse(chain::errc::tx_gas_below_intrinsic,
                       fmt::format("have {}, want {}", shape.gas_limit, least));

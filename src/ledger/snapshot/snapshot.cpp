@@ -107,10 +107,6 @@ class Exporter {
     std::optional<Bytes> next_slot_;  ///< the first one after the last account that was looked up
 };
 
-Error bad(std::string detail) {
-    return {errc::bad_snapshot, std::move(detail)};
-}
-
 bool ascends(std::optional<Hash32>& last, const Hash32& next) {
     if (last && next <= *last) return false;
     last = next;
@@ -161,7 +157,7 @@ Status SnapshotStream::add(ByteView piece) {
         item.key = in.fixed<Hash32>();
         item.value = in.bytes(item_value_bytes_max);
         if (in.failed()) break;
-        Status done = std::unexpected(bad("unknown kind of item"));
+        Status done = fail(errc::bad_snapshot, "unknown kind of item");
         if (item.kind == SnapshotItemKind::account) done = on_account(item);
         if (item.kind == SnapshotItemKind::slot) done = on_slot(item);
         if (item.kind == SnapshotItemKind::code) done = on_code(item);
@@ -169,7 +165,7 @@ Status SnapshotStream::add(ByteView piece) {
         if (sinks_.item) sinks_.item(item, account_key_.value_or(Hash32{}));
     }
     if (const auto finished = in.finish(); !finished)
-        return std::unexpected(bad(describe(finished.error())));
+        return fail(errc::bad_snapshot, describe(finished.error()));
     return {};
 }
 
@@ -178,18 +174,18 @@ Status SnapshotStream::end_account() {
     const Hash32 root = slots_.finish();
     slot_key_.reset();
     if (root != account_.storage_root)
-        return std::unexpected(bad("the storage of an account does not hash to its root"));
+        return fail(errc::bad_snapshot, "the storage of an account does not hash to its root");
     return {};
 }
 
 Status SnapshotStream::on_account(const SnapshotItem& item) {
-    if (code_key_) return std::unexpected(bad("an account after code"));
+    if (code_key_) return fail(errc::bad_snapshot, "an account after code");
     TRY(end_account());
-    if (!ascends(account_key_, item.key)) return std::unexpected(bad("accounts out of order"));
+    if (!ascends(account_key_, item.key)) return fail(errc::bad_snapshot, "accounts out of order");
     const auto account = chain::decode_account(item.value);
-    if (!account) return std::unexpected(bad(describe(account.error())));
+    if (!account) return fail(errc::bad_snapshot, describe(account.error()));
     const auto total = checked_add(total_balance_, account->balance);
-    if (!total) return std::unexpected(bad("the balances overflow"));
+    if (!total) return fail(errc::bad_snapshot, "the balances overflow");
     total_balance_ = *total;
     account_ = *account;
     if (account_.code_hash != chain::new_account().code_hash)
@@ -199,11 +195,11 @@ Status SnapshotStream::on_account(const SnapshotItem& item) {
 }
 
 Status SnapshotStream::on_slot(const SnapshotItem& item) {
-    if (!account_key_ || code_key_) return std::unexpected(bad("a slot without its account"));
-    if (!ascends(slot_key_, item.key)) return std::unexpected(bad("slots out of order"));
+    if (!account_key_ || code_key_) return fail(errc::bad_snapshot, "a slot without its account");
+    if (!ascends(slot_key_, item.key)) return fail(errc::bad_snapshot, "slots out of order");
     const auto value = U256::from_big_endian(item.value);
     if (!value || value->is_zero() || item.value[0] == 0)
-        return std::unexpected(bad("a slot that is zero, too long or has leading zeros"));
+        return fail(errc::bad_snapshot, "a slot that is zero, too long or has leading zeros");
     slots_.add(item.key, *slot_trie_value(*value));
     return {};
 }
@@ -212,9 +208,9 @@ Status SnapshotStream::on_code(const SnapshotItem& item) {
     if (!code_key_) {
         TRY(end_account());
     }
-    if (!ascends(code_key_, item.key)) return std::unexpected(bad("code out of order"));
+    if (!ascends(code_key_, item.key)) return fail(errc::bad_snapshot, "code out of order");
     if (crypto::keccak256(item.value) != item.key)
-        return std::unexpected(bad("code does not hash to its name"));
+        return fail(errc::bad_snapshot, "code does not hash to its name");
     missing_code_.erase(item.key);
     return {};
 }
@@ -223,7 +219,8 @@ Result<Hash32> SnapshotStream::finish() {
     if (!code_key_) {
         TRY(end_account());
     }
-    if (!missing_code_.empty()) return std::unexpected(bad("the code of a contract is missing"));
+    if (!missing_code_.empty())
+        return fail(errc::bad_snapshot, "the code of a contract is missing");
     return accounts_.finish();
 }
 

@@ -6,6 +6,10 @@
 
 namespace holdfast::ledger {
 
+void put_meta(env::Batch& batch, std::string_view key, Bytes value) {
+    batch.push_back({env::Column::meta, to_bytes(key), std::move(value)});
+}
+
 Bytes encode_number(uint64_t number) {
     ByteWriter out(8);
     out.u64(number);

@@ -6,6 +6,7 @@
 
 namespace holdfast::ledger {
 
+void put_meta(env::Batch& batch, std::string_view key, Bytes value);
 Bytes encode_number(uint64_t number);
 std::optional<uint64_t> meta_number(const env::StateView& view, std::string_view key);
 std::optional<U256> meta_amount(const env::StateView& view, std::string_view key);
