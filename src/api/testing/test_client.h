@@ -88,6 +88,19 @@ class Socket {
                          method, target, headers, body.size(), body));
         return read_response();
     }
+    /// The result as JSON text, or "error CODE: MESSAGE".
+    std::string rpc(std::string_view method, std::string_view params) {
+        const auto reply = json::parse(
+            request("POST", "/",
+                    fmt::format(R"({{"jsonrpc":"2.0","id":1,"method":"{}","params":[{}]}})", method,
+                                params))
+                .body);
+        if (const auto* result = reply.as_object().if_contains("result"))
+            return json::serialize(*result);
+        const json::object& error = reply.at("error").as_object();
+        return fmt::format("error {}: {}", error.at("code").as_int64(),
+                           error.at("message").as_string().c_str());
+    }
 
   private:
     int fd_;

@@ -36,16 +36,7 @@ class DevMethods : public ::testing::Test {
     }
     /// The result as JSON text, or "error CODE: MESSAGE".
     std::string rpc(std::string_view method, std::string_view params = "") {
-        const auto response = json::parse(
-            http->request("POST", "/",
-                          fmt::format(R"({{"jsonrpc":"2.0","id":1,"method":"{}","params":[{}]}})",
-                                      method, params))
-                .body);
-        if (const auto* result = response.as_object().if_contains("result"))
-            return json::serialize(*result);
-        const json::object& error = response.at("error").as_object();
-        return fmt::format("error {}: {}", error.at("code").as_int64(),
-                           error.at("message").as_string().c_str());
+        return http->rpc(method, params);
     }
     static std::string quoted(const Address& address) {
         return json::serialize(json::string(to_hex0x(address.view())));
