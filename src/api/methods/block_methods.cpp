@@ -11,9 +11,7 @@ namespace {
 /// Null: no such block, which is not an error.
 std::expected<BlockPtr, RpcError> named_block(Service& service, const Call& call,
                                               const ledger::LedgerView& reader) {
-    if (call.params().absent(0))
-        return rpc_fail(rpc_code::invalid_params, "missing value for required argument 0");
-    const auto block = TRY(call.params().block(0));
+    const auto block = TRY(call.params().required_block(0));
     const auto height = block.resolve(reader);
     if (!height) return nullptr;
     return service.blocks().load(reader, *height);
@@ -36,9 +34,7 @@ RpcResult get_block(Service& service, const Call& call, const ledger::LedgerView
 }
 
 RpcResult get_header(Service&, const Call& call, const ledger::LedgerView& reader) {
-    if (call.params().absent(0))
-        return rpc_fail(rpc_code::invalid_params, "missing value for required argument 0");
-    const auto block = TRY(call.params().block(0));
+    const auto block = TRY(call.params().required_block(0));
     const auto height = block.resolve(reader);
     const auto header = height ? reader.header(*height) : std::nullopt;
     if (!header) return std::string(null_json);

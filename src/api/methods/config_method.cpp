@@ -1,55 +1,47 @@
 // Which of Ethereum's rules contracts run by. [EIP-7910]
-#include <boost/crc.hpp>
-
 #include "api/methods/methods.h"
 #include "api/wire/json.h"
+#include "ethereum/forks.h"
 #include "evm/precompiles.h"
 #include "ledger/contracts/block_hashes.h"
 #include "ledger/rules/rules_vote.h"
 
-namespace holdfast::api::method {
+namespace holdfast::api {
 namespace {
 
 struct Named {
     std::string_view name;
     uint16_t address;
 };
-constexpr std::array precompiles{Named{"BLAKE2F", 0x09},
-                                 Named{"BLS12_G1ADD", 0x0b},
-                                 Named{"BLS12_G1MSM", 0x0c},
-                                 Named{"BLS12_G2ADD", 0x0d},
-                                 Named{"BLS12_G2MSM", 0x0e},
-                                 Named{"BLS12_MAP_FP2_TO_G2", 0x11},
-                                 Named{"BLS12_MAP_FP_TO_G1", 0x10},
-                                 Named{"BLS12_PAIRING_CHECK", 0x0f},
-                                 Named{"BN254_ADD", 0x06},
-                                 Named{"BN254_MUL", 0x07},
-                                 Named{"BN254_PAIRING", 0x08},
-                                 Named{"ECREC", 0x01},
-                                 Named{"ID", 0x04},
-                                 Named{"KZG_POINT_EVALUATION", 0x0a},
-                                 Named{"MODEXP", 0x05},
-                                 Named{"P256VERIFY", 0x100},
-                                 Named{"RIPEMD160", 0x03},
-                                 Named{"SHA256", 0x02}};
+constexpr std::array precompile_names{Named{"BLAKE2F", 0x09},
+                                      Named{"BLS12_G1ADD", 0x0b},
+                                      Named{"BLS12_G1MSM", 0x0c},
+                                      Named{"BLS12_G2ADD", 0x0d},
+                                      Named{"BLS12_G2MSM", 0x0e},
+                                      Named{"BLS12_MAP_FP2_TO_G2", 0x11},
+                                      Named{"BLS12_MAP_FP_TO_G1", 0x10},
+                                      Named{"BLS12_PAIRING_CHECK", 0x0f},
+                                      Named{"BN254_ADD", 0x06},
+                                      Named{"BN254_MUL", 0x07},
+                                      Named{"BN254_PAIRING", 0x08},
+                                      Named{"ECREC", 0x01},
+                                      Named{"ID", 0x04},
+                                      Named{"KZG_POINT_EVALUATION", 0x0a},
+                                      Named{"MODEXP", 0x05},
+                                      Named{"P256VERIFY", 0x100},
+                                      Named{"RIPEMD160", 0x03},
+                                      Named{"SHA256", 0x02}};
 
 /// From the hash of block 0, since all forks are active from there on. [EIP-6122]
 std::array<uint8_t, 4> fork_id(const ledger::LedgerView& reader) {
     const Hash32 first = reader.block_hash(Height(0)).value_or(Hash32{});
-    boost::crc_32_type crc;
-    crc.process_bytes(first.bytes.data(), first.bytes.size());
-    const uint32_t sum = crc.checksum();
-    return {static_cast<uint8_t>(sum >> 24), static_cast<uint8_t>(sum >> 16),
-            static_cast<uint8_t>(sum >> 8), static_cast<uint8_t>(sum)};
+    return ethereum::Forks{}.id(first, 0, {});
 }
 
 }  // namespace
-}  // namespace holdfast::api::method
-
-namespace holdfast::api {
 
 void write_precompiles(JsonOut& out, chain::Revision revision) {
-    for (const auto& [name, number] : method::precompiles) {
+    for (const auto& [name, number] : precompile_names) {
         Address address;
         address.bytes[18] = static_cast<uint8_t>(number >> 8);
         address.bytes[19] = static_cast<uint8_t>(number);
@@ -57,11 +49,7 @@ void write_precompiles(JsonOut& out, chain::Revision revision) {
     }
 }
 
-}  // namespace holdfast::api
-
-namespace holdfast::api::method {
-
-RpcResult config(Service& service, const Call& /*call*/, const ledger::LedgerView& reader) {
+RpcResult method::config(Service& service, const Call& /*call*/, const ledger::LedgerView& reader) {
     const chain::Genesis& genesis = service.backend().genesis();
     const bool runs_contracts =
         ledger::rules_after(reader.head(), reader, genesis).runs_contracts();
@@ -80,4 +68,4 @@ RpcResult config(Service& service, const Call& /*call*/, const ledger::LedgerVie
     return out.key("next").null().key("last").null().end_object().take();
 }
 
-}  // namespace holdfast::api::method
+}  // namespace holdfast::api

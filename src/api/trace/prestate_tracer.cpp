@@ -2,22 +2,13 @@
 #include "api/trace/prestate_tracer.h"
 
 #include "crypto/hash.h"
+#include "evm/arithmetic.h"
 #include "evm/opcode.h"
 
 namespace holdfast::api {
 namespace {
 
 using evm::Opcode;
-
-Address low_bytes(const U256& word) {
-    const auto bytes = word.to_big_endian();
-    return Address::from(ByteView(bytes).last(Address::size_bytes)).value();
-}
-
-bool is_empty_account(const chain::Account& account) {
-    return account.nonce == 0 && account.balance.is_zero() &&
-           account.code_hash == chain::new_account().code_hash;
-}
 
 }  // namespace
 
@@ -85,7 +76,7 @@ void PrestateTracer::begin_step(const evm::Frame& frame) {
         step_ = {frame.message.recipient, Hash32{now.top[0].to_big_endian()}};
     if (op == Opcode::balance || op == Opcode::extcodesize || op == Opcode::extcodecopy ||
         op == Opcode::extcodehash)
-        step_ = {low_bytes(now.top[0]), std::nullopt};
+        step_ = {evm::to_address(now.top[0]), std::nullopt};
 }
 
 // An instruction without enough gas has read nothing.
@@ -126,7 +117,7 @@ void PrestateTracer::finish(const ledger::JournaledState& state, ledger::StateSo
     } else {
         out.object();
         for (const auto& [address, seen] : all) {
-            if (is_empty_account(seen.before) && !options_.with_empty) continue;
+            if (seen.before.is_empty() && !options_.with_empty) continue;
             write_before(out.key(to_hex0x(address.view())), seen, view);
             if (out.size() > trace_bytes_max) break;
         }
@@ -140,7 +131,7 @@ void PrestateTracer::write_difference(JsonOut& out, std::map<Address, AccountDif
                                       View& view) const {
     // Created and destroyed in the same transaction: all that it had before is shown.
     const auto is_gone = [&](const auto& item) {
-        return destroyed_.contains(item.first) && is_empty_account(item.second.now);
+        return destroyed_.contains(item.first) && item.second.now.is_empty();
     };
     for (auto& item : all)
         if (!is_gone(item))
@@ -158,7 +149,7 @@ void PrestateTracer::write_difference(JsonOut& out, std::map<Address, AccountDif
     }
     out.end_object().key("pre").object();
     for (auto& item : all) {
-        if (is_empty_account(item.second.before)) continue;
+        if (item.second.before.is_empty()) continue;
         if (!is_gone(item))
             std::erase_if(item.second.slots,
                           [](const auto& slot) { return slot.second.first.is_zero(); });

@@ -9,11 +9,6 @@ namespace {
 
 enum class ChangeKind : uint8_t { changed, created, removed };
 
-bool is_absent_account(const chain::Account& account) {
-    return account.nonce == 0 && account.balance.is_zero() &&
-           account.code_hash == chain::new_account().code_hash;
-}
-
 /// "=", or what was added or removed, or both values. `write` writes one of them.
 template <class Value>
 void write_change(JsonOut& out, std::string_view name, ChangeKind kind, const Value& before,
@@ -66,10 +61,10 @@ void write_state_difference(JsonOut& out, const ledger::JournaledState& state,
     out.object();
     for (const auto& [address, slots] : changed) {
         const auto [old, now] = accounts_of(address);
-        if (is_absent_account(old) && is_absent_account(now)) continue;
-        const ChangeKind kind = is_absent_account(old)   ? ChangeKind::created
-                                : is_absent_account(now) ? ChangeKind::removed
-                                                         : ChangeKind::changed;
+        if (old.is_empty() && now.is_empty()) continue;
+        const ChangeKind kind = old.is_empty()   ? ChangeKind::created
+                                : now.is_empty() ? ChangeKind::removed
+                                                 : ChangeKind::changed;
         out.key(to_hex0x(address.view())).object();
         write_change(out, "balance", kind, old.balance, now.balance, write_number);
         write_change(out, "code", kind, old.code_hash, now.code_hash, write_code);

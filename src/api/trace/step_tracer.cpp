@@ -8,10 +8,6 @@ namespace {
 
 using evm::Opcode;
 
-constexpr uint8_t number_of(Opcode op) {
-    return static_cast<uint8_t>(op);
-}
-
 }  // namespace
 
 bool StepTracer::is_full() const {
@@ -75,10 +71,10 @@ void StepTracer::write_memory(const evm::Frame& frame) {
 
 /// Each access to storage lists all slots of the contract that were accessed so far.
 void StepTracer::write_storage(const evm::Frame& frame) {
-    if (op_ != number_of(Opcode::sload) && op_ != number_of(Opcode::sstore)) return;
+    const auto op = static_cast<Opcode>(op_);
+    if (op != Opcode::sload && op != Opcode::sstore) return;
     Slots& slots = seen_[frame.message.recipient];
-    slots[Hash32{slot_.to_big_endian()}] =
-        op_ == number_of(Opcode::sload) ? *frame.registers.top : value_;
+    slots[Hash32{slot_.to_big_endian()}] = op == Opcode::sload ? *frame.registers.top : value_;
     steps_.key("storage").object();
     for (const auto& [key, value] : slots)
         steps_.key(to_hex0x(key.view())).data(Hash32{value.to_big_endian()});

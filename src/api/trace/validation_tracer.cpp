@@ -1,6 +1,7 @@
 // [geth eth/tracers/native/erc7562.go]
 #include "api/trace/validation_tracer.h"
 
+#include "evm/arithmetic.h"
 #include "evm/opcode.h"
 
 namespace holdfast::api {
@@ -33,11 +34,6 @@ bool reads_code(uint8_t op) {
 bool calls(uint8_t op) {
     return op == code_of(Opcode::call) || op == code_of(Opcode::callcode) ||
            op == code_of(Opcode::delegatecall) || op == code_of(Opcode::staticcall);
-}
-
-Address address_in(const U256& word) {
-    const auto bytes = word.to_big_endian();
-    return Address::from(ByteView(bytes).last(Address::size_bytes)).value();
 }
 
 }  // namespace
@@ -79,7 +75,8 @@ void ValidationTracer::begin_step(const evm::Frame& frame) {
     if (op == code_of(Opcode::revert) || op == code_of(Opcode::return_output)) last_.reset();
     if (FrameAccesses* const used = present(); used != nullptr && height >= evm::traits[op].in)
         count(*used, frame, op);
-    last_ = {.op = op, .named = reads_code(op) ? std::optional(address_in(first_)) : std::nullopt};
+    last_ = {.op = op,
+             .named = reads_code(op) ? std::optional(evm::to_address(first_)) : std::nullopt};
 }
 
 void ValidationTracer::count(FrameAccesses& used, const evm::Frame& frame, uint8_t op) {
@@ -92,7 +89,7 @@ void ValidationTracer::count(FrameAccesses& used, const evm::Frame& frame, uint8
         add_bytes(item_bytes);
     }
     if (reads_code(op) || calls(op)) {
-        const Address named = address_in(reads_code(op) ? first_ : second_);
+        const Address named = evm::to_address(reads_code(op) ? first_ : second_);
         if (!used.sizes.contains(named)) {
             used.sizes[named] = {.code_bytes = host_->code(named).size(), .op = op};
             add_bytes(item_bytes);

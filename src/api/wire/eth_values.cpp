@@ -1,7 +1,6 @@
 // Blocks, transactions, receipts and logs in Ethereum's JSON.
 #include "api/wire/eth_values.h"
 
-#include "chain/rlp.h"
 #include "chain/transactions/contract_address.h"
 #include "ethereum/block.h"
 #include "ledger/simulate/ethereum_rules.h"
@@ -94,25 +93,12 @@ size_t block_size_bytes(const chain::Block& block, size_t header_fields) {
 }
 
 Bytes encode_block(const chain::Block& block) {
-    chain::rlp::Encoder out;
-    out.begin_list();
-    out.raw(chain::ethereum_header(block.header));
-    out.begin_list();
-    for (const auto& transaction : block.transactions) {
-        // [EIP-2718] Typed transactions are strings in a list.
-        if (transaction->transaction.type == chain::TxType::legacy) {
-            out.raw(transaction->raw);
-        } else {
-            out.string(transaction->raw);
-        }
-    }
-    out.end_list();
-    out.begin_list();
-    out.end_list();
-    out.begin_list();
-    out.end_list();
-    out.end_list();
-    return out.take();
+    ethereum::Block whole;
+    whole.header = block.header;
+    whole.rest.header_fields = header_fields_all;
+    whole.rest.withdrawals.emplace();
+    for (const auto& one : block.transactions) whole.transactions.push_back(one->raw);
+    return ethereum::encode_block(whole);
 }
 
 void write_header_fields(JsonOut& out, const chain::Header& header, const Hash32& hash, Logs logs,

@@ -188,17 +188,15 @@ std::expected<Hash32, RpcError> Params::slot_key(size_t index) const {
 std::expected<std::vector<SlotKey>, RpcError> Params::slot_keys(size_t index) const {
     const json::value* value = at(index);
     if (value == nullptr) return std::vector<SlotKey>{};
-    auto keys = scalar::slot_keys(*value);
-    if (!keys) return bad_param(index, keys.error());
-    return std::move(*keys);
+    return required(value, index, &scalar::slot_keys);
 }
 
 std::expected<BlockRef, RpcError> Params::block(size_t index) const {
-    const json::value* value = at(index);
-    if (value == nullptr) return BlockRef{};
-    auto block = scalar::block(*value);
-    if (!block) return bad_param(index, block.error());
-    return *block;
+    return absent(index) ? BlockRef{} : required_block(index);
+}
+
+std::expected<BlockRef, RpcError> Params::required_block(size_t index) const {
+    return required(at(index), index, &scalar::block);
 }
 
 std::expected<std::vector<double>, RpcError> Params::percentiles(size_t index) const {

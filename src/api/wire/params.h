@@ -96,6 +96,7 @@ class Params {
     [[nodiscard]] std::expected<std::vector<SlotKey>, RpcError> slot_keys(size_t index) const;
     /// Number, tag, hash or the object of [EIP-1898]. Absent: latest.
     [[nodiscard]] std::expected<BlockRef, RpcError> block(size_t index) const;
+    [[nodiscard]] std::expected<BlockRef, RpcError> required_block(size_t index) const;
     /// Without `chain_id`, only the form is checked: the ledger that runs the call judges it.
     [[nodiscard]] std::expected<CallRequest, RpcError> call(size_t index,
                                                             std::optional<uint64_t> chain_id) const;

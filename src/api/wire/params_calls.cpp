@@ -18,8 +18,9 @@ using scalar::read_field;
 std::string read_fees(const json::object& object, CallRequest& request) {
     std::optional<U256> price, cap, tip;
     std::string problem = read_field(object, "gasPrice", &scalar::amount, price);
-    if (problem.empty()) problem = read_field(object, "maxFeePerGas", &scalar::amount, cap);
-    if (problem.empty()) problem = read_field(object, "maxPriorityFeePerGas", &scalar::amount, tip);
+    const auto read = scalar::field_reader(object, problem);
+    read("maxFeePerGas", &scalar::amount, cap);
+    read("maxPriorityFeePerGas", &scalar::amount, tip);
     if (problem.empty() && price && (cap || tip))
         problem = "both gasPrice and (maxFeePerGas or maxPriorityFeePerGas) specified";
     if (problem.empty() && cap && tip && *cap < *tip)
@@ -108,15 +109,16 @@ std::string read_call(const json::object& object, CallRequest& request) {
         {"from", "to", "gas", "value", "input", "data", "gasPrice", "maxFeePerGas",
          "maxPriorityFeePerGas", "accessList", "authorizationList"},
         scalar::UnknownFields::ignored);
-    if (problem.empty()) problem = read_field(object, "from", &scalar::fixed<Address>, call.from);
-    if (problem.empty()) problem = read_field(object, "to", &scalar::fixed<Address>, call.to);
-    if (problem.empty()) problem = read_field(object, "gas", &scalar::quantity, call.gas_limit);
-    if (problem.empty()) problem = read_field(object, "value", &scalar::amount, call.value);
+    const auto read = scalar::field_reader(object, problem);
+    read("from", &scalar::fixed<Address>, call.from);
+    read("to", &scalar::fixed<Address>, call.to);
+    read("gas", &scalar::quantity, call.gas_limit);
+    read("value", &scalar::amount, call.value);
     // "input" is the newer name; both are in use, and may be given together if they agree.
     std::optional<Bytes> input;
     std::optional<Bytes> data;
-    if (problem.empty()) problem = read_field(object, "input", &scalar::data, input);
-    if (problem.empty()) problem = read_field(object, "data", &scalar::data, data);
+    read("input", &scalar::data, input);
+    read("data", &scalar::data, data);
     if (problem.empty() && input && data && *input != *data)
         problem = "both \"data\" and \"input\" are set and not equal";
     if (input) {
@@ -124,8 +126,7 @@ std::string read_call(const json::object& object, CallRequest& request) {
     } else if (data) {
         call.data = std::move(*data);
     }
-    if (problem.empty())
-        problem = read_field(object, "chainId", &scalar::quantity, request.chain_id);
+    read("chainId", &scalar::quantity, request.chain_id);
     request.has_blobs = is_filled(object, "blobVersionedHashes") || is_filled(object, "blobs");
     if (problem.empty()) problem = read_access_list(object, call.access_list);
     if (problem.empty()) problem = read_authorizations(object, call.authorizations);
@@ -155,12 +156,11 @@ std::expected<ledger::AccountOverride, RpcError> read_override(size_t index, std
         object, {"balance", "nonce", "code", "state", "stateDiff", "movePrecompileToAddress"},
         scalar::UnknownFields::refused);
     ledger::AccountOverride result{.address = *address};
-    if (problem.empty()) problem = read_field(object, "balance", &scalar::amount, result.balance);
-    if (problem.empty()) problem = read_field(object, "nonce", &scalar::quantity, result.nonce);
-    if (problem.empty()) problem = read_field(object, "code", &scalar::data, result.code);
-    if (problem.empty())
-        problem = read_field(object, "movePrecompileToAddress", &scalar::fixed<Address>,
-                             result.precompile_to);
+    const auto read = scalar::field_reader(object, problem);
+    read("balance", &scalar::amount, result.balance);
+    read("nonce", &scalar::quantity, result.nonce);
+    read("code", &scalar::data, result.code);
+    read("movePrecompileToAddress", &scalar::fixed<Address>, result.precompile_to);
     const json::value* whole = field(object, "state");
     const json::value* some = field(object, "stateDiff");
     if (problem.empty() && whole != nullptr && some != nullptr)

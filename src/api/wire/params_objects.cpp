@@ -11,16 +11,16 @@ namespace {
 using scalar::field;
 using scalar::read_field;
 
+/// Filters take a single value for a list of one.
+std::span<const json::value> as_list(const json::value& value) {
+    if (!value.is_array()) return {&value, 1};
+    return {value.get_array().data(), value.get_array().size()};
+}
+
 std::string read_addresses(const json::value& value, std::vector<Address>& into) {
-    if (!value.is_array()) {
-        const auto address = scalar::fixed<Address>(value);
-        if (!address) return "address: " + address.error();
-        into.push_back(*address);
-        return {};
-    }
-    if (value.get_array().size() > log_addresses_max)
+    if (as_list(value).size() > log_addresses_max)
         return fmt::format("more than {} addresses", log_addresses_max);
-    for (const json::value& item : value.get_array()) {
+    for (const json::value& item : as_list(value)) {
         const auto address = scalar::fixed<Address>(item);
         if (!address) return "address: " + address.error();
         into.push_back(*address);
@@ -34,16 +34,9 @@ std::string read_topics(const json::value& value, std::vector<std::vector<Hash32
         return fmt::format("topics: more than {}", log_topics_max);
     for (const json::value& position : value.get_array()) {
         std::vector<Hash32>& choices = into.emplace_back();
-        if (position.is_null()) continue;
-        if (!position.is_array()) {
-            const auto topic = scalar::fixed<Hash32>(position);
-            if (!topic) return "topics: " + topic.error();
-            choices.push_back(*topic);
-            continue;
-        }
-        if (position.get_array().size() > log_topic_choices_max)
+        if (as_list(position).size() > log_topic_choices_max)
             return fmt::format("topics: more than {} in one position", log_topic_choices_max);
-        for (const json::value& choice : position.get_array()) {
+        for (const json::value& choice : as_list(position)) {
             // A null among the choices makes the position a wildcard. [geth]
             if (choice.is_null()) {
                 choices.clear();

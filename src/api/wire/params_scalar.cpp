@@ -31,10 +31,6 @@ bool has_prefix(std::string_view text) {
     return text.starts_with("0x") || text.starts_with("0X");
 }
 
-}  // namespace
-
-namespace {
-
 bool same_name(std::string_view a, std::string_view b) {
     const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; };
     return std::ranges::equal(a, b, {}, lower, lower);

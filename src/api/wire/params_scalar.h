@@ -32,11 +32,10 @@ std::string check_names(const boost::json::object& object,
 
 template <class Fixed>
 Read<Fixed> fixed(const boost::json::value& value) {
-    auto bytes = data(value);
-    if (!bytes) return std::unexpected(bytes.error());
-    const auto result = Fixed::from(*bytes);
+    const Bytes bytes = TRY(data(value));
+    const auto result = Fixed::from(bytes);
     if (!result)
-        return std::unexpected(fmt::format("hex string has length {}, want {}", 2 * bytes->size(),
+        return std::unexpected(fmt::format("hex string has length {}, want {}", 2 * bytes.size(),
                                            2 * Fixed::size_bytes));
     return *result;
 }

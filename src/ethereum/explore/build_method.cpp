@@ -24,9 +24,7 @@ std::string read_attributes(const json::object& object, PayloadAttributes& into)
     for (const std::string_view name : {"timestamp", "prevRandao", "suggestedFeeRecipient"})
         if (problem.empty() && scalar::field(object, name) == nullptr)
             problem = fmt::format("{} is missing", name);
-    const auto read = [&](std::string_view name, auto reader, auto& target) {
-        if (problem.empty()) problem = scalar::read_field(object, name, reader, target);
-    };
+    const auto read = scalar::field_reader(object, problem);
     read("timestamp", &scalar::quantity, into.timestamp);
     read("prevRandao", &scalar::fixed<Hash32>, into.prev_randao);
     read("suggestedFeeRecipient", &scalar::fixed<Address>, into.fee_recipient);

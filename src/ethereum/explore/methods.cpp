@@ -48,10 +48,7 @@ std::optional<ImportedBlock> load(Service& service, const ledger::LedgerView& re
 /// Null: there is no such block, which is a valid answer.
 std::expected<std::optional<ImportedBlock>, api::RpcError> named_block(
     Service& service, const Call& call, const ledger::LedgerView& reader) {
-    if (call.params().absent(0))
-        return api::rpc_fail(api::rpc_code::invalid_params,
-                             "missing value for required argument 0");
-    const auto block = TRY(call.params().block(0));
+    const auto block = TRY(call.params().required_block(0));
     const auto height = block.resolve(reader);
     return height ? load(service, reader, *height) : std::nullopt;
 }
