@@ -1,7 +1,6 @@
 // Methods of nodes that answer a little more here: `pending` is the block that would be made now,
 // and the terminal shows what a call logs.
 #include "api/methods/methods.h"
-#include "api/methods/read_method.h"
 #include "api/wire/eth_values.h"
 #include "api/wire/json.h"
 #include "dev/request.h"
@@ -92,10 +91,6 @@ void report_call(Network& network, const api::Call& call, const StateRead& read,
 
 // --------------------------------------------------------------------------- the pending block
 
-RpcResult null_result() {
-    return "null";
-}
-
 RpcResult pending_block(const api::Call& call, const ledger::Executed& next) {
     const auto whole = TRY(call.params().boolean(1, false));
     return api::block_json(next.block,
@@ -108,7 +103,7 @@ RpcResult pending_count(const api::Call& /*call*/, const ledger::Executed& next)
 
 RpcResult pending_transaction(const api::Call& call, const ledger::Executed& next) {
     const auto index = TRY(call.params().quantity(1));
-    if (index >= next.block.transactions.size()) return null_result();
+    if (index >= next.block.transactions.size()) return "null";
     api::JsonOut out;
     api::write_transaction(out, *next.block.transactions[index], nullptr, 0);
     return out.take();
@@ -177,7 +172,7 @@ void add_reads(api::OwnMethods& methods, DevContext& context) {
                     return run(service, call, network.reader());
                 const auto next =
                     network.with_chain([](Chain& chain) { return chain.preview().executed; });
-                return next == nullptr ? null_result() : pending(call, *next);
+                return next == nullptr ? RpcResult("null") : pending(call, *next);
             });
 }
 
@@ -188,28 +183,26 @@ void report_all(api::OwnMethods& methods, DevContext& context) {
     Network& network = context.network;
     for (auto& [name, method] : methods.by_name) {
         const auto report = [&network, name] { network.report().request(name); };
+        const auto reporting = [report](const api::OwnAsyncMethod::Start& start) {
+            return api::OwnAsyncMethod([report, start](auto& service, const auto& call) {
+                report();
+                start(service, call);
+            });
+        };
         if (const auto* own = std::get_if<api::OwnMethod>(&method.run)) {
             method.run = api::OwnMethod([report, run = *own](auto& service, const auto& call) {
                 report();
                 return checked(run(service, call));
             });
         } else if (const auto* started = std::get_if<api::OwnAsyncMethod>(&method.run)) {
-            method.run = api::OwnAsyncMethod(
-                [report, run = started->start](auto& service, const auto& call) {
-                    report();
-                    run(service, call);
-                });
+            method.run = reporting(started->start);
         } else if (const auto* instant = std::get_if<api::InstantMethod>(&method.run)) {
             method.run = api::OwnMethod([report, run = *instant](auto& service, const auto& call) {
                 report();
                 return run(service, call);
             });
         } else if (const auto* later = std::get_if<api::AsyncMethod>(&method.run)) {
-            method.run =
-                api::OwnAsyncMethod([report, run = *later](auto& service, const auto& call) {
-                    report();
-                    run(service, call);
-                });
+            method.run = reporting(*later);
         } else {
             method.run = api::OwnMethod([report, &network, run = api::read_method(method)](
                                             auto& service, const auto& call) {

@@ -196,8 +196,7 @@ std::expected<uint64_t, RpcError> estimated_gas(Service& service, const Call& ca
 
 RpcResult estimate_gas(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto request = TRY(read_call_request(service, call.params(), reader));
-    const auto gas = estimated_gas(service, call, reader, request);
-    return gas ? RpcResult(json_quantity(*gas)) : std::unexpected(gas.error());
+    return json_quantity(TRY(estimated_gas(service, call, reader, request)));
 }
 
 // Addresses that are warm anyway would only add costs. [EIP-2930]

@@ -2,7 +2,6 @@
 #include <algorithm>
 
 #include "api/methods/methods.h"
-#include "api/wire/eth_values.h"
 #include "ledger/simulate/ethereum_rules.h"
 
 namespace holdfast::api {

@@ -148,7 +148,7 @@ void fill_transaction(Service& service, const Call& call) {
                         call.reply(response);
                     };
                 },
-                [call](const Error& error) { call.reply(rpc_fail(error)); }, Work::long_read);
+                call.error_reply(), Work::long_read);
         });
 }
 

@@ -167,12 +167,9 @@ void get_filter_logs(Service& service, const Call& call) {
     if (!id) return call.reply(std::unexpected(id.error()));
     const Filter* filter = service.hub().filter(*id, service.now());
     if (filter == nullptr || filter->topic != Topic::logs) return call.reply(no_filter());
-    service.read(
-        [self = service.shared_from_this(), call,
-         wanted = filter->logs](const ledger::LedgerView& reader) {
-            return [call, response = find_logs(*self, reader, wanted)] { call.reply(response); };
-        },
-        [call](const Error& error) { call.reply(rpc_fail(error)); });
+    reply_from_ledger(service, call, [&service, wanted = filter->logs](const LedgerView& reader) {
+        return find_logs(service, reader, wanted);
+    });
 }
 
 }  // namespace method

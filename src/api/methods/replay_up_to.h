@@ -10,9 +10,6 @@ struct BeforeTransaction {
     std::unique_ptr<ledger::Replay> replay;  ///< this transaction is the next
     size_t index = 0;
     size_t logs_before = 0;  ///< in the block
-    [[nodiscard]] const chain::RecoveredTransaction& transaction() const {
-        return *replay->block().transactions[index];
-    }
 };
 /// Errors: "transaction not found", or its state is no longer stored.
 std::expected<BeforeTransaction, RpcError> replay_up_to(Service& service,

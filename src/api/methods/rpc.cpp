@@ -7,9 +7,6 @@
 
 #include <boost/json.hpp>
 
-#include "api/methods/read_method.h"
-#include "api/wire/json.h"
-
 namespace holdfast::api {
 
 namespace json = boost::json;
@@ -74,8 +71,18 @@ void Call::reply(RpcResult rpc_result) const {
     exchange_->respond(slot_, std::move(rpc_result));
 }
 
+Service::Refuse Call::error_reply() const {
+    return [call = *this](const Error& error) { call.reply(rpc_fail(error)); };
+}
+
 bool Call::is_over() const {
     return exchange_->slots_[slot_].responded.load() || exchange_->is_client_gone_.load();
+}
+
+ReadMethod read_method(const Method& method) {
+    if (const auto* brief = std::get_if<BriefRead>(&method.run)) return brief->run;
+    if (const auto* lasting = std::get_if<LongRead>(&method.run)) return lasting->run;
+    return std::get<ReadMethod>(method.run);
 }
 
 void serve_rpc(Service& service, std::string_view body, Caller caller,
@@ -223,11 +230,12 @@ void Exchange::run_one(size_t index) {
         return call.reply((*run)(*service_, call));
     if (const auto* run = std::get_if<OwnAsyncMethod>(&slot.method->run))
         return run->start(*service_, call);
-    read(call, read_method(*slot.method), *slot.method);
+    read(call, *slot.method);
 }
 
 // After the wait for a worker, the time may be up, or other responses may have used all the space.
-void Exchange::read(const Call& call, ReadMethod method, const Method& row) {
+void Exchange::read(const Call& call, const Method& row) {
+    const ReadMethod method = read_method(row);
     const auto run = [self = shared_from_this(), call,
                       method](const ledger::LedgerView& reader) -> RpcResult {
         if (self->is_full()) return rpc_fail(rpc_code::server_error, too_large);
@@ -238,7 +246,7 @@ void Exchange::read(const Call& call, ReadMethod method, const Method& row) {
         if (call.is_over()) return [call] { call.reply(rpc_fail(abandoned_error())); };
         return [call, rpc_result = run(reader)] { call.reply(rpc_result); };
     };
-    const Service::Refuse refuse = [call](const Error& error) { call.reply(rpc_fail(error)); };
+    const Service::Refuse refuse = call.error_reply();
     if (std::holds_alternative<BriefRead>(row.run))
         return service_->read_briefly(std::move(reading), refuse);
     const bool is_long = std::holds_alternative<LongRead>(row.run);

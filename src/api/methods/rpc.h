@@ -42,6 +42,8 @@ class Call {
     [[nodiscard]] const Params& params() const;
     [[nodiscard]] const Caller& caller() const;
     void reply(RpcResult rpc_result) const;
+    /// A callback that replies with the error that it gets.
+    [[nodiscard]] Service::Refuse error_reply() const;
     /// No response is needed any more: its time is up, or the client has disconnected.
     [[nodiscard]] bool is_over() const;
 
@@ -49,6 +51,16 @@ class Call {
     std::shared_ptr<Exchange> exchange_;
     size_t slot_;
 };
+
+/// Replies with what `read` returns for a view of the ledger: see Service::read.
+template <class Read>
+void reply_from_ledger(Service& service, const Call& call, Read read) {
+    service.read(
+        [call, read = std::move(read)](const ledger::LedgerView& reader) {
+            return [call, response = read(reader)] { call.reply(response); };
+        },
+        call.error_reply());
+}
 
 /// Returns at once, on the loop's thread.
 using InstantMethod = RpcResult (*)(Service&, const Call&);
@@ -84,6 +96,9 @@ struct Method {
     Effect effect = Effect::reads;
     Trust trust = Trust::readers;  ///< for anyone: sending, and methods that do not show the ledger
 };
+
+/// The function of one of the three kinds of reads, whatever workers it runs on.
+ReadMethod read_method(const Method& method);
 
 /// Every method, by name in ascending order.
 std::span<const Method> methods();
@@ -133,7 +148,7 @@ class Exchange final : public PendingRequests, public std::enable_shared_from_th
     void run_all();
     void run_one(size_t index);
     void watch_client();
-    void read(const Call& call, ReadMethod method, const Method& row);
+    void read(const Call& call, const Method& row);
     /// The responses have reached the size limit, so any others would be left out.
     [[nodiscard]] bool is_full() const { return response_bytes_.load() > response_bytes_max; }
     void refuse_body(int code, std::string_view message);

@@ -1,7 +1,6 @@
 // The rules in force, and the newest that members know. Operators check them before they vote.
 #include "api/methods/methods.h"
 #include "api/methods/status_replies.h"
-#include "api/service/node_status.h"
 #include "api/wire/json.h"
 
 namespace holdfast::api::method {

@@ -50,9 +50,8 @@ std::optional<RpcError> refuse_blobs(const CallRequest& request, const ledger::L
 
 std::expected<CallRequest, RpcError> read_call_request(Service& service, const Params& params,
                                                        const ledger::LedgerView& reader) {
-    auto request = params.call(0, service.tx_rules().chain_id);
-    if (!request) return request;
-    if (auto refused = refuse_blobs(*request, reader)) return std::unexpected(*refused);
+    auto request = TRY(params.call(0, service.tx_rules().chain_id));
+    if (auto refused = refuse_blobs(request, reader)) return std::unexpected(*refused);
     return request;
 }
 

@@ -6,6 +6,16 @@
 #include "api/wire/eth_values.h"
 
 namespace holdfast::api::method {
+namespace {
+
+/// Looks up the transaction that parameter 0 names, or replies with an error.
+void look_up_named(Service& service, const Call& call, const Found& found) {
+    const auto hash = call.params().hash(0);
+    if (!hash) return call.reply(std::unexpected(hash.error()));
+    look_up(service, *hash, found, call.error_reply());
+}
+
+}  // namespace
 
 void send_raw_transaction(Service& service, const Call& call) {
     auto raw = call.params().data(0, raw_bytes_max);
@@ -40,72 +50,52 @@ void get_transaction_receipt(Service& service, const Call& call) {
     // Clients poll mostly for recent receipts.
     if (const auto placed = service.blocks().recent_transaction(*hash))
         return call.reply(receipt_json(*placed));
-    service.read(
-        [self = service.shared_from_this(), call, hash = *hash](const ledger::LedgerView& reader) {
-            const auto placed = self->blocks().load_transaction(reader, hash);
-            return [call, response = placed ? receipt_json(*placed) : std::string("null")] {
-                call.reply(response);
-            };
-        },
-        [call](const Error& error) { call.reply(rpc_fail(error)); });
+    reply_from_ledger(service, call, [&service, hash = *hash](const LedgerView& reader) {
+        const auto placed = service.blocks().load_transaction(reader, hash);
+        return placed ? receipt_json(*placed) : std::string("null");
+    });
 }
 
 void get_transaction(Service& service, const Call& call) {
-    const auto hash = call.params().hash(0);
-    if (!hash) return call.reply(std::unexpected(hash.error()));
-    look_up(
-        service, *hash,
-        [call](const std::optional<IncludedTransaction>& placed,
-               const PendingTransaction& pending) {
-            if (placed) return call.reply(transaction_json(*placed));
-            if (pending.transaction == nullptr) return call.reply("null");
-            JsonOut out;
-            write_transaction(out, *pending.transaction, nullptr, 0);
-            call.reply(out.take());
-        },
-        [call](const Error& error) { call.reply(rpc_fail(error)); });
+    look_up_named(service, call, [call](const auto& placed, const PendingTransaction& pending) {
+        if (placed) return call.reply(transaction_json(*placed));
+        if (pending.transaction == nullptr) return call.reply("null");
+        JsonOut out;
+        write_transaction(out, *pending.transaction, nullptr, 0);
+        call.reply(out.take());
+    });
 }
 
 void get_raw_transaction(Service& service, const Call& call) {
-    const auto hash = call.params().hash(0);
-    if (!hash) return call.reply(std::unexpected(hash.error()));
-    look_up(
-        service, *hash,
-        [call](const std::optional<IncludedTransaction>& placed,
-               const PendingTransaction& pending) {
-            const ledger::TransactionPtr found =
-                placed ? placed->block->block.transactions[placed->index] : pending.transaction;
-            call.reply(found == nullptr ? std::string("null") : json_data(found->raw));
-        },
-        [call](const Error& error) { call.reply(rpc_fail(error)); });
+    look_up_named(service, call, [call](const auto& placed, const PendingTransaction& pending) {
+        const ledger::TransactionPtr found =
+            placed ? placed->block->block.transactions[placed->index] : pending.transaction;
+        call.reply(found == nullptr ? std::string("null") : json_data(found->raw));
+    });
 }
 
 void transaction_status(Service& service, const Call& call) {
-    const auto hash = call.params().hash(0);
-    if (!hash) return call.reply(std::unexpected(hash.error()));
-    look_up(
-        service, *hash,
-        [call, self = service.shared_from_this()](const std::optional<IncludedTransaction>& placed,
-                                                  const PendingTransaction& pending) {
-            JsonOut out;
-            out.object().key("status");
-            if (placed) {
-                const auto& receipt = placed->block->receipts[placed->index];
-                out.text(receipt.success ? "executed" : "reverted");
-                out.key("blockNumber").quantity(placed->block->block.header.number);
-                out.key("transactionIndex").quantity(placed->index);
-                out.key("final").boolean(placed->block->block.header.number <=
-                                         self->backend().reader().finalized());
-            } else if (pending.transaction != nullptr) {
-                out.text("pending");
-            } else if (pending.dropped_because) {
-                write_drop_reason(out.text("dropped").key("reason"), *pending.dropped_because);
-            } else {
-                out.text("unknown");
-            }
-            call.reply(out.end_object().take());
-        },
-        [call](const Error& error) { call.reply(rpc_fail(error)); });
+    const auto self = service.shared_from_this();
+    const auto report = [call, self](const auto& placed, const PendingTransaction& pending) {
+        JsonOut out;
+        out.object().key("status");
+        if (placed) {
+            const auto& receipt = placed->block->receipts[placed->index];
+            out.text(receipt.success ? "executed" : "reverted");
+            out.key("blockNumber").quantity(placed->block->block.header.number);
+            out.key("transactionIndex").quantity(placed->index);
+            out.key("final").boolean(placed->block->block.header.number <=
+                                     self->backend().reader().finalized());
+        } else if (pending.transaction != nullptr) {
+            out.text("pending");
+        } else if (pending.dropped_because) {
+            write_drop_reason(out.text("dropped").key("reason"), *pending.dropped_because);
+        } else {
+            out.text("unknown");
+        }
+        call.reply(out.end_object().take());
+    };
+    look_up_named(service, call, report);
 }
 
 // Only the tag `pending` needs the pool.
@@ -124,7 +114,7 @@ void get_transaction_count(Service& service, const Call& call) {
                 call.reply(response);
             };
         },
-        [call](const Error& error) { call.reply(rpc_fail(error)); });
+        call.error_reply());
 }
 
 }  // namespace holdfast::api::method

@@ -2,7 +2,6 @@
 // an earlier nonce.
 #include "api/methods/methods.h"
 #include "api/methods/status_replies.h"
-#include "api/service/node_status.h"
 #include "api/wire/eth_values.h"
 #include "crypto/typed_address.h"
 

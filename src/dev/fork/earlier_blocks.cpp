@@ -3,9 +3,7 @@
 
 #include <boost/json.hpp>
 
-#include "api/methods/read_method.h"
 #include "api/service/log_query.h"
-#include "api/wire/json.h"
 #include "dev/fork/failure.h"
 #include "dev/fork/remote_values.h"
 
@@ -151,11 +149,9 @@ void run_own(const api::Method& method, Service& service, const Call& call) {
         return call.reply(failure ? api::rpc_fail(*failure) : std::move(response));
     }
     const api::ReadMethod run = api::read_method(method);
-    service.read(
-        [&service, call, run](const ledger::LedgerView& reader) {
-            return [call, response = run(service, call, reader)] { call.reply(response); };
-        },
-        [call](const Error& error) { call.reply(api::rpc_fail(error)); });
+    api::reply_from_ledger(service, call, [&service, call, run](const ledger::LedgerView& reader) {
+        return run(service, call, reader);
+    });
 }
 
 /// Logs before and after the fork, in this order.
@@ -185,17 +181,16 @@ void get_logs(Service& service, const Call& call, const RemotePtr& remote) {
     wish["toBlock"] = hex_number(std::min(to, first).value);
     auto logs = rpc_response(remote->query("eth_getLogs", std::move(params)));
     if (!logs || to <= first) return call.reply(std::move(logs));
-    service.read(
-        [&service, call, first, to, filter = *filter,
-         before = *logs](const ledger::LedgerView& now) {
+    api::reply_from_ledger(
+        service, call,
+        [&service, first, to, filter = *filter, before = *logs](const ledger::LedgerView& now) {
             api::RpcResult after = api::find_logs_between(service, now, filter, first.next(), to);
             if (after && before != "[]")
                 after = *after == "[]"
                             ? before
                             : before.substr(0, before.size() - 1) + "," + after->substr(1);
-            return [call, after] { call.reply(after); };
-        },
-        [call](const Error& error) { call.reply(api::rpc_fail(error)); });
+            return after;
+        });
 }
 
 api::Method replaced(std::string_view name, api::OwnAsyncMethod::Start start) {
