@@ -14,20 +14,7 @@
 namespace holdfast::api {
 namespace {
 
-/// "lang=zh" in the query counts more than what the browser prefers.
-const console::Texts& texts_for(const RestRequest& request, const console::Links& links) {
-    return console::Texts::in(links.language().empty() ? request.language : links.language());
-}
-
 constexpr std::string_view html_type = "text/html; charset=utf-8";
-
-RestResponse refusal_response(const console::Frame& frame, const console::Texts& texts,
-                              const console::Links& links) {
-    return {.status = 401,
-            .body = console::framed(frame, texts, links),
-            .content_type = html_type,
-            .policy = std::string(console::plain_policy)};
-}
 
 RestResponse health_response(console::HealthPage page) {
     return {
@@ -45,7 +32,8 @@ RestRequest with_plain_query(Service& service, RestRequest request) {
 
 /// All that the first page depends on in a request.
 std::string variant_of(const RestRequest& request) {
-    const std::string code = texts_for(request, console::Links(request.query)).translate("code");
+    const std::string code =
+        texts_for(request.language, console::Links(request.query)).translate("code");
     return fmt::format("{} {} {} {}", code, !request.caller.refusal, request.query, request.host);
 }
 
@@ -61,12 +49,25 @@ console::HealthPage write_health_page(Service& service, const RestRequest& reque
                              .contacts = contacts_of(service),
                              .is_for_reader = !request.caller.refusal};
     if (telemetry) facts.past = telemetry->past(console::plot_range(links.range()));
-    console::HealthPage page = console::health_page(facts, texts_for(request, links), links);
+    console::HealthPage page =
+        console::health_page(facts, texts_for(request.language, links), links);
     if (telemetry) telemetry->pages().keep(variant_of(request), page);
     return page;
 }
 
 }  // namespace
+
+const console::Texts& texts_for(std::string_view language, const console::Links& links) {
+    return console::Texts::in(links.language().empty() ? language : links.language());
+}
+
+RestResponse page_response(unsigned status, const console::Frame& frame,
+                           const console::Texts& texts, const console::Links& links) {
+    return {.status = status,
+            .body = console::framed(frame, texts, links),
+            .content_type = html_type,
+            .policy = std::string(console::plain_policy)};
+}
 
 void get_console(Service& service, const RestRequest& request, std::string_view /*argument*/,
                  const RestReply& reply) {
@@ -98,18 +99,17 @@ void get_console_file(Service& /*service*/, const RestRequest& /*request*/, std:
 
 RestResponse console_refusal(const RestRequest& request) {
     const console::Links links(request.query, request.path);
-    const console::Texts& texts = texts_for(request, links);
+    const console::Texts& texts = texts_for(request.language, links);
     console::Frame frame = console::explorer::refusal_page(texts, links).frame;
     console::offer_wallet(frame, texts);
-    return refusal_response(frame, texts, links);
+    return page_response(401, frame, texts, links);
 }
 
 RestResponse console_key_refusal(std::string_view path, std::string_view query,
                                  std::string_view language) {
     const console::Links links(query, path);
-    const console::Texts& texts =
-        console::Texts::in(links.language().empty() ? language : links.language());
-    return refusal_response(console::operator_page(texts), texts, links);
+    const console::Texts& texts = texts_for(language, links);
+    return page_response(401, console::operator_page(texts), texts, links);
 }
 
 }  // namespace holdfast::api

@@ -2,8 +2,14 @@
 #pragma once
 
 #include "api/rest/rest.h"
+#include "console/page.h"
 
 namespace holdfast::api {
+
+/// "lang=zh" in the query counts more than the `language` that the browser prefers.
+const console::Texts& texts_for(std::string_view language, const console::Links& links);
+RestResponse page_response(unsigned status, const console::Frame& frame,
+                           const console::Texts& texts, const console::Links& links);
 
 /// GET /console.
 void get_console(Service& service, const RestRequest& request, std::string_view argument,

@@ -4,6 +4,7 @@
 
 #include <charconv>
 
+#include "api/rest/console_routes.h"
 #include "api/service/log_locator.h"
 #include "api/service/node_status.h"
 #include "api/service/sending.h"
@@ -21,16 +22,12 @@ using MakeExplorerPage = std::function<explorer::Page(const explorer::Context& c
 struct Visit {
     Visit(const RestRequest& request, RestReply to_client)
         : links(request.query, request.path),
-          texts(
-              &console::Texts::in(links.language().empty() ? request.language : links.language())),
+          texts(&texts_for(request.language, links)),
           page_query(explorer::parse_page_query(request.query)),
           reply(std::move(to_client)) {}
 
     [[nodiscard]] RestResponse response(const explorer::Page& page) const {
-        return {.status = page.status,
-                .body = console::framed(page.frame, *texts, links),
-                .content_type = "text/html; charset=utf-8",
-                .policy = std::string(console::plain_policy)};
+        return page_response(page.status, page.frame, *texts, links);
     }
     void fail(const Error& error) const {
         reply(response(explorer::failure_page(error, *texts, links)));

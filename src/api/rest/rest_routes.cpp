@@ -256,17 +256,14 @@ void post_transaction(Service& service, const RestRequest& request, std::string_
                   });
 }
 
-}  // namespace
-
-namespace {
-
-void reply_work(const RestReply& reply, const Result<std::string>& work) {
-    reply(work ? ok(*work) : from_error(work.error()));
+void reply_with_mining(Service& service, std::optional<bool> on, const RestReply& reply) {
+    switch_mining(service, on, [reply](const Result<std::string>& work) {
+        reply(work ? ok(*work) : from_error(work.error()));
+    });
 }
 
 void get_mine(Service& service, const RestRequest&, std::string_view, const RestReply& reply) {
-    switch_mining(service, {},
-                  [reply](const Result<std::string>& work) { reply_work(reply, work); });
+    reply_with_mining(service, std::nullopt, reply);
 }
 
 /// {"on":true}
@@ -279,8 +276,7 @@ void post_mine(Service& service, const RestRequest& request, std::string_view,
     const boost::json::value* on = object == nullptr ? nullptr : object->if_contains("on");
     if (on == nullptr || !on->is_bool() || object->size() != 1)
         return reply(rest_error(400, "api.bad_request", "expected {\"on\": true} or false"));
-    switch_mining(service, on->get_bool(),
-                  [reply](const Result<std::string>& work) { reply_work(reply, work); });
+    reply_with_mining(service, on->get_bool(), reply);
 }
 
 }  // namespace
