@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <bit>
-#include <cstring>
 
 #include <sys/mman.h>
 #include <sys/stat.h>

@@ -56,14 +56,14 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
     [[nodiscard]] CallerRules rules() const { return {*service_, trust_, proof_, stream_}; }
     void route();
     void route_rest(Consistency consistency);
-    void upgrade();
+    void upgrade(Consistency consistency);
     void serve_options();
     void dispatch_rpc(std::string text);
     void dispatch_rest(RestResponse response);
     HttpResponse make_response(unsigned status, std::string_view content_type, std::string body);
     std::string_view date();
     void send(HttpResponse response);
-    void on_sent(beast::error_code error, bool close);
+    void on_sent(beast::error_code error);
     void linger();
     void await_rest_deadline();
     void wait_at_most(std::chrono::milliseconds time_limit);
@@ -254,7 +254,7 @@ void HttpSession::route() {
     if (!consistency)
         return dispatch_rest(rest_error(400, "api.bad_consistency",
                                         "Holdfast-Consistency is latest or linearizable"));
-    if (beast::websocket::is_upgrade(request_)) return upgrade();
+    if (beast::websocket::is_upgrade(request_)) return upgrade(*consistency);
     if (request_.method() != http::verb::post || target_of(request_).path != "/")
         return route_rest(*consistency);
 
@@ -311,12 +311,11 @@ void HttpSession::await_rest_deadline() {
     });
 }
 
-void HttpSession::upgrade() {
+void HttpSession::upgrade(Consistency consistency) {
     const std::string_view path = target_of(request_).path;
     if (path != "/" && path != "/ws")
         return dispatch_rest(rest_error(404, "api.no_such_route", "WebSocket is at / and at /ws"));
     handed_over_ = true;
-    const Consistency consistency = consistency_of(request_).value_or(Consistency::latest);
     start_websocket_session(service_, std::move(stream_), std::move(request_), trust_,
                             std::move(proof_), consistency);
 }
@@ -405,16 +404,15 @@ void HttpSession::send(HttpResponse response) {
     stop_waiting();
     response_.emplace(std::move(response));
     stream_.expires_after(send_timeout);
-    asio::async_write(stream_, response_->finish(),
-                      [self = shared_from_this()](beast::error_code e, size_t) {
-                          self->on_sent(e, self->close_);
-                      });
+    asio::async_write(
+        stream_, response_->finish(),
+        [self = shared_from_this()](beast::error_code e, size_t) { self->on_sent(e); });
 }
 
-void HttpSession::on_sent(beast::error_code error, bool close) {
+void HttpSession::on_sent(beast::error_code error) {
     response_.reset();
     if (error) return;
-    if (!close) return read();
+    if (!close_) return read();
     stream_.end_sending();
     stream_.expires_after(std::chrono::seconds(2));
     linger();

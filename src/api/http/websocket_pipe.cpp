@@ -1,8 +1,6 @@
 // Frames of a server: unfragmented and unmasked.
 #include "api/http/websocket_pipe.h"
 
-#include <algorithm>
-
 namespace holdfast::api {
 namespace {
 

@@ -93,11 +93,6 @@ std::vector<BlockPtr> BlockCache::recent(Height from, Height to) const {
             recent_.begin() + static_cast<ptrdiff_t>(end)};
 }
 
-BlockPtr BlockCache::newest() const {
-    const MutexLock lock(mutex_);
-    return recent_.empty() ? nullptr : recent_.back();
-}
-
 std::optional<IncludedTransaction> BlockCache::recent_transaction(const Hash32& hash) const {
     const MutexLock lock(mutex_);
     const auto found = index_.find(hash);

@@ -50,7 +50,6 @@ class BlockCache {
     /// The cached blocks of the range, without gaps.
     [[nodiscard]] std::vector<BlockPtr> recent(Height from, Height to) const;
     [[nodiscard]] std::optional<IncludedTransaction> recent_transaction(const Hash32& hash) const;
-    [[nodiscard]] BlockPtr newest() const;
 
     /// From memory, or read through `reader`. Null: unknown, or pruned. A block that was read has
     /// neither `left_out` nor `members`.
