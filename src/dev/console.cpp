@@ -8,7 +8,6 @@
 
 #include <fmt/format.h>
 
-#include "base/check.h"
 #include "base/u256.h"
 #include "crypto/hash.h"
 

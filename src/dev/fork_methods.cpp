@@ -74,11 +74,12 @@ RpcResult reset(const Request& request) {
         request.context.network.with_chain([](Chain& chain) { chain.reset(); });
         return request.done();
     }
-    request.context.network.restart([&] {
+    const auto create = [&] {
         const Status created =
             fork::create(forking->store, request.context.network.genesis(), remote);
         CHECK(created.has_value(), "the same genesis was valid before");
-    });
+    };
+    request.context.network.with_chain([&](Chain& chain) { chain.restart(create); });
     return request.done();
 }
 

@@ -22,12 +22,14 @@ RpcResult set(const Request& request, Set into) {
     return request.done();
 }
 
-std::expected<Status, api::RpcError> mine_blocks(const Request& request,
-                                                 const Chain::BlockSeries& several) {
+std::expected<void, api::RpcError> mine_blocks(const Request& request,
+                                               const Chain::BlockSeries& several) {
     if (several.count > blocks_at_once_max)
         return api::bad_param(0, fmt::format("more than {} blocks", blocks_at_once_max));
-    return request.context.network.with_chain(
-        [&](Chain& chain) { return chain.mine_many(several); });
+    const Status mined =
+        request.context.network.with_chain([&](Chain& chain) { return chain.mine_many(several); });
+    if (!mined) return api::rpc_fail(mined.error());
+    return {};
 }
 
 /// What evm_mine was asked for: a time, or an object that can also ask for several, as with
@@ -46,11 +48,10 @@ std::expected<Wanted, api::RpcError> read_wanted(const api::Params& params) {
         return wanted;
     }
     const json::object& object = wish->get_object();
-    std::string problem =
-        api::scalar::read_field(object, "blocks", &api::scalar::quantity, wanted.count);
-    if (problem.empty())
-        problem =
-            api::scalar::read_field(object, "timestamp", &api::scalar::quantity, wanted.timestamp);
+    std::string problem;
+    const auto read = api::scalar::field_reader(object, problem);
+    read("blocks", &api::scalar::quantity, wanted.count);
+    read("timestamp", &api::scalar::quantity, wanted.timestamp);
     if (!problem.empty()) return api::bad_param(0, problem);
     return wanted;
 }
@@ -63,9 +64,7 @@ std::expected<void, api::RpcError> mine_wanted(const Request& request, const Wan
         return chain.set_next_timestamp(*timestamp);
     });
     if (!ok) return api::rpc_fail(ok.error());
-    const auto mined = TRY(mine_blocks(request, {.count = wanted.count}));
-    if (!mined) return api::rpc_fail(mined.error());
-    return {};
+    return mine_blocks(request, {.count = wanted.count});
 }
 
 }  // namespace
@@ -75,19 +74,16 @@ std::expected<void, api::RpcError> mine_wanted(const Request& request, const Wan
 // With anvil, the interval passes before each block, with Hardhat between them.
 RpcResult mine(const Request& request) {
     Chain::BlockSeries several{.begins_later = request.is_anvil_call};
-    for (const auto& [index, into] :
-         {std::pair{size_t{0}, &several.count}, {size_t{1}, &several.interval_s}}) {
-        const auto value = TRY(request.params.quantity_or(index, *into));
-        *into = value;
-    }
-    const auto mined = mine_blocks(request, several);
-    return mined ? request.to_result(*mined) : std::unexpected(mined.error());
+    several.count = TRY(request.params.quantity_or(0, 1));
+    several.interval_s = TRY(request.params.quantity_or(1, 0));
+    TRY(mine_blocks(request, several));
+    return request.done();
 }
 
 RpcResult evm_mine(const Request& request) {
     const auto wanted = TRY(read_wanted(request.params));
-    const auto mined = mine_wanted(request, wanted);
-    return mined ? RpcResult(api::json_text("0x0")) : std::unexpected(mined.error());
+    TRY(mine_wanted(request, wanted));
+    return api::json_text("0x0");
 }
 
 RpcResult mine_detailed(const Request& request) {

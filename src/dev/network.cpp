@@ -125,11 +125,6 @@ Result<std::shared_ptr<const ledger::Executed>> Network::send(
     return executed;
 }
 
-void Network::restart(const std::function<void()>& create) {
-    const MutexLock lock(mutex_);
-    chain_->restart(create);
-}
-
 // ------------------------------------------------------------------------------------- backend
 
 ledger::LedgerView Network::reader() const {

@@ -32,8 +32,6 @@ class Network final : public api::Backend {
         const MutexLock lock(mutex_);
         return work(*chain_);
     }
-    /// See Chain::restart. Clients stay connected.
-    void restart(const std::function<void()>& create);
     /// Returns the block with it, if blocks are made at once and it was next. Errors:
     /// mempool::errc, ledger::errc.
     Result<std::shared_ptr<const ledger::Executed>> send(const ledger::TransactionPtr& transaction,

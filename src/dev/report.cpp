@@ -151,10 +151,7 @@ void Report::block(const ledger::LedgerView& reader, const chain::Genesis& genes
         text += has_only_logs ? logged_text(again.logged, 0)
                               : titled_logs(again.logged) + indented(failure_text(again), 2);
     }
-    if (text.empty()) return;
-    const MutexLock lock(mutex_);
-    last_method_.clear();
-    write(text);
+    if (!text.empty()) notice(text);
 }
 
 ConsoleTracer Report::tracer(bool has_failed) const {
@@ -165,10 +162,7 @@ ConsoleTracer Report::tracer(bool has_failed) const {
 void Report::call(const std::vector<std::string>& logged, std::string_view failure) {
     const std::string text =
         has_only_logs ? logged_text(logged, 0) : titled_logs(logged) + indented(failure, 2);
-    if (text.empty()) return;
-    const MutexLock lock(mutex_);
-    last_method_.clear();
-    write(text);
+    if (!text.empty()) notice(text);
 }
 
 void Report::notice(std::string_view text) {

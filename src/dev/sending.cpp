@@ -6,7 +6,7 @@
 #include "api/wire/eth_values.h"
 #include "api/wire/json.h"
 #include "api/wire/params_scalar.h"
-#include "crypto/hash.h"
+#include "chain/members/operator_approval.h"
 #include "dev/request.h"
 #include "dev/typed_data.h"
 #include "ledger/simulate/replay.h"
@@ -107,12 +107,7 @@ RpcResult sign(const Request& request, size_t signer_at, const Hash32& digest) {
 /// [EIP-191]
 RpcResult sign_message_at(const Request& request, size_t signer_at, size_t message_at) {
     const auto message = TRY(request.params.data(message_at, message_bytes_max));
-    Bytes framed =
-        to_bytes(fmt::format("\x19"
-                             "Ethereum Signed Message:\n{}",
-                             message.size()));
-    append(framed, message);
-    return sign(request, signer_at, crypto::keccak256(framed));
+    return sign(request, signer_at, chain::digest_of_text(text_of(message)));
 }
 
 }  // namespace

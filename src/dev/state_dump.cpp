@@ -97,10 +97,6 @@ void write_block(api::JsonOut& out, const chain::Header& head) {
 
 // --------------------------------------------------------------------------------------- reading
 
-std::string_view text_in(const json::string_view& text) {
-    return {text.data(), text.size()};
-}
-
 std::string read_slots(const json::value& value, std::map<Hash32, U256>& into) {
     if (!value.is_object()) return "storage: expected an object";
     for (const auto& slot : value.get_object()) {
@@ -115,12 +111,11 @@ std::string read_slots(const json::value& value, std::map<Hash32, U256>& into) {
 std::string read_account(const json::value& value, ledger::AccountOverride& into) {
     if (!value.is_object()) return "expected an object";
     const json::object& object = value.get_object();
-    std::string problem =
-        api::scalar::read_field(object, "nonce", &api::scalar::quantity, into.nonce);
-    if (problem.empty())
-        problem = api::scalar::read_field(object, "balance", &api::scalar::amount, into.balance);
-    if (problem.empty())
-        problem = api::scalar::read_field(object, "code", &api::scalar::data, into.code);
+    std::string problem;
+    const auto read = api::scalar::field_reader(object, problem);
+    read("nonce", &api::scalar::quantity, into.nonce);
+    read("balance", &api::scalar::amount, into.balance);
+    read("code", &api::scalar::data, into.code);
     const json::value* storage = api::scalar::field(object, "storage");
     if (problem.empty() && storage != nullptr) problem = read_slots(*storage, into.slots);
     return problem;
@@ -160,7 +155,7 @@ std::expected<StateDump, std::string> read_dump(ByteView data) {
             !problem.empty())
             return std::unexpected("block: " + problem);
     for (const auto& account : accounts->get_object()) {
-        const auto address = fixed_from_hex<Address>(text_in(account.key()));
+        const auto address = fixed_from_hex<Address>(account.key());
         if (!address) return std::unexpected("accounts: a name is no address");
         if (is_native(*address)) continue;
         ledger::AccountOverride given{.address = *address};

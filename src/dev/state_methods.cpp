@@ -3,7 +3,6 @@
 
 #include "api/wire/json.h"
 #include "api/wire/params_scalar.h"
-#include "crypto/ed25519.h"
 #include "dev/request.h"
 #include "dev/state_dump.h"
 
@@ -17,18 +16,6 @@ RpcResult give(const Request& request, const ledger::AccountOverride& account) {
     if (account.code) request.context.network.report().look_at(*account.code);
     return request.to_result(request.context.network.with_chain(
         [&](Chain& chain) { return chain.give(account, nonce); }));
-}
-
-/// An address, and the value behind it.
-template <auto read>
-auto address_and(const Request& request) {
-    using Value = typename decltype((request.params.*read)(1))::value_type;
-    using Both = std::expected<std::pair<Address, Value>, api::RpcError>;
-    const auto address = request.params.address(0);
-    if (!address) return Both(std::unexpected(address.error()));
-    const auto value = (request.params.*read)(1);
-    if (!value) return Both(std::unexpected(value.error()));
-    return Both(std::pair(*address, *value));
 }
 
 RpcResult remove_blocks(const Request& request, uint64_t count) {
@@ -76,21 +63,23 @@ std::expected<void, api::RpcError> add_transactions(const Request& request, cons
 // ------------------------------------------------------------------------------------- accounts
 
 RpcResult set_balance(const Request& request) {
-    const auto given = TRY(address_and<&api::Params::amount>(request));
-    return give(request, {.address = given.first, .balance = given.second});
+    const auto address = TRY(request.params.address(0));
+    const auto balance = TRY(request.params.amount(1));
+    return give(request, {.address = address, .balance = balance});
 }
 
 RpcResult add_balance(const Request& request) {
-    const auto given = TRY(address_and<&api::Params::amount>(request));
-    const auto& [address, more] = given;
+    const auto address = TRY(request.params.address(0));
+    const auto more = TRY(request.params.amount(1));
     const U256 now = request.context.network.reader().account_at_head(address).balance;
     return give(request,
                 {.address = address, .balance = checked_add(now, more).value_or(U256{} - U256(1))});
 }
 
 RpcResult set_nonce(const Request& request) {
-    const auto given = TRY(address_and<&api::Params::quantity>(request));
-    return give(request, {.address = given.first, .nonce = given.second});
+    const auto address = TRY(request.params.address(0));
+    const auto nonce = TRY(request.params.quantity(1));
+    return give(request, {.address = address, .nonce = nonce});
 }
 
 RpcResult set_code(const Request& request) {

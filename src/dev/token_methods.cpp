@@ -1,5 +1,4 @@
 // Balances and allowances of tokens, which each contract stores where it likes.
-#include "api/wire/json.h"
 #include "dev/request.h"
 #include "ledger/contracts/abi.h"
 #include "ledger/simulate/simulate.h"

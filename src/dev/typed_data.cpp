@@ -14,8 +14,7 @@ namespace holdfast::dev {
 namespace {
 
 namespace json = boost::json;
-template <class T>
-using Read = std::expected<T, std::string>;
+using api::scalar::Read;
 
 constexpr int depth_max = 32;
 /// `collect` can recurse once for each.
@@ -127,31 +126,29 @@ Read<Bytes> atom(std::string_view type, const json::value& value) {
         return word(U256(value.get_bool() ? 1 : 0));
     }
     if (type.starts_with("uint") || type.starts_with("int")) {
-        const auto read = number(value);
-        if (!read) return bad(read.error());
+        const U256 read = TRY(number(value));
         const bool is_signed = type.front() == 'i';
         const bool is_negative =
-            !read->is_zero() && json::serialize(value).substr(0, 2).contains('-');
+            !read.is_zero() && json::serialize(value).substr(0, 2).contains('-');
         // The most negative number has as many bits as the largest one plus 1.
-        const U256 magnitude = is_negative ? U256{} - *read - U256(1) : *read;
+        const U256 magnitude = is_negative ? U256{} - read - U256(1) : read;
         if ((is_negative && !is_signed) ||
             magnitude.bit_length() + (is_signed ? 1U : 0U) > last_number_in(type).value_or(256))
             return bad(fmt::format("out of the range of {}", type.substr(0, 80)));
-        return word(*read);
+        return word(read);
     }
-    auto data = api::scalar::data(value);
-    if (!data) return bad(data.error());
-    if (type == "bytes") return to_bytes(crypto::keccak256(*data).view());
-    if (data->size() > Hash32::size_bytes) return bad("more than 32 bytes");
-    if (data->size() >
+    Bytes data = TRY(api::scalar::data(value));
+    if (type == "bytes") return to_bytes(crypto::keccak256(data).view());
+    if (data.size() > Hash32::size_bytes) return bad("more than 32 bytes");
+    if (data.size() >
             (type == "address" ? Address::size_bytes : last_number_in(type).value_or(32)) ||
-        (type == "address" && data->size() != Address::size_bytes))
-        return bad(fmt::format("{} bytes do not fit {}", data->size(), type.substr(0, 80)));
-    if (type == "address") data->insert(data->begin(), Hash32::size_bytes - data->size(), 0);
-    data->resize(Hash32::size_bytes);
+        (type == "address" && data.size() != Address::size_bytes))
+        return bad(fmt::format("{} bytes do not fit {}", data.size(), type.substr(0, 80)));
+    if (type == "address") data.insert(data.begin(), Hash32::size_bytes - data.size(), 0);
+    data.resize(Hash32::size_bytes);
     if (type != "address" && !type.starts_with("bytes"))
         return bad(fmt::format("no such type: \"{}\"", type.substr(0, 80)));
-    return *data;
+    return data;
 }
 
 Read<Hash32> hash_struct(const Types& types, std::string_view name, const json::value& value,
@@ -167,18 +164,15 @@ Read<Bytes> encode(const Types& types, std::string_view type,  // NOLINT(misc-no
             return bad(fmt::format("expected {} items", *length));
         Bytes items;
         for (const json::value& item : value.get_array()) {
-            const auto one =
-                encode(types, type.substr(0, type.rfind('[')), item, depth + 1, bytes_left);
-            if (!one) return one;
-            append(items, *one);
+            const std::string_view element = type.substr(0, type.rfind('['));
+            append(items, TRY(encode(types, element, item, depth + 1, bytes_left)));
         }
         return to_bytes(crypto::keccak256(items).view());
     }
     if (!types.contains(type)) return atom(type, value);
     if (value.is_null()) return Bytes(Hash32::size_bytes);
-    const auto hash = hash_struct(types, type, value, depth + 1, bytes_left);
-    if (!hash) return bad(hash.error());
-    return to_bytes(hash->view());
+    const Hash32 hash = TRY(hash_struct(types, type, value, depth + 1, bytes_left));
+    return to_bytes(hash.view());
 }
 
 Read<Hash32> hash_struct(const Types& types, std::string_view name,  // NOLINT(misc-no-recursion)
@@ -206,23 +200,20 @@ Read<Hash32> hash_struct(const Types& types, std::string_view name,  // NOLINT(m
 std::expected<Hash32, std::string> typed_data_digest(const json::value& data) {
     if (!data.is_object()) return bad("expected an object");
     const json::object& object = data.get_object();
-    auto types = read_types(object.if_contains("types"));
-    if (!types) return bad(types.error());
-    types->emplace("EIP712Domain", fields_of_domain(object.if_contains("domain")));
+    Types types = TRY(read_types(object.if_contains("types")));
+    types.emplace("EIP712Domain", fields_of_domain(object.if_contains("domain")));
     Bytes message{0x19, 0x01};
     const std::string primary = text_or_empty(object.if_contains("primaryType"));
     size_t bytes_left = hashed_bytes_max;
     const auto add = [&](std::string_view type, std::string_view name) -> Read<void> {
         const json::value* part = object.if_contains(name);
-        const auto hash =
-            hash_struct(*types, type, part == nullptr ? json::value() : *part, 0, bytes_left);
-        if (!hash) return bad(hash.error());
-        append(message, hash->view());
+        const Hash32 hash =
+            TRY(hash_struct(types, type, part == nullptr ? json::value() : *part, 0, bytes_left));
+        append(message, hash.view());
         return {};
     };
-    if (const auto added = add("EIP712Domain", "domain"); !added) return bad(added.error());
-    if (primary != "EIP712Domain")
-        if (const auto added = add(primary, "message"); !added) return bad(added.error());
+    TRY(add("EIP712Domain", "domain"));
+    if (primary != "EIP712Domain") TRY(add(primary, "message"));
     return crypto::keccak256(message);
 }
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "chain/members/operator_approval.h"
 #include "chain/transactions/unsigned_transaction.h"
 #include "crypto/hash.h"
 
@@ -57,9 +58,8 @@ Result<Bytes> Wallet::sign_digest(const Hash32& digest, const Address& signer) c
     const Account* account = find(signer);
     if (account == nullptr) return unknown(signer);
     const auto signature = TRY(crypto::sign(digest, account->key));
-    Bytes bytes = to_bytes(signature.r.view());
-    append(bytes, signature.s.view());
-    bytes.push_back(signature.y_parity + parity_from);
+    Bytes bytes = chain::encode_approval(signature);
+    bytes.back() += parity_from;
     return bytes;
 }
 

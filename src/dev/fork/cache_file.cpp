@@ -79,15 +79,14 @@ void CacheFile::add(std::string_view key, const std::optional<Bytes>& value) {
 }
 
 /// In one call: then no other process writes in between.
-bool CacheFile::append_bytes(ByteView bytes) {
-    if (!file_) return false;
+void CacheFile::append_bytes(ByteView bytes) {
+    if (!file_) return;
     const auto written =
         storage::retry([&] { return ::write(file_.fd(), bytes.data(), bytes.size()); });
-    if (written == static_cast<ssize_t>(bytes.size())) return true;
+    if (written == static_cast<ssize_t>(bytes.size())) return;
     report_(fmt::format("{}: {}. Nothing more is written to it.", path_.string(),
                         written < 0 ? storage::errno_text() : "the disk is full"));
     file_ = {};
-    return false;
 }
 
 }  // namespace holdfast::dev::fork

@@ -29,7 +29,7 @@ class CacheFile {
     CacheFile(std::filesystem::path path, storage::FileHandle file, Report report)
         : path_(std::move(path)), file_(std::move(file)), report_(std::move(report)) {}
     void load(const Take& take);
-    bool append_bytes(ByteView bytes);
+    void append_bytes(ByteView bytes);
 
     std::filesystem::path path_;
     storage::FileHandle file_;

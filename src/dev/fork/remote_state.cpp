@@ -46,10 +46,6 @@ std::string slot_key(const Address& address, const Hash32& slot) {
                                                       crypto::keccak256(slot.view()).view()));
 }
 
-std::string hex(ByteView bytes) {
-    return to_hex0x(bytes);
-}
-
 }  // namespace
 
 RemoteState::RemoteState(std::shared_ptr<RemoteNode> node, ledger::ForkPoint point)
@@ -121,7 +117,7 @@ Status RemoteState::fetch_accounts(const std::vector<Address>& accounts) {
     std::vector<RemoteCall> calls;
     for (const Address& address : accounts)
         for (const char* method : {"eth_getBalance", "eth_getTransactionCount", "eth_getCode"})
-            calls.push_back({method, {hex(address.view()), block_tag()}});
+            calls.push_back({method, {to_hex0x(address.view()), block_tag()}});
     const auto results = TRY(node_->query(calls));
     for (size_t i = 0; i < accounts.size(); ++i) {
         const auto values = std::span(results).subspan(3 * i, 3);
@@ -132,7 +128,7 @@ Status RemoteState::fetch_accounts(const std::vector<Address>& accounts) {
             return fail(errc::malformed,
                         fmt::format("{}: the balance or nonce of {} is too large: at most 2^{} - 1 "
                                     "wei are supported",
-                                    node_name(), hex(accounts[i].view()), balance_bits_max));
+                                    node_name(), to_hex0x(accounts[i].view()), balance_bits_max));
         chain::Account account = chain::new_account();
         account.balance = balance;
         account.nonce = nonce.low64();
@@ -166,7 +162,8 @@ void RemoteState::prepare_slot(const Address& account, const Hash32& slot) {
 Status RemoteState::fetch_slots(const Address& account, const std::vector<Hash32>& slots) {
     std::vector<RemoteCall> calls;
     for (const Hash32& slot : slots)
-        calls.push_back({"eth_getStorageAt", {hex(account.view()), hex(slot.view()), block_tag()}});
+        calls.push_back(
+            {"eth_getStorageAt", {to_hex0x(account.view()), to_hex0x(slot.view()), block_tag()}});
     const auto values = TRY(node_->query(calls));
     for (size_t i = 0; i < slots.size(); ++i) {
         const auto value = TRY(number_in(values[i]));

@@ -9,8 +9,6 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "base/check.h"
-
 namespace holdfast::dev::stack_trace {
 namespace {
 
