@@ -6,14 +6,13 @@ import os
 import re
 from collections.abc import Iterable
 
+from write_reference import MARKER
+
 PAGE_WORDS_MAX = 2_000
 FRONT_WORDS_MAX = {"README.md": 600, "docs/README.md": 200}
 # Of the parts that are read from start to end. The reference is for looking things up.
 MANUAL_WORDS_MAX = 21_000
 MANUAL = re.compile(r"docs/(?!reference/).+/")
-# These list what the program has, and grow with it.
-UNLIMITED = {f"docs/reference/{name}.md"
-             for name in ("commands", "settings", "errors", "metrics", "methods", "genesis")}
 INDEX = "docs/README.md"
 
 FENCED = re.compile(r"^ *```.*?^ *```", re.M | re.S)
@@ -55,8 +54,9 @@ def is_page(path: str) -> bool:
 
 
 def check_lengths(root: str, files: Iterable[str]) -> list[str]:
-    counts = {path: count_words(read(root, path)) for path in sorted(files)
-              if (is_page(path) or path in FRONT_WORDS_MAX) and path not in UNLIMITED}
+    """Generated text lists what the program has, and grows with it: it does not count."""
+    counts = {path: count_words(read(root, path).partition(MARKER)[0]) for path in sorted(files)
+              if is_page(path) or path in FRONT_WORDS_MAX}
     problems = [f"{path}: {count} words, {limit} allowed" for path, count in counts.items()
                 if count > (limit := FRONT_WORDS_MAX.get(path, PAGE_WORDS_MAX))]
     total = sum(count for path, count in counts.items() if MANUAL.match(path))
