@@ -7,6 +7,8 @@ import re
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
+from pages import FENCED
+
 GIVEN_UP = re.compile(
     r"\b(whoever|nobody|somebody|anybody|anew|for good|for ever|once more|went on|goes on"
     r"|(?:his|its) word|liars?)\b", re.I)
@@ -21,7 +23,6 @@ RETIRED = {word: instead
            for words, instead in [line.split(": ")] for word in words.split()}
 
 PAGES = re.compile(r"^(?:(?:docs|src|bench|examples)/.+|README|CHANGELOG|CONTRIBUTING)\.md$")
-FENCED = re.compile(r"^ *```.*?^ *```", re.M | re.S)
 QUOTED = re.compile(r"`[^`\n]*`")
 SOURCES = re.compile(r"^src/.*\.(?:h|cpp)$")
 # Comments and literals; and the titles of tests, which are sentences.
