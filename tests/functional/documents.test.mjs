@@ -26,8 +26,14 @@ const to_run = (machine, ids) =>
     );
 
 describe("the operator's documents", { skip: Machines.lacking ?? false }, () => {
-    const topics = "set-up keys-and-tls change-members repair recover upgrade migrate audit";
-    const page = new Page(...topics.split(" ").map((topic) => `operate/${topic}.md`));
+    const page = new Page(
+        "operate/set-up.md",
+        "operate/change-members.md",
+        "operate/repair.md",
+        "operate/recover.md",
+        "operate/upgrade.md",
+        "operate/audit.md",
+    );
     let machines;
     const of = (id) => machines.machine(id);
     const everybody = (act) => Promise.all(founders.map((id) => act(of(id), id)));
@@ -71,7 +77,8 @@ describe("the operator's documents", { skip: Machines.lacking ?? false }, () => 
     it("keys are encrypted", { timeout: 120_000 }, async () => {
         writeFileSync(path.join(of(2).folder, "passphrase"), "three in the morning\n");
         of(2).environment.HOLDFAST_PASSPHRASE_FILE = "passphrase";
-        const printed = await follow(of(2), page.take("key encrypt node2"));
+        const keys = new Page("operate/keys-and-tls.md");
+        const printed = await follow(of(2), keys.take("key encrypt node2"));
         assert.match(printed, /voting\.key: encrypted/);
     });
 
@@ -199,7 +206,8 @@ describe("the operator's documents", { skip: Machines.lacking ?? false }, () => 
         await Promise.all([...founders, 5].map((id) => of(id).stop("SIGKILL")));
         carry(of(1), "backups", of(3), of(4), of(5));
         const refound = here(page.take("--refound"));
-        assert.deepEqual(backups.left, []);
+        // documents_tools.test.mjs has the encrypted ones.
+        assert.deepEqual(backups.left.filter((block) => !block.includes("--identity")), []);
         let before = null;
         for (const id of [...founders, 5]) {
             const approvals = path.join(of(id).folder, `node${id}/refound.json`);
@@ -277,7 +285,7 @@ describe("the operator's documents", { skip: Machines.lacking ?? false }, () => 
     it("accounts come from another client", async () => {
         const accounts = { config: { chainId: 1337 }, alloc: { [payee]: { balance: "7" } } };
         writeFileSync(path.join(of(4).folder, "accounts.json"), JSON.stringify(accounts));
-        const [dump, begin] = page.take("geth dump");
+        const [dump, begin] = new Page("operate/migrate.md").take("geth dump");
         assert.match(dump, /^geth /);
         await of(4).run(begin);
     });

@@ -9,10 +9,11 @@ import { fileURLToPath } from "node:url";
 import { find_binary } from "../functional/lib/binary.mjs";
 import { object_in } from "../functional/lib/kubernetes.mjs";
 import { Machines } from "../functional/lib/machines.mjs";
+import { Page } from "../functional/lib/page.mjs";
 import { until } from "../functional/lib/wait.mjs";
 import { has, missing, run, sources } from "./clean_root.mjs";
 
-const recipe = fileURLToPath(new URL("../../packaging/image", import.meta.url));
+const packaging = fileURLToPath(new URL("../../packaging", import.meta.url));
 const build = path.dirname(find_binary());
 const package_file = fs.readdirSync(build).find((name) => /^holdfast_.*\.deb$/.test(name));
 const skip =
@@ -58,9 +59,13 @@ describe("the image", { skip }, () => {
 
     before(async () => {
         folder = fs.mkdtempSync(path.join(tmpdir(), "holdfast-image-"));
-        run(recipe, [path.join(build, package_file), path.join(folder, "image.tar"), sources]);
+        fs.symlinkSync(packaging, path.join(folder, "packaging"));
+        fs.cpSync(path.join(build, package_file), path.join(folder, "build/release", package_file));
+        // The other two lines would install packages on this machine, and push to a registry.
+        const [, create] = new Page("operate/deploy.md").take("packaging/image");
+        run("sh", ["-ec", `${create} ${sources}`], { cwd: folder });
         const [, version] = package_file.split("_");
-        run("sh", ["-ec", "mkdir layout; tar -C layout -xf image.tar"], { cwd: folder });
+        run("sh", ["-ec", "mkdir layout; tar -C layout -xf holdfast.oci.tar"], { cwd: folder });
         run("umoci", ["unpack", "--image", `layout:${version}`, "bundle"], { cwd: folder });
         root = path.join(folder, "bundle/rootfs");
         settings = JSON.parse(fs.readFileSync(path.join(folder, "bundle/config.json"))).process;

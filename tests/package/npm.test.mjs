@@ -7,6 +7,7 @@ import path from "node:path";
 import { after, it } from "node:test";
 import { run } from "../functional/lib/binary.mjs";
 import { signal_group, spawn_owned } from "../functional/lib/children.mjs";
+import { Page } from "../functional/lib/page.mjs";
 import { until } from "../functional/lib/wait.mjs";
 import { project } from "./plain_root.mjs";
 
@@ -19,6 +20,7 @@ const env = {
     npm_config_cache: path.join(cwd, "cache"),
     HARDHAT_DISABLE_TELEMETRY_PROMPT: "true",
 };
+const page = new Page("develop/dev-network.md");
 const write = (name, text) => fs.writeFileSync(path.join(cwd, name), text);
 async function done(command, ...args) {
     const { code, out, error_out } = await run(command, args, { cwd, env });
@@ -47,10 +49,12 @@ console.log((await client.waitForTransactionReceipt({ hash })).status);`;
 it("npx holdfast dev gives a receipt, and Ctrl-C leaves no process", async (t) => {
     write("package.json", "{}");
     write("pay.mjs", payment);
+    for (const name of packed) fs.cpSync(path.join(build, name), path.join(cwd, name));
+    const [install, start] = page.take("npm install").map((line) => line.split(" "));
     const began = performance.now();
-    await done("npm", "install", "--ignore-scripts", ...packed.map((one) => path.join(build, one)));
+    await done(...install, "--ignore-scripts");
     borrow("tests/functional/node_modules", "viem");
-    const dev = spawn_owned("npx", ["holdfast", "dev", "--port", "0"], {
+    const dev = spawn_owned(start[0], [...start.slice(1), "--port", "0"], {
         cwd,
         env: { ...process.env, ...env },
     });
@@ -79,9 +83,11 @@ it("passes the exit code on, and says when the program is missing", async () => 
 it("Hardhat finds the program through the plugin", async () => {
     borrow("tests/functional/hardhat/node_modules", "hardhat");
     write("hardhat.config.js", 'require("holdfast/hardhat");');
-    write("one.js", `it("runs", async () =>
+    fs.mkdirSync(path.join(cwd, "test"));
+    write("test/one.js", `it("runs", async () =>
         console.log(await require("hardhat").network.provider.send("holdfast_genesisHash")));`);
-    const hardhat = "node_modules/hardhat/internal/cli/bootstrap.js";
-    const out = await done("node", hardhat, "--network", "holdfast", "test", "one.js");
+    const hardhat = "../hardhat/internal/cli/bootstrap.js";
+    fs.symlinkSync(hardhat, path.join(cwd, "node_modules/.bin/hardhat"));
+    const out = await done("sh", "-ec", page.take("npx hardhat test").join("\n"));
     assert.match(out, /0x[0-9a-f]{64}[^]*1 passing/);
 });

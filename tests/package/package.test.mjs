@@ -6,6 +6,7 @@ import path from "node:path";
 import { after, before, describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
 import { find_binary } from "../functional/lib/binary.mjs";
+import { Page } from "../functional/lib/page.mjs";
 import { until } from "../functional/lib/wait.mjs";
 import { CleanRoot, missing, run } from "./clean_root.mjs";
 
@@ -27,6 +28,9 @@ const skip = missing() || (package_file ? false : "there is no package: ./test -
 
 let system;
 const inside = (command) => system.inside(command);
+const page = new Page("start/install.md");
+/** Lines of the manual, without apt's questions. */
+const type = (...lines) => inside(["set -e", ...lines].join("\n").replace("apt-get install", apt));
 const refused = (command) => {
     try {
         return `no refusal: ${inside(command)}`;
@@ -128,12 +132,50 @@ describe("the package", { skip }, () => {
         const base = /^(libc6|libgcc-s1|libstdc\+\+6)$/; // on every system
         for (const name of needed.trim().split(/(?: \([^)]*\))?, |(?: \([^)]*\))$/).filter(Boolean))
             if (!base.test(name)) assert.ok(manual.includes(name.replace(/-fmt9$/, "")), name);
-        run("tar", ["-xzf", path.join(build, archive), "--strip-components=1", "--no-same-owner",
-            "-C", path.join(system.folder, "usr/local")]);
+        run("cp", [path.join(build, archive), path.join(system.folder, "new.tar.gz")]);
+        const [unpack, ...others] = page.take("tar -xzf");
+        type("userdel holdfast", unpack.replace(/\S+\.tar\.gz/, "/new.tar.gz"), ...others);
         assert.match(inside("/usr/local/bin/holdfast --version"), /^holdfast \d/);
-        inside("systemctl daemon-reload");
         assert.match(property("holdfast", "ExecStart"), /path=\/usr\/local\/bin\/holdfast /);
         inside("rm -r /usr/local/bin/holdfast* /usr/local/lib/systemd; systemctl daemon-reload");
+    });
+});
+
+describe("the manual's steps for a service", { skip }, () => {
+    const keys = new Page("operate/keys-and-tls.md");
+    const overrides = "/etc/systemd/system/holdfast.service.d";
+    after(() =>
+        inside(
+            "systemctl disable --now holdfast; apt-get purge -y holdfast; " +
+                `rm -rf /var/lib/holdfast /etc/holdfast ${overrides}`,
+        ),
+    );
+
+    it("start one node", (t) => {
+        tell(t);
+        const download = `mkdir first; cd first; cp /new.deb ${package_file}`;
+        assert.match(type(download, ...page.take("holdfast install")), / validator /);
+    });
+
+    it("give it a renewed certificate", () => {
+        inside("cd first; umask 077; echo chain > fullchain.pem; echo key > privkey.pem");
+        type("RENEWED_LINEAGE=first", ...keys.take("RENEWED_LINEAGE"));
+        assert.equal(inside("runuser -u holdfast -- cat /etc/holdfast/tls/*"), "chain\nkey\n");
+    });
+
+    it("encrypt its keys", (t) => {
+        tell(t);
+        const text = readFileSync(path.join(root, "docs/operate/keys-and-tls.md"), "utf8");
+        const [, added] = /```ini\n([^]*?)```/.exec(text);
+        // Files replace the two prompts and the editor.
+        const edit = `mkdir ${overrides}; echo '${added}' > ${overrides}/override.conf`;
+        const steps = keys.take("systemd-creds").join("\n")
+            .replace("systemd-ask-password -n", "cat passphrase")
+            .replace("systemctl edit holdfast", `${edit}; systemctl daemon-reload`);
+        inside("umask 077; printf 'three in the morning' > passphrase");
+        const printed = type("export HOLDFAST_PASSPHRASE_FILE=passphrase", steps);
+        assert.match(printed, /voting\.key: encrypted/);
+        assert.ok(system.ask(8545, "eth_chainId"));
     });
 });
 
@@ -155,6 +197,7 @@ function older_package(program) {
     run("dpkg-deb", ["--build", "--root-owner-group", folder, path.join(system.folder, "old.deb")]);
 }
 
+const [stop, downgrade, rejoin, restart] = page.take("--allow-downgrades");
 for (const { release, ledger, program: packed_program, port } of older) {
     const no_program = existsSync(packed_program) ? false : `there is no ${packed_program}`;
     describe(`an upgrade from ${release}`, { skip: skip || no_program }, () => {
@@ -179,7 +222,7 @@ for (const { release, ledger, program: packed_program, port } of older) {
             tell(t);
             older_package(packed_program);
             // Where there is no network, from where it was started.
-            inside(`${apt} --allow-downgrades /old.deb`);
+            type(downgrade.replace(/\S+\.deb/, "/old.deb"));
             const settings = path.join(system.folder, "etc/holdfast");
             run("tar", ["--zstd", "-xf", path.join(root, ledger), "-C", settings]);
             inside(
@@ -214,15 +257,17 @@ for (const { release, ledger, program: packed_program, port } of older) {
             run("cp", [path.join(system.folder, "old/usr/bin/holdfast"), system.folder + program]);
             const start = `ExecStart=${program} node --config /etc/holdfast/node3/config.toml`;
             const service = "holdfast@node3";
+            type(stop.replace("holdfast", service));
             inside(
-                `systemctl stop ${service}; mkdir -p /run/systemd/system/${service}.service.d; ` +
+                `mkdir -p /run/systemd/system/${service}.service.d; ` +
                     `printf '[Service]\nType=exec\nExecStart=\n${start}\n' ` +
                     `> /run/systemd/system/${service}.service.d/older.conf; ` +
                     "systemctl daemon-reload",
             );
-            const config = "--config /etc/holdfast/node3/config.toml";
-            inside(`runuser -u holdfast -- ${program} init --rejoin --discard ${config}`);
-            inside(`systemctl start ${service}`);
+            type(
+                rejoin.replace("-- holdfast", `-- ${program}`).replace("/config", "/node3/config"),
+                restart.replace("holdfast", service),
+            );
             await transfer();
             const role = () => system.ask(port + 20, "holdfast_status").agreement.role;
             const voter = () => role() === "follower";

@@ -5,6 +5,7 @@ import path from "node:path";
 import { describe, it } from "node:test";
 import { find_binary, holdfast_ok } from "../functional/lib/binary.mjs";
 import { Cluster } from "../functional/lib/cluster.mjs";
+import { Page } from "../functional/lib/page.mjs";
 import { run } from "./clean_root.mjs";
 import { PlainRoot, project, skip, suites } from "./plain_root.mjs";
 
@@ -17,8 +18,10 @@ describe("the portable archive", { skip }, () => {
     for (const release of Object.keys(suites))
         it(`passes the tour on Debian ${release}`, (t) => {
             const root = new PlainRoot(t, release, "essential");
-            const place = ["-C", path.join(root.folder, "usr/local"), "--strip-components=1"];
-            run("tar", ["-xzf", path.join(build, archive), ...place]);
+            fs.cpSync(path.join(build, archive), path.join(root.folder, archive));
+            // The other lines need systemd: package.test.mjs runs them.
+            const [unpack] = new Page("start/install.md").take("tar -xzf");
+            root.type(unpack);
             for (const line of root.type("ldd /usr/local/bin/holdfast").trim().split("\n"))
                 assert.match(line.trim(), of_glibc);
             root.type("holdfast tour", { user: 1000 });

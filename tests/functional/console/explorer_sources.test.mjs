@@ -11,6 +11,7 @@ import { holdfast, holdfast_ok, run } from "../lib/binary.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { Payer, short, visitors_of } from "../lib/explorer.mjs";
 import { load_alloc, recipient, sender, sign_transfer } from "../lib/load.mjs";
+import { Page } from "../lib/page.mjs";
 import { compile } from "../lib/solidity.mjs";
 import { until } from "../lib/wait.mjs";
 
@@ -123,8 +124,14 @@ it("contract verify takes the build-info file that Hardhat writes", async (t) =>
     const data = encodeDeployData({ ...coin, args: [payer.address] });
     const { contractAddress } = await payer.execute({ data });
     const infos = path.join(cwd, "artifacts/build-info");
-    const options = ["--input", path.join(infos, readdirSync(infos)[0]), "--solc", tool("solcjs")];
-    const words = ["contract", "verify", contractAddress, ...options, "--config", node.config];
+    const values = {
+        ADDRESS: contractAddress,
+        "BUILD_INFO.json": path.join(infos, readdirSync(infos)[0]),
+        PROGRAM: tool("solcjs"),
+        "config.toml": node.config,
+    };
+    const [line] = new Page("operate/console.md").take("contract verify");
+    const [, ...words] = line.split(" ").map((word) => values[word] ?? word);
     assert.match(await holdfast_ok(words, { within: 180_000 }), /is Coin of .*: exact match/);
     assert.deepEqual((await (await get(`/v1/contracts/${contractAddress}`)).json()).abi, coin.abi);
 });

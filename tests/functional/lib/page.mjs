@@ -1,14 +1,17 @@
 // A page of the manual, whose shell blocks are run on machines (machines.mjs) exactly as they are
-// written.
+// written. documents_covered.test.mjs reads which blocks a test takes: give names and words as
+// literals.
+// @ts-check
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 
-const docs = fileURLToPath(new URL("../../../docs/", import.meta.url));
+export const docs = fileURLToPath(new URL("../../../docs/", import.meta.url));
 
 /** The shell blocks of one page, or of several in this order. */
 export class Page {
+    /** @param {string[]} names */
     constructor(...names) {
         const text = names.map((name) => readFileSync(path.join(docs, name), "utf8")).join("\n");
         this.blocks = [...text.matchAll(/^ *```sh\n([\s\S]*?)^ *```/gm)].map(([, block]) => ({
@@ -20,7 +23,10 @@ export class Page {
             is_used: false,
         }));
     }
-    /** The first that has these words and was not used. */
+    /**
+     * The first that has these words and was not used.
+     * @param {string} words
+     */
     take(words) {
         const block = this.blocks.find(
             ({ lines, is_used }) => !is_used && lines.some((line) => line.includes(words)),
@@ -34,14 +40,22 @@ export class Page {
     }
 }
 
-/** What is written for the second member, as another types it. */
+/**
+ * What is written for the second member, as another types it.
+ * @param {number} id
+ * @param {string} line
+ */
 export const as = (id, line) =>
     line
         .replaceAll(/(\bnode|\bmember|--id )2\b/g, `$1${id}`)
         .replaceAll("10.0.0.2:", `10.0.0.${id}:`)
         .replaceAll("--host 10.0.0.2", `--host 10.0.0.${id}`);
 
-/** One block on one machine: nodes run on, all else is waited for. Gives what was printed. */
+/**
+ * One block on one machine: nodes run on, all else is waited for. Gives what was printed.
+ * @param {{run(script: string): Promise<string>, start(line: string): unknown}} machine
+ * @param {string[]} lines
+ */
 export async function follow(machine, lines) {
     let printed = "";
     let script = [];

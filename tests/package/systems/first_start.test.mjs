@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import path from "node:path";
 import { describe, it } from "node:test";
+import { Page } from "../../functional/lib/page.mjs";
 import { has, run } from "../clean_root.mjs";
 import { PlainRoot, project, skip } from "../plain_root.mjs";
 
@@ -21,6 +22,9 @@ describe("./run on Debian 13", { skip }, () => {
         const root = with_clone(t);
         root.type(tour, { online: true });
         assert.ok(!fs.existsSync(path.join(root.folder, "srv/holdfast/build/conda")));
+        const install = new Page("start/install.md").take("cmake --install");
+        root.type(["cd /srv/holdfast", ...install].join("\n"), { online: true });
+        assert.match(root.type("holdfast sim --minutes 0.1"), /simulated time/);
     });
 
     const no_conda = !has("micromamba") && "micromamba is not installed";
