@@ -9,7 +9,9 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
-import { keccak256 } from "viem";
+import { createMPT } from "@ethereumjs/mpt";
+import { RLP } from "@ethereumjs/rlp";
+import { keccak256, toHex } from "viem";
 import { holdfast, holdfast_ok } from "./lib/binary.mjs";
 import { Cluster } from "./lib/cluster.mjs";
 import { check_export, json_in, state_root_of } from "./lib/exported.mjs";
@@ -149,16 +151,28 @@ describe("an export", () => {
     }
 });
 
-it("the recipe for Besu removes each field that would stop QBFT", async (t) => {
+it("the recipes remove what would stop Besu, and add what geth needs", async (t) => {
     const cluster = await Cluster.create(t, { nodes: 1 });
     const [backup, out] = ["backup", "export"].map((name) => path.join(cluster.folder, name));
     await holdfast_ok(["backup", backup, "--config", cluster.node(1).config]);
     await holdfast_ok(["export", backup, "--out", out]);
-    const { config } = JSON.parse(readFileSync(path.join(out, "genesis.json"), "utf8"));
+    const { config, alloc } = JSON.parse(readFileSync(path.join(out, "genesis.json"), "utf8"));
     const harmful = Object.keys(config).filter((name) => /^terminal|ContractAddress$/.test(name));
     const page = readFileSync(new URL("../../docs/operate/migrate.md", import.meta.url), "utf8");
     const [, removed] = /^- For Besu with QBFT[^]*?Remove([^]*?)^- /m.exec(page);
     assert.deepEqual(removed.match(/(?<=`)\w+(?=`)/g).sort(), harmful.sort());
+
+    // Since Prague, geth fails each block unless these two addresses have code.
+    assert.equal(config.pragueTime, 0);
+    const needed = {
+        "EIP-7002": "0x00000961ef480eb55e80d19ad83579a64c007002",
+        "EIP-7251": "0x0000bbddc7ce488642fb579f8b00f3a590007251",
+    };
+    const [geth] = /^- geth needs a consensus client[^]*?last\s+two addresses/m.exec(page);
+    const missing = Object.keys(needed).filter((name) => !alloc[needed[name]]?.code);
+    assert.deepEqual(geth.match(/EIP-\d+/g), missing);
+    const last_two = removed.match(/\w+Address/g).slice(-2);
+    assert.deepEqual(last_two.map((name) => config[name]), Object.values(needed));
 });
 
 it("init prints how many accounts it has imported, and their money", async (t) => {
@@ -168,4 +182,37 @@ it("init prints how many accounts it has imported, and their money", async (t) =
     writeFileSync(path.join(cwd, "state.json"), JSON.stringify({ alloc }));
     const init = ["init", "--out", "ledger", "--nodes", "1", "--state", "state.json"];
     assert.match(await holdfast_ok(init, { cwd }), /Imported 2 accounts with 2 ether/);
+});
+
+// The lines are those of geth's core/state/dump.go.
+it("geth's dump may have an empty account, and needs --cache.preimages", async (t) => {
+    const cwd = scratch(t);
+    const [state, slots] = [await createMPT(), await createMPT()];
+    await slots.put(keccak256(word(1), "bytes"), RLP.encode(42));
+    const accounts = [
+        { balance: "7", root: toHex(slots.root()), code: "0x00", storage: { [word(1)]: "2a" } },
+        { balance: "0", root: keccak256("0x80") },
+    ].map((one, index) => {
+        const address = `0x${`${index + 1}`.repeat(40)}`;
+        const codeHash = keccak256(one.code ?? "0x");
+        return { ...one, nonce: 0, codeHash, address, key: keccak256(address) };
+    });
+    for (const { address, balance, root, codeHash } of accounts)
+        await state.put(keccak256(address, "bytes"), RLP.encode([0, +balance, root, codeHash]));
+    const init = (dumped) => {
+        const lines = [{ root: toHex(state.root()) }, ...dumped].map((one) => JSON.stringify(one));
+        writeFileSync(path.join(cwd, "dump.json"), `${lines.join("\n")}\n`);
+        return holdfast(["init", "--out", "ledger", "--state", "dump.json"], { cwd });
+    };
+    // Without preimages, there is only the root. `--incompletes` adds accounts, but no slots.
+    const incomplete = accounts.map((one) => ({ ...one, address: undefined, storage: undefined }));
+    for (const dumped of [[], incomplete]) {
+        const { code, error_out } = await init(dumped);
+        assert.notEqual(code, 0);
+        assert.match(error_out, /--cache\.preimages/);
+    }
+    const { out, error_out } = await init(accounts);
+    assert.match(out, /Imported 1 account/, error_out);
+    const page = readFileSync(new URL("../../docs/operate/migrate.md", import.meta.url), "utf8");
+    assert.match(page, /`--cache\.preimages` since `geth init`/);
 });
