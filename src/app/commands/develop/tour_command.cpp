@@ -138,21 +138,17 @@ class Tour {
         load_.reset();
         print_line("The load ends: {} sent, {} acknowledged, {} without an answer.", report_.sent,
                    report_.acknowledged, report_.unacknowledged);
-        while (Clock::now() - start < std::chrono::milliseconds(catch_up_timeout_ms)) {
-            const auto mine = cluster_->head(killed_);
-            uint64_t highest = 0;
-            for (const ClusterNode& node : cluster_->nodes())
-                highest = std::max(highest, cluster_->head(node.id).value_or(0));
-            // New blocks appear meanwhile, so a distance of two blocks counts as caught up.
-            if (mine && *mine + 2 >= highest && highest > 0) {
-                const auto took =
-                    std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now() - start);
-                print_line("It has caught up to block {} in {} ms.", *mine, took.count());
-                return {};
+        // Any node may be a block behind the one that acknowledged the last transfer.
+        const uint64_t upto = cluster_->highest();
+        for (const ClusterNode& node : cluster_->nodes())
+            while (cluster_->head(node.id).value_or(0) < upto) {
+                if (Clock::now() - start > std::chrono::milliseconds(catch_up_timeout_ms))
+                    return failed("node {} did not catch up: {}", node.id,
+                                  cluster_->log_tail(node.id));
+                std::this_thread::sleep_for(20ms);
             }
-            std::this_thread::sleep_for(20ms);
-        }
-        return failed("node {} did not catch up: {}", killed_, cluster_->log_tail(killed_));
+        print_line("It has caught up to block {} in {} ms.", upto, (Clock::now() - start) / 1ms);
+        return {};
     }
 
     /// Every node must have every acknowledged transfer, including the killed node.
