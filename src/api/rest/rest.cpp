@@ -63,9 +63,11 @@ void serve_rest(Service& service, RestRequest request, RestReply reply) {
             return reply(request.path.starts_with("/console") && request.wants_page
                              ? console_refusal(request)
                              : refuse_to_read(*request.caller.refusal));
-        if (route.method == request.method)
-            return run_route(service, route, std::move(request), std::string(*argument),
+        if (route.method == request.method) {
+            std::string copied(*argument);  // it points into the request
+            return run_route(service, route, std::move(request), std::move(copied),
                              std::move(reply));
+        }
         if (!allow.empty()) allow.append(", ");
         allow.append(route.method);
     }
