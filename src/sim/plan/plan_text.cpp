@@ -198,6 +198,8 @@ class Parser {
         if (name == "core") return core();
         const std::string_view value = word();
         if (value.empty()) return refuse(name, "needs a value");
+        if (name == "engine" && !chain::engine_kind_from(value))
+            return refuse(value, "raft, paxos, bft or pow");
         if (name == "engine" || name == "profile") {
             (name == "engine" ? plan_.engine : plan_.profile) = value;
             return true;

@@ -286,6 +286,7 @@ TEST(PlanText, NamesLineAndWordOfWhatIsWrong) {
         {"1s transfer 1 at 0\n", "line 1: '0'"},
         {"0.0000001s kill 1\n", "line 1: '0.0000001s'"},
         {"99999999999999999999s kill 1\n", "line 1: '99999999999999999999s'"},
+        {"engine bfft\n", "line 1: 'bfft'"},
         {"policy raft\n", "line 1: 'raft'"},
         {"1s stake 9 at 1\n", "line 1: '9'"},
         {"1s stake 1 by 9 at 1\n", "line 1: '9'"},
