@@ -15,6 +15,7 @@
 #include "app/config/first_store.h"
 #include "app/config/node_address.h"
 #include "app/setup/init.h"
+#include "base/loopback.h"
 #include "base/saved_text.h"
 #include "chain/members/member.h"
 #include "crypto/typed_address.h"
@@ -175,8 +176,7 @@ Result<std::map<Address, U256>> typed_alloc(const std::vector<std::string>& type
 
 bool is_near(const std::string& endpoint) {
     const auto parsed = parse_endpoint(endpoint);
-    return parsed && (parsed->host.starts_with("127.") || parsed->host == "::1" ||
-                      parsed->host == "localhost");
+    return parsed && is_loopback(parsed->host);
 }
 
 Status check_id(uint64_t id) {

@@ -133,5 +133,10 @@ TEST(TypedContracts, ReadTheirCodeFromFiles) {
     EXPECT_FALSE(typed_contracts({address + "=" + file + ".missing"}));
 }
 
+TEST(TypedEndpoint, ANameThatLooksLikeLoopbackIsNotNear) {
+    EXPECT_TRUE(is_near("127.0.0.1:8546"));
+    EXPECT_FALSE(is_near("127.example.org:8546"));
+}
+
 }  // namespace
 }  // namespace holdfast::app
