@@ -24,7 +24,7 @@ std::string read_headers(const json::value& given, std::vector<std::string>& hea
 }
 
 /// Reads {jsonRpcUrl, blockNumber, httpHeaders} into `options`. Returns the problem; empty: none.
-std::string read_payload_attributes(const json::object& wish, fork::Options& options) {
+std::string read_fork_options(const json::object& wish, fork::Options& options) {
     options.block.reset();
     std::string problem =
         api::scalar::read_field(wish, "blockNumber", &api::scalar::quantity, options.block);
@@ -54,11 +54,13 @@ RpcResult reset(const Request& request) {
     if (field == nullptr && wish != nullptr && wish->is_object() &&
         (wish->get_object().contains("jsonRpcUrl") || wish->get_object().contains("blockNumber")))
         field = wish;
+    if ((wish != nullptr && !wish->is_object()) || (field != nullptr && !field->is_object()))
+        return api::bad_param(0, "expected {forking: {jsonRpcUrl, blockNumber}}");
     fork::ForkContext* forking = request.context.forking;
     fork::RemotePtr remote;
-    if (field != nullptr && field->is_object()) {
+    if (field != nullptr) {
         fork::Options options = forking != nullptr ? forking->options : fork::Options{};
-        if (const std::string problem = read_payload_attributes(field->get_object(), options);
+        if (const std::string problem = read_fork_options(field->get_object(), options);
             !problem.empty())
             return api::bad_param(0, problem);
         if (!options.http.url.empty()) {

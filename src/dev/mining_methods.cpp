@@ -48,7 +48,8 @@ std::expected<Wanted, api::RpcError> read_wanted(const api::Params& params) {
         return wanted;
     }
     const json::object& object = wish->get_object();
-    std::string problem;
+    std::string problem = api::scalar::check_names(object, {"blocks", "timestamp"},
+                                                   api::scalar::UnknownFields::refused);
     const auto read = api::scalar::field_reader(object, problem);
     read("blocks", &api::scalar::quantity, wanted.count);
     read("timestamp", &api::scalar::quantity, wanted.timestamp);

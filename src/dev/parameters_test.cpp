@@ -44,6 +44,24 @@ TEST_F(DevMethods, PendingIsTheSameForAllReadsOfState) {
                     .contains(R"("balance":"0x5")"));
 }
 
+TEST_F(DevMethods, HeaderAndReceiptsOfThePendingBlockIncludeThePool) {
+    rpc("evm_setAutomine", "false");
+    const std::string hash = rpc("eth_sendTransaction", fmt::format(R"({{"to":{}}})", someone));
+    EXPECT_TRUE(rpc("eth_getHeaderByNumber", R"("pending")").contains(R"("gasUsed":"0x5208")"));
+    EXPECT_TRUE(rpc("eth_getBlockReceipts", R"("pending")").contains(hash));
+}
+
+TEST_F(DevMethods, AParameterThatIsNotUnderstoodChangesNothing) {
+    rpc("hardhat_mine");
+    for (const char* options : {R"("http://x")", R"({"forking":"http://x"})"})
+        EXPECT_TRUE(rpc("hardhat_reset", options).contains("expected {forking"));
+    EXPECT_TRUE(rpc("evm_mine", R"({"block":5})").starts_with("error"));
+    EXPECT_TRUE(rpc("anvil_dumpState", "true").contains("past states"));
+    EXPECT_EQ(head(), 1U);
+    EXPECT_FALSE(rpc("hardhat_reset", "null").starts_with("error"));
+    EXPECT_EQ(head(), 0U);
+}
+
 TEST_F(DevMethods, ATimeInMillisecondsIsRecognized) {
     rpc("evm_setTime", "2000000000000");
     rpc("evm_mine");

@@ -97,6 +97,16 @@ RpcResult pending_block(const api::Call& call, const ledger::Executed& next) {
                            whole ? api::Transactions::whole : api::Transactions::hashes);
 }
 
+RpcResult pending_header(const api::Call& /*call*/, const ledger::Executed& next) {
+    api::JsonOut out;
+    api::write_header_fields(out.object(), next.block.header, next.block.hash);
+    return out.end_object().take();
+}
+
+RpcResult pending_receipts(const api::Call& /*call*/, const ledger::Executed& next) {
+    return api::receipts_json(next);
+}
+
 RpcResult pending_count(const api::Call& /*call*/, const ledger::Executed& next) {
     return api::json_quantity(next.block.transactions.size());
 }
@@ -116,6 +126,8 @@ struct BlockRead {
 
 constexpr auto block_reads = std::to_array<BlockRead>({
     {"eth_getBlockByNumber", &pending_block},
+    {"eth_getHeaderByNumber", &pending_header},
+    {"eth_getBlockReceipts", &pending_receipts},
     {"eth_getBlockTransactionCountByNumber", &pending_count},
     {"eth_getTransactionByBlockNumberAndIndex", &pending_transaction},
 });

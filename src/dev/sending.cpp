@@ -138,8 +138,10 @@ RpcResult send_transaction_sync(const Request& request) {
     const auto placed = request.service.blocks().load_transaction(request.context.network.reader(),
                                                                   hash.value_or(Hash32{}));
     if (!placed)
-        return api::rpc_fail(api::rpc_code::sync_timeout, "it waits for a block: see evm_mine",
-                             *sent);
+        return api::rpc_fail(
+            api::rpc_code::sync_timeout,
+            "it waits for a block: see evm_mine. Only eth_sendRawTransactionSync has a timeout",
+            *sent);
     return api::receipt_json(*placed);
 }
 

@@ -101,6 +101,8 @@ RpcResult set_storage_at(const Request& request) {
 // ----------------------------------------------------------------------------------- all of them
 
 RpcResult dump_state(const Request& request) {
+    const bool with_past = TRY(request.params.boolean(0, false));
+    if (with_past) return api::bad_param(0, "past states cannot be dumped: omit this parameter");
     return api::json_data(
         request.context.network.with_chain([](Chain& chain) { return dump_state(chain); }));
 }
