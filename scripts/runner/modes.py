@@ -1,6 +1,7 @@
 """What ./test does with each of its options, except --long."""
 import os
 import re
+import shutil
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -106,6 +107,7 @@ def package(tally: Tally) -> None:
     again = tags.read_files("tests/functional/stored_ledgers.test.mjs",
                             "tests/functional/keys_device.test.mjs",
                             "tests/functional/backup_minio.test.mjs")
+    shutil.copy(BUILD / "release" / "holdfast_test_device.so", BUILD / "portable")
     functional(tally, every_run(again), Settings(BUILD / "portable" / "holdfast"))
     step(tally, "portable-speed", ["node", "bench/portable.mjs"])
 

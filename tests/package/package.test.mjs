@@ -23,6 +23,8 @@ const older = [
     ...one,
     program: path.join(root, `../shared/ledgers/${one.release}/holdfast.zst`),
 }));
+/** They need it, and today's program does not. */
+const older_library = "libspdlog1.10";
 const newcomer = "0x00000000000000000000000000000000000000a4";
 const skip = missing() || (package_file ? false : "there is no package: ./test --package makes it");
 
@@ -45,7 +47,7 @@ before(() => {
     system = new CleanRoot().unpack(path.join(build, "clean-root.tar"));
     run("cp", [path.join(build, package_file), path.join(system.folder, "new.deb")]);
     // What it needs is fetched here, and installed where there is no network.
-    system.outside(`${apt} --download-only /new.deb`);
+    system.outside(`${apt} --download-only /new.deb ${older_library}`);
     return system.boot();
 });
 after(() => system?.destroy());
@@ -129,9 +131,10 @@ describe("the package", { skip }, () => {
         tell(t);
         const manual = readFileSync(path.join(root, "packaging/README.md"), "utf8");
         const needed = run("dpkg-deb", ["-f", path.join(build, package_file), "Depends"]);
-        const base = /^(libc6|libgcc-s1|libstdc\+\+6)$/; // on every system
+        // Every system has the first three, and only the package's scripts use the last.
+        const base = /^(libc6|libgcc-s1|libstdc\+\+6|adduser)$/;
         for (const name of needed.trim().split(/(?: \([^)]*\))?, |(?: \([^)]*\))$/).filter(Boolean))
-            if (!base.test(name)) assert.ok(manual.includes(name.replace(/-fmt9$/, "")), name);
+            if (!base.test(name)) assert.ok(manual.includes(name), name);
         run("cp", [path.join(build, archive), path.join(system.folder, "new.tar.gz")]);
         const [unpack, ...others] = page.take("tar -xzf");
         type("userdel holdfast", unpack.replace(/\S+\.tar\.gz/, "/new.tar.gz"), ...others);
@@ -191,6 +194,7 @@ function older_package(program) {
         writeFileSync(file, change(readFileSync(file, "utf8")));
     };
     edit("DEBIAN/control", (text) => text.replace(/^Version: .*$/m, "Version: 0.0.1"));
+    edit("DEBIAN/control", (text) => text.replace(/^Depends: /m, `$&${older_library}, `));
     edit("DEBIAN/md5sums", () => "");
     for (const unit of ["holdfast.service", "holdfast@.service"])
         edit(`usr/lib/systemd/system/${unit}`, (text) => text.replace("=notify", "=exec"));
