@@ -9,7 +9,7 @@
 #include "chain/members/fault_report.h"
 #include "chain/transactions/contract_address.h"
 #include "ledger/contracts/faults/fault_reports.h"
-#include "ledger/contracts/links/arrivals.h"
+#include "ledger/contracts/members/arrivals.h"
 #include "ledger/testing/linked_ledgers.h"
 #include "ledger/testing/rights_chain.h"
 

@@ -11,7 +11,7 @@
 #include "app/client/exit_code.h"
 #include "chain/members/operator_approval.h"
 #include "crypto/typed_address.h"
-#include "ledger/contracts/links/arrivals.h"
+#include "ledger/contracts/members/arrivals.h"
 #include "ledger/contracts/members/validators.h"
 #include "ledger/contracts/policy/policy_poa.h"
 

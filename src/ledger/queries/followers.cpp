@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "ledger/contracts/contract.h"
-#include "ledger/contracts/links/arrivals.h"
+#include "ledger/contracts/members/arrivals.h"
 #include "ledger/contracts/members/validators_store.h"
 #include "ledger/contracts/staking/staking_store.h"
 #include "ledger/recovery/recoveries.h"

@@ -21,7 +21,7 @@ std::vector<chain::Member> followers(const LedgerView& reader, const chain::Gene
 std::optional<chain::Member> named_peer(const LedgerView& reader, const chain::Genesis& genesis,
                                         NodeId id);
 
-/// Approved members that have not arrived yet: ledger/contracts/links/arrivals.h.
+/// Approved members that have not arrived yet: ledger/contracts/members/arrivals.h.
 std::vector<chain::Member> expected_members(const LedgerView& reader);
 /// One of them, or a candidate with stake that gets no seat before it has arrived.
 std::optional<chain::Member> expected_member(const LedgerView& reader,

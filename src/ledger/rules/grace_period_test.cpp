@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "ledger/contracts/faults/duty.h"
-#include "ledger/contracts/links/arrivals.h"
+#include "ledger/contracts/members/arrivals.h"
 #include "ledger/contracts/members/own_member.h"
 #include "ledger/queries/followers.h"
 #include "ledger/testing/epoch_chain.h"

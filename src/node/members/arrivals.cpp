@@ -2,7 +2,7 @@
 #include "node/members/arrivals.h"
 
 #include "base/sometimes.h"
-#include "ledger/contracts/links/arrivals.h"
+#include "ledger/contracts/members/arrivals.h"
 #include "ledger/queries/followers.h"
 
 namespace holdfast::node {

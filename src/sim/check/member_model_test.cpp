@@ -5,7 +5,7 @@
 
 #include "env/memory_store.h"
 #include "ledger/contracts/faults/evidence_contract.h"
-#include "ledger/contracts/links/arrivals.h"
+#include "ledger/contracts/members/arrivals.h"
 #include "ledger/contracts/members/validators.h"
 #include "ledger/contracts/staking/staking.h"
 #include "sim/check/checkers.h"

@@ -11,7 +11,7 @@
 #include "app/client/member_changes.h"
 #include "app/commands/governance/stake_holdings.h"
 #include "app/config/genesis_file.h"
-#include "ledger/contracts/links/arrivals.h"
+#include "ledger/contracts/members/arrivals.h"
 #include "ledger/contracts/members/validators.h"
 #include "ledger/contracts/policy/policy_committee.h"
 #include "ledger/contracts/staking/staking.h"

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <array>
 
-#include "ledger/contracts/links/arrivals.h"
+#include "ledger/contracts/members/arrivals.h"
 #include "ledger/contracts/members/validators.h"
 #include "ledger/contracts/staking/staking_store.h"
 

@@ -11,7 +11,7 @@
 #include "ledger/contracts/archive.h"
 #include "ledger/contracts/events.h"
 #include "ledger/contracts/faults/fault_reports.h"
-#include "ledger/contracts/links/arrivals.h"
+#include "ledger/contracts/members/arrivals.h"
 #include "ledger/contracts/members/member_guards.h"
 #include "ledger/contracts/members/member_notes.h"
 #include "ledger/contracts/members/member_slots.h"

@@ -3,7 +3,7 @@
 
 #include "chain/members/operator_approval.h"
 #include "ledger/contracts/faults/duty.h"
-#include "ledger/contracts/links/arrivals.h"
+#include "ledger/contracts/members/arrivals.h"
 #include "ledger/contracts/policy/policy_committee.h"
 #include "ledger/contracts/policy/policy_poa.h"
 #include "ledger/contracts/staking/rewards.h"

@@ -1,7 +1,7 @@
 // Adds and withdraws a candidate's stake.
 #include "ledger/contracts/staking/staking.h"
 
-#include "ledger/contracts/links/arrivals.h"
+#include "ledger/contracts/members/arrivals.h"
 #include "ledger/contracts/members/member_guards.h"
 #include "ledger/contracts/staking/staking_contract.h"
 

@@ -1,5 +1,5 @@
 // Which members are expected, and how their signatures are checked.
-#include "ledger/contracts/links/arrivals.h"
+#include "ledger/contracts/members/arrivals.h"
 
 #include "ledger/contracts/block_hashes.h"
 

@@ -1,5 +1,5 @@
 // An approved member counts only after the ledger has its arrival.
-#include "ledger/contracts/links/arrivals.h"
+#include "ledger/contracts/members/arrivals.h"
 
 #include "ledger/queries/followers.h"
 #include "ledger/simulate/simulate.h"
