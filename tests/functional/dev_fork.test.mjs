@@ -111,6 +111,9 @@ describe("a fork of a long development network", () => {
     it("answers as that network, and continues by itself", async () => {
         const fork = await dev("--fork-url", origin.url);
         assert.deepEqual(await ask_all(fork), await ask_all(origin));
+        const newest_logs = await origin.call("eth_getLogs", {});
+        for (const no_filter of [[], [null]])
+            assert.deepEqual(await fork.call("eth_getLogs", ...no_filter), newest_logs);
 
         const { from, to, pay, last } = history;
         const snapshot = await fork.call("evm_snapshot");

@@ -176,9 +176,13 @@ void get_logs(Service& service, const Call& call, const RemotePtr& remote) {
     };
     const Height from = height_of(filter->from), to = height_of(filter->to);
     if (from > first || from > to || to > reader.head()) return run_own(own, service, call);
-    json::object& wish = params[0].as_object();
-    wish["fromBlock"] = hex_number(from.value);
-    wish["toBlock"] = hex_number(std::min(to, first).value);
+    if (call.params().absent(0)) {
+        params.resize(1);
+        params[0].emplace_object();
+    }
+    json::object& range = params[0].as_object();
+    range["fromBlock"] = hex_number(from.value);
+    range["toBlock"] = hex_number(std::min(to, first).value);
     auto logs = rpc_response(remote->query("eth_getLogs", std::move(params)));
     if (!logs || to <= first) return call.reply(std::move(logs));
     api::reply_from_ledger(

@@ -174,6 +174,11 @@ TEST_F(ForkedStoreTest, KnowsTheHashesOfEarlierBlocks) {
     EXPECT_EQ(reader().slot(kept, slot_of(0), Height(100)).value(), U256(0));
     EXPECT_EQ(reader().slot(kept, slot_of(100), Height(100)).value(), U256{});
     EXPECT_EQ(remote.counts["eth_getStorageAt"], 0);
+    remote.is_away = true;
+    std::ignore = reader().slot(kept, slot_of(50), Height(100));
+    const auto failure = take_failure();
+    ASSERT_TRUE(failure);
+    EXPECT_EQ(failure->code, errc::unreachable);
 }
 
 TEST_F(ForkedStoreTest, AFailedFetchIsReportedAndTriedAgain) {

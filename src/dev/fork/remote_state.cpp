@@ -193,7 +193,7 @@ Status RemoteState::fetch_kept_hash(const Hash32& slot, bool has_contract) {
 
 Status RemoteState::fetch_block_hash(uint64_t number, const Hash32& slot) {
     const auto block = node_->query("eth_getBlockByNumber", {hex_number(number), false});
-    const auto hash = TRY(number_in(member_of(*block, "hash")));
+    const auto hash = TRY(number_in(member_of(block, "hash")));
     keep(slot_key(ledger::block_hashes_address(), slot), ledger::stored_form(hash));
     return {};
 }
