@@ -24,11 +24,11 @@ std::string read_headers(const json::value& given, std::vector<std::string>& hea
 }
 
 /// Reads {jsonRpcUrl, blockNumber, httpHeaders} into `options`. Returns the problem; empty: none.
-std::string read_fork_options(const json::object& wish, fork::Options& options) {
+std::string read_fork_options(const json::object& given, fork::Options& options) {
     options.block.reset();
     std::string problem =
-        api::scalar::read_field(wish, "blockNumber", &api::scalar::quantity, options.block);
-    const json::value* url = api::scalar::field(wish, "jsonRpcUrl");
+        api::scalar::read_field(given, "blockNumber", &api::scalar::quantity, options.block);
+    const json::value* url = api::scalar::field(given, "jsonRpcUrl");
     if (!problem.empty()) return problem;
     if (url != nullptr) {
         if (!url->is_string()) return "jsonRpcUrl: not a string";
@@ -38,7 +38,7 @@ std::string read_fork_options(const json::object& wish, fork::Options& options) 
         options.http.url = text;
     }
     if (options.block && options.http.url.empty()) return "blockNumber needs jsonRpcUrl";
-    const json::value* headers = api::scalar::field(wish, "httpHeaders");
+    const json::value* headers = api::scalar::field(given, "httpHeaders");
     return headers == nullptr ? "" : read_headers(*headers, options.http.headers);
 }
 
@@ -46,15 +46,15 @@ std::string read_fork_options(const json::object& wish, fork::Options& options) 
 
 // Without the URL of a node, the network is a new one, as with Hardhat and anvil.
 RpcResult reset(const Request& request) {
-    const json::value* wish = request.params.at(0);
-    const json::value* field = wish != nullptr && wish->is_object()
-                                   ? api::scalar::field(wish->get_object(), "forking")
+    const json::value* given = request.params.at(0);
+    const json::value* field = given != nullptr && given->is_object()
+                                   ? api::scalar::field(given->get_object(), "forking")
                                    : nullptr;
     // anvil also takes these fields without "forking" around them.
-    if (field == nullptr && wish != nullptr && wish->is_object() &&
-        (wish->get_object().contains("jsonRpcUrl") || wish->get_object().contains("blockNumber")))
-        field = wish;
-    if ((wish != nullptr && !wish->is_object()) || (field != nullptr && !field->is_object()))
+    if (field == nullptr && given != nullptr && given->is_object() &&
+        (given->get_object().contains("jsonRpcUrl") || given->get_object().contains("blockNumber")))
+        field = given;
+    if ((given != nullptr && !given->is_object()) || (field != nullptr && !field->is_object()))
         return api::bad_param(0, "expected {forking: {jsonRpcUrl, blockNumber}}");
     fork::ForkContext* forking = request.context.forking;
     fork::RemotePtr remote;

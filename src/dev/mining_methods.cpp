@@ -41,13 +41,13 @@ struct Wanted {
 
 std::expected<Wanted, api::RpcError> read_wanted(const api::Params& params) {
     Wanted wanted;
-    const json::value* wish = params.at(0);
-    if (wish == nullptr) return wanted;
-    if (!wish->is_object()) {
+    const json::value* given = params.at(0);
+    if (given == nullptr) return wanted;
+    if (!given->is_object()) {
         wanted.timestamp = TRY(params.quantity(0));
         return wanted;
     }
-    const json::object& object = wish->get_object();
+    const json::object& object = given->get_object();
     std::string problem = api::scalar::check_names(object, {"blocks", "timestamp"},
                                                    api::scalar::UnknownFields::refused);
     const auto read = api::scalar::field_reader(object, problem);

@@ -25,8 +25,8 @@ TEST_F(DevMethods, NoFieldOfATransactionIsDropped) {
 
 TEST_F(DevMethods, AResetToABlockOfNoNetworkChangesNothing) {
     rpc("hardhat_mine");
-    for (const char* wish : {R"({"blockNumber":2})", R"({"forking":{"blockNumber":2}})"})
-        EXPECT_TRUE(rpc("anvil_reset", wish).ends_with("blockNumber needs jsonRpcUrl"));
+    for (const char* given : {R"({"blockNumber":2})", R"({"forking":{"blockNumber":2}})"})
+        EXPECT_TRUE(rpc("anvil_reset", given).ends_with("blockNumber needs jsonRpcUrl"));
     EXPECT_TRUE(
         rpc("anvil_reset", R"({"jsonRpcUrl":"x"})").ends_with("forking is not supported here"));
     EXPECT_TRUE(rpc("hardhat_reset", R"({"forking":{"httpHeaders":{"a":"b\nc"}}})")

@@ -36,12 +36,12 @@ struct Filled {
 
 std::expected<Filled, RpcError> fill(const Request& request) {
     const chain::TxRules& rules = request.service.tx_rules();
-    auto wish = TRY(api::read_to_fill(request.params, rules.chain_id));
-    const Address from = wish.from.value_or(request.context.wallet.first());
-    chain::Transaction& transaction = wish.transaction;
+    auto to_fill = TRY(api::read_to_fill(request.params, rules.chain_id));
+    const Address from = to_fill.from.value_or(request.context.wallet.first());
+    chain::Transaction& transaction = to_fill.transaction;
     request.context.network.with_chain([&](Chain& chain) {
         const ledger::BlockOverride next = chain.next_block();
-        transaction.nonce = wish.nonce.value_or(chain.pool().next_nonce(from));
+        transaction.nonce = to_fill.nonce.value_or(chain.pool().next_nonce(from));
         if (transaction.gas_limit == 0)
             transaction.gas_limit =
                 is_transfer(chain, transaction)
@@ -49,7 +49,7 @@ std::expected<Filled, RpcError> fill(const Request& request) {
                     : std::min(next.gas_limit.value_or(UINT64_MAX), rules.gas_limit_max);
         const U256 base_fee = next.base_fee.value_or(U256{});
         const U256 usual_tip = api::suggested_tip(chain.genesis());
-        api::fill_fees(wish, base_fee, usual_tip);
+        api::fill_fees(to_fill, base_fee, usual_tip);
     });
     return Filled{.transaction = std::move(transaction), .from = from};
 }

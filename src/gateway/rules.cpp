@@ -131,8 +131,8 @@ CodeLocations contracts_in(std::span<const AccountReport> seen, std::span<const 
     return places_in(seen, silent, [](CodeKind kind) { return kind == CodeKind::contract; });
 }
 
-std::optional<Hash32> best_of(std::span<const Hash32> places, const Hash32& wished) {
-    if (std::ranges::find(places, wished) != places.end()) return wished;
+std::optional<Hash32> best_of(std::span<const Hash32> places, const Hash32& preferred) {
+    if (std::ranges::find(places, preferred) != places.end()) return preferred;
     return places.empty() ? std::nullopt : std::optional(places.front());
 }
 

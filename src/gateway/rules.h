@@ -60,8 +60,8 @@ struct CodeLocations {
 CodeLocations code_in(std::span<const AccountReport> seen, std::span<const Hash32> silent);
 /// Only contracts: a payment to the address may be meant for one.
 CodeLocations contracts_in(std::span<const AccountReport> seen, std::span<const Hash32> silent);
-/// `wished` if it is one of them, otherwise the first; null: there are none.
-std::optional<Hash32> best_of(std::span<const Hash32> places, const Hash32& wished);
+/// `preferred` if it is one of them, otherwise the first; null: there are none.
+std::optional<Hash32> best_of(std::span<const Hash32> places, const Hash32& preferred);
 
 /// Precompiled contracts are on every ledger, and have no code.
 bool is_precompiled(const Address& address);

@@ -432,9 +432,9 @@ void HttpSession::linger() {
 }  // namespace
 
 std::optional<Consistency> consistency_of(const HttpRequest& request) {
-    const auto wish = request["Holdfast-Consistency"];
-    if (wish.empty() || beast::iequals(wish, "latest")) return Consistency::latest;
-    if (beast::iequals(wish, "linearizable")) return Consistency::linearizable;
+    const auto wanted_level = request["Holdfast-Consistency"];
+    if (wanted_level.empty() || beast::iequals(wanted_level, "latest")) return Consistency::latest;
+    if (beast::iequals(wanted_level, "linearizable")) return Consistency::linearizable;
     return std::nullopt;
 }
 

@@ -33,7 +33,7 @@ using boost::system::error_code;
 
 /// Receives the parser's events. The names and types are Boost.JSON's.
 struct Builder {
-    explicit Builder(const StreamedObject& wish) : streamed(wish) {}
+    explicit Builder(const StreamedObject& to_stream) : streamed(to_stream) {}
 
     static constexpr std::size_t max_object_size = SIZE_MAX;
     static constexpr std::size_t max_array_size = SIZE_MAX;

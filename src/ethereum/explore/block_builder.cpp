@@ -37,34 +37,36 @@ uint64_t blob_gas_in(const std::vector<Bytes>& transactions) {
 }
 
 /// The part that is known before execution.
-Result<Block> begin_block(const chain::Header& parent, const Forks& forks, PayloadAttributes wish) {
+Result<Block> begin_block(const chain::Header& parent, const Forks& forks,
+                          PayloadAttributes attributes) {
     Block block;
     chain::Header& header = block.header;
-    header.parent_hash = wish.parent;
+    header.parent_hash = attributes.parent;
     header.ommers_hash = chain::empty_list_hash();
-    header.beneficiary = wish.fee_recipient;
+    header.beneficiary = attributes.fee_recipient;
     header.number = parent.number.next();
     header.gas_limit = gas_limit_after(parent.gas_limit);
-    header.timestamp = wish.timestamp;
-    header.extra_data = std::move(wish.extra_data);
-    header.prev_randao = wish.prev_randao;
+    header.timestamp = attributes.timestamp;
+    header.extra_data = std::move(attributes.extra_data);
+    header.prev_randao = attributes.prev_randao;
     header.base_fee_per_gas = next_base_fee(parent, forks.at(parent));
     const Fork fork = forks.at(header);
     if (fork.revision < Revision::paris)
         return refuse(errc::block_refused, header.number,
                       "comes before the merge, and would need proof of work");
-    if (wish.parent_beacon_block_root.has_value() != (fork.revision >= Revision::cancun))
+    if (attributes.parent_beacon_block_root.has_value() != (fork.revision >= Revision::cancun))
         return refuse(errc::block_refused, header.number,
-                      wish.parent_beacon_block_root ? "names a parentBeaconBlockRoot before Cancun"
-                                                    : "names no parentBeaconBlockRoot");
-    header.parent_beacon_block_root = wish.parent_beacon_block_root.value_or(Hash32{});
+                      attributes.parent_beacon_block_root
+                          ? "names a parentBeaconBlockRoot before Cancun"
+                          : "names no parentBeaconBlockRoot");
+    header.parent_beacon_block_root = attributes.parent_beacon_block_root.value_or(Hash32{});
     header.excess_blob_gas = next_excess_blob_gas(parent, fork);
-    header.blob_gas_used = blob_gas_in(wish.transactions);
-    header.transactions_root = chain::ordered_root(wish.transactions);
-    if (wish.withdrawals) header.withdrawals_root = withdrawals_root(*wish.withdrawals);
-    block.transactions = std::move(wish.transactions);
+    header.blob_gas_used = blob_gas_in(attributes.transactions);
+    header.transactions_root = chain::ordered_root(attributes.transactions);
+    if (attributes.withdrawals) header.withdrawals_root = withdrawals_root(*attributes.withdrawals);
+    block.transactions = std::move(attributes.transactions);
     block.rest.header_fields = header_fields(fork.revision);
-    block.rest.withdrawals = std::move(wish.withdrawals);
+    block.rest.withdrawals = std::move(attributes.withdrawals);
     return block;
 }
 
@@ -85,13 +87,13 @@ U256 value_of(const Block& block, const std::vector<TransactionPtr>& transaction
 }  // namespace
 
 Result<BuiltBlock> build_block(const ledger::LedgerView& reader, const Forks& forks,
-                               PayloadAttributes wish) {
-    const auto height = reader.height_of(wish.parent);
+                               PayloadAttributes attributes) {
+    const auto height = reader.height_of(attributes.parent);
     const auto parent = height ? reader.header(*height) : std::nullopt;
     if (!parent || *height < reader.oldest_proof())
         return fail(ledger::errc::unknown_height, "no such parent here, or not its state");
-    const Hash32 parent_hash = wish.parent;
-    auto block = TRY(begin_block(*parent, forks, std::move(wish)));
+    const Hash32 parent_hash = attributes.parent;
+    auto block = TRY(begin_block(*parent, forks, std::move(attributes)));
     if (const Status ok = check_block(block, *parent, parent_hash, forks, {}); !ok)
         return refuse_block(ok.error());
     const auto transactions = recover_transactions(block, forks);

@@ -31,6 +31,6 @@ struct BuiltBlock {
 
 /// Errors: errc::block_refused, ledger::errc::unknown_height.
 Result<BuiltBlock> build_block(const ledger::LedgerView& reader, const Forks& forks,
-                               PayloadAttributes wish);
+                               PayloadAttributes attributes);
 
 }  // namespace holdfast::ethereum

@@ -48,18 +48,18 @@ std::string read_transactions(const json::value* value, std::vector<Bytes>& into
 }
 
 std::expected<PayloadAttributes, api::RpcError> read_payload_attributes(const api::Params& params) {
-    PayloadAttributes wish;
-    wish.parent = TRY(params.hash(0));
+    PayloadAttributes parsed;
+    parsed.parent = TRY(params.hash(0));
     const json::value* attributes = params.at(1);
     if (attributes == nullptr || !attributes->is_object())
         return api::bad_param(1, "expected an object of payload attributes");
-    if (const auto problem = read_attributes(attributes->get_object(), wish); !problem.empty())
+    if (const auto problem = read_attributes(attributes->get_object(), parsed); !problem.empty())
         return api::bad_param(1, problem);
-    if (const auto problem = read_transactions(params.at(2), wish.transactions); !problem.empty())
+    if (const auto problem = read_transactions(params.at(2), parsed.transactions); !problem.empty())
         return api::bad_param(2, problem);
-    if (params.absent(3)) return wish;
-    wish.extra_data = TRY(params.data(3, extra_bytes_max));
-    return wish;
+    if (params.absent(3)) return parsed;
+    parsed.extra_data = TRY(params.data(3, extra_bytes_max));
+    return parsed;
 }
 
 void write_payload(JsonOut& out, const Block& block) {
@@ -87,9 +87,9 @@ void write_payload(JsonOut& out, const Block& block) {
 
 api::RpcResult build_next_block(api::Service& /*service*/, const api::Call& call,
                                 const ledger::LedgerView& reader) {
-    auto wish = TRY(read_payload_attributes(call.params()));
+    auto parsed = TRY(read_payload_attributes(call.params()));
     const Forks forks = ledger::forks_in(reader.view()).value_or(Forks{});
-    const auto built = build_block(reader, forks, std::move(wish));
+    const auto built = build_block(reader, forks, std::move(parsed));
     if (!built) return api::rpc_fail(built.error());
     JsonOut out;
     out.object();

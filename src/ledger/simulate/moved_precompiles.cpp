@@ -13,17 +13,18 @@ std::unexpected<Error> refuse_move(Errc code, const Address& account, std::strin
 
 }  // namespace
 
-Result<evm::MovedPrecompiles> move_precompiles(const std::vector<AccountOverride>& wishes,
+Result<evm::MovedPrecompiles> move_precompiles(const std::vector<AccountOverride>& overrides,
                                                const Rules& rules) {
     std::map<Address, const AccountOverride*> by_address;
-    for (const AccountOverride& wish : wishes) by_address[wish.address] = &wish;
+    for (const AccountOverride& change : overrides) by_address[change.address] = &change;
     evm::MovedPrecompiles result;
-    for (const auto& [address, wish] : by_address) {
+    for (const auto& [address, change] : by_address) {
         const evm::Precompile* precompile =
             rules.set.runs_contracts() ? evm::find_precompile(address, rules.revision) : nullptr;
-        if (precompile != nullptr && (wish->code || wish->precompile_to)) result[address] = nullptr;
-        if (!wish->precompile_to) continue;
-        const Address& to = *wish->precompile_to;
+        if (precompile != nullptr && (change->code || change->precompile_to))
+            result[address] = nullptr;
+        if (!change->precompile_to) continue;
+        const Address& to = *change->precompile_to;
         if (precompile == nullptr)
             return refuse_move(errc::not_a_precompile, address, "is not a precompile");
         if (to == address)

@@ -8,23 +8,23 @@
 
 namespace holdfast::ledger {
 
-void OverriddenState::lay(const std::vector<AccountOverride>& wishes) {
-    for (const AccountOverride& wish : wishes) {
-        const Hash32 key = crypto::keccak256(wish.address.view());
-        prepare_account(wish.address);
+void OverriddenState::lay(const std::vector<AccountOverride>& overrides) {
+    for (const AccountOverride& change : overrides) {
+        const Hash32 key = crypto::keccak256(change.address.view());
+        prepare_account(change.address);
         chain::Account account = this->account(key);
-        account.balance = wish.balance.value_or(account.balance);
-        account.nonce = wish.nonce.value_or(account.nonce);
-        if (wish.code) {
-            account.code_hash = crypto::keccak256(*wish.code);
-            codes_[account.code_hash] = *wish.code;
+        account.balance = change.balance.value_or(account.balance);
+        account.nonce = change.nonce.value_or(account.nonce);
+        if (change.code) {
+            account.code_hash = crypto::keccak256(*change.code);
+            codes_[account.code_hash] = *change.code;
         }
-        if (wish.clears_storage) {
+        if (change.clears_storage) {
             account.storage_root = chain::new_account().storage_root;
             clear_storage(key);
         }
         accounts_[key] = account;
-        for (const auto& [slot, value] : wish.slots)
+        for (const auto& [slot, value] : change.slots)
             slots_[{key, crypto::keccak256(slot.view())}] = value;
     }
 }
@@ -94,9 +94,10 @@ Bytes OverriddenState::code(const Hash32& code_hash) {
     return found != codes_.end() ? found->second : underlying_.code(code_hash);
 }
 
-Status check_overrides(const std::vector<AccountOverride>& wishes, const Rules& rules) {
-    for (const AccountOverride& wish : wishes)
-        for (const Address& touched : {wish.address, wish.precompile_to.value_or(wish.address)})
+Status check_overrides(const std::vector<AccountOverride>& overrides, const Rules& rules) {
+    for (const AccountOverride& change : overrides)
+        for (const Address& touched :
+             {change.address, change.precompile_to.value_or(change.address)})
             if (find_native(touched, rules) != nullptr)
                 return fail(errc::override_native,
                             fmt::format("the ledger runs {} itself: leave it as it is",
@@ -116,10 +117,10 @@ MoneySupply::MoneySupply(const chain::Genesis& genesis) : most_(genesis.supply()
         most_ = checked_add(*most_, U256(1) << chain::stake_bits_max);
 }
 
-Status MoneySupply::add(const std::vector<AccountOverride>& wishes) {
-    if (wishes.empty()) return {};
-    for (const AccountOverride& wish : wishes)
-        if (most_ && wish.balance) most_ = checked_add(*most_, *wish.balance);
+Status MoneySupply::add(const std::vector<AccountOverride>& overrides) {
+    if (overrides.empty()) return {};
+    for (const AccountOverride& change : overrides)
+        if (most_ && change.balance) most_ = checked_add(*most_, *change.balance);
     if (!most_) return fail(errc::override_too_large, "all balances together exceed 256 bits");
     return {};
 }

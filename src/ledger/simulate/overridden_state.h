@@ -21,7 +21,7 @@ class OverriddenState final : public StateSource {
     explicit OverriddenState(StateSource& truth, std::optional<StoredAccounts> stored = {})
         : underlying_(truth), stored_(stored) {}
 
-    void lay(const std::vector<AccountOverride>& wishes);
+    void lay(const std::vector<AccountOverride>& overrides);
     /// Adds the changes of a journal, whose source must be this state.
     void lay(const JournaledState& changed);
     /// For an empty account that a transaction touches. Before Spurious Dragon, it exists from then
@@ -63,7 +63,7 @@ class OverriddenState final : public StateSource {
 
 /// Native contracts rely on their storage and their balance, so neither can be overridden. Errors:
 /// errc::override_native.
-Status check_overrides(const std::vector<AccountOverride>& wishes, const Rules& rules);
+Status check_overrides(const std::vector<AccountOverride>& overrides, const Rules& rules);
 /// The same for the sender: a call can name any account, but cannot spend a native contract's
 /// money.
 Status check_payer(const Address& from, const U256& cost, const Rules& rules);
@@ -73,7 +73,7 @@ class MoneySupply {
   public:
     explicit MoneySupply(const chain::Genesis& genesis);
     /// Errors: errc::override_too_large.
-    Status add(const std::vector<AccountOverride>& wishes);
+    Status add(const std::vector<AccountOverride>& overrides);
 
   private:
     std::optional<U256> most_;  ///< the highest possible sum; null: more than 256 bits

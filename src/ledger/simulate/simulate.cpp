@@ -20,15 +20,15 @@
 namespace holdfast::ledger {
 namespace {
 
-void apply(BlockContext& block, const BlockOverride& wish) {
-    if (wish.number) block.number = Height(*wish.number);
-    if (wish.timestamp) block.time_ms = *wish.timestamp * 1000;
-    block.timestamp = wish.timestamp.value_or(block.timestamp);
-    block.gas_limit = wish.gas_limit.value_or(block.gas_limit);
-    block.beneficiary = wish.beneficiary.value_or(block.beneficiary);
-    block.prev_randao = wish.prev_randao.value_or(block.prev_randao);
-    block.base_fee = wish.base_fee.value_or(block.base_fee);
-    block.blob_base_fee = wish.blob_base_fee.value_or(block.blob_base_fee);
+void apply(BlockContext& block, const BlockOverride& change) {
+    if (change.number) block.number = Height(*change.number);
+    if (change.timestamp) block.time_ms = *change.timestamp * 1000;
+    block.timestamp = change.timestamp.value_or(block.timestamp);
+    block.gas_limit = change.gas_limit.value_or(block.gas_limit);
+    block.beneficiary = change.beneficiary.value_or(block.beneficiary);
+    block.prev_randao = change.prev_randao.value_or(block.prev_randao);
+    block.base_fee = change.base_fee.value_or(block.base_fee);
+    block.blob_base_fee = change.blob_base_fee.value_or(block.blob_base_fee);
 }
 
 /// The transaction that the call would be.

@@ -84,7 +84,7 @@ class Simulation {
     Result<SimulatedBlock> next(const BlockToSimulate& requested);
 
   private:
-    [[nodiscard]] chain::Header begin_header(const BlockOverride& wish) const;
+    [[nodiscard]] chain::Header begin_header(const BlockOverride& change) const;
     [[nodiscard]] U256 next_base_fee(const chain::Header& header) const;
     void begin(const chain::Header& header);
     void end_ethereum(chain::Header& header, const std::vector<chain::Receipt>& receipts);
@@ -135,21 +135,21 @@ U256 Simulation::next_base_fee(const chain::Header& header) const {
     return has_one ? ethereum::next_base_fee(parent_, forks_->at(parent_)) : U256{};
 }
 
-chain::Header Simulation::begin_header(const BlockOverride& wish) const {
+chain::Header Simulation::begin_header(const BlockOverride& change) const {
     chain::Header header;
     header.parent_hash = parent_hash_;
     header.ommers_hash = chain::empty_list_hash();
     header.withdrawals_root = chain::empty_trie_root();
     header.requests_hash = chain::empty_requests_hash();
-    header.number = Height(*wish.number);
-    header.timestamp = *wish.timestamp;
-    header.gas_limit = wish.gas_limit.value_or(parent_.gas_limit);
-    header.beneficiary = wish.beneficiary.value_or(parent_.beneficiary);
-    header.prev_randao = wish.prev_randao.value_or(Hash32{});
+    header.number = Height(*change.number);
+    header.timestamp = *change.timestamp;
+    header.gas_limit = change.gas_limit.value_or(parent_.gas_limit);
+    header.beneficiary = change.beneficiary.value_or(parent_.beneficiary);
+    header.prev_randao = change.prev_randao.value_or(Hash32{});
     // Block 0 may have a difficulty although the merge came before it.
     if (forks_ && forks_->at(parent_).revision < chain::Revision::paris)
         header.difficulty = parent_.difficulty;
-    header.base_fee_per_gas = wish.base_fee ? *wish.base_fee : next_base_fee(header);
+    header.base_fee_per_gas = change.base_fee ? *change.base_fee : next_base_fee(header);
     if (!forks_) return header;
     header.excess_blob_gas = ethereum::next_excess_blob_gas(parent_, forks_->at(header));
     return header;
