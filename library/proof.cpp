@@ -56,7 +56,7 @@ Checked check(std::string_view file, std::string_view genesis_hash) {
         checked.problem = "the hash of the genesis is not 32 bytes in hex";
         return checked;
     }
-    const auto proof = chain::parse_proof(file, chain::Form::strict);
+    const auto proof = chain::parse_proof(file, chain::JsonStrictness::strict);
     const auto proven = proof ? chain::check_proof(*proof, *genesis, pow::check_work_proof)
                               : Result<chain::Proven>(std::unexpected(proof.error()));
     if (!proven) {

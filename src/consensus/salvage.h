@@ -15,7 +15,7 @@ inline constexpr Errc salvage_gap{"salvage.gap"};
 }  // namespace errc
 
 /// What to do if something was decided on top of a part that is missing.
-enum class Gap : uint8_t {
+enum class GapPolicy : uint8_t {
     refuse,  ///< another store may have it
     accept,  ///< none has: the ledger continues from before it
 };
@@ -30,7 +30,7 @@ struct Ordered {
 /// The payloads after `base.applied`, one for each height: all that may have been decided with the
 /// help of these journals, and perhaps some that were not. With epochs, up to the end of one: the
 /// next voters are known only after its execution. Pure. Errors: errc::salvage_gap.
-using Salvage = std::function<Result<std::vector<Ordered>>(const Base& base,
-                                                           std::span<const JournalRecords>, Gap)>;
+using Salvage = std::function<Result<std::vector<Ordered>>(
+    const Base& base, std::span<const JournalRecords>, GapPolicy)>;
 
 }  // namespace holdfast::consensus

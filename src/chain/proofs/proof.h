@@ -122,11 +122,11 @@ std::string to_json(const MemberChange& change);
 std::string to_json(const Claim& claim);
 std::string to_json(const WorkProof& work);
 
-enum class Form : uint8_t {
+enum class JsonStrictness : uint8_t {
     strict,  ///< as proof_to_json writes it, to the byte
     any,     ///< any JSON with the same content, as other programs write it
 };
 /// Errors: errc::proof_malformed, errc::proof_too_large.
-Result<Proof> parse_proof(std::string_view json, Form form);
+Result<Proof> parse_proof(std::string_view json, JsonStrictness form);
 
 }  // namespace holdfast::chain

@@ -288,13 +288,13 @@ std::string proof_to_json(const Proof& proof) {
         to_json(proof.claim));
 }
 
-Result<Proof> parse_proof(std::string_view file, Form form) {
+Result<Proof> parse_proof(std::string_view file, JsonStrictness form) {
     if (file.size() > proof_bytes_max)
         return fail(errc::proof_too_large,
                     fmt::format("{} bytes, at most {}", file.size(), proof_bytes_max));
     const auto text = TRY(saved_text(file, errc::proof_malformed));
     const std::string_view json = text;
-    if (form == Form::strict && json.size() != file.size())
+    if (form == JsonStrictness::strict && json.size() != file.size())
         return fail(errc::proof_malformed,
                     "an editor put a byte-order mark before it; take the file as it was written");
     // Every value but the first has one of these characters before it.
@@ -307,7 +307,7 @@ Result<Proof> parse_proof(std::string_view file, Form form) {
     ProofReader reader;
     Proof proof = reader.proof(*tree);
     if (reader.error()) return std::unexpected(*reader.error());
-    if (form == Form::strict) {
+    if (form == JsonStrictness::strict) {
         const std::string written = proof_to_json(proof);
         if (written != json) return fail(errc::proof_malformed, difference(json, written));
     }

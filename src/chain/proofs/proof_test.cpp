@@ -347,13 +347,13 @@ TEST(ProofFile, ReadsBackInBothForms) {
     for (const Proof& proof : {account_proof(), slot_proof(), receipt_proof(),
                                world().proof(world().slot_claim(world().absent, {}))}) {
         const std::string text = proof_to_json(proof);
-        for (const Form form : {Form::strict, Form::any}) {
+        for (const JsonStrictness form : {JsonStrictness::strict, JsonStrictness::any}) {
             const auto again = parse_proof(text, form);
             ASSERT_TRUE(again) << describe(again.error());
             EXPECT_TRUE(*again == proof);
         }
-        EXPECT_TRUE(parse_proof(" " + text, Form::any));
-        EXPECT_FALSE(parse_proof(" " + text, Form::strict));
+        EXPECT_TRUE(parse_proof(" " + text, JsonStrictness::any));
+        EXPECT_FALSE(parse_proof(" " + text, JsonStrictness::strict));
     }
 }
 
@@ -365,12 +365,13 @@ TEST(ProofFile, HeadersHashToTheirBlocksUnderAnyRules) {
     proof.block.signatures = world().sign(header, 2, {2, 5});
     const std::string text = proof_to_json(proof);
     EXPECT_NE(text.find('"' + to_hex0x(ethereum_header(header)) + '"'), std::string::npos);
-    const auto again = parse_proof(text, Form::strict);
+    const auto again = parse_proof(text, JsonStrictness::strict);
     ASSERT_TRUE(again) << describe(again.error());
     EXPECT_TRUE(*again == proof);
     EXPECT_TRUE(check_proof(*again, trusted()));
-    const auto other = parse_proof(
-        testing::replaced(text, "\"extraPreimage\": \"0x", "\"extraPreimage\": \"0x00"), Form::any);
+    const auto other =
+        parse_proof(testing::replaced(text, "\"extraPreimage\": \"0x", "\"extraPreimage\": \"0x00"),
+                    JsonStrictness::any);
     ASSERT_FALSE(other);
     EXPECT_NE(other.error().detail.find(errc::header_extra.name), std::string::npos);
 }
@@ -381,18 +382,18 @@ TEST(ProofFile, NoByteOfItCanBeAnother) {
         for (size_t at = 0; at < text.size(); at += 11) {
             std::string bad = text;
             bad[at] = static_cast<char>(static_cast<unsigned char>(bad[at]) ^ (1U << (at % 7)));
-            const auto parsed = parse_proof(bad, Form::strict);
+            const auto parsed = parse_proof(bad, JsonStrictness::strict);
             EXPECT_TRUE(!parsed || !check_proof(*parsed, trusted())) << "byte " << at;
         }
         for (size_t size = 0; size < text.size(); size += 97)
-            EXPECT_FALSE(parse_proof(text.substr(0, size), Form::strict));
+            EXPECT_FALSE(parse_proof(text.substr(0, size), JsonStrictness::strict));
     }
 }
 
 TEST(ProofFile, SaysWhatIsWrong) {
     const std::string good = proof_to_json(account_proof());
     const auto with = [&good](std::string_view from, std::string_view to) {
-        const auto parsed = parse_proof(testing::replaced(good, from, to), Form::any);
+        const auto parsed = parse_proof(testing::replaced(good, from, to), JsonStrictness::any);
         return parsed ? "nothing" : describe(parsed.error());
     };
     EXPECT_EQ(with("proof/v1", "proof/v2"), "proof.malformed: format is not holdfast/proof/v1");
@@ -408,10 +409,10 @@ TEST(ProofFile, SaysWhatIsWrong) {
               "proof.malformed: members");
     EXPECT_EQ(with("\"chainId\": 4242", "\"chainId\": 0").substr(0, 41),
               "proof.malformed: genesis: genesis.invalid");
-    EXPECT_EQ(parse_proof("[]", Form::any).error().code, errc::proof_malformed);
-    EXPECT_EQ(parse_proof(std::string(proof_bytes_max + 1, ' '), Form::any).error().code,
+    EXPECT_EQ(parse_proof("[]", JsonStrictness::any).error().code, errc::proof_malformed);
+    EXPECT_EQ(parse_proof(std::string(proof_bytes_max + 1, ' '), JsonStrictness::any).error().code,
               errc::proof_too_large);
-    EXPECT_EQ(parse_proof(std::string(2 << 20, '['), Form::any).error().code,
+    EXPECT_EQ(parse_proof(std::string(2 << 20, '['), JsonStrictness::any).error().code,
               errc::proof_too_large);
 }
 
@@ -424,7 +425,7 @@ TEST(ProofFile, SaysWhatChangedItOnItsWay) {
         in_utf16.append({c, '\0'});
     }
     const auto refusal = [](const std::string& text) {
-        const auto parsed = parse_proof(text, Form::strict);
+        const auto parsed = parse_proof(text, JsonStrictness::strict);
         return parsed ? "none" : describe(parsed.error());
     };
     EXPECT_EQ(refusal(good), "none");
@@ -444,7 +445,7 @@ TEST(ProofFile, SaysWhatChangedItOnItsWay) {
     EXPECT_EQ(refusal(testing::replaced(good, "\"history\": [", "\"history\":  [")).substr(0, 21),
               "proof.malformed: line");
     // If only the content counts, all of these are the same proof.
-    EXPECT_EQ(parse_proof("\xef\xbb\xbf" + of_windows, Form::any), account_proof());
+    EXPECT_EQ(parse_proof("\xef\xbb\xbf" + of_windows, JsonStrictness::any), account_proof());
 }
 
 /// Written proofs stay valid permanently. The files are also seeds of the fuzzer.

@@ -45,7 +45,7 @@ std::unique_ptr<consensus::Engine> restore(const Config& config, const consensus
 /// As consensus::Salvage. Of `config`, it uses only what the ledger determines.
 Result<std::vector<consensus::Ordered>> salvage(const Config& config, const consensus::Base& base,
                                                 std::span<const consensus::JournalRecords> journals,
-                                                consensus::Gap gap);
+                                                consensus::GapPolicy gap);
 /// The same for one ledger; its votes name `instance`.
 consensus::Salvage salvage_for(const chain::Genesis& genesis, const Hash32& instance);
 

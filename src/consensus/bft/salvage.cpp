@@ -108,7 +108,7 @@ bool may_hide_rival(const AllFound& all, const Found& one) {
 
 /// The best of one epoch. Null: a quorum voted for something whose ancestors are missing.
 std::optional<std::vector<const Found*>> newest_path(const AllFound& all, const Root& root,
-                                                     consensus::Gap gap) {
+                                                     consensus::GapPolicy gap) {
     std::vector<const Found*> tips;
     for (const auto& [digest, one] : all)
         if (one.candidate.proposal.place.epoch == root.epoch &&
@@ -126,7 +126,7 @@ std::optional<std::vector<const Found*>> newest_path(const AllFound& all, const 
     for (const Found* tip : tips) {
         if (may_hide_rival(all, *tip)) continue;
         if (auto steps = path(all, *tip, root); !steps.empty()) return steps;
-        if (tip->is_certified && gap == consensus::Gap::refuse) return std::nullopt;
+        if (tip->is_certified && gap == consensus::GapPolicy::refuse) return std::nullopt;
     }
     return std::vector<const Found*>{};
 }
@@ -135,7 +135,7 @@ std::optional<std::vector<const Found*>> newest_path(const AllFound& all, const 
 
 Result<std::vector<consensus::Ordered>> salvage(const Config& config, const consensus::Base& base,
                                                 std::span<const consensus::JournalRecords> journals,
-                                                consensus::Gap gap) {
+                                                consensus::GapPolicy gap) {
     const AllFound all = read_all(journals);
     const Epoch voters(chain::epoch_after(base.applied, config.epoch_blocks), base.members);
     const Root root = root_of(config, base);
@@ -146,7 +146,7 @@ Result<std::vector<consensus::Ordered>> salvage(const Config& config, const cons
     const bool is_newer = std::ranges::any_of(all, [&](const auto& entry) {
         return entry.second.candidate.proposal.place.epoch > root.epoch;
     });
-    if (!steps || (is_newer && gap == consensus::Gap::refuse &&
+    if (!steps || (is_newer && gap == consensus::GapPolicy::refuse &&
                    !chain::is_boundary(last, config.epoch_blocks)))
         return fail(consensus::errc::salvage_gap, "validators have voted for later blocks");
     std::vector<consensus::Ordered> ordered;
@@ -166,7 +166,7 @@ consensus::Salvage salvage_for(const chain::Genesis& genesis, const Hash32& inst
     config.genesis = instance;
     return
         [config](const consensus::Base& base, std::span<const consensus::JournalRecords> journals,
-                 consensus::Gap gap) { return salvage(config, base, journals, gap); };
+                 consensus::GapPolicy gap) { return salvage(config, base, journals, gap); };
 }
 
 }  // namespace holdfast::bft

@@ -36,7 +36,7 @@ consensus::JournalRecords journal_with_votes(
 std::string salvaged(const std::vector<consensus::JournalRecords>& journals) {
     consensus::Base base;
     for (const uint64_t id : {1U, 2U, 3U, 4U}) base.members.voters.push_back({.id = NodeId(id)});
-    const auto ordered = salvage({}, base, journals, consensus::Gap::refuse);
+    const auto ordered = salvage({}, base, journals, consensus::GapPolicy::refuse);
     if (!ordered) return std::string(ordered.error().code.name);
     std::string text;
     for (const consensus::Ordered& one : *ordered) text += static_cast<char>(one.payload->front());

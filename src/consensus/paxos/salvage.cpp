@@ -23,14 +23,14 @@ bool prevails(const Salvaged& one, const Salvaged& other) {
 
 Result<std::vector<consensus::Ordered>> salvage(const consensus::Base& base,
                                                 std::span<const consensus::JournalRecords> journals,
-                                                consensus::Gap gap) {
+                                                consensus::GapPolicy gap) {
     const Checkpoint applied = checkpoint_of(base);
     std::map<Slot, Salvaged> accepted;
     for (const consensus::JournalRecords& records : journals) {
         if (records.empty()) continue;
         const auto restored = restore_state(applied, records, alpha_slots);
         const bool is_far = restored && restored->slots.start().slot > applied.slot;
-        if ((!restored || is_far) && gap == consensus::Gap::accept) continue;
+        if ((!restored || is_far) && gap == consensus::GapPolicy::accept) continue;
         if (!restored) return fail(consensus::errc::salvage_gap, describe(restored.error()));
         const Slots& slots = restored->slots;
         if (is_far)
@@ -49,7 +49,7 @@ Result<std::vector<consensus::Ordered>> salvage(const consensus::Base& base,
     Slot next = applied.slot.next();
     for (const auto& [slot, one] : accepted) {
         // Votes on slots run in parallel: the missing voters may have chosen this one alone.
-        if (slot != next && gap == consensus::Gap::accept) break;
+        if (slot != next && gap == consensus::GapPolicy::accept) break;
         if (slot != next)
             return fail(consensus::errc::salvage_gap,
                         fmt::format("slot {} was voted for, and {} is nowhere", slot, next));

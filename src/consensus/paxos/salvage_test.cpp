@@ -7,7 +7,7 @@
 namespace holdfast::paxos {
 namespace {
 
-using consensus::Gap;
+using consensus::GapPolicy;
 
 struct Vote {
     uint64_t slot = 0, round = 0;
@@ -32,7 +32,8 @@ consensus::JournalRecords journal(const std::vector<Vote>& votes) {
 }
 
 /// The payloads that are found, or the error's name.
-std::string found(const std::vector<consensus::JournalRecords>& journals, Gap gap = Gap::refuse) {
+std::string found(const std::vector<consensus::JournalRecords>& journals,
+                  GapPolicy gap = GapPolicy::refuse) {
     const auto ordered = salvage(base, journals, gap);
     if (!ordered) return std::string(ordered.error().code.name);
     std::string text;
@@ -50,7 +51,7 @@ TEST(Salvage, OfASlotTheHighestBallotGoesOn) {
 TEST(Salvage, ASlotThatIsNowhereIsTold) {
     const auto with_a_hole = journal({{1, 1, 'a'}, {3, 1, 'c'}});
     EXPECT_EQ(found({with_a_hole}), "salvage.gap");
-    EXPECT_EQ(found({with_a_hole}, Gap::accept), "a");
+    EXPECT_EQ(found({with_a_hole}, GapPolicy::accept), "a");
     EXPECT_EQ(found({with_a_hole, journal({{1, 1, 'a'}, {2, 1, 'b'}})}), "abc");
 }
 

@@ -36,6 +36,6 @@ std::unique_ptr<consensus::Engine> restore(const Config& config, const consensus
 /// As consensus::Salvage.
 Result<std::vector<consensus::Ordered>> salvage(const consensus::Base& base,
                                                 std::span<const consensus::JournalRecords> journals,
-                                                consensus::Gap gap);
+                                                consensus::GapPolicy gap);
 
 }  // namespace holdfast::raft

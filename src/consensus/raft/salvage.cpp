@@ -9,14 +9,14 @@ namespace holdfast::raft {
 
 Result<std::vector<consensus::Ordered>> salvage(const consensus::Base& base,
                                                 std::span<const consensus::JournalRecords> journals,
-                                                consensus::Gap gap) {
+                                                consensus::GapPolicy gap) {
     const Checkpoint applied = checkpoint_of(base);
     Log best(applied);
     for (const consensus::JournalRecords& records : journals) {
         auto restored = restore_state(applied, records);
         // After a lost disk, or long after a snapshot: the entries between are in no journal.
         const bool is_far = restored && restored->log.start().index > applied.index;
-        if ((!restored || is_far) && gap == consensus::Gap::accept) continue;
+        if ((!restored || is_far) && gap == consensus::GapPolicy::accept) continue;
         if (!restored) return fail(consensus::errc::salvage_gap, describe(restored.error()));
         if (is_far)
             return fail(consensus::errc::salvage_gap, fmt::format("a journal begins after entry {}",

@@ -7,7 +7,7 @@
 namespace holdfast::raft {
 namespace {
 
-using consensus::Gap;
+using consensus::GapPolicy;
 
 const consensus::Base base{
     .applied = Height(0),
@@ -30,7 +30,8 @@ consensus::JournalRecords journal(uint64_t after, uint64_t term, std::string_vie
 }
 
 /// The payloads that are found, or the error's name.
-std::string found(const std::vector<consensus::JournalRecords>& journals, Gap gap = Gap::refuse) {
+std::string found(const std::vector<consensus::JournalRecords>& journals,
+                  GapPolicy gap = GapPolicy::refuse) {
     const auto ordered = salvage(base, journals, gap);
     if (!ordered) return std::string(ordered.error().code.name);
     std::string text;
@@ -47,7 +48,7 @@ TEST(RaftSalvage, TheLogThatAnElectionWouldPreferGoesOn) {
 TEST(RaftSalvage, AJournalThatBeginsLaterIsTold) {
     const auto later = journal(4, 1, "ef");
     EXPECT_EQ(found({journal(0, 1, "ab"), later}), "salvage.gap");
-    EXPECT_EQ(found({journal(0, 1, "ab"), later}, Gap::accept), "ab");
+    EXPECT_EQ(found({journal(0, 1, "ab"), later}, GapPolicy::accept), "ab");
 }
 
 }  // namespace

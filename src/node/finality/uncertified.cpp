@@ -6,10 +6,10 @@
 
 namespace holdfast::node {
 
-ReplyCheck examine(std::span<const SyncBlock> blocks, Height from, Height upto,
-                   const chain::MemberSet& members, const Hash32& instance,
-                   const std::optional<Context::RecoveryPoint>& named) {
-    ReplyCheck result;
+CheckedBlocks examine(std::span<const SyncBlock> blocks, Height from, Height upto,
+                      const chain::MemberSet& members, const Hash32& instance,
+                      const std::optional<Context::RecoveryPoint>& named) {
+    CheckedBlocks result;
     // The operators' approval does not depend on the members of an epoch.
     const bool has_named = named && named->height >= from && named->height < from + blocks.size();
     if (has_named) upto = named->height;

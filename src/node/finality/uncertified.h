@@ -10,7 +10,7 @@
 namespace holdfast::node {
 
 /// What an answer alone shows.
-struct ReplyCheck {
+struct CheckedBlocks {
     std::vector<Hash32> hashes;  ///< of the blocks that follow each other, from the first on
     size_t certified = 0;        ///< so many of them are covered by a certificate
     std::string error;           ///< why not all blocks follow each other; empty: they do
@@ -20,9 +20,9 @@ struct ReplyCheck {
 /// certificate covers the blocks before it as well, since each names the hash of its parent and the
 /// root of its transactions. The operators' approval covers the block that they `named` in the same
 /// way.
-ReplyCheck examine(std::span<const SyncBlock> blocks, Height from, Height upto,
-                   const chain::MemberSet& members, const Hash32& instance,
-                   const std::optional<Context::RecoveryPoint>& named = {});
+CheckedBlocks examine(std::span<const SyncBlock> blocks, Height from, Height upto,
+                      const chain::MemberSet& members, const Hash32& instance,
+                      const std::optional<Context::RecoveryPoint>& named = {});
 
 /// Which members have executed blocks without a certificate. Some of these never get one.
 class UncertifiedBlocks {

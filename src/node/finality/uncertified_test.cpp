@@ -39,7 +39,7 @@ class UncertifiedPeersTest : public ::testing::Test {
         }
         blocks_[index].certificate = certificate;
     }
-    [[nodiscard]] ReplyCheck examined(uint64_t upto = 100) const {
+    [[nodiscard]] CheckedBlocks examined(uint64_t upto = 100) const {
         return examine(blocks_, Height(11), Height(upto), members_, genesis);
     }
     chain::MemberSet members_;
@@ -48,7 +48,7 @@ class UncertifiedPeersTest : public ::testing::Test {
 
 TEST_F(UncertifiedPeersTest, ACertificateVouchesForWhatIsBelowIt) {
     certify(2, {1, 2, 4});
-    const ReplyCheck found = examined();
+    const CheckedBlocks found = examined();
     EXPECT_EQ(found.error, "");
     EXPECT_EQ(found.certified, 3U);
     EXPECT_EQ(found.hashes.size(), 4U);
@@ -57,7 +57,7 @@ TEST_F(UncertifiedPeersTest, ACertificateVouchesForWhatIsBelowIt) {
 TEST_F(UncertifiedPeersTest, WhatIsBeyondTheKnownMembersIsLeft) {
     certify(1, {1, 2, 3});
     certify(3, {1, 2});
-    const ReplyCheck found = examined(12);
+    const CheckedBlocks found = examined(12);
     EXPECT_EQ(found.error, "");
     EXPECT_EQ(found.certified, 2U);
     EXPECT_EQ(found.hashes.size(), 2U);

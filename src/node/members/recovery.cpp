@@ -75,7 +75,7 @@ void tail(auto& codec, auto& plan, size_t payload_bytes_max) {
 Result<RecoveryPlan> plan_recovery(const env::StateView& store, const chain::Genesis& genesis,
                                    const consensus::Salvage& salvage,
                                    std::span<const consensus::JournalRecords> journals,
-                                   std::span<const NodeId> lost, consensus::Gap gap) {
+                                   std::span<const NodeId> lost, consensus::GapPolicy gap) {
     env::OverlayStore scratch(store);
     const auto opened = TRY(ledger::Ledger::open(scratch, genesis));
     ledger::Ledger& ledger = *opened;

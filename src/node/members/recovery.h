@@ -32,7 +32,7 @@ Result<RecoveryPlan> plan_recovery(const env::StateView& store, const chain::Gen
                                    const consensus::Salvage& salvage,
                                    std::span<const consensus::JournalRecords> journals,
                                    std::span<const NodeId> lost,
-                                   consensus::Gap gap = consensus::Gap::refuse);
+                                   consensus::GapPolicy gap = consensus::GapPolicy::refuse);
 
 /// A stopped node's store adopts the plan, at once or when the node has reached its block. Set the
 /// old journal aside first. The next one must name the new instance. Errors: those of

@@ -62,7 +62,7 @@ void BlockFetch::examine_blocks(BlocksReply& reply) {
     struct Job {
         std::vector<SyncBlock> blocks;
         Height from;
-        ReplyCheck found;
+        CheckedBlocks found;
     };
     auto job = std::make_shared<Job>(Job{std::move(reply.blocks), pipeline_.next_height(), {}});
     // An answer to an earlier, repeated request overlaps.

@@ -23,7 +23,7 @@ std::string_view to_string(Aspect aspect) {
     return aspect_names.at(static_cast<size_t>(aspect));
 }
 
-void cover_pairs(const Aspects& together, std::set<std::string>& coverage) {
+void cover_pairs(const RunCoverage& together, std::set<std::string>& coverage) {
     for (size_t second = 1; second < aspect_count; ++second)
         for (size_t first = 0; first < second; ++first)
             if (together.has(static_cast<Aspect>(first)) &&

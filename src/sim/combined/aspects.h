@@ -34,11 +34,11 @@ enum class Aspect : uint8_t {
 inline constexpr size_t aspect_count = 17;
 std::string_view to_string(Aspect aspect);
 
-class Aspects {
+class RunCoverage {
   public:
     void set(Aspect aspect, bool is_on = true) { bits_[static_cast<size_t>(aspect)] = is_on; }
     [[nodiscard]] bool has(Aspect aspect) const { return bits_[static_cast<size_t>(aspect)]; }
-    Aspects& operator|=(const Aspects& other) {
+    RunCoverage& operator|=(const RunCoverage& other) {
         bits_ |= other.bits_;
         return *this;
     }
@@ -48,7 +48,7 @@ class Aspects {
 };
 
 /// Adds a coverage point for each two of them.
-void cover_pairs(const Aspects& together, std::set<std::string>& coverage);
+void cover_pairs(const RunCoverage& together, std::set<std::string>& coverage);
 
 /// `seeds`: how many have passed each coverage point, here and below.
 std::vector<std::string> missed_pairs(const std::map<std::string, uint64_t>& seeds);

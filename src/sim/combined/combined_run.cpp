@@ -30,7 +30,7 @@ struct Party {
     DurabilityChecker promises;
     OperatorActions operator_actions;
     std::vector<LedgerSite::Backup> backups;  ///< the oldest first
-    Aspects events;                           ///< that have struck it
+    RunCoverage events;                       ///< that have struck it
     bool takes_relayers = true;
 };
 
@@ -200,7 +200,7 @@ void CombinedRun::strike(Party& party) {
                     : only_victim_ != nullptr               ? *only_victim_
                     : party.site.plan().is_private_ledger() ? bank()
                                                             : party;
-    Aspects met = victim.operator_actions.features_in_effect();
+    RunCoverage met = victim.operator_actions.features_in_effect();
     met.set(Aspect::private_ledger, group_ && (&victim == &bank() || &victim == &parties_.back()) &&
                                         parties_.back().site.newest().head() > Height{});
     if (!carry_out(event, victim) || script_.is_broken()) return;

@@ -20,7 +20,7 @@ TEST_P(Combination, BreaksNoRule) {
 INSTANTIATE_TEST_SUITE_P(Seeds, Combination, ::testing::Range<uint64_t>(1, 13));
 
 TEST(Pairs, AreMissedUntilBothHaveMet) {
-    Aspects together;
+    RunCoverage together;
     for (const Aspect one : {Aspect::links, Aspect::pruning, Aspect::restart}) together.set(one);
     std::set<std::string> coverage;
     cover_pairs(together, coverage);

@@ -21,7 +21,7 @@ U256 fortune() {
     return stake_unit() * U256(1'000'000'000);
 }
 
-Plan plan_with(std::string_view engine, uint64_t seed, const Aspects& features) {
+Plan plan_with(std::string_view engine, uint64_t seed, const RunCoverage& features) {
     Random random = draw(seed, "founding");
     Plan plan{.engine = std::string(engine), .seed = seed, .nodes = engine == "bft" ? 4U : 3U};
     const bool is_old = features.has(Aspect::upgrade) && random.chance(2, 3);
@@ -81,7 +81,7 @@ std::vector<uint64_t> sending_accounts(const Plan& plan) {
 LedgerSpec found_bank(uint64_t seed) {
     Random random = draw(seed, "features");
     const std::string_view engine = voting_engines.at(seed % voting_engines.size());
-    Aspects features;
+    RunCoverage features;
     for (const Aspect one : {Aspect::pruning, Aspect::archive, Aspect::roles, Aspect::quotas,
                              Aspect::votes, Aspect::keys, Aspect::members, Aspect::upgrade})
         features.set(one, random.chance(1, 2));

@@ -18,7 +18,7 @@ struct LedgerSpec {
     std::string name;
     Plan plan;
     chain::Genesis genesis;
-    Aspects features;  ///< that its operators use
+    RunCoverage features;  ///< that its operators use
 };
 
 /// Each second seed has a private ledger, and each third one the same engine.

@@ -261,12 +261,12 @@ void OperatorActions::note_members(const chain::MemberSet& members) {
         seen_.set(Aspect::members);
 }
 
-Aspects OperatorActions::features_in_effect() const {
+RunCoverage OperatorActions::features_in_effect() const {
     const ledger::LedgerView reader = site_.newest();
     const ledger::ReadSlot links = ledger::links_slots(reader);
     const auto rights = ledger::read_rights_rules(ledger::rights_view(reader).rights);
     const auto voted = decisions();
-    Aspects now = seen_;
+    RunCoverage now = seen_;
     now.set(Aspect::links, !ledger::read_linked_ledgers(links).empty());
     now.set(Aspect::parts, ledger::is_spread(links));
     now.set(Aspect::stakes, site_.genesis().has_stakes());

@@ -29,7 +29,7 @@ class OperatorActions {
     /// Sends a call without an effect.
     void request_block();
     /// Those that the ledger shows now, or has shown.
-    [[nodiscard]] Aspects features_in_effect() const;
+    [[nodiscard]] RunCoverage features_in_effect() const;
 
   private:
     void keep_decisions();
@@ -54,7 +54,7 @@ class OperatorActions {
     uint64_t spares_used_ = 0;
     uint64_t undo_notice_ = 4;
     Duration undo_again_{};
-    Aspects seen_;
+    RunCoverage seen_;
 };
 
 }  // namespace holdfast::sim

@@ -85,7 +85,7 @@ class LedgerSite {
     [[nodiscard]] uint64_t nonce_at(const Machine& node, uint64_t account);
 
     std::string name_;
-    Aspects features_;
+    RunCoverage features_;
     Script& script_;
     Cluster cluster_;
     const Deliveries* deliveries_ = nullptr;

@@ -195,7 +195,7 @@ Result<node::RecoveryPlan> Cluster::plan_recovery(const std::vector<NodeId>& lef
     const consensus::Salvage how = salvage(name);
     auto made = node::plan_recovery(store, genesis_, how, journals, lost);
     if (made || made.error().code != consensus::errc::salvage_gap) return made;
-    return node::plan_recovery(store, genesis_, how, journals, lost, consensus::Gap::accept);
+    return node::plan_recovery(store, genesis_, how, journals, lost, consensus::GapPolicy::accept);
 }
 
 // All members that are left can be asked, and recover at once.

@@ -164,7 +164,7 @@ std::optional<node::RecoveryPlan> Drill::plan_way_back(std::vector<NodeId>& cons
         log_step("a block is nowhere any more");
         is_loss_accepted_ = true;
         made = node::plan_recovery(store, cluster_.genesis(), how, journals, lost,
-                                   consensus::Gap::accept);
+                                   consensus::GapPolicy::accept);
         const Height last = made ? made->newest().height : Height{};
         // This is right if the block's parent is lost, and another one was chosen in its place.
         if (must_stay_.contains(last.next()) && made->newest().block == executed_[last])

@@ -445,7 +445,7 @@ TEST_F(Eth, parts_of_proofs_fit_together) {
                                 {"history", result("holdfast_memberHistory")},
                                 {"block", part.at("block")},
                                 {"claim", part.at("claim")}};
-        const auto proof = chain::parse_proof(json::serialize(file), chain::Form::any);
+        const auto proof = chain::parse_proof(json::serialize(file), chain::JsonStrictness::any);
         EXPECT_TRUE(proof) << describe(proof.error());
         const auto proven = chain::check_proof(proof.value(), backend.genesis_hash());
         EXPECT_TRUE(proven) << describe(proven.error());

@@ -150,7 +150,7 @@ Result<Plan> make_plan(const RecoverArguments& options) {
     const consensus::Salvage salvage = node::salvage_for(genesis, instance);
     auto recovery = TRY(node::plan_recovery(
         *store, chain::without_accounts(std::move(genesis)), salvage, journals, lost,
-        options.accept_loss ? consensus::Gap::accept : consensus::Gap::refuse));
+        options.accept_loss ? consensus::GapPolicy::accept : consensus::GapPolicy::refuse));
     if (!options.though_they_respond) TRY(check_lost(recovery.newest()));
     warn_if_moved(config, recovery.newest());
     Plan plan{.recovery = std::move(recovery), .not_consulted = {}};

@@ -160,13 +160,13 @@ Result<chain::Proof> from_nodes(const ProofArguments& options, const ProofQuery&
                       {"block", found->at("block")},
                       {"claim", found->at("claim")}};
     if (const json::value* work = found->if_contains("work")) file["work"] = *work;
-    auto proof = chain::parse_proof(json::serialize(file), chain::Form::any);
+    auto proof = chain::parse_proof(json::serialize(file), chain::JsonStrictness::any);
     const Height height = proof ? proof->block.header.number : Height(0);
     if (!proof || height == Height(0) || !proof->genesis.traits().members_sign) return proof;
     file["history"] = TRY(fetch_history(clients, height.previous()));
     if (const auto before = chain::before(TRY(recoveries_in(genesis)), height); !before.empty())
         file["continuations"] = to_hex0x(chain::encode_recoveries(before));
-    return chain::parse_proof(json::serialize(file), chain::Form::any);
+    return chain::parse_proof(json::serialize(file), chain::JsonStrictness::any);
 }
 
 Result<chain::Proof> from_data(const ProofArguments& options, const ProofQuery& query) {
@@ -237,7 +237,7 @@ Result<ExitCode> write_proof(const ProofArguments& options, ProofQuery::Kind kin
     const Hash32 genesis = chain::genesis_hash(proof.genesis);
     const auto proven = TRY(chain::check_proof(proof, genesis, pow::check_work_proof));
     const std::string text = chain::proof_to_json(proof);
-    TRY(chain::parse_proof(text, chain::Form::strict));
+    TRY(chain::parse_proof(text, chain::JsonStrictness::strict));
     TRY(storage::write_file(options.out, view_of(text), 0644));
     if (options.json)
         return print_json(json::object{{"file", options.out},

@@ -161,7 +161,7 @@ Status check_anchor(const VerifyProofArguments& options, const chain::Proven& pr
     if (!other)
         return fail(chain::errc::proof_malformed, "--anchor-genesis is not 32 bytes in hex");
     const auto bytes = TRY(storage::read_file(options.anchor, chain::proof_bytes_max));
-    const auto proof = TRY(chain::parse_proof(text_of(bytes), chain::Form::strict));
+    const auto proof = TRY(chain::parse_proof(text_of(bytes), chain::JsonStrictness::strict));
     const auto anchor = TRY(chain::check_proof(proof, *other, pow::check_work_proof));
     const auto* slot = std::get_if<chain::ProvenSlot>(&anchor.value);
     if (slot == nullptr || slot->address != ledger::links_address() ||
@@ -195,7 +195,7 @@ Result<ExitCode> verify_file(const VerifyProofArguments& options) {
         return refuse_option(fmt::format("--genesis {} is not 32 bytes in hex", options.genesis));
     const auto bytes = TRY(storage::read_file(options.file, chain::proof_bytes_max));
     const auto start = std::chrono::steady_clock::now();
-    const auto proof = chain::parse_proof(text_of(bytes), chain::Form::strict);
+    const auto proof = chain::parse_proof(text_of(bytes), chain::JsonStrictness::strict);
     const auto proven = proof ? chain::check_proof(*proof, *genesis, pow::check_work_proof)
                               : Result<chain::Proven>(std::unexpected(proof.error()));
     const Status anchored = proven ? check_anchor(options, *proven, *genesis) : Status();
