@@ -69,6 +69,7 @@ def main() -> int:
         is_clean(["mypy", "--strict", "--no-error-summary", "--cache-dir=build/mypy"],
                  [path for path in python if not is_test(path)]),
         is_clean([str(installed / "eslint"), "--max-warnings=0",
+                  "--cache", "--cache-strategy=content", "--cache-location=build/eslint.json",
                   "--config", str(TOOLS / "eslint.config.mjs")], script),
         is_clean([str(installed / "tsc"), "--noEmit", "--allowJs", "--checkJs", "--strict",
                   "--target", "es2023", "--module", "nodenext", "--skipLibCheck",

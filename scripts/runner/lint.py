@@ -1,4 +1,5 @@
 """The checks of text, layers, names, format and types, and those by clang."""
+import hashlib
 import json
 import shlex
 import sys
@@ -53,11 +54,22 @@ def script(name: str, *arguments: str) -> Command:
     return [*NICE, sys.executable, f"scripts/{name}.py", *arguments]
 
 
+def check_format(tally: Tally, files: list[str]) -> None:
+    """A file that has passed is not read again until it changes, or the style does."""
+    record, style = BUILD / "formatted.txt", (ROOT / ".clang-format").read_bytes()
+    passed = set(read_log(record).split()) if record.exists() else set()
+    digests = {path: hashlib.sha256(style + path.encode() + (ROOT / path).read_bytes()).hexdigest()
+               for path in files}
+    new = [path for path, digest in digests.items() if digest not in passed]
+    if step(tally, "format", [*NICE, "clang-format-19", "--dry-run", "-Werror", *new]):
+        record.write_text("\n".join(passed | set(digests.values())), encoding="utf-8")
+
+
 def check_text(tally: Tally, cpp_files: list[str]) -> None:
     for name in ("text", "layers", "names"):
         step(tally, name, script(f"check_{name}"))
     if cpp_files:
-        step(tally, "format", [*NICE, "clang-format-19", "--dry-run", "-Werror", *cpp_files])
+        check_format(tally, cpp_files)
 
 
 def has_clang(tally: Tally) -> bool:
