@@ -27,7 +27,7 @@ std::vector<chain::SealedRange> ranges_of(std::span<const NodeView> machines) {
     return ranges;
 }
 
-std::string text_of(const chain::SealedRange& range) {
+std::string range_text(const chain::SealedRange& range) {
     return fmt::format("blocks {} to {}", range.from, range.upto);
 }
 
@@ -66,7 +66,7 @@ std::string lost_range(std::span<const NodeView> machines, std::span<const NodeV
                        PiecesCounted counted) {
     for (const chain::SealedRange& range : ranges_of(ledgers))
         if (const std::string why = why_lost(machines, range, counted); !why.empty())
-            return text_of(range) + ": " + why;
+            return range_text(range) + ": " + why;
     return {};
 }
 
@@ -80,7 +80,7 @@ std::string lost_without_any(std::span<const NodeView> machines, uint64_t losses
         for (size_t i = 0; i < machines.size(); ++i)
             if ((gone >> i & 1) == 0) left.push_back(machines[i]);
         for (const chain::SealedRange& range : ranges)
-            if (!why_lost(left, range, PiecesCounted::everything).empty()) return text_of(range);
+            if (!why_lost(left, range, PiecesCounted::everything).empty()) return range_text(range);
     }
     return {};
 }

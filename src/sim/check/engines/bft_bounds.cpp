@@ -13,7 +13,7 @@ constexpr uint64_t reads_max = 2100;
 constexpr uint64_t views_ahead_max = 9;
 /// The longest wait is 16 * 4 * 8 times the time that a message may need.
 constexpr int64_t deltas_of_a_timer_max = 512;
-constexpr Duration waiting_max = 10s;
+constexpr Duration extra_wait_max = 10s;
 /// To each peer: at once, and in each time that a message may need.
 constexpr uint64_t messages_at_once = 1000, messages_in_a_delta = 200;
 
@@ -29,7 +29,7 @@ class BftBounds final : public Checker {
                     std::span<const consensus::Effect> effects) override;
     void on_timer(NodeId node, Duration wait) override {
         const Duration delta(static_cast<int64_t>(stage_.plan().delta_us));
-        if (wait > delta * deltas_of_a_timer_max + waiting_max)
+        if (wait > delta * deltas_of_a_timer_max + extra_wait_max)
             violated(fmt::format("node {} sets its timer to {} ms", node, wait / 1ms));
     }
 
