@@ -12,8 +12,8 @@ from collections.abc import Iterable
 
 from check import run, try_rules
 from check_text import files_of
-from pages import anchors, check_citations, check_index, read
-from plain_words import blank, FENCED
+from pages import anchors, check_citations, check_index, FENCED, read
+from plain_words import blank
 
 Problems = list[str]
 
