@@ -5,7 +5,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 from runner import PROGRAM, ROOT, tags
-from runner.functional import Run, Settings, every_run, functional
+from runner.functional import Run, Settings, every_run, functional, temporary_folder
 from runner.steps import build, install_packages, live_step, step
 from runner.tally import Tally
 from runner.unit import unit
@@ -107,8 +107,9 @@ def rough(tally: Tally, _: list[str]) -> None:
     """real nodes that are old, untidy, killed or badly connected; and all steps of the unit tests
     that otherwise interrupt a sample"""
     holdfast = program(tally)
-    unit(tally, "release", "-R", r"^(app\.Interrupted|links\.Lost)",
-         variables={"HOLDFAST_EVERY_STEP": "1"})
+    with temporary_folder(True) as in_memory:
+        unit(tally, "release", "-R", r"^(app\.Interrupted|links\.Lost|crypto\.InLanes)",
+             variables={"HOLDFAST_EVERY_STEP": "1", "HOLDFAST_SIGNATURES": "100000", **in_memory})
     files = tags.read_files("tests/functional/rough_*.test.mjs",
                             "tests/functional/rough/*.test.mjs")
     functional(tally, every_run(files), Settings(holdfast))

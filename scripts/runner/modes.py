@@ -7,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from runner import BUILD, PROGRAM, ROOT, changes, tags, vectors
-from runner.functional import Run, Settings, every_run, functional
+from runner.functional import Run, Settings, every_run, functional, temporary_folder
 from runner.lint import lint_all, lint_changed
 from runner.steps import CORES, build, install_packages, step
 from runner.tally import Tally
@@ -15,6 +15,8 @@ from runner.unit import unit
 
 PROGRAMS = ("all", "holdfast_malicious")
 CHECKED_BY_LINT = r"^scripts\.check_(text|layers|names)$"
+# They compute what a power cut leaves, so a real disk would only make them wait.
+POWER_CUTS = r"^app\.Interrupted"
 
 
 def beside(tally: Tally, background: Callable[[], Tally], work: Callable[[], object]) -> None:
@@ -36,13 +38,14 @@ def usual(tally: Tally, is_tidy_for_all: bool = False) -> None:
         install_packages(installed)
         return installed
 
-    def tests() -> None:
-        unit(tally, "release", "-E", CHECKED_BY_LINT)
-        functional(tally, runs)
     runs = every_run(tags.usual_files())
     check_vectors(tally)
     beside(tally, packages, lambda: build(tally, "release", *PROGRAMS))
-    beside(tally, lambda: lint_all(changes.Tree(ROOT), is_tidy_for_all), tests)
+    with temporary_folder(True) as in_memory:
+        unit(tally, "release", "-R", POWER_CUTS, variables=in_memory)
+    unit(tally, "release", "-E", f"{CHECKED_BY_LINT}|{POWER_CUTS}")
+    beside(tally, lambda: lint_all(changes.Tree(ROOT), is_tidy_for_all),
+           lambda: functional(tally, runs))
 
 
 def by_name(tally: Tally, pattern: str) -> None:

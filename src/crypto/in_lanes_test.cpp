@@ -69,7 +69,7 @@ TEST(InLanes, RandomSignaturesRecoverToTheSame) {
     // HOLDFAST_SIGNATURES sets another number, which is also the seed. The plain lanes take 200
     // microseconds for each, so they only get the first 10,000.
     const char* const wanted = std::getenv("HOLDFAST_SIGNATURES");
-    const size_t count = wanted != nullptr ? std::strtoull(wanted, nullptr, 10) : 100'000;
+    const size_t count = wanted != nullptr ? std::strtoull(wanted, nullptr, 10) : 20'000;
     constexpr size_t list_size = 200;
     constexpr size_t plain_lists = 50;
     Random random(wanted != nullptr ? count : 1);

@@ -2,6 +2,7 @@
 // newer rules. A node that still has the old program stops there, and returns with the new one.
 // @run bft raft pow
 // @covers src/app/commands/governance/rules
+// @slow
 import assert from "node:assert/strict";
 import path from "node:path";
 import { it } from "node:test";
