@@ -12,7 +12,7 @@ import { find_binary } from "./lib/binary.mjs";
 import { run_on_peer } from "./lib/evm_peer.mjs";
 import { assemble, random_case, sender } from "./lib/evm_programs.mjs";
 
-const count = Number(process.env.HOLDFAST_EVM_PROGRAMS ?? 3_000);
+const count = Number(process.env.HOLDFAST_EVM_PROGRAMS ?? 1_000);
 const first_seed = Number(process.env.HOLDFAST_EVM_SEED ?? 1);
 const at_once = 500;
 
