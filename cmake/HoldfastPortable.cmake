@@ -2,6 +2,15 @@
 set(parts "${HOLDFAST_PORTABLE_PARTS}")
 include_directories(SYSTEM "${parts}/include")
 
+# conda-forge's compiler makes each program search its own folder for libraries first. On another
+# machine, anyone who can create that path could run code in a node.
+execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-file-name=specs OUTPUT_VARIABLE specs_file
+                OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
+file(READ "${specs_file}" specs)
+string(REGEX REPLACE "%{!static:-rpath [^}]*}" "" specs "${specs}")
+file(WRITE "${PROJECT_BINARY_DIR}/without_rpath.specs" "${specs}")
+add_link_options("-specs=${PROJECT_BINARY_DIR}/without_rpath.specs")
+
 function(holdfast_static target)  # holdfast_static(TARGET LIBRARY...), in the order of linking
     list(TRANSFORM ARGN REPLACE "^(.+)$" "${parts}/lib/lib\\1.a" OUTPUT_VARIABLE files)
     add_library(${target} INTERFACE IMPORTED GLOBAL)

@@ -42,6 +42,11 @@ it("uses nothing that is newer than glibc 2.28", () => {
     }
 });
 
+it("looks for no library in a folder of the machine that built it", () => {
+    for (const file of [program, `${program}-sim`])
+        assert.doesNotMatch(run("readelf", ["-d", file]), /RPATH|RUNPATH/);
+});
+
 it("takes turns with the Debian build on one data folder", async (t) => {
     const cluster = await Cluster.create(t, { nodes: 1, init: ["--dev"], start: false, program });
     const [node] = cluster.nodes;
