@@ -73,7 +73,7 @@ class Tour {
             print_line("All {} nodes answer, and mine.", cluster_->nodes().size());
         else
             print_line("All {} nodes answer; node {} leads.", cluster_->nodes().size(),
-                       cluster_->leader().value_or(0));
+                       wait_for_leader().value_or(0));
         return {};
     }
 
@@ -90,8 +90,16 @@ class Tour {
         return {};
     }
 
+    /// There is none during an election, or between two epochs.
+    std::optional<uint64_t> wait_for_leader() {
+        const auto end = Clock::now() + std::chrono::milliseconds(ready_timeout_ms);
+        for (; Clock::now() < end; std::this_thread::sleep_for(20ms))
+            if (const auto leader = cluster_->leader()) return leader;
+        return std::nullopt;
+    }
+
     Status kill_leader() {
-        const auto leader = is_pow_ ? cluster_->nodes().front().id : cluster_->leader();
+        const auto leader = is_pow_ ? cluster_->nodes().front().id : wait_for_leader();
         if (!leader) return failed("there is no leader");
         killed_ = *leader;
         const uint64_t before = load_->acknowledged();
