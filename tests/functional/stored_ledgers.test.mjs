@@ -15,6 +15,7 @@ import { holdfast_ok } from "./lib/binary.mjs";
 import { NodeProcess } from "./lib/node_process.mjs";
 import { free_port_block } from "./lib/ports.mjs";
 import { door } from "./lib/private_restart.mjs";
+import { is_missing } from "./lib/released.mjs";
 import { vote_for_newest_rules } from "./lib/rules_vote.mjs";
 import { until } from "./lib/wait.mjs";
 
@@ -171,7 +172,7 @@ for (const release of releases) {
     // The program itself is too large to be kept here; it lies beside a checkout, if at all.
     const where = `../shared/ledgers/${release}/holdfast.zst`;
     const packed = path.join(root, where);
-    const skip = existsSync(packed) ? false : `there is no ${where}`;
+    const skip = existsSync(packed) ? is_missing(release) : `there is no ${where}`;
     describe(`beside the program of ${release}`, { concurrency: true, skip }, () => {
         let scratch, program;
         before(() => {

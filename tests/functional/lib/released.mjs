@@ -1,7 +1,7 @@
 // Programs of releases, beside which later ones must run in one cluster. They are not part of this
 // repository: a test that needs one is skipped, and says so, where it is not at hand.
 import { execFileSync } from "node:child_process";
-import { chmodSync, existsSync, mkdtempSync, rmSync } from "node:fs";
+import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
@@ -14,7 +14,9 @@ const archive_of = (release) =>
 /** For `skip`: false, or what is missing. */
 export function is_missing(release) {
     const archive = archive_of(release);
-    return !existsSync(archive) && `${archive} is not here`;
+    if (!existsSync(archive)) return `${archive} is not here`;
+    const is_debian_12 = readFileSync("/etc/os-release", "utf8").includes("CODENAME=bookworm");
+    return !is_debian_12 && "released programs need the libraries of Debian 12";
 }
 
 /** The path of that release's program, until the test `t` ends. */
