@@ -19,7 +19,7 @@ it("the setup for tests unpacks Prometheus, and so starts no service", async (t)
     script("id", "echo 0");
     script("dpkg-query", "exit 1");
     script("apt-get", `echo "$@" >> ${calls}`);
-    script("dpkg-deb", 'mkdir -p "$3/usr/bin" && : > "$3/usr/bin/promtool"');
+    script("dpkg-deb", 'mkdir -p "$3/usr/bin" && : > "$3/usr/bin/prometheus"');
     for (const name of ["dirname", "mkdir", "rm"]) fs.symlinkSync(`/bin/${name}`, `${bin}/${name}`);
 
     for (let round = 0; round < 2; ++round) {
@@ -29,5 +29,5 @@ it("the setup for tests unpacks Prometheus, and so starts no service", async (t)
     const all = fs.readFileSync(calls, "utf8");
     assert.match(all, /^install .* chromium /m);
     assert.deepEqual(all.match(/^.*prometheus.*$/gm), ["download prometheus"]);
-    assert.ok(fs.existsSync(`${folder}/build/prometheus/usr/bin/promtool`));
+    assert.ok(fs.existsSync(`${folder}/build/prometheus/usr/bin/prometheus`));
 });
