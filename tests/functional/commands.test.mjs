@@ -190,6 +190,14 @@ describe("commands", () => {
         assert.match(missing.error_out, /no folder in .*nofolder contains a node's config\.toml/);
     });
 
+    it("refuse a mistyped member of an archive's plan, before a node is asked", async () => {
+        for (const member of ["north", "0", "8:north:2TB", `8:north:${2n ** 64n}`]) {
+            const { code, error_out } = await holdfast(["archive", "plan", "--add", member]);
+            assert.equal(code, 64, error_out);
+            assert.match(error_out, /--add.* give ID, ID:ZONE or ID:ZONE:GIGABYTES/);
+        }
+    });
+
     const skip = has_stakes && "nobody approves members";
     it("show an operator what the others approved", { skip }, async (t) => {
         const cluster = await Cluster.create(t, { nodes: 3 });

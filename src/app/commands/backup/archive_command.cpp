@@ -83,20 +83,24 @@ Result<ExitCode> show(const ArchiveArguments& options) {
 }
 
 /// "8", "8:north" or "8:north:2000".
-Result<ledger::MemberNote> newcomer(std::string_view text) {
+std::optional<ledger::MemberNote> newcomer(std::string_view text) {
     ledger::MemberNote note;
     const size_t zone = std::min(text.find(':'), text.size());
     const size_t capacity_at = std::min(text.find(':', zone + 1), text.size());
     const auto id = U256::parse(text.substr(0, zone));
     const auto size =
         capacity_at < text.size() ? U256::parse(text.substr(capacity_at + 1)) : std::nullopt;
-    if (!id || !id->fits_u64() || id->is_zero() || (capacity_at < text.size() && !size))
-        return fail(errc::rpc_malformed,
-                    fmt::format("--add {}: give ID, ID:ZONE or ID:ZONE:GIGABYTES", text));
+    if (!id || !id->fits_u64() || id->is_zero() ||
+        (capacity_at < text.size() && !(size && size->fits_u64())))
+        return std::nullopt;
     note.id = NodeId(id->low64());
     if (zone < text.size()) note.zone = text.substr(zone + 1, capacity_at - zone - 1);
     if (size) note.capacity_gb = size->low64();
     return note;
+}
+
+std::string problem_with_newcomer(const std::string& text) {
+    return newcomer(text) ? "" : text + ": give ID, ID:ZONE or ID:ZONE:GIGABYTES";
 }
 
 void print_plan(const ArchivePlan& plan, const ArchiveShape& shape) {
@@ -125,7 +129,7 @@ Result<ExitCode> plan(const ArchiveArguments& options) {
         return std::ranges::find(options.removed, note.id.value) != options.removed.end();
     });
     for (const std::string& text : options.added) {
-        const auto note = TRY(newcomer(text));
+        const auto note = newcomer(text).value();  // the option has checked it
         std::erase_if(then, [&](const auto& one) { return one.id == note.id; });
         then.push_back(note);
     }
@@ -181,8 +185,10 @@ void add_archive_command(CLI::App& app, Run& chosen) {
     CLI::App* showing = add("status", "Show what could be lost, and what this node stores", show);
     CLI::App* planning = add("plan", "Show what a change of the members would move", plan);
     for (CLI::App* verb : {showing, planning}) add_rpc_option(*verb, options->connection);
-    planning->add_option("--add", options->added,
-                         "New member, as ID, ID:ZONE or ID:ZONE:GIGABYTES; may be repeated");
+    planning
+        ->add_option("--add", options->added,
+                     "New member, as ID, ID:ZONE or ID:ZONE:GIGABYTES; may be repeated")
+        ->check(CLI::Validator(problem_with_newcomer, ""));
     planning->add_option("--remove", options->removed,
                          "Id of a member that leaves; may be repeated");
     CLI::App* exporting = add("export", "Write a node's pieces to a CAR file, for IPFS", write_out);
