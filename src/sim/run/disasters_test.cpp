@@ -25,8 +25,8 @@ struct Known {
 TEST(Disasters, TheFaultsOfRules5AreNoticed) {
     constexpr uint64_t faulty_rules = 5;
     const std::vector<Known> all{
-        {"links-issued", "restart_from_backup", {27,  23,  25,  29,  31,  32,  35,  36,
-                                                 42,  47,  49,  55,  67,  73,  74,  78,
+        {"links-issued", "restart_from_backup", {55,  23,  25,  29,  31,  32,  35,  36,
+                                                 42,  47,  49,  27,  67,  73,  74,  78,
                                                  106, 113, 115, 120, 130, 132, 135, 136}},
         {"links-issued", "all_members_lie", {4, 38, 40}},
         {"links-refused", "", {46, 21}},
