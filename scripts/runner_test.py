@@ -127,6 +127,10 @@ class Progress(InFolder):
             self.assertEqual(lines[5], f"Building: 50 %, {halfway} left")
             self.assertEqual(lines[10], f"Built in {200 * seconds_a_step} s")
 
+    def test_the_end_is_told_if_the_count_stops_short(self):
+        done = self.build("step: 1 90 2.000 Building\nstep: 89 90 70.000 Linking\n")
+        self.assertEqual(done.stderr.splitlines()[-1], "Built in 70 s")
+
     def test_a_built_tree_is_silent(self):
         done = self.build("step: 0 2 0.001 Re-checking\nninja: no work to do.\n")
         self.assertEqual((done.returncode, done.stderr), (0, ""))
