@@ -62,7 +62,7 @@ function(holdfast_module name)
         endforeach()
         gtest_discover_tests(${name}_test TEST_PREFIX "${name}." DISCOVERY_TIMEOUT 60
                              WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
-                             PROPERTIES TIMEOUT 300)
+                             PROPERTIES TIMEOUT 900)  # also for sanitizers, and under qemu
     endif()
 endfunction()
 
