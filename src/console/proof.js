@@ -255,7 +255,13 @@ class Section {
             if (outcome_of(error).state === "unchecked") this.offer(file);
             throw error;
         });
-        const wrong = contradiction(claims, proven);
+        // Nobody signs block 0. Its page gets the proof of a later block, which may differ.
+        const is_older = this.kind === "account" && claims.block === "0";
+        const wrong = contradiction(is_older ? { ...claims, block: undefined } : claims, proven);
+        if (wrong && is_older) {
+            show(this.place, { state: "unchecked", title: say("unchecked"), why: say("older") });
+            return this.ask_to("again");
+        }
         if (wrong) {
             const outcome = outcome_of(new Refusal("proof.other_claim", wrong));
             // An honest node may have written the page before a rollback.

@@ -103,6 +103,18 @@ describe(`proofs in the console with ${engine}`, () => {
         await close(unbuilt);
     });
 
+    it("a page of block 0, which has no proof, accuses no honest node", async (t) => {
+        const { node, hash, browser } = await paid(t, { nodes: is_hosted ? 2 : 1 });
+        await until("a proof", () => node.rpc.call("holdfast_receiptProof", [hash]));
+        const html = (text) => text.replace(/(?<=data-(block|wei)=")\d+/g, "0");
+        const same = await open_changed(browser, page_of(node, recipient(9)), { html });
+        assert.match(await outcome(same, "checked"), /block [1-9]/i);
+        await close(same);
+        const paid_since = await open_changed(browser, page_of(node, recipient(0)), { html });
+        assert.ok((await outcome(paid_since, "unchecked")).includes(said("older")));
+        await close(paid_since);
+    });
+
     it("a dropped file is checked with the genesis that the user trusts", async (t) => {
         const { cluster, node, hash, browser } = await paid(t, { nodes: is_hosted ? 2 : 1 });
         const checkers = await Checkers.of(node, cluster.folder);
