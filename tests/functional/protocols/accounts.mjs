@@ -42,9 +42,12 @@ export async function open_account(owner, index = 0n) {
     return account;
 }
 
-/** The account pays `payee`, by an operation that `carrier` gives to the EntryPoint. */
-export async function pay_by_entry_point(account, carrier, payee) {
-    const [to, value] = [payee.account.address, parseEther("1")];
+// The people are operators too, so their balances also grow by tips.
+const stranger = `0x${"57".repeat(20)}`;
+
+/** The account pays, by an operation that `carrier` gives to the EntryPoint. `reader` sees it. */
+export async function pay_by_entry_point(account, carrier, reader) {
+    const [to, value] = [stranger, parseEther("1")];
     const fees = await carrier.estimateFeesPerGas();
     const operation = {
         sender: account.address,
@@ -56,18 +59,18 @@ export async function pay_by_entry_point(account, carrier, payee) {
     };
     const signature = await account.signUserOperation(operation);
     const packed = toPackedUserOperation({ ...operation, signature });
-    const before = await payee.getBalance({ address: to });
+    const before = await reader.getBalance({ address: to });
     await call(carrier, entry_point, "handleOps", [[packed], carrier.account.address]);
-    assert.equal(await payee.getBalance({ address: to }), before + value);
+    assert.equal(await reader.getBalance({ address: to }), before + value);
 }
 
 /** The same, by a bundler that takes operations at `url`. */
-export async function pay_by_bundler(account, url, payee) {
-    const [to, value] = [payee.account.address, parseEther("1")];
-    const before = await payee.getBalance({ address: to });
-    const bundler = createBundlerClient({ account, client: payee, transport: http(url) });
+export async function pay_by_bundler(account, url, reader) {
+    const [to, value] = [stranger, parseEther("1")];
+    const before = await reader.getBalance({ address: to });
+    const bundler = createBundlerClient({ account, client: reader, transport: http(url) });
     const hash = await bundler.sendUserOperation({ calls: [{ to, value }] });
     const { success } = await bundler.waitForUserOperationReceipt({ hash, pollingInterval: 100 });
     assert.ok(success);
-    assert.equal(await payee.getBalance({ address: to }), before + value);
+    assert.equal(await reader.getBalance({ address: to }), before + value);
 }
