@@ -85,6 +85,8 @@ struct RuleSet {
     [[nodiscard]] constexpr bool hides_private_logs() const { return number >= 8; }
     /// Operators decide by proposals with deadlines by the clock, and can admit observers.
     [[nodiscard]] constexpr bool has_proposals() const { return number >= 8; }
+    /// Contracts can issue assets, which cross links as money does.
+    [[nodiscard]] constexpr bool has_issued_assets() const { return number >= 8; }
 };
 
 /// The newest set that this program knows.
