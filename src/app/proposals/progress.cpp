@@ -153,6 +153,17 @@ Result<VoteProgress> progress_at(RpcClient& /*rpc*/, const chain::Recovery& /*re
     return VoteProgress{};
 }
 
+/// A whole id also finds a proposal that is older than all pages of the history.
+Result<std::vector<ListedProposal>> fetch_candidates(const LedgerClient& client,
+                                                     std::string_view typed_id) {
+    if (!client.rules.has_proposals() || !fixed_from_hex<Hash32>(typed_id))
+        return fetch_all_proposals(client);
+    const auto entry = TRY(client.rpc->call("holdfast_proposal", {std::string(typed_id)}));
+    if (entry.is_null()) return fetch_open_proposals(client);
+    auto one = TRY(listed_from(entry));
+    return std::vector<ListedProposal>{std::move(one)};
+}
+
 }  // namespace
 
 std::string VoteProgress::state_text() const {
@@ -230,7 +241,7 @@ Result<Subject> fetch_subject(const LedgerClient& client, std::string_view typed
                                 "proposals list` prints it",
                                 typed_id));
     std::map<std::string, Subject> found;
-    auto all = TRY(fetch_all_proposals(client));
+    auto all = TRY(fetch_candidates(client, typed_id));
     for (ListedProposal& one : all)
         if (const auto id = to_hex0x(id_of(one.subject).view()); id.starts_with(typed_id))
             found.emplace(id, std::move(one.subject));

@@ -26,11 +26,6 @@ std::string approval_transaction_text(const MemberSubject& subject) {
         amount_text(approval.max_fee_per_gas * U256(approval.gas_limit)));
 }
 
-bool has_plain_name(const chain::NamedValue& value) {
-    return std::ranges::all_of(
-        value.name, [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); });
-}
-
 }  // namespace
 
 void fields(auto& codec, Like<MemberSubject> auto& it) {
@@ -39,7 +34,7 @@ void fields(auto& codec, Like<MemberSubject> auto& it) {
 }
 void fields(auto& codec, Like<ParametersSubject> auto& it) {
     codec(it.ledger, it.number, it.change);
-    codec.expect([&] { return std::ranges::all_of(it.change.values, has_plain_name); });
+    codec.expect([&] { return chain::has_plain_names(it.change); });
 }
 void fields(auto& codec, Like<AdministratorSubject> auto& it) {
     codec(it.ledger, it.number, it.change);

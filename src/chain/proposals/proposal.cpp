@@ -15,15 +15,6 @@ namespace {
 constexpr uint64_t year_10000_s = 253'402'300'800;
 
 /// A name with blanks or signs could read as several values.
-bool has_plain_names(const ProposedChange& change) {
-    const auto* parameters = std::get_if<SetParameters>(&change);
-    const auto is_letter = [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); };
-    return parameters == nullptr ||
-           std::ranges::all_of(parameters->values, [&](const NamedValue& one) {
-               return !one.name.empty() && std::ranges::all_of(one.name, is_letter);
-           });
-}
-
 }  // namespace
 
 Hash32 Proposal::id() const {
@@ -31,6 +22,13 @@ Hash32 Proposal::id() const {
     out.text("holdfast/proposal/v1");
     out(*this);
     return crypto::keccak256(out.take());
+}
+
+bool has_plain_names(const SetParameters& change) {
+    const auto is_letter = [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); };
+    return std::ranges::all_of(change.values, [&](const NamedValue& one) {
+        return !one.name.empty() && std::ranges::all_of(one.name, is_letter);
+    });
 }
 
 Status check_proposal(const Proposal& proposal) {
@@ -41,7 +39,8 @@ Status check_proposal(const Proposal& proposal) {
     if (not_utf8(proposal.note)) return fail(errc::proposal_malformed, "the note is not UTF-8");
     if (proposal.deadline_s >= year_10000_s)
         return fail(errc::proposal_malformed, "the deadline is not a time in seconds");
-    if (!has_plain_names(proposal.change))
+    const auto* parameters = std::get_if<SetParameters>(&proposal.change);
+    if (parameters != nullptr && !has_plain_names(*parameters))
         return fail(errc::proposal_malformed, "a parameter's name must have only letters");
     if (!decode_change(encode_change(proposal.change)))
         return fail(errc::proposal_malformed, "a field of the change is out of range");
@@ -63,12 +62,6 @@ std::string proposal_text(const Proposal& proposal) {
 std::string_view to_string(Verdict verdict) {
     if (verdict == Verdict::approve) return "approve";
     return verdict == Verdict::reject ? "reject" : "withdraw";
-}
-
-std::optional<Verdict> verdict_from(std::string_view name) {
-    for (const Verdict verdict : {Verdict::approve, Verdict::reject, Verdict::withdraw})
-        if (to_string(verdict) == name) return verdict;
-    return std::nullopt;
 }
 
 uint64_t next_counter(uint64_t known, uint64_t now_s) {

@@ -30,6 +30,8 @@ struct Proposal {
     /// The hash of all fields.
     [[nodiscard]] Hash32 id() const;
 };
+/// Only letters, so that a name cannot change the text that operators sign.
+bool has_plain_names(const SetParameters& change);
 /// Call it first for a proposal that was not decoded. Errors: errc::proposal_malformed.
 Status check_proposal(const Proposal& proposal);
 /// Lines of plain words. The note comes last, in quotes.
@@ -38,7 +40,6 @@ std::string proposal_text(const Proposal& proposal);
 /// `withdraw` takes back an earlier response. From the proposer, it closes the proposal.
 enum class Verdict : uint8_t { approve = 1, reject = 2, withdraw = 3 };
 std::string_view to_string(Verdict verdict);
-std::optional<Verdict> verdict_from(std::string_view name);
 
 /// Of an operator's positions, the greatest counts, in whatever order they arrive. So with equal
 /// counters, an approval loses.
