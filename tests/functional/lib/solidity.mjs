@@ -1,9 +1,32 @@
 // Contracts of tests/functional/contracts, compiled by npm's solc with what it does by default.
-import { readFileSync } from "node:fs";
+import { createHash } from "node:crypto";
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 
 const require = createRequire(import.meta.url);
 const contracts_here = new URL("../contracts/", import.meta.url);
+const cache = new URL("../../../build/solc/", import.meta.url);
+
+/** Loading solc takes seconds. So an output is reused while its input and imports are the same. */
+function run_solc(input, find_import) {
+    const key = createHash("sha256").update(require("solc/package.json").version + input);
+    const file = new URL(key.digest("hex"), cache);
+    const kept = existsSync(file) && JSON.parse(readFileSync(file, "utf8"));
+    if (kept && kept.imports.every(([name, text]) => find_import(name).contents === text))
+        return kept.output;
+    const imports = [];
+    const note_import = (name) => {
+        const found = find_import(name);
+        imports.push([name, found.contents]);
+        return found;
+    };
+    const output = JSON.parse(require("solc").compile(input, { import: note_import }));
+    const unfinished = new URL(`${file}.${process.pid}`);
+    mkdirSync(cache, { recursive: true });
+    writeFileSync(unfinished, JSON.stringify({ imports, output }));
+    renameSync(unfinished, file);
+    return output;
+}
 
 /** `{ abi, bytecode }`, as viem and ethers take them. */
 export function compile(name, folder = contracts_here) {
@@ -26,8 +49,7 @@ export function compile_all(name, selection, folder = contracts_here) {
         sources: { [file]: { content: readFileSync(new URL(file, folder), "utf8") } },
         settings: { optimizer: { enabled: true }, outputSelection: { [file]: selection } },
     };
-    const text = require("solc").compile(JSON.stringify(input), { import: find_import });
-    const output = JSON.parse(text);
+    const output = run_solc(JSON.stringify(input), find_import);
     if (!output.contracts?.[file]?.[name])
         throw new Error(output.errors?.map((error) => error.formattedMessage).join("\n"));
     return { input, output };
