@@ -8,7 +8,7 @@ from runner import PROGRAM, ROOT, tags
 from runner.functional import Run, Settings, every_run, functional, temporary_folder
 from runner.steps import build, install_packages, live_step, step
 from runner.tally import Tally
-from runner.unit import unit
+from runner.unit import LONG_SIMULATIONS, unit
 
 BOUNDS = re.compile(r"^\| `(--(?:engine|ledgers) [^`]+)`", re.M)
 
@@ -114,9 +114,10 @@ def restarts(tally: Tally, _: list[str]) -> None:
 
 
 def rough(tally: Tally, _: list[str]) -> None:
-    """real nodes that are old, untidy, killed or badly connected; and all steps of the unit tests
-    that otherwise interrupt a sample"""
+    """real nodes that are old, untidy, killed or badly connected; all steps of the unit tests
+    that otherwise interrupt a sample; and rates in long simulated runs"""
     holdfast = program(tally)
+    unit(tally, "release", "-R", LONG_SIMULATIONS)
     with temporary_folder(True) as in_memory:
         unit(tally, "release", "-R", r"^(app\.Interrupted|links\.Lost|crypto\.InLanes)",
              variables={"HOLDFAST_EVERY_STEP": "1", "HOLDFAST_SIGNATURES": "100000", **in_memory})

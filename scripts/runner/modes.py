@@ -11,7 +11,7 @@ from runner.functional import Run, Settings, every_run, functional, temporary_fo
 from runner.lint import lint_all, lint_changed
 from runner.steps import CORES, build, install_packages, step
 from runner.tally import Tally
-from runner.unit import unit
+from runner.unit import LONG_SIMULATIONS, unit
 
 PROGRAMS = ("all", "holdfast_malicious")
 CHECKED_BY_LINT = r"^scripts\.check_(text|layers|names)$"
@@ -43,7 +43,7 @@ def usual(tally: Tally, is_tidy_for_all: bool = False) -> None:
     beside(tally, packages, lambda: build(tally, "release", *PROGRAMS))
     with temporary_folder(True) as in_memory:
         unit(tally, "release", "-R", POWER_CUTS, variables=in_memory)
-    unit(tally, "release", "-E", f"{CHECKED_BY_LINT}|{POWER_CUTS}")
+    unit(tally, "release", "-E", f"{CHECKED_BY_LINT}|{POWER_CUTS}|{LONG_SIMULATIONS}")
     beside(tally, lambda: lint_all(changes.Tree(ROOT), is_tidy_for_all),
            lambda: functional(tally, runs))
 

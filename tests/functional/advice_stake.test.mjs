@@ -1,5 +1,6 @@
 // What the ledger refuses where seats are by stake, and what it advises, done as it is printed.
-// @engines none
+// @run none
+// @engines bft
 // @covers src/app/commands/governance/stake
 import "./advice/seats_by_stake.mjs";
 import { after, before, describe, it } from "node:test";

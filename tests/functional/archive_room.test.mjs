@@ -1,5 +1,6 @@
 // Whatever room members say that they have, and whatever happens to the folder of the pieces, the
 // archive deletes no last copy.
+// @run none
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import path from "node:path";

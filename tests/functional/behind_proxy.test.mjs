@@ -1,5 +1,6 @@
 // A node below a path of a proxy that asks for a password: commands, and the console.
-// @engines none
+// @run none
+// @engines bft
 // @covers src/rpc_client/ src/app/client/rpc_client src/console/frame src/console/live
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";

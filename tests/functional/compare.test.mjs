@@ -1,6 +1,7 @@
 // `holdfast dev` and a node answer the same requests as anvil and Hardhat's node did when they were
 // recorded. compare/differences.md has each difference, with its reason.
-// @engines none
+// @run none
+// @engines bft
 import assert from "node:assert/strict";
 import { before, describe, it } from "node:test";
 import { ask_all } from "./compare/ask.mjs";

@@ -1,5 +1,6 @@
 // The explorer, as its users meet it: they paste something, and follow a payment.
 // console/explorer_*.test.mjs has the slower journeys.
+// @run none
 import { it } from "node:test";
 import { Cluster, ether } from "./lib/cluster.mjs";
 import { Payer, short, visitors_of } from "./lib/explorer.mjs";

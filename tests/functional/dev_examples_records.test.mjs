@@ -1,6 +1,7 @@
 // What the contracts of examples/ that keep records and payments refuse; whoever calls again while
 // he is paid; and that no payment is lost or made twice, whatever buyers and sellers do.
-// @engines none
+// @run none
+// @engines bft
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
 import { encodeAbiParameters, encodeFunctionData, keccak256, toHex } from "viem";

@@ -1,6 +1,7 @@
 // `holdfast dev --fork-url` continues from another network: it answers as that one did at the
 // block, and changes nothing there. What it has read once, it does not ask for again.
-// @engines none
+// @run none
+// @engines bft
 // @covers src/dev/fork src/app/commands/develop/fork_options
 import assert from "node:assert/strict";
 import { once } from "node:events";

@@ -1,5 +1,6 @@
 // The plugin for Hardhat starts `holdfast dev` for the tests, and stops it with them.
-// @engines none
+// @run none
+// @engines bft
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";

@@ -2,7 +2,8 @@
 // they did to accounts and storage.
 //   HOLDFAST_EVM_PROGRAMS=1000000 node --test evm_random.test.mjs    more than the usual number
 //   HOLDFAST_EVM_SEED=17                                              from this seed on
-// @engines raft
+// @run none
+// @engines bft raft
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";

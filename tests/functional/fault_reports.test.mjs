@@ -1,4 +1,5 @@
 // The ledger itself knows who is silent: by a quorum's word, as a transaction.
+// @run none
 // @covers src/health
 import assert from "node:assert/strict";
 import { it } from "node:test";

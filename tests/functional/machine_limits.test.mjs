@@ -2,6 +2,7 @@
 // the node goes on, and says so. Too little to work at all is refused with the repair. And what
 // else the machine may do to a node at its start: no data folder, a user who may not read the keys,
 // a hangup.
+// @run none
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { chmodSync, rmSync } from "node:fs";

@@ -1,7 +1,8 @@
 // A node that keeps all states answers as an explorer or an auditor wants it to: what somebody had
 // then, what a call gave then, and what ran in a transaction, however many blocks ago. It also
 // proves those states, and so does its backup.
-// @engines none
+// @run none
+// @engines bft
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import path from "node:path";

@@ -1,6 +1,6 @@
 // Too few members are left to decide anything: whoever is left says so at once, everywhere an
 // operator or a load balancer looks, goes on answering reads, and goes on as soon as it can.
-// @run bft raft paxos pow
+// @run bft raft pow
 // @covers src/consensus
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";

@@ -1,6 +1,6 @@
 // A ledger of an earlier release is upgraded under load, node by node, and its members vote for
 // newer rules. A node that still has the old program stops there, and returns with the new one.
-// @run bft raft pow
+// @run bft pow
 // @covers src/app/commands/governance/rules
 // @slow
 import assert from "node:assert/strict";
