@@ -83,6 +83,12 @@ U256 Decoder::number() {
     return U256::from_big_endian(take(word_bytes)).value_or(U256{});
 }
 
+bool Decoder::flag() {
+    const uint64_t value = number64();
+    failed_ |= value > 1;
+    return value == 1;
+}
+
 Hash32 Decoder::hash() {
     return Hash32::from(take(word_bytes)).value_or(Hash32{});
 }
@@ -128,6 +134,10 @@ Hash32 word_of(const Address& address) {
 
 Hash32 word_of(uint64_t number) {
     return {U256(number).to_big_endian()};
+}
+
+U256 number_of(const Hash32& word) {
+    return U256::from_big_endian(word.view()).value_or(U256{});
 }
 
 }  // namespace holdfast::ledger::abi

@@ -24,6 +24,7 @@ size_t size_of_bytes(size_t size);
 class Encoder {
   public:
     Encoder& word(const U256& value);
+    Encoder& flag(bool value) { return word(uint64_t{value}); }
     Encoder& hash(const Hash32& value);
     Encoder& address(const Address& value);
     /// Length, bytes, zeros up to a full word.
@@ -52,6 +53,7 @@ class Decoder {
     explicit Decoder(ByteView in) : in_(in) {}
     uint64_t number64();
     U256 number();
+    bool flag();
     Hash32 hash();
     Address address();
     /// Length, bytes, and padding that must be zero.
@@ -73,5 +75,6 @@ std::optional<std::string> decode_revert(ByteView output);
 
 Hash32 word_of(const Address& address);
 Hash32 word_of(uint64_t number);
+U256 number_of(const Hash32& word);
 
 }  // namespace holdfast::ledger::abi
