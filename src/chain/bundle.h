@@ -10,7 +10,8 @@
 
 namespace holdfast::chain {
 
-/// A ledger is named by the hash of its genesis, and money by the ledger where it was created.
+/// A ledger is named by the hash of its genesis, and money by the ledger where it was created. An
+/// asset that a contract has issued is named by the hash of its description.
 struct Move {
     Hash32 from_ledger;
     Address from;

@@ -67,6 +67,9 @@ struct RuleSet {
     /// The links contract counts what it sends and receives. After a restart from a backup, two
     /// ledgers compare their counts, and a difference becomes a debt.
     [[nodiscard]] constexpr bool counts_link_totals() const { return number >= 8; }
+    /// A bundle cannot name one ledger in two ways. Before, that ledger's proofs also counted for
+    /// the second name, whose payments it never took.
+    [[nodiscard]] constexpr bool refuses_ledger_aliases() const { return number >= 8; }
     /// The links contract follows several changes of members in one call.
     [[nodiscard]] constexpr bool follows_in_batches() const { return number >= 8; }
     /// An account can take back its consent to a bundle that was never held.
@@ -87,6 +90,8 @@ struct RuleSet {
     [[nodiscard]] constexpr bool has_proposals() const { return number >= 8; }
     /// Contracts can issue assets, which cross links as money does.
     [[nodiscard]] constexpr bool has_issued_assets() const { return number >= 8; }
+    /// On a private ledger founded under these rules, members have sealing keys for it alone.
+    [[nodiscard]] constexpr bool has_own_sealing_keys() const { return number >= 8; }
 };
 
 /// The newest set that this program knows.

@@ -1,6 +1,7 @@
 // The steps of a bundle. Each does its part or finds it done. A step that comes too early, or with
 // other data, reverts.
 #include <algorithm>
+#include <set>
 
 #include "crypto/hash.h"
 #include "ledger/contracts/links/links_contract.h"
@@ -21,6 +22,14 @@ bool has_failed(chain::BundleStatus status) {
     return status == chain::BundleStatus::refused || status == chain::BundleStatus::aborted;
 }
 
+/// A link's slots contain only the start of its name, so a name with another end finds them too.
+/// Alone, such an alias can pay nothing: the real ledger never holds that bundle.
+bool has_alias(const Hash32& coordinator, std::span<const Hash32> participants) {
+    std::set<Hash32> slots{link_members_slot(coordinator)};
+    for (const Hash32& ledger : participants) slots.insert(link_members_slot(ledger));
+    return slots.size() <= participants.size();
+}
+
 }  // namespace
 
 using chain::Bundle;
@@ -37,6 +46,10 @@ Reason Links::look_up(ByteView bundle, BundleContext& found) {
         return "this ledger has no part in it";
     const Hash32 name = decoded->name();
     found = {.bundle = std::move(*decoded), .name = name, .record = store_.status(name)};
+    // One that older rules have held must still end.
+    if (rules_.set.refuses_ledger_aliases() && found.record.status == BundleStatus::unknown &&
+        has_alias(found.bundle.coordinator(), participants))
+        return "it names one ledger in two ways";
     return std::nullopt;
 }
 
@@ -104,8 +117,7 @@ void Links::log_moves(const BundleContext& it) {
 // About accounts that move between other ledgers, only parts are believed: they trust each other.
 bool Links::proves_new_home(const Bundle& bundle, const chain::Move& move) {
     if (!rules_.set.verifies_each_source() || move.from_ledger == here_) return true;
-    return is_part([this](const Hash32& key) { return store_.storage().read(key); },
-                   bundle.coordinator());
+    return is_part(store_.reader(), bundle.coordinator());
 }
 
 // Ends what was held, and the consent of its accounts.
@@ -122,7 +134,7 @@ void Links::decide(BundleContext& it, BundleStatus status) {
         for (const chain::Move& move : it.bundle.moves)
             if (!accounts_.has_own_source(it.bundle, move, counting) &&
                 proves_new_home(it.bundle, move))
-                record_move(store_, rules_, move);
+                record_move(store_, accounts_, rules_, move);
     const StatusRecord next{.status = status,
                             .awaited = rules_.set.verifies_each_source()
                                            ? sources_of(it.bundle, here_, is_committed, counting)
@@ -289,8 +301,10 @@ Reason Links::on_vote(abi::Decoder& in) {
         put(it, {.status = BundleStatus::preparing, .reporters = reporters});
         return std::nullopt;
     }
-    const bool can_pay = !it.record.is_late || accounts_.reserve(it.bundle);
-    decide(it, can_pay ? BundleStatus::committed : BundleStatus::aborted);
+    const Reason unpaid = it.record.is_late ? accounts_.reserve(it.bundle) : std::nullopt;
+    // Otherwise any account could abort the bundle, by voting before the description arrives.
+    if (unpaid == asset_not_described) return unpaid;
+    decide(it, unpaid ? BundleStatus::aborted : BundleStatus::committed);
     return std::nullopt;
 }
 
@@ -424,7 +438,7 @@ Reason Links::receive_money(const BundleContext& it, const Hash32& participant,
         return why;
     for (const chain::Move& move : it.bundle.moves)
         if (move.from_ledger == participant && move.to_ledger == here_)
-            record_move(store_, rules_, move);
+            record_move(store_, accounts_, rules_, move);
     return std::nullopt;
 }
 

@@ -47,11 +47,11 @@ namespace holdfast::ledger {
 ///                           `ledger` has finished. What it sends here arrives with this call, or
 ///                           never will; see links_sources.h
 ///   forget(bytes bundle)    after the deadline, once all ledgers that it waits for have finished
-///   send(bytes32 asset, address to, uint256 amount)      money of another ledger
+///   send(bytes32 asset, address to, uint256 amount)      any asset but this ledger's money
 ///   fateOf(bytes32 bundle) view returns (uint64 fate)    committed once all have paid
 ///   balanceOf(bytes32 asset, address owner) view returns (uint256)
 ///   supplyOf(bytes32 asset) view returns (uint256)
-///   moneyWith(bytes32 ledger, bytes32 asset) view returns (uint256)   ours or a third ledger's
+///   moneyWith(bytes32 ledger, bytes32 asset) view returns (uint256)   what went there
 ///   linkOf(bytes32 ledger) view returns (uint64 engine, uint64 height, bytes32 members)
 ///                           how far it is followed; zeros if it is not known. With proof of work:
 ///                           the last block that counted when it was followed, and its checkpoint
@@ -61,6 +61,8 @@ namespace holdfast::ledger {
 ///   adopt(uint64 rules, uint64 until, bytes approvals)    a vote for newer rules, from rules 6 on:
 ///                           changes nothing here, see ledger/rules/rules_vote.h
 ///   repay, release, reopen  after lost blocks: see links_corrections.h
+///   issue, redeem, describe, approve, sendFrom and their views: see issued_assets.h
+///   install                 a contract with one address on all ledgers: see links_install.h
 ///   event LedgerAdmitted(bytes32 indexed ledger, uint64 indexed engine, uint256 allowance)
 ///   event BundleBegun(bytes32 indexed bundle, address indexed by, bytes moves)
 ///   event BundleFate(bytes32 indexed bundle, uint64 indexed fate)

@@ -19,7 +19,7 @@ bool is_reserved_early(const chain::Bundle& bundle, const chain::Move& move, boo
 }  // namespace
 
 LinkAccounts::LinkAccounts(LinksStore& store, const Rules& rules)
-    : store_(store), here_(rules.ledger), verifies_each_source_(rules.set.verifies_each_source()) {
+    : store_(store), here_(rules.ledger), rules_(rules.set) {
     const U256 family = store.storage().read(family_slot());
     money_ = family.is_zero() ? here_ : Hash32{family.to_big_endian()};
 }
@@ -32,6 +32,50 @@ U256 LinkAccounts::reserve() {
     return checked_sub(balance, owed).value_or(U256{});
 }
 
+// Not metered, so that money costs the same as under older rules. Each caller pays for other slots.
+std::optional<IssuedAsset> LinkAccounts::description(const Hash32& asset) {
+    if (!rules_.has_issued_assets() || asset == money_) return std::nullopt;
+    return read_description(
+        [this](const Hash32& key) { return store_.host().storage(links_address(), key); }, asset);
+}
+
+Hash32 LinkAccounts::origin_of(const Hash32& asset) {
+    const auto issued = description(asset);
+    return issued ? issued->home : asset;
+}
+
+bool LinkAccounts::lacks_description(const Hash32& asset) {
+    return rules_.has_issued_assets() && asset != money_ && !description(asset) &&
+           !store_.link(asset);
+}
+
+Reason LinkAccounts::add_supply(const Hash32& asset, const U256& amount) {
+    const auto supply = checked_add(store_.supply(asset), amount);
+    if (!supply || supply->bit_length() > supply_bits_max) return "more than can be counted";
+    const auto issued = description(asset);
+    if (issued && issued->is_unique && *supply > U256(1)) return asset_exists_already;
+    store_.put_supply(asset, *supply);
+    return std::nullopt;
+}
+
+Reason LinkAccounts::take_tokens(const Hash32& asset, const Address& from, const U256& amount) {
+    const auto left = checked_sub(store_.balance(asset, from), amount);
+    if (!left) return "insufficient funds";
+    store_.put_balance(asset, from, *left);
+    return std::nullopt;
+}
+
+void LinkAccounts::give_tokens(const Hash32& asset, const Address& to, const U256& amount) {
+    store_.put_balance(asset, to, store_.balance(asset, to) + amount);
+    if (const auto issued = description(asset); issued && !amount.is_zero())
+        AssetList::of_account(to, issued->is_unique).add(store_.storage(), asset);
+}
+
+void LinkAccounts::list_exchange(const Hash32& ledger, const chain::Move& move) {
+    if (const auto issued = description(move.asset); issued && !move.amount.is_zero())
+        AssetList::of_ledger(ledger, issued->is_unique).add(store_.storage(), move.asset);
+}
+
 Reason LinkAccounts::hold_debit(const chain::Move& move) {
     if (move.asset == money_) {
         if (store_.host().account(move.from).balance < move.amount) return "insufficient funds";
@@ -40,24 +84,20 @@ Reason LinkAccounts::hold_debit(const chain::Move& move) {
         store_.put_owed(store_.owed() + move.amount);
         return std::nullopt;
     }
-    const auto left = checked_sub(store_.balance(move.asset, move.from), move.amount);
-    if (!left) return "insufficient funds";
-    store_.put_balance(move.asset, move.from, *left);
-    return std::nullopt;
+    return take_tokens(move.asset, move.from, move.amount);
 }
 
 Hash32 LinkAccounts::counting_name(const Hash32& other, const Hash32& asset) {
-    const auto read = [this](const Hash32& key) { return store_.storage().read(key); };
-    if (asset != money_ || !is_part(read, other)) return other;
+    if (asset != money_ || !is_part(store_.reader(), other)) return other;
     return is_here(money_) ? parts_account() : money_;
 }
 
 Reason LinkAccounts::reserve_credit(const chain::Move& move) {
     if (is_here(move.from_ledger)) return std::nullopt;  // what is held here is paid out here
     const Hash32 other = counting_name(move.from_ledger, move.asset);
-    if (move.asset != other) {
+    if (origin_of(move.asset) != other) {
         const auto left = checked_sub(store_.there(other, move.asset), move.amount);
-        if (!left) return returns_too_much;
+        if (!left) return lacks_description(move.asset) ? asset_not_described : returns_too_much;
         store_.put_there(other, move.asset, *left);
         return std::nullopt;
     }
@@ -66,10 +106,8 @@ Reason LinkAccounts::reserve_credit(const chain::Move& move) {
         store_.put_owed(store_.owed() + move.amount);
         return std::nullopt;
     }
-    const auto supply = checked_add(store_.supply(move.asset), move.amount);
-    if (!supply || supply->bit_length() > supply_bits_max) return "more than can be counted";
-    store_.put_supply(move.asset, *supply);
-    return std::nullopt;
+    list_exchange(other, move);
+    return add_supply(move.asset, move.amount);
 }
 
 Reason LinkAccounts::hold(const chain::Bundle& bundle, bool is_late) {
@@ -99,13 +137,15 @@ Reason LinkAccounts::check_third_party_credits(const chain::Bundle& bundle) {
     return std::nullopt;
 }
 
-bool LinkAccounts::reserve(const chain::Bundle& bundle) {
+Reason LinkAccounts::reserve(const chain::Bundle& bundle) {
     const auto late = third_party_credits(bundle);
-    const auto failed = std::ranges::find_if(
-        late, [this](const chain::Move& move) { return reserve_credit(move).has_value(); });
-    if (failed == late.end()) return true;
-    for (auto move = late.begin(); move != failed; ++move) leave_with(move->from_ledger, *move);
-    return false;
+    for (auto next = late.begin(); next != late.end(); ++next) {
+        const Reason why = reserve_credit(*next);
+        if (!why) continue;
+        for (auto move = late.begin(); move != next; ++move) leave_with(move->from_ledger, *move);
+        return why;
+    }
+    return std::nullopt;
 }
 
 void LinkAccounts::pay(const Hash32& asset, const Address& to, const U256& amount) {
@@ -114,14 +154,15 @@ void LinkAccounts::pay(const Hash32& asset, const Address& to, const U256& amoun
         store_.host().take_balance(links_address(), amount);
         store_.host().add_balance(to, amount);
     } else {
-        store_.put_balance(asset, to, store_.balance(asset, to) + amount);
+        give_tokens(asset, to, amount);
     }
 }
 
 // Back where it began, money is no longer counted. On other ledgers it is, because it can return.
 void LinkAccounts::leave_with(const Hash32& ledger, const chain::Move& move) {
     const Hash32 other = counting_name(ledger, move.asset);
-    if (move.asset != other)
+    list_exchange(other, move);
+    if (origin_of(move.asset) != other)
         store_.put_there(other, move.asset, store_.there(other, move.asset) + move.amount);
     else if (move.asset == money_)
         store_.put_owed(store_.owed() - move.amount);
@@ -150,7 +191,7 @@ void LinkAccounts::settle(const chain::Bundle& bundle, uint64_t counting) {
 
 bool LinkAccounts::has_own_source(const chain::Bundle& bundle, const chain::Move& move,
                                   uint64_t counting) const {
-    return verifies_each_source_ && ledger::has_own_source(bundle, move, here_, counting);
+    return rules_.verifies_each_source() && ledger::has_own_source(bundle, move, here_, counting);
 }
 
 Reason LinkAccounts::receive(const chain::Bundle& bundle, const Hash32& source, bool is_reserved,
@@ -223,10 +264,21 @@ void LinkAccounts::join(const Hash32& ledger) {
 
 Reason LinkAccounts::send(const Hash32& asset, const Address& from, const Address& to,
                           const U256& amount) {
-    const auto left = checked_sub(store_.balance(asset, from), amount);
-    if (!left) return "insufficient funds";
-    store_.put_balance(asset, from, *left);
-    store_.put_balance(asset, to, store_.balance(asset, to) + amount);
+    if (const Reason why = take_tokens(asset, from, amount)) return why;
+    give_tokens(asset, to, amount);
+    return std::nullopt;
+}
+
+Reason LinkAccounts::issue(const Hash32& asset, const Address& to, const U256& amount) {
+    if (const Reason why = add_supply(asset, amount)) return why;
+    give_tokens(asset, to, amount);
+    return std::nullopt;
+}
+
+Reason LinkAccounts::redeem(const Hash32& asset, const Address& from, const U256& amount) {
+    if (!description(asset)) return asset_not_described;
+    if (const Reason why = take_tokens(asset, from, amount)) return why;
+    store_.put_supply(asset, store_.supply(asset) - amount);
     return std::nullopt;
 }
 

@@ -13,8 +13,12 @@
 // money counts as from there. `owed` is the part of the contract's money that has an owner: what is
 // on other ledgers, and what is held. The rest is the reserve from genesis: a later ledger of a
 // family starts with all of its money there.
+//
+// An issued asset (issued_assets.h) is a token everywhere, also at its home. That is exactly one
+// ledger, whatever family or parts it has.
 #pragma once
 
+#include "ledger/contracts/links/issued_assets.h"
 #include "ledger/contracts/links/links_store.h"
 
 namespace holdfast::ledger {
@@ -32,9 +36,9 @@ class LinkAccounts {
     /// For a participant, before it agrees: checks whether money from third ledgers could be paid
     /// out now. It is not reserved, but money that could never arrive must not be taken there.
     Reason check_third_party_credits(const chain::Bundle& bundle);
-    /// For the coordinator, before it settles. False: the incoming money cannot be paid out in
-    /// full, and nothing is reserved.
-    bool reserve(const chain::Bundle& bundle);
+    /// For the coordinator, before it settles. If the incoming money cannot be paid out in full,
+    /// nothing is reserved.
+    Reason reserve(const chain::Bundle& bundle);
     /// Completes all moves, except for those with a source of their own (links_sources.h): those
     /// stay reserved. `counting`, here and below: see StatusRecord.
     void settle(const chain::Bundle& bundle, uint64_t counting);
@@ -62,11 +66,23 @@ class LinkAccounts {
     /// all parts.
     void join(const Hash32& ledger);
     Reason send(const Hash32& asset, const Address& from, const Address& to, const U256& amount);
+    /// At the home of a described asset.
+    Reason issue(const Hash32& asset, const Address& to, const U256& amount);
+    /// What a bundle holds is in no balance, so the issuer cannot reach it.
+    Reason redeem(const Hash32& asset, const Address& from, const U256& amount);
 
     /// The asset that this ledger's accounts hold as their balance.
     [[nodiscard]] const Hash32& money() const { return money_; }
 
   private:
+    [[nodiscard]] std::optional<IssuedAsset> description(const Hash32& asset);
+    /// The only ledger that can increase the supply.
+    [[nodiscard]] Hash32 origin_of(const Hash32& asset);
+    [[nodiscard]] bool lacks_description(const Hash32& asset);
+    Reason add_supply(const Hash32& asset, const U256& amount);
+    Reason take_tokens(const Hash32& asset, const Address& from, const U256& amount);
+    void give_tokens(const Hash32& asset, const Address& to, const U256& amount);
+    void list_exchange(const Hash32& ledger, const chain::Move& move);
     Reason hold_debit(const chain::Move& move);
     Reason reserve_credit(const chain::Move& move);
     /// The moves that others than the coordinator pay here.
@@ -83,7 +99,7 @@ class LinkAccounts {
     LinksStore& store_;
     Hash32 here_;
     Hash32 money_;
-    bool verifies_each_source_;
+    chain::RuleSet rules_;
 };
 
 }  // namespace holdfast::ledger

@@ -32,5 +32,16 @@ inline constexpr std::string_view repay_signature = "repay(bytes32,bytes32,uint6
 inline constexpr std::string_view release_signature =
     "release(bytes32,bytes32,uint64,address,uint256,bytes)";
 inline constexpr std::string_view reopen_signature = "reopen(bytes32,uint64,bytes32,bytes32,bytes)";
+inline constexpr std::string_view issue_signature = "issue(bytes32,bool,address,uint256)";
+inline constexpr std::string_view redeem_signature = "redeem(bytes32,bool,address,uint256)";
+inline constexpr std::string_view describe_signature = "describe(bytes32,address,bytes32,bool)";
+inline constexpr std::string_view approve_asset_signature = "approve(bytes32,address,uint256)";
+inline constexpr std::string_view send_from_signature = "sendFrom(bytes32,address,address,uint256)";
+inline constexpr std::string_view allowance_signature = "allowance(bytes32,address,address)";
+inline constexpr std::string_view description_of_signature = "descriptionOf(bytes32)";
+inline constexpr std::string_view this_ledger_signature = "thisLedger()";
+inline constexpr std::string_view assets_of_signature = "assetsOf(address,bool,uint64)";
+inline constexpr std::string_view assets_with_signature = "assetsWith(bytes32,bool,uint64)";
+inline constexpr std::string_view install_signature = "install(bytes)";
 
 }  // namespace holdfast::ledger

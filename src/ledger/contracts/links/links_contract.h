@@ -11,6 +11,7 @@ namespace holdfast::ledger {
 
 namespace links {
 inline constexpr std::string_view malformed = "malformed arguments";
+inline constexpr std::string_view own_money = "send this ledger's own money as always";
 /// No transaction is larger.
 inline constexpr size_t argument_bytes_max = chain::transaction_bytes_max;
 }  // namespace links
@@ -55,6 +56,17 @@ class Links {
             {repay_signature, false, &Links::on_repay},
             {release_signature, false, &Links::on_release},
             {reopen_signature, false, &Links::on_reopen},
+            {issue_signature, false, &Links::with_assets<&Links::on_issue>},
+            {redeem_signature, false, &Links::with_assets<&Links::on_redeem>},
+            {describe_signature, false, &Links::with_assets<&Links::on_describe>},
+            {approve_asset_signature, false, &Links::with_assets<&Links::on_approve>},
+            {send_from_signature, false, &Links::with_assets<&Links::on_send_from>},
+            {allowance_signature, false, &Links::with_assets<&Links::on_allowance>},
+            {description_of_signature, false, &Links::with_assets<&Links::on_description_of>},
+            {this_ledger_signature, false, &Links::with_assets<&Links::on_this_ledger>},
+            {assets_of_signature, false, &Links::with_assets<&Links::on_assets_of>},
+            {assets_with_signature, false, &Links::with_assets<&Links::on_assets_with>},
+            {install_signature, false, &Links::with_assets<&Links::on_install>},
         };
         return all;
     }
@@ -87,6 +99,26 @@ class Links {
     Reason on_repay(abi::Decoder& in);
     Reason on_release(abi::Decoder& in);
     Reason on_reopen(abi::Decoder& in);
+    Reason on_issue(abi::Decoder& in);
+    Reason on_redeem(abi::Decoder& in);
+    Reason on_describe(abi::Decoder& in);
+    Reason on_approve(abi::Decoder& in);
+    Reason on_send_from(abi::Decoder& in);
+    Reason on_allowance(abi::Decoder& in);
+    Reason on_description_of(abi::Decoder& in);
+    Reason on_this_ledger(abi::Decoder& in);
+    Reason on_assets_of(abi::Decoder& in);
+    Reason on_assets_with(abi::Decoder& in);
+    Reason on_install(abi::Decoder& in);
+
+    /// Older rules do not have the function.
+    template <Reason (Links::*Function)(abi::Decoder&)>
+    Reason with_assets(abi::Decoder& in) {
+        return rules_.set.has_issued_assets() ? (this->*Function)(in) : unknown_function;
+    }
+    Reason describe(const IssuedAsset& asset, const Hash32& name);
+    Reason list_assets(abi::Decoder& in, const AssetList& list);
+    Reason send(const Hash32& asset, const Address& from, const Address& to, const U256& amount);
 
     /// The bundle of a call, and its state on this ledger.
     struct BundleContext {

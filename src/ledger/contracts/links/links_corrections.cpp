@@ -40,6 +40,19 @@ Reason use_number(LinksStore& store, const Correction& correction, Total calls) 
     return std::nullopt;
 }
 
+/// No account could spend what is released to the contract itself, so that address means the debt.
+bool is_for_debt(const Address& receiver) {
+    return receiver == links_address();
+}
+
+/// A release and a repayment in one, so only totals change. A home that has lost an asset's issuer
+/// together with a round trip can do neither of them alone.
+void offset_debt(LinksStore& store, const Correction& it) {
+    store.add_total(it.ledger, it.asset, Total::received, it.amount);
+    store.add_total(it.ledger, it.asset, Total::sent, it.amount);
+    store.add_total(it.ledger, it.asset, Total::repayments, 1);
+}
+
 Reason refuse_correction(LinksStore& store, const Rules& rules, ByteView approvals,
                          std::string_view text) {
     if (approvals.size() % chain::approval_bytes != 0) return links::malformed;
@@ -62,11 +75,12 @@ bool has_other_history(const Link& known, std::span<const chain::MemberStep> ste
 
 std::string release_text(const Hash32& instance, const Correction& correction, const Address& to) {
     return fmt::format(
-        "Instance {}: pay {} wei of the money of ledger {} to {}. Ledger {} sent it in blocks that "
-        "are lost. (Release {})",
+        "Instance {}: pay {} of the money or asset {}, in its smallest unit, to {}. Ledger {} "
+        "sent it in blocks that are lost. (Release {})",
         to_hex0x(instance.view()), correction.amount.to_decimal(),
-        to_hex0x(correction.asset.view()), to_hex0x(to.view()), to_hex0x(correction.ledger.view()),
-        correction.number);
+        to_hex0x(correction.asset.view()),
+        is_for_debt(to) ? "this ledger's debt in it" : to_hex0x(to.view()),
+        to_hex0x(correction.ledger.view()), correction.number);
 }
 
 Bytes encode_repay(const Correction& correction) {
@@ -151,6 +165,10 @@ Reason Links::on_release(abi::Decoder& in) {
     store_.put_released_at(now());
     store_.storage().emit(released_event, it.ledger, it.asset,
                           abi::Encoder().address(to).word(it.amount).take());
+    if (is_for_debt(to)) {
+        offset_debt(store_, it);
+        return std::nullopt;
+    }
     return accounts_.repeat_credit({.from_ledger = it.ledger,
                                     .from = {},
                                     .to_ledger = here_,

@@ -1,7 +1,7 @@
 // Corrects what lost blocks have left half done between two linked ledgers. From rules 8 on.
 //
 // Both ledgers count what they send and receive (Total), so each payment is in two totals. A ledger
-// that restarts from a backup loses its half of the newest payments. links/differences.h compares
+// that restarts from a backup loses its half of the newest payments. links/comparison.h compares
 // the totals, and these functions of the links contract repeat the lost halves:
 //
 //   repay(bytes32 ledger, bytes32 asset, uint64 number, uint256 amount)

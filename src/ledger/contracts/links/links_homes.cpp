@@ -119,10 +119,14 @@ bool has_nonces_for_move(LinksStore& store, const Rules& rules, const chain::Mov
            end_of_nonces(rules.parameters);
 }
 
-void record_move(LinksStore& store, const Rules& rules, const chain::Move& move) {
+void record_move(LinksStore& store, const LinkAccounts& accounts, const Rules& rules,
+                 const chain::Move& move) {
     HomesStore homes(store.storage());
     const ReadSlot read = homes.reader();
     if (move.from != move.to || !is_part(read, move.from_ledger) || !is_part(read, move.to_ledger))
+        return;
+    // An account that sends only its tokens to another part stays where its money is.
+    if (rules.set.has_issued_assets() && !move.amount.is_zero() && move.asset != accounts.money())
         return;
     // The same address can have a contract on each of two parts.
     const bool is_code_query =

@@ -35,6 +35,7 @@ bool has_nonces_for_move(LinksStore& store, const Rules& rules, const chain::Mov
 /// Call it after the move. An account that moved to itself on another part belongs there from now
 /// on; if it moved nothing, by its own choice. From rules 6 on, it skips nonces on both parts, so
 /// that no earlier signature is valid later.
-void record_move(LinksStore& store, const Rules& rules, const chain::Move& move);
+void record_move(LinksStore& store, const LinkAccounts& accounts, const Rules& rules,
+                 const chain::Move& move);
 
 }  // namespace holdfast::ledger

@@ -37,10 +37,6 @@ std::pair<size_t, uint64_t> place_of_second(uint64_t time) {
     return {place / limb_bits, uint64_t{1} << place % limb_bits};
 }
 
-U256 number_of(const Hash32& hash) {
-    return U256::from_big_endian(hash.view()).value_or(U256{});
-}
-
 }  // namespace
 
 Hash32 family_slot() {
@@ -131,13 +127,13 @@ void LinksStore::put_link(const Hash32& ledger, const Link& link) {
     if (storage_.read(first).is_zero()) {
         const Hash32 count_slot = slot_key(globals_area, 0, links_field);
         const U256 count = storage_.read(count_slot);
-        storage_.write(slot_key(link_list_area, count.low64(), 0), number_of(ledger));
+        storage_.write(slot_key(link_list_area, count.low64(), 0), abi::number_of(ledger));
         storage_.write(count_slot, count + 1);
     }
     storage_.write(first,
                    {0, link.part, static_cast<uint64_t>(link.engine) + 1, link.height.value});
-    storage_.write(link_members_slot(ledger), number_of(link.members));
-    storage_.write(link_instance_slot(ledger), number_of(link.instance));
+    storage_.write(link_members_slot(ledger), abi::number_of(link.members));
+    storage_.write(link_instance_slot(ledger), abi::number_of(link.instance));
 }
 
 bool LinksStore::is_seen_counting(const Hash32& ledger) {
@@ -155,7 +151,7 @@ void LinksStore::put_status(const Hash32& bundle, const StatusRecord& next) {
     if (before.status == chain::BundleStatus::unknown) {
         record.place = storage_.read(open_count_slot()).low64();
         record.since = host().block().number;
-        storage_.write(open_slot(record.place), number_of(bundle));
+        storage_.write(open_slot(record.place), abi::number_of(bundle));
         storage_.write(open_count_slot(), record.place + 1);
     }
     storage_.write(status_slot(bundle), encode_status(record));

@@ -10,12 +10,13 @@
 //   5 status   by bundle: a StatusRecord; nothing: it is unknown, or forgotten
 //   6 consent  by SHA-256 of {bundle, account}: 1 if it agrees; later, for an account that gave
 //              only its consent, the status
-//   7 supply   by asset: of a token
+//   7 supply   by asset: of a token. At its home, that includes what is on other ledgers
 //   8 balance  by SHA-256 of {asset, account}
 //   9 open     index i < count: a bundle that is not forgotten, in no order
 //   10 to 12: see homes.h; 13: links_work.h
 //   14 second  256 to a slot: 1 if a bundle with that deadline was forgotten
 //   15 total   by SHA-256 of {ledger, asset}: the fields are those of Total
+//   16 descriptions, 17 allowances, 18 lists of assets: see issued_assets.h
 #pragma once
 
 #include <functional>
@@ -112,10 +113,12 @@ class LinksStore {
 
     Storage& storage() { return storage_; }
     Host& host() { return storage_.host(); }
-
-    std::optional<Link> link(const Hash32& ledger) {
-        return read_link([this](const Hash32& key) { return storage_.read(key); }, ledger);
+    /// Each read costs gas. The result is valid as long as the store.
+    ReadSlot reader() {
+        return [this](const Hash32& key) { return storage_.read(key); };
     }
+
+    std::optional<Link> link(const Hash32& ledger) { return read_link(reader(), ledger); }
     void put_link(const Hash32& ledger, const Link& link);
     bool is_seen_counting(const Hash32& ledger);
     void put_seen_counting(const Hash32& ledger);

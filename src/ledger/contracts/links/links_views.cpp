@@ -14,11 +14,15 @@ Reason Links::on_send(abi::Decoder& in) {
     const Hash32 asset = in.hash();
     const Address to = in.address();
     const U256 amount = in.number();
-    if (!in.done()) return malformed;
-    if (asset == accounts_.money()) return "send this ledger's own money as always";
-    if (const Reason why = accounts_.send(asset, caller_, to, amount)) return why;
+    return in.done() ? send(asset, caller_, to, amount) : malformed;
+}
+
+Reason Links::send(const Hash32& asset, const Address& from, const Address& to,
+                   const U256& amount) {
+    if (asset == accounts_.money()) return links::own_money;
+    if (const Reason why = accounts_.send(asset, from, to, amount)) return why;
     store_.storage().emit(sent_event, asset, abi::word_of(to),
-                          abi::Encoder().address(caller_).word(amount).take());
+                          abi::Encoder().address(from).word(amount).take());
     return std::nullopt;
 }
 
