@@ -85,6 +85,20 @@ TEST_F(NodeTest, AnIdleChainStillTicks) {
     expect_same_heads();
 }
 
+TEST_F(NodeTest, OnlyAttestationsOfSmallBlocksWaitForOthers) {
+    make(3);
+    start_all();
+    EXPECT_TRUE(machine(1).node->submit(make_transaction(1, 0, account(9), 1)));
+    run_and_deliver();
+    EXPECT_EQ(machine(1).status().head, Height(1));
+    EXPECT_EQ(machine(1).status().certified, Height(0));
+    // The lowest nonce comes last, so that all share a block.
+    for (uint64_t nonce = 16; nonce > 0; --nonce)
+        EXPECT_TRUE(machine(1).node->submit(make_transaction(1, nonce, account(9), 1)));
+    run_and_deliver();
+    EXPECT_EQ(machine(1).status().certified, Height(2));
+}
+
 TEST_F(NodeTest, AnAttestationLostOnTheWayIsRepeatedUntilThereIsACertificate) {
     make(3);
     start_all();

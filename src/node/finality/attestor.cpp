@@ -17,6 +17,9 @@ constexpr unsigned repeats_to_wait = 8;
 /// Own attestations wait this long, to be sent together. No receipt waits for them, and there are
 /// thousands of blocks a second if each has one transfer.
 constexpr Duration send_delay = 20ms;
+/// A block with this much work, 16 transfers, costs far more than a message. Its attestation leaves
+/// at once, because observers and proofs wait for it.
+constexpr uint64_t large_block_gas = 336'000;
 /// Where a member may be away for long, only the newest blocks wait for its attestation, and those
 /// that changed the members. A later certificate covers the others.
 constexpr size_t waiting_max = 4096;
@@ -116,7 +119,9 @@ void Attestor::broadcast_own(const chain::Attestation& own) {
     ++context_.counters.attestations_made;
     unsent_.push_back(own);
     if (!send_at_) send_at_ = context_.now() + send_delay;
-    if (unsent_.size() == portion(attestations_max, 2)) send_own();
+    const bool is_urgent =
+        context_.genesis.traits().members_vote && context_.head.gas_used >= large_block_gas;
+    if (is_urgent || unsent_.size() == portion(attestations_max, 2)) send_own();
 }
 
 // One at a time, the oldest first: while the device works, the others may certify the next ones.

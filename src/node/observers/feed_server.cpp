@@ -6,10 +6,8 @@
 namespace holdfast::node {
 namespace {
 
-/// Between two rounds of a member. Its certificates come in batches of this length anyway.
-constexpr Duration member_round = 20ms;
-/// An observer gets its blocks in rounds already.
-constexpr Duration observer_round = 5ms;
+/// Short, since it adds to the lag, and certificates of small blocks come in batches anyway.
+constexpr Duration feed_round = 5ms;
 
 struct FeedBatch {
     std::vector<NodeId> peers;
@@ -70,7 +68,7 @@ void FeedServer::on_tick() {
     if (!is_due_ || is_reading_ || context_.now() < next_round_) return;
     is_due_ = false;
     is_reading_ = true;
-    next_round_ = context_.now() + (context_.observes ? observer_round : member_round);
+    next_round_ = context_.now() + feed_round;
     const auto batches = std::make_shared<std::map<std::pair<Height, Height>, FeedBatch>>();
     for (const auto& [peer, subscriber] : subscribers_)
         if (is_due(peer, subscriber))
