@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "app/client/decimal.h"
 #include "app/client/json_at.h"
 #include "app/config/keys.h"
 #include "base/retry.h"
@@ -126,27 +127,12 @@ std::optional<U256> parse_amount(std::string_view text) {
             decimals = digits;
             break;
         }
-    std::string digits(text);
-    if (const size_t point = digits.find('.'); point != std::string::npos) {
-        const size_t after = digits.size() - point - 1;
-        if (after > decimals) return std::nullopt;
-        digits.erase(point, 1);
-        decimals -= static_cast<unsigned>(after);
-    }
-    if (digits.empty() || digits.find_first_not_of("0123456789") != std::string::npos)
-        return std::nullopt;
-    digits.append(decimals, '0');
-    return U256::parse(digits);
+    return parse_decimal(text, decimals);
 }
 
 std::string amount_text(const U256& wei) {
     const auto in = [&](const char* unit, unsigned decimals) {
-        std::string digits = wei.to_decimal();
-        if (digits.size() <= decimals) digits.insert(0, decimals + 1 - digits.size(), '0');
-        digits.insert(digits.size() - decimals, ".");
-        while (digits.ends_with('0')) digits.pop_back();
-        if (digits.ends_with('.')) digits.pop_back();
-        return digits + ' ' + unit;
+        return decimal_text(wei, decimals) + ' ' + unit;
     };
     constexpr uint64_t gwei = 1'000'000'000;
     if (wei.is_zero() || wei >= U256(gwei) * U256(gwei / 1000)) return in("ether", 18);
