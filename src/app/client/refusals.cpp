@@ -6,7 +6,9 @@
 
 #include "api/wire/errors.h"
 #include "api/wire/rpc_error.h"
+#include "ledger/contracts/links/issued_assets.h"
 #include "ledger/contracts/links/links_accounts.h"
+#include "ledger/contracts/links/links_install.h"
 #include "ledger/contracts/members/member_guards.h"
 #include "ledger/errors.h"
 #include "ledger/senders.h"
@@ -162,6 +164,13 @@ constexpr std::array repairs{
     Repair{"another correction came first", "list the debts again: less may be owed now"},
     Repair{"that restart is followed already", "nothing to do"},
     Repair{"proof of work has no operators", "no account can decide that on this ledger"},
+    // tokens between ledgers
+    Repair{ledger::asset_not_described,
+           "link this ledger with the asset's home, and relay with a current program"},
+    Repair{ledger::asset_exists_already,
+           "a restart from a backup has doubled it: its debt must be paid first"},
+    Repair{ledger::needs_deployer,
+           "let an account with that role make the first transfer of a token on that ledger"},
     // accounts on several ledgers
     Repair{"another decision came before", "run the command again, with new approvals"},
     Repair{"not approved by enough operators",

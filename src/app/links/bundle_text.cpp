@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include "app/client/sender.h"
 #include "base/utc.h"
 #include "crypto/typed_address.h"
 
@@ -13,16 +12,11 @@ namespace {
 namespace json = boost::json;
 using chain::BundleStatus;
 
-std::string name_of(const Hash32& ledger, const LedgerNames& names) {
-    const auto place = names.find(ledger);
-    return place == names.end() ? to_hex0x(ledger.view()) : place->second;
-}
-
 std::string step_text(const ledger::LinkStep& step, const LedgerNames& names) {
     return step.proof_from.is_zero()
-               ? fmt::format("{} on {}", to_string(step.act), name_of(step.at, names))
+               ? fmt::format("{} on {}", to_string(step.act), ledger_text(step.at, names))
                : fmt::format("{} on {}, with a proof from {}", to_string(step.act),
-                             name_of(step.at, names), name_of(step.proof_from, names));
+                             ledger_text(step.at, names), ledger_text(step.proof_from, names));
 }
 
 }  // namespace
@@ -30,7 +24,7 @@ std::string step_text(const ledger::LinkStep& step, const LedgerNames& names) {
 std::string bundle_state(const chain::Bundle& bundle, const BundleParts& parts,
                          const LedgerNames& names) {
     const auto decides = parts.find(bundle.coordinator());
-    const std::string who = name_of(bundle.coordinator(), names);
+    const std::string who = ledger_text(bundle.coordinator(), names);
     if (decides == parts.end()) return fmt::format("{}, which decides, does not answer", who);
     switch (decides->second.record.status) {
         case BundleStatus::committed:
@@ -49,17 +43,20 @@ std::string bundle_state(const chain::Bundle& bundle, const BundleParts& parts,
 }
 
 std::string bundle_text(const chain::Bundle& bundle, const BundleParts& parts,
-                        const LedgerNames& names) {
+                        const LedgerNames& names, const BundleAssets& assets) {
     std::string text = fmt::format("{}\n{}\n\n", to_hex0x(bundle.name().view()),
                                    bundle_state(bundle, parts, names));
     for (const chain::Move& move : bundle.moves)
-        text += fmt::format("{} of {}'s money\n  from {} on {}\n  to   {} on {}\n",
-                            amount_text(move.amount), name_of(move.asset, names),
-                            crypto::with_checksum(move.from), name_of(move.from_ledger, names),
-                            crypto::with_checksum(move.to), name_of(move.to_ledger, names));
+        text += fmt::format("{}\n  from {} on {}\n  to   {} on {}\n",
+                            asset_text(assets.at(move.asset), move.amount, names),
+                            crypto::with_checksum(move.from), ledger_text(move.from_ledger, names),
+                            crypto::with_checksum(move.to), ledger_text(move.to_ledger, names));
+    if (bundle.moves.size() == 1 && assets.at(bundle.moves.front().asset).token)
+        text += "  (transfer --token uses the accounts' mailboxes, which have other addresses)\n";
     text += '\n';
     for (const auto& [ledger, part] : parts)
-        text += fmt::format("{:<16} {}\n", name_of(ledger, names), to_string(part.record.status));
+        text +=
+            fmt::format("{:<16} {}\n", ledger_text(ledger, names), to_string(part.record.status));
     const auto steps = ledger::next_steps(bundle, parts);
     for (const ledger::LinkStep& step : steps)
         text += fmt::format("next: {}\n", step_text(step, names));
@@ -68,7 +65,7 @@ std::string bundle_text(const chain::Bundle& bundle, const BundleParts& parts,
 }
 
 json::object bundle_json(const chain::Bundle& bundle, const BundleParts& parts,
-                         const LedgerNames& names) {
+                         const LedgerNames& names, const BundleAssets& assets) {
     json::array moves, ledgers, next;
     for (const chain::Move& move : bundle.moves)
         moves.push_back(json::object{{"fromLedger", to_hex0x(move.from_ledger.view())},
@@ -76,9 +73,10 @@ json::object bundle_json(const chain::Bundle& bundle, const BundleParts& parts,
                                      {"toLedger", to_hex0x(move.to_ledger.view())},
                                      {"to", to_hex0x(move.to.view())},
                                      {"asset", to_hex0x(move.asset.view())},
+                                     {"token", asset_json(assets.at(move.asset))},
                                      {"amount", move.amount.to_decimal()}});
     for (const auto& [ledger, part] : parts)
-        ledgers.push_back(json::object{{"name", name_of(ledger, names)},
+        ledgers.push_back(json::object{{"name", ledger_text(ledger, names)},
                                        {"ledger", to_hex0x(ledger.view())},
                                        {"fate", to_string(part.record.status)}});
     for (const ledger::LinkStep& step : ledger::next_steps(bundle, parts))

@@ -18,6 +18,15 @@ constexpr std::string_view own_name = "here";
 /// A person waits for it.
 constexpr Duration look_again = 20ms;
 
+/// Between a block and those that make it final, as it is just now; 0 where members sign.
+uint64_t time_to_final_s(LinkedNode& node) {
+    const auto final = node.is_final_by_work() ? node.time_at("finalized") : Result<uint64_t>(0);
+    const auto newest = node.is_final_by_work() ? node.time() : Result<uint64_t>(0);
+    return final && newest ? *newest - std::min(*final, *newest) : 0;
+}
+
+}  // namespace
+
 Result<std::unique_ptr<LinkedNode>> connect_named(const std::vector<std::string>& ledgers,
                                                   const std::string& name,
                                                   const crypto::AccountKey& reader) {
@@ -29,14 +38,21 @@ Result<std::unique_ptr<LinkedNode>> connect_named(const std::vector<std::string>
                             ledgers_variable));
 }
 
-/// Between a block and those that make it final, as it is just now; 0 where members sign.
-uint64_t time_to_final_s(LinkedNode& node) {
-    const auto final = node.is_final_by_work() ? node.time_at("finalized") : Result<uint64_t>(0);
-    const auto newest = node.is_final_by_work() ? node.time() : Result<uint64_t>(0);
-    return final && newest ? *newest - std::min(*final, *newest) : 0;
+uint64_t seconds_for_bundle(LinkedNode& here, LinkedNode& there, uint64_t within_s) {
+    // Until all have voted, two of their statements must have become final.
+    constexpr uint64_t proofs = 3;
+    return within_s + proofs * (time_to_final_s(here) + time_to_final_s(there));
 }
 
-}  // namespace
+Result<uint64_t> deadline_after(LinkedNode& node, uint64_t seconds) {
+    const uint64_t newest = TRY(node.time());
+    return seconds + (newest != 0 ? newest : static_cast<uint64_t>(std::time(nullptr)));  // block 0
+}
+
+links::Ledgers relayed_pair(LinkedNode& here, LinkedNode& there, const crypto::AccountKey& key) {
+    return links::Ledgers(rpc_connectors({{here.name(), here.client().address(), key},
+                                          {there.name(), there.client().address(), key}}));
+}
 
 Result<Hash32> money_of(const std::vector<std::string>& ledgers, const std::string& name,
                         const crypto::AccountKey& reader) {
@@ -71,15 +87,10 @@ Result<LinkReceipt> transfer_over_link(const LinkTransfer& transfer) {
 
 Result<LinkReceipt> run_bundle(LinkedNode& here, LinkedNode& there, std::vector<chain::Move> moves,
                                const LinkSendOptions& how) {
-    const uint64_t newest = TRY(here.time());
-    const uint64_t now =
-        newest != 0 ? newest : static_cast<uint64_t>(std::time(nullptr));  // block 0
-    // Until all have voted, two of their statements must have become final.
-    constexpr uint64_t proofs = 3;
-    const uint64_t within_s =
-        how.within_s + proofs * (time_to_final_s(here) + time_to_final_s(there));
+    const uint64_t within_s = seconds_for_bundle(here, there, how.within_s);
+    const uint64_t deadline = TRY(deadline_after(here, within_s));
     const chain::Bundle bundle{
-        .deadline = now + within_s, .salt = random_number(), .moves = std::move(moves)};
+        .deadline = deadline, .salt = random_number(), .moves = std::move(moves)};
     TRY(here.transact(how.key, ledger::encode_begin(bundle), how.wait_ms));
 
     LinkReceipt receipt{.bundle = bundle.name(),
@@ -87,8 +98,7 @@ Result<LinkReceipt> run_bundle(LinkedNode& here, LinkedNode& there, std::vector<
                         .waits_for = {},
                         .within_s = within_s};
     if (how.is_relayed) return receipt;
-    links::Ledgers ledgers(rpc_connectors({{here.name(), here.client().address(), how.key},
-                                           {there.name(), there.client().address(), how.key}}));
+    links::Ledgers ledgers = relayed_pair(here, there, how.key);
     links::Relayer relayer(ledgers);
     relayer.relay_only(bundle);
     const auto end = std::chrono::steady_clock::now() + std::chrono::milliseconds(how.wait_ms);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "app/links/linked_node.h"
+#include "links/ledgers.h"
 
 namespace holdfast::app {
 
@@ -16,6 +17,18 @@ std::optional<RemoteAccount> parse_remote_address(std::string_view text);
 /// NAME=HOST:PORT. Errors: rpc.*, links.*.
 Result<Hash32> money_of(const std::vector<std::string>& ledgers, const std::string& name,
                         const crypto::AccountKey& reader);
+
+/// A node of that ledger. Errors: the same.
+Result<std::unique_ptr<LinkedNode>> connect_named(const std::vector<std::string>& ledgers,
+                                                  const std::string& name,
+                                                  const crypto::AccountKey& reader);
+
+/// `within_s`, and the time that proof of work needs to make the steps final.
+uint64_t seconds_for_bundle(LinkedNode& here, LinkedNode& there, uint64_t within_s);
+/// By the time of that ledger's blocks.
+Result<uint64_t> deadline_after(LinkedNode& node, uint64_t seconds);
+/// For a relayer that pays with `key`. It has its own connections.
+links::Ledgers relayed_pair(LinkedNode& here, LinkedNode& there, const crypto::AccountKey& key);
 
 struct LinkSendOptions {
     crypto::AccountKey key;  ///< of the account that begins it, and carries it

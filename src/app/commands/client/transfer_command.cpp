@@ -8,6 +8,7 @@
 #include "app/client/connection.h"
 #include "app/client/contract_client.h"
 #include "app/client/rights_client.h"
+#include "app/commands/links/token_commands.h"
 #include "app/commands/verbs.h"
 #include "app/config/development.h"
 #include "app/config/keys.h"
@@ -29,7 +30,15 @@ struct TransferArguments {
     bool load = false, json = false, is_relayed = false, is_stamped = false;
     uint64_t seconds = 10;
     LoadOptions settings;
+    TokenArguments token;
 };
+
+LinkSendOptions link_options_of(const TransferArguments& options, const crypto::AccountKey& key) {
+    return {.key = key,
+            .within_s = options.within_s,
+            .wait_ms = options.wait_ms,
+            .is_relayed = options.is_relayed};
+}
 
 Result<ExitCode> transfer_elsewhere(const TransferArguments& options, const RemoteAccount& to,
                                     const U256& value, const crypto::AccountKey& key) {
@@ -38,10 +47,7 @@ Result<ExitCode> transfer_elsewhere(const TransferArguments& options, const Remo
                                                  .to = to,
                                                  .amount = value,
                                                  .asset = options.asset,
-                                                 .how = {.key = key,
-                                                         .within_s = options.within_s,
-                                                         .wait_ms = options.wait_ms,
-                                                         .is_relayed = options.is_relayed}}));
+                                                 .how = link_options_of(options, key)}));
     const std::string name = to_hex0x(receipt.bundle.view());
     if (options.json)
         print_json(boost::json::object{{"bundle", name},
@@ -117,6 +123,22 @@ Result<ExitCode> transfer_once(const TransferArguments& options) {
     return ExitCode::ok;
 }
 
+// --value counts the smallest unit. With a token, users would expect either that or whole tokens.
+Result<ExitCode> transfer_tokens(const TransferArguments& options) {
+    if (!options.value.empty() || (options.token.amount.empty() && options.token.item.empty()))
+        return refuse_option(
+            "with --token, give --amount as wallets show it, such as 12.5, or --item for an "
+            "ERC-721, and no --value");
+    if (options.load || options.is_stamped || !options.asset.empty())
+        return refuse_option("--token does not work with --load, --stamp or --money-of");
+    const auto key = TRY(read_account_key(options.key));
+    const auto client = connect_to(options.endpoints);
+    if (const auto to = crypto::typed_address(options.to)) warn_of_public_key(*client, *to);
+    return run_token_transfer(
+        options.token, {.here = client->address(), .ledgers = options.ledgers, .to = options.to},
+        link_options_of(options, key), options.json);
+}
+
 /// The public development accounts have money only on development ledgers.
 Status check_development_money(const std::vector<std::string>& endpoints) {
     const auto client = connect_to(endpoints);
@@ -185,7 +207,8 @@ Result<ExitCode> run_load(TransferArguments options) {
 
 void add_transfer_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<TransferArguments>();
-    CLI::App* command = app.add_subcommand("transfer", "Send money and wait for the receipt");
+    CLI::App* command =
+        app.add_subcommand("transfer", "Send money or tokens, and wait for the receipt");
     add_nodes_options(*command, options->connection);
     command->add_option("--to", options->to,
                         "Receiving account, or LEDGER:ACCOUNT on another ledger");
@@ -218,11 +241,16 @@ void add_transfer_command(CLI::App& app, Run& chosen) {
                      "With --load: transfers in flight for each account")
         ->capture_default_str()
         ->check(CLI::Range(1, 500));
+    add_token_options(*command, options->token);
     command->add_flag("--json", options->json, "Print the receipt or the measurements as JSON");
-    command->callback([options, &chosen] {
+    command->callback([options, command, &chosen] {
         options->endpoints = endpoints_of(options->connection);
         if (!options->load && options->to.empty()) throw CLI::RequiredError("--to");
         if (!options->load && options->key.empty()) throw CLI::RequiredError("--key");
+        if (command->count("--token") > 0) {
+            chosen = [options] { return transfer_tokens(*options); };
+            return;
+        }
         if (!options->load && options->value.empty()) throw CLI::RequiredError("--value");
         chosen = [options] { return options->load ? run_load(*options) : transfer_once(*options); };
     });

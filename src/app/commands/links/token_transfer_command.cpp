@@ -1,0 +1,145 @@
+// holdfast transfer --token: reads what was typed, and shows the steps and the result.
+#include <fmt/format.h>
+
+#include "app/client/decimal.h"
+#include "app/commands/links/token_commands.h"
+#include "app/links/asset_text.h"
+#include "app/links/token_transfer.h"
+#include "crypto/typed_address.h"
+
+namespace holdfast::app {
+namespace {
+
+constexpr std::string_view money_as_token = "money";
+
+/// Finding the name by its hash would wait for each ledger that is down.
+std::string own_ledger_name(const TokenRoute& route) {
+    std::string endpoint = node_address(route.here).endpoint;
+    for (const std::string& text : route.ledgers)
+        if (const auto place = parse_ledger_place(text))
+            if (node_address(place->endpoint).endpoint == endpoint) return place->name;
+    return endpoint;
+}
+
+/// All that needs no ledger.
+Result<token_link::Order> typed_order(const TokenArguments& options, const std::string& receiver) {
+    token_link::Order order{.is_unique = !options.item.empty(), .reference = options.reference};
+    order.to = TRY(crypto::typed_address(receiver));
+    if (options.contract != money_as_token) {
+        order.token = TRY(crypto::typed_address(options.contract));
+        if (order.token.is_zero())
+            return fail(errc::link_argument, "--token: there is no token at the zero address");
+    }
+    if (order.to.is_zero() || order.to == order.token || order.to == token_link::address() ||
+        order.to == ledger::links_address())
+        return fail(errc::link_argument, "--to: tokens would be lost at this address");
+    if (!order.is_unique) return order;
+    if (order.token.is_zero())
+        return fail(errc::link_argument, "money has no items: give --amount");
+    const auto item = U256::parse(options.item);
+    if (!item) return fail(errc::link_argument, "--item: give the token's id, such as 7 or 0x1f");
+    order.value = *item;
+    return order;
+}
+
+Result<U256> typed_token_amount(const std::string& text, unsigned decimals) {
+    const auto units = parse_decimal(text, decimals);
+    if (units && !units->is_zero()) return *units;
+    return fail(
+        errc::link_argument,
+        fmt::format("--amount: give a number above 0, such as {}, without a unit or commas; "
+                    "this token has {} decimals",
+                    decimals == 0 ? "12" : "12.5", decimals));
+}
+
+Result<ExitCode> print_token_receipt(const TokenReceipt& receipt, TokenLedger& there,
+                                     const Address& to, const LedgerNames& names, bool is_json) {
+    const KnownAsset asset{.name = receipt.token.asset(), .token = receipt.token};
+    const Address contract = TRY(there.contract_of(receipt.token));
+    if (!receipt.is_new)
+        fmt::print(stderr,
+                   "holdfast: note: an earlier run sent this transfer, so it was not sent again. "
+                   "For a second transfer, give another --reference\n");
+    if (is_json) {
+        boost::json::object all{
+            {"token", asset_json(asset)}, {"amount", receipt.amount.to_decimal()},
+            {"contract", nullptr},        {"bundle", nullptr},
+            {"new", receipt.is_new},      {"delivered", receipt.is_delivered}};
+        if (!contract.is_zero()) all["contract"] = to_hex0x(contract.view());
+        if (receipt.bundle) all["bundle"] = to_hex0x(receipt.bundle->view());
+        return print_json(all);
+    }
+    const std::string& name = there.node().name();
+    if (receipt.is_delivered)
+        fmt::print("complete{}: {}\n", receipt.is_new ? "" : ", sent earlier",
+                   asset_text(asset, receipt.amount, names));
+    else
+        fmt::print(
+            "bundle {} is left to relayers. After it has arrived, any account can deliver it:\n"
+            "  holdfast link withdraw {} {} --for {} --key KEY\n",
+            to_hex0x(receipt.bundle->view()), name, to_hex0x(asset.name.view()),
+            crypto::with_checksum(to));
+    if (receipt.bundle && !contract.is_zero())
+        fmt::print("on {}, the token's address is {}\n", name, crypto::with_checksum(contract));
+    return ExitCode::ok;
+}
+
+}  // namespace
+
+Result<ExitCode> run_token_transfer(const TokenArguments& options, const TokenRoute& route,
+                                    const LinkSendOptions& how, bool is_json) {
+    constexpr uint64_t within_s_max = 30 * 86'400;
+    if (how.within_s == 0 || how.within_s > within_s_max)
+        return refuse_option(fmt::format("--within: give 1 to {} seconds", within_s_max));
+    const auto far = parse_remote_address(route.to);
+    token_link::Order order = TRY(typed_order(options, far ? far->account : route.to));
+    LinkedNodes nodes;
+    nodes.push_back(TRY(LinkedNode::connect({own_ledger_name(route), route.here, how.key})));
+    if (far) nodes.push_back(TRY(connect_named(route.ledgers, far->ledger, how.key)));
+    order.to_ledger = nodes.back()->ledger();
+    if (order.to_ledger == nodes.front()->ledger()) nodes.resize(1);
+    if (order.token.is_zero() && nodes.size() == 1)
+        return refuse_option("money is a token only on another ledger: give --to LEDGER:ACCOUNT");
+
+    const auto show_step = [is_json](const std::string& line) {
+        fmt::print(is_json ? stderr : stdout, "{}\n", line);
+        std::fflush(stdout);
+    };
+    const TokenSigner signer{.key = how.key, .wait_ms = how.wait_ms, .on_step = show_step};
+    TokenLedger here = TRY(TokenLedger::open(*nodes.front(), signer));
+    TokenLedger there = TRY(TokenLedger::open(*nodes.back(), signer));
+    const auto token = TRY(here.token_at(order.token, order.is_unique, order.value));
+    if (!order.is_unique) order.value = TRY(typed_token_amount(options.amount, token.decimals));
+    const LedgerNames names = ledger_names(nodes);
+    show_step(fmt::format("{} to {}:{}",
+                          asset_text({.name = token.asset(), .token = token},
+                                     order.is_unique ? U256(1) : order.value, names),
+                          there.node().name(), crypto::with_checksum(order.to)));
+    const TokenTransfer transfer{
+        .order = order, .token = token, .within_s = how.within_s, .is_relayed = how.is_relayed};
+    const TokenReceipt receipt = TRY(transfer_token(here, there, transfer));
+    return print_token_receipt(receipt, there, order.to, names, is_json);
+}
+
+void add_token_options(CLI::App& transfer, TokenArguments& options) {
+    CLI::Option* token = transfer.add_option(
+        "--token", options.contract,
+        "Address of an ERC-20 or ERC-721 on the payer's ledger; or `money`, which "
+        "arrives as an ERC-20");
+    CLI::Option* amount = transfer
+                              .add_option("--amount", options.amount,
+                                          "Amount of an ERC-20 as wallets show it, such as 12.5")
+                              ->needs(token);
+    transfer.add_option("--item", options.item, "Token id of an ERC-721")
+        ->needs(token)
+        ->excludes(amount);
+    transfer
+        .add_option("--reference", options.reference,
+                    "Any text, such as an invoice's number: equal transfers with the same one "
+                    "happen only once (default: none)")
+        ->needs(token)
+        // A script's unset variable would make all its payments the same one.
+        ->check([](const std::string& text) { return text.empty() ? "it is empty" : ""; });
+}
+
+}  // namespace holdfast::app

@@ -1,0 +1,80 @@
+// The token link of one ledger, as one account uses it. Each action first reads whether it is still
+// needed, so it can be repeated. Texts of tokens are escaped in all errors.
+#pragma once
+
+#include "app/links/linked_node.h"
+#include "links/token_link.h"
+
+namespace holdfast::app {
+
+namespace token_link = links::token_link;
+
+namespace errc {
+inline constexpr Errc token_refused{"transfer.token_refused"};  ///< by it, or by the token link
+inline constexpr Errc transfer_unfinished{"transfer.unfinished"};
+}  // namespace errc
+
+struct TokenSigner {
+    crypto::AccountKey key;
+    uint64_t wait_ms = 30'000;  ///< for each step
+    /// Gets a line for each step. Null: they are not shown.
+    std::function<void(const std::string&)> on_step = {};
+};
+
+class TokenLedger {
+  public:
+    /// `node` outlives the result. Errors: errc::links_unknown, rpc.*.
+    static Result<TokenLedger> open(LinkedNode& node, TokenSigner signer);
+
+    [[nodiscard]] LinkedNode& node() const { return *node_; }
+    [[nodiscard]] const TokenSigner& signer() const { return signer_; }
+    /// A step on this ledger.
+    void show(std::string_view text) const;
+
+    // These send nothing, and work before the token link is installed.
+    Result<token_link::Token> token_at(const Address& local, bool is_unique, const U256& number);
+    /// The token's contract on this ledger. Zero: it is this ledger's money.
+    Result<Address> contract_of(const token_link::Token& token);
+    Result<token_link::Transfer> transfer_of(const token_link::Order& order);
+    /// In the owner's mailbox.
+    Result<U256> waiting(const Hash32& asset, const Address& owner);
+    /// The token is of the order's kind, and the signer owns enough of it.
+    Status check_owned(const token_link::Order& order);
+    /// The signer may call the token link, and has money for gas in addition to `value`.
+    Status check_can_send(const U256& value = {});
+    /// At the token's home: the token would let the vault pay this.
+    Status check_payout(const token_link::Token& token, const Address& to, const U256& value);
+    /// Until the signer's transactions that are in the pool now are executed.
+    Status await_pending();
+
+    Status install();
+    /// Takes the signer's tokens, unless the order was sent before.
+    Status send(const token_link::Order& order, uint64_t within_s);
+    /// Empties the owner's mailbox. Returns the amount that was in it.
+    Result<U256> deliver(const token_link::Token& token, const Address& owner);
+    /// Turns the signer's balance in the links contract into the token. Returns that balance.
+    Result<U256> withdraw(const token_link::Token& token);
+    /// The reverse: deposits what that balance lacks of `amount`.
+    Status provide(const token_link::Token& token, const U256& amount);
+    Status cancel(const chain::Bundle& bundle);
+
+  private:
+    TokenLedger(LinkedNode& node, TokenSigner signer);
+
+    RpcResponse simulate(const Address& from, const ContractSend& call);
+    Result<Bytes> view(const Bytes& call);
+    Result<Bytes> next_approval(const token_link::Order& order);
+    Status approve(const token_link::Order& order);
+    /// Another run may take the same step. So a failure is ignored if `is_done` afterwards.
+    Status take_step(std::string_view text, ContractSend call,
+                     const std::function<Result<bool>()>& is_done = {});
+    [[nodiscard]] std::unexpected<Error> refusal(const CallError& error) const;
+    [[nodiscard]] std::unexpected<Error> invalid_output() const;
+
+    LinkedNode* node_;
+    TokenSigner signer_;
+    Address account_;
+    bool is_installed_ = false;
+};
+
+}  // namespace holdfast::app

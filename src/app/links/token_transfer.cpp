@@ -1,0 +1,187 @@
+// An order is sent at most once, and an aborted one stays aborted. So a transfer is a series of
+// attempts, each with its own order. The next one is sent only after a final abort of the last.
+#include "app/links/token_transfer.h"
+
+#include <thread>
+
+#include <fmt/format.h>
+
+#include "app/config/keys.h"
+#include "app/links/asset_text.h"
+#include "app/links/link_service.h"
+#include "app/links/link_transfer.h"
+
+namespace holdfast::app {
+namespace {
+
+using chain::BundleStatus;
+
+constexpr unsigned token_attempts_max = 64;
+
+bool is_cleared(const chain::Bundle& bundle, const ledger::BundlePart& part) {
+    return part.record.status == BundleStatus::unknown && part.time >= bundle.deadline;
+}
+
+Status check_linked(LinkedNode& at, LinkedNode& other) {
+    if (!TRY(at.link(other.ledger())))
+        return fail(links::errc::no_link,
+                    fmt::format("{} does not know {}: holdfast link add --key FILE", at.name(),
+                                other.name()));
+    return {};
+}
+
+class TokenAttempt {
+  public:
+    TokenAttempt(TokenLedger& here, TokenLedger& there, TokenTransfer transfer, unsigned number)
+        : here_(here), there_(there), transfer_(std::move(transfer)) {
+        if (number > 1) transfer_.order.reference += '\0' + std::to_string(number);
+    }
+
+    /// Null: it had failed before this run, and the tokens are back.
+    Result<std::optional<TokenReceipt>> run() {
+        const BundleStatus found = TRY(here_.transfer_of(transfer_.order)).status;
+        const bool is_new = found == BundleStatus::unknown;
+        if (is_new) TRY(start());
+        auto receipt = finish(is_new);
+        if (receipt || receipt.error().code == errc::transfer_aborted ||
+            receipt.error().code == errc::transfer_unfinished)
+            return receipt;
+        return fail(errc::transfer_unfinished, describe(receipt.error()));
+    }
+
+  private:
+    Status check_route() {
+        LinkedNode &from = here_.node(), &to = there_.node();
+        const token_link::Token& token = transfer_.token;
+        if (token.home != from.ledger() && token.home != to.ledger())
+            return fail(errc::token_refused,
+                        "send the token home first, to ledger " + to_hex0x(token.home.view()));
+        TRY(check_linked(from, to));
+        TRY(check_linked(to, from));
+        if (token.home == to.ledger() && !token.origin.is_zero())
+            TRY(there_.check_payout(token, transfer_.order.to, transfer_.order.value));
+        if (transfer_.is_relayed) return {};
+        Status can_send = there_.check_can_send();
+        if (!can_send) can_send.error().detail += "; with --relayed, it sends nothing there";
+        return can_send;
+    }
+
+    Status start() {
+        const token_link::Order& order = transfer_.order;
+        TRY(here_.check_owned(order));
+        TRY(here_.check_can_send(order.token.is_zero() ? order.value : U256()));
+        if (order.to_ledger != here_.node().ledger()) TRY(check_route());
+        if (!transfer_.is_relayed) TRY(there_.install());
+        return here_.send(order,
+                          seconds_for_bundle(here_.node(), there_.node(), transfer_.within_s));
+    }
+
+    Result<std::optional<TokenReceipt>> finish(bool is_new) {
+        const token_link::Transfer sent = TRY(here_.transfer_of(transfer_.order));
+        if (sent.status == BundleStatus::unknown)
+            return fail(errc::transfer_unfinished, "its block was rolled back");
+        TokenReceipt receipt{.token = transfer_.token, .amount = sent.amount, .is_new = is_new};
+        receipt.is_delivered = !sent.bundle;
+        if (!sent.bundle) return receipt;
+        receipt.bundle = sent.bundle->name();
+        const auto tokens = TRY(find_tokens(here_.node(), {sent.asset}));
+        if (!tokens.empty()) receipt.token = tokens.front();
+        // A user who cancels a transfer while this run waits for it wants no other attempt.
+        const uint64_t now = TRY(here_.node().time());
+        const bool may_repeat =
+            !is_new && (sent.status == BundleStatus::aborted || now >= sent.bundle->deadline);
+
+        const TokenOutcome end = TRY(relay(*sent.bundle));
+        if (end == TokenOutcome::arrived) receipt.is_delivered = TRY(deliver(receipt.token));
+        if (end == TokenOutcome::arrived || end == TokenOutcome::open) return receipt;
+        const std::string name = to_hex0x(receipt.bundle->view());
+        here_.show(fmt::format("bundle {} was aborted", name));
+        TRY(here_.deliver(receipt.token, account_of(here_.signer().key)));
+        if (end == TokenOutcome::reversed)
+            return fail(errc::transfer_aborted,
+                        name + ", after a restart; only another --reference sends it again");
+        if (may_repeat) return std::nullopt;
+        return fail(errc::transfer_aborted, problem_.empty() ? name : problem_);
+    }
+
+    Result<TokenOutcome> outcome(const chain::Bundle& bundle) {
+        const auto here = TRY(here_.node().reports({bundle.name()}));
+        const auto there = TRY(there_.node().reports({bundle.name()}));
+        const BundleStatus recorded = TRY(here_.transfer_of(transfer_.order)).status;
+        return token_outcome(bundle, recorded, here.front().part, there.front().part);
+    }
+
+    /// Returns `open` only if others relay.
+    Result<TokenOutcome> relay(const chain::Bundle& bundle) {
+        auto end = outcome(bundle);
+        if (transfer_.is_relayed || end != TokenOutcome::open) return end;
+        here_.show(fmt::format("relaying bundle {}", to_hex0x(bundle.name().view())));
+        const TokenSigner& signer = here_.signer();
+        links::Ledgers ledgers = relayed_pair(here_.node(), there_.node(), signer.key);
+        links::Relayer relayer(ledgers);
+        relayer.relay_only(bundle);
+        const auto until =
+            std::chrono::steady_clock::now() + std::chrono::milliseconds(signer.wait_ms);
+        do {
+            // The round after the end acknowledges it.
+            end = outcome(bundle);
+            const links::Relayer::Round round = relayer.relay(time_now());
+            if (end && *end != TokenOutcome::open) return end;
+            if (!round.problems.empty()) problem_ = problem_text(round.problems.front());
+            std::this_thread::sleep_for(50ms);
+        } while (std::chrono::steady_clock::now() < until);
+        return fail(errc::transfer_unfinished,
+                    fmt::format("bundle {} is still open{}{}", to_hex0x(bundle.name().view()),
+                                problem_.empty() ? "" : ": ", problem_));
+    }
+
+    /// Whether the receiver has the tokens.
+    Result<bool> deliver(const token_link::Token& token) {
+        const Address& to = transfer_.order.to;
+        if (transfer_.is_relayed) return TRY(there_.waiting(token.asset(), to)).is_zero();
+        TRY(there_.await_pending());
+        const auto delivered = there_.deliver(token, to);
+        if (delivered) return true;
+        return fail(errc::transfer_unfinished,
+                    "the tokens have arrived, and wait for the receiver in the links contract: " +
+                        describe(delivered.error()));
+    }
+
+    TokenLedger &here_, &there_;
+    TokenTransfer transfer_;
+    std::string problem_;  ///< the last one of the relayer
+};
+
+}  // namespace
+
+TokenOutcome token_outcome(const chain::Bundle& bundle, BundleStatus recorded,
+                           const ledger::BundlePart& here, const ledger::BundlePart& there) {
+    const bool is_cleared_here = is_cleared(bundle, here) || here.record.is_kept;
+    const BundleStatus decision = is_cleared_here ? recorded : here.record.status;
+    const BundleStatus followed = there.record.status;
+    if (!ledger::is_over(decision) || followed == BundleStatus::held) return TokenOutcome::open;
+    // Also if a restart has reversed the decision: another attempt would pay the receiver twice.
+    if (followed == BundleStatus::committed) return TokenOutcome::arrived;
+    if (decision != BundleStatus::committed) return TokenOutcome::aborted;
+    // The other ledger may have lost it. Relayers repeat it there before they clear it here.
+    if (followed == BundleStatus::unknown)
+        return is_cleared_here && is_cleared(bundle, there) ? TokenOutcome::arrived
+                                                            : TokenOutcome::open;
+    const bool is_back = is_cleared_here || ledger::have_all_reported(here.record, bundle);
+    return is_back ? TokenOutcome::reversed : TokenOutcome::open;
+}
+
+Result<TokenReceipt> transfer_token(TokenLedger& here, TokenLedger& there,
+                                    const TokenTransfer& transfer) {
+    TRY(here.await_pending());
+    if (!transfer.is_relayed) TRY(there.await_pending());
+    for (unsigned number = 1; number <= token_attempts_max; ++number) {
+        auto receipt = TRY(TokenAttempt(here, there, transfer, number).run());
+        if (receipt) return std::move(*receipt);
+    }
+    return fail(
+        errc::transfer_aborted,
+        fmt::format("{} times; only another --reference sends it again", token_attempts_max));
+}
+
+}  // namespace holdfast::app

@@ -1,0 +1,44 @@
+// Takes a transfer of tokens from wherever the ledgers have it to its end. It stores nothing, so
+// any machine with the key can continue. docs/reference/token-commands.md has what users see.
+#pragma once
+
+#include "app/links/token_ledger.h"
+
+namespace holdfast::app {
+
+namespace errc {
+inline constexpr Errc transfer_aborted{"transfer.aborted"};  ///< the sender has the tokens back
+}  // namespace errc
+
+struct TokenTransfer {
+    token_link::Order order;
+    token_link::Token token;  ///< as the order's contract is now
+    uint64_t within_s = 0;
+    bool is_relayed = false;  ///< by others: nothing is sent to the receiver's ledger
+};
+
+struct TokenReceipt {
+    token_link::Token token;  ///< as it was sent
+    U256 amount;              ///< after the token's fee for the deposit
+    std::optional<Hash32> bundle = {};
+    bool is_new = false;        ///< this run has sent it
+    bool is_delivered = false;  ///< false only if others relay
+};
+
+/// Both ledgers may be the same. Errors: errc::transfer_unfinished once tokens may have moved,
+/// errc::transfer_aborted, and before that errc::token_refused, links.*, rpc.*.
+Result<TokenReceipt> transfer_token(TokenLedger& here, TokenLedger& there,
+                                    const TokenTransfer& transfer);
+
+enum class TokenOutcome : uint8_t {
+    open,
+    arrived,   ///< in the receiver's mailbox
+    aborted,   ///< in the sender's mailbox, and no longer held on the other ledger
+    reversed,  ///< committed after a restart, but aborted there: in the sender's mailbox
+};
+/// From what both ledgers can prove. `recorded` is the token link's status, which was read after
+/// `here`. It counts once relayers have cleared the bundle.
+TokenOutcome token_outcome(const chain::Bundle& bundle, chain::BundleStatus recorded,
+                           const ledger::BundlePart& here, const ledger::BundlePart& there);
+
+}  // namespace holdfast::app
