@@ -2,6 +2,7 @@
 // archive, so the balance is shown even if the archive is out of reach.
 #include <fmt/format.h>
 
+#include "console/explorer/asset_panels.h"
 #include "console/explorer/history.h"
 #include "console/explorer/progress.h"
 #include "console/explorer/sentence.h"
@@ -64,14 +65,28 @@ std::string tokens_panel(Names& names, const Address& address, const History& pa
     for (const auto& [token, is_item] : has_items) {
         names.token(token);  // for its name
         if (const auto balance = names.balance_in(token, address))
-            items += fmt::format("<li>{}</li>", is_item ? names.translate("explorer.tokens.items",
-                                                                          {amount_text(*balance, 0),
-                                                                           names.account(token)})
-                                                        : names.amount(token, *balance, false));
+            items +=
+                fmt::format("<li>{}</li>",
+                            is_item ? names.translate("explorer.tokens.items",
+                                                      {amount_text(*balance, 0),
+                                                       names.account(token) + names.home_of(token)})
+                                    : names.amount(token, *balance, false));
     }
     if (items.empty()) return {};
     return names.panel("explorer.tokens",
                        line_list(items) + paragraph(names.translate("explorer.tokens.text")));
+}
+
+std::string wrapper_panel(Names& names, const Address& address) {
+    const auto& wrapped = names.token(address).wrapped;
+    if (!wrapped) return {};
+    const std::string origin = wrapped->origin.is_zero()
+                                   ? names.translate("explorer.wrapper.money")
+                                   : "<code>" + crypto::with_checksum(wrapped->origin) + "</code>";
+    return names.panel("explorer.wrapper",
+                       rows(names.row("explorer.wrapper.home", hex_code(wrapped->home.view())) +
+                            names.row("explorer.wrapper.origin", origin)) +
+                           paragraph(names.translate("explorer.wrapper.text")));
 }
 
 std::string contract_panel(Names& names, const Address& address, size_t code_bytes) {
@@ -90,7 +105,7 @@ std::string contract_panel(Names& names, const Address& address, size_t code_byt
                        names.link("/console/contract/" + to_hex0x(address.view()),
                                   names.translate(source == nullptr ? "explorer.source.none"
                                                                     : "explorer.source.verified")));
-    return names.panel("explorer.contract", rows(facts) + caution);
+    return wrapper_panel(names, address) + names.panel("explorer.contract", rows(facts) + caution);
 }
 
 std::string figure(const std::string& name, const std::string& value) {
@@ -117,6 +132,7 @@ Page account_page(const Context& context, const Address& address) {
             "explorer.code",
             paragraph(names.translate("explorer.code.delegated", {names.account(*delegate)})));
     narrow += tokens_panel(names, address, past);  // first, while the page has gas for names
+    narrow += link_balances_panel(context, names, address);
     const std::string wide = history_panel(context, names, address, past);
     const std::string whole = crypto::with_checksum(address);
     if (has_proofs(context))

@@ -52,6 +52,12 @@ constexpr auto native_declarations = std::to_array<std::string_view>({
     "function release(bytes32 ledger, bytes32 asset, uint64 number, address to, uint256 amount, "
     "bytes approvals)",
     "function send(bytes32 asset, address to, uint256 amount)",
+    "function sendFrom(bytes32 asset, address from, address to, uint256 amount)",
+    "function approve(bytes32 asset, address spender, uint256 amount)",
+    "function issue(bytes32 id, bool unique, address to, uint256 amount)",
+    "function redeem(bytes32 id, bool unique, address from, uint256 amount)",
+    "function describe(bytes32 home, address issuer, bytes32 id, bool unique)",
+    "function install(bytes code)",
     "function spread(bytes decision, bytes approvals)",
     "function adopt(uint64 rules, uint64 until, bytes approvals)",
     "function adopt(uint64 decision, uint64 fromBlock, bytes changes, bytes approvals)",
@@ -93,6 +99,12 @@ constexpr auto native_declarations = std::to_array<std::string_view>({
     "event BundleFate(bytes32 indexed bundle, uint64 indexed fate)",
     "event BundlePaid(bytes32 indexed bundle, bytes32 indexed ledger, uint64 fate)",
     "event Sent(bytes32 indexed asset, address indexed to, address from, uint256 amount)",
+    "event Described(bytes32 indexed asset, address indexed issuer, bytes32 home, bytes32 id, "
+    "bool unique)",
+    "event Issued(bytes32 indexed asset, address indexed to, uint256 amount)",
+    "event Redeemed(bytes32 indexed asset, address indexed from, uint256 amount)",
+    "event Allowed(bytes32 indexed asset, address indexed owner, address spender, uint256 amount)",
+    "event Installed(address indexed account, address indexed by)",
     "event RolesChanged(address indexed account, address indexed by, uint64 roles)",
     "event RulesChanged(address indexed by, uint64 indexed demanded, uint64 gas, uint64 "
     "periodSeconds, uint64 hashesPerGas)",

@@ -1,6 +1,7 @@
 // What is beyond this node's own store: linked ledgers, private ledgers, and the archive.
 #include <fmt/format.h>
 
+#include "console/explorer/asset_panels.h"
 #include "console/explorer/history.h"
 #include "console/explorer/sentence.h"
 #include "console/format.h"
@@ -38,7 +39,7 @@ std::optional<chain::Bundle> bundle_of(const Context& context, const ledger::Ope
     return std::nullopt;
 }
 
-std::string bundles_panel(const Context& context, const Names& names) {
+std::string bundles_panel(const Context& context, Names& names) {
     const uint64_t count = ledger::links_slots(context.reader)(ledger::open_count_slot()).low64();
     if (count == 0) return {};
     const uint64_t first = std::min(context.page_query.from.value_or(0), count - 1);
@@ -127,11 +128,12 @@ Page ledgers_page(const Context& context, const node::ArchiveStatus& archive) {
     const std::string own = fmt::format(
         R"(<p class="lead">{}</p>)",
         names.translate("explorer.ledgers.own", {hex_code(context.reader.genesis().view())}));
-    return page_of(
-        title, fmt::format("{}<h1>{}</h1>{}{}", names.tabs(false), title, own,
-                           columns(linked_panel(context, names) + bundles_panel(context, names) +
-                                       private_panel(context, names),
-                                   archive_panel(context, names, archive))));
+    std::vector<Hash32> linked = ledger::read_linked_ledgers(ledger::links_slots(context.reader));
+    linked.resize(std::min(linked.size(), ledgers_shown));
+    std::string wide = linked_panel(context, names) + crossed_assets_panel(context, names, linked);
+    wide += bundles_panel(context, names) + private_panel(context, names);
+    return page_of(title, fmt::format("{}<h1>{}</h1>{}{}", names.tabs(false), title, own,
+                                      columns(wide, archive_panel(context, names, archive))));
 }
 
 }  // namespace holdfast::console::explorer

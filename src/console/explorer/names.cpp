@@ -7,7 +7,10 @@
 #include "console/format.h"
 #include "crypto/typed_address.h"
 #include "ledger/contracts/abi.h"
+#include "ledger/contracts/links/issued_assets.h"
+#include "ledger/contracts/links/links_store.h"
 #include "ledger/simulate/simulate.h"
+#include "ledger/validators_slots.h"
 
 namespace holdfast::console::explorer {
 namespace {
@@ -35,6 +38,10 @@ ViewResult call_view(const Context& context, const Address& contract, Bytes data
             .gas_used = std::min(result->gas_most, gas)};
 }
 
+bool has_code_at(const Context& context, const Address& address) {
+    return context.reader.account_at_head(address).code_hash != chain::new_account().code_hash;
+}
+
 std::optional<U256> number_returned(const std::optional<Bytes>& output) {
     return output && output->size() == word_bytes ? U256::from_big_endian(*output) : std::nullopt;
 }
@@ -54,6 +61,10 @@ std::string text_returned(const std::optional<Bytes>& output) {
 
 std::string chosen(std::string_view raw, size_t bytes_max) {
     return fmt::format(R"(<span class="chosen">{}</span>)", user_text(raw, bytes_max));
+}
+
+std::string short_code(const std::string& hex) {
+    return fmt::format(R"(<code title="{}">{}</code>)", hex, shortened(hex));
 }
 
 std::string_view status_text_key(chain::BundleStatus status) {
@@ -92,7 +103,22 @@ const Token& Names::token(const Address& address, uint64_t gas) {
         if (*decimals <= U256(decimals_max)) token.decimals = decimals->low64();
     token.symbol = text_returned(response_to("symbol()"));
     token.name = text_returned(response_to("name()"));
+    if (is_given_up) return token;
+    const auto known =
+        linked_token(links::token_link::encode_token_at(address, !token.decimals, {}));
+    if (known && !address.is_zero() && known->home != context_.reader.genesis())
+        token.wrapped = known;
     return token;
+}
+
+std::optional<links::token_link::Token> Names::linked_token(Bytes call) {
+    constexpr uint64_t gas = 600'000;  // for the longest texts, and one call of the token
+    const Address& contract = links::token_link::address();
+    if (gas_left_ < gas || !has_code_at(context_, contract)) return std::nullopt;
+    const ViewResult returned = call_view(context_, contract, std::move(call), gas);
+    gas_left_ -= returned.gas_used;
+    const auto token = links::token_link::decode_token(returned.output.value_or(Bytes{}));
+    return token && !token->home.is_zero() ? token : std::nullopt;
 }
 
 std::optional<U256> Names::balance_in(const Address& token, const Address& owner) {
@@ -113,14 +139,12 @@ const solidity::Verified* Names::verified(const Address& address) {
 
 std::string Names::native(const Address& address) const {
     const std::string_view key = native_name(address);
-    if (key.empty()) return {};
-    const bool exists =
-        context_.reader.account_at_head(address).code_hash != chain::new_account().code_hash;
-    return exists ? translate(key) : "";
+    return !key.empty() && has_code_at(context_, address) ? translate(key) : "";
 }
 
 std::string Names::name(const Address& address) {
     if (std::string own = native(address); !own.empty()) return own;
+    if (address == links::token_link::address()) return translate("explorer.token_link");
     if (const auto known = tokens_.find(address);
         known != tokens_.end() && !known->second.name.empty())
         return chosen(known->second.name, name_bytes_shown);
@@ -146,14 +170,54 @@ std::string Names::whole_account(const Address& address) {
 }
 
 std::string Names::amount(const Address& token, const U256& amount, bool is_item) {
-    const Token& about = this->token(token);
+    return this->amount(this->token(token), amount, is_item, address(token) + home_of(token));
+}
+
+std::string Names::home_of(const Address& token) {
+    const auto& wrapped = this->token(token).wrapped;
+    return wrapped ? " " + home_of(*wrapped) : "";
+}
+
+std::string Names::asset(const Hash32& asset, const U256& amount) {
+    const ledger::ReadSlot slots = ledger::links_slots(context_.reader);
+    const auto issued = ledger::read_description(slots, asset);
+    if (!issued && (asset == context_.reader.genesis() || ledger::read_link(slots, asset)))
+        return translate("explorer.asset.money", {ether(amount), ledger_name(asset)});
+    const auto [place, is_new] = assets_.try_emplace(asset);
+    if (is_new && issued) place->second = linked_token(links::token_link::encode_token_of(asset));
+    // A bundle can name any amount of an item.
+    if (const auto& token = place->second; token && (!token->is_unique || amount == U256(1)))
+        return this->amount({.symbol = token->symbol, .decimals = token->decimals},
+                            token->is_unique ? token->number : amount, token->is_unique,
+                            home_of(*token));
+    const std::string units = translate(
+        "explorer.asset.units", {amount_text(amount, 0), short_code(to_hex0x(asset.view()))});
+    return issued ? translate("explorer.asset.issued", {units, party(issued->home, issued->issuer)})
+                  : units;
+}
+
+std::string Names::party(const Hash32& ledger, const Address& account) const {
+    const bool is_here = ledger == context_.reader.genesis();
+    return translate("explorer.move.party",
+                     {is_here ? address(account) : short_code(crypto::with_checksum(account)),
+                      ledger_name(ledger)});
+}
+
+std::string Names::home_of(const links::token_link::Token& token) const {
+    return token.origin.is_zero()
+               ? translate("explorer.home.money", {ledger_name(token.home)})
+               : translate("explorer.home.token", {party(token.home, token.origin)});
+}
+
+std::string Names::amount(const Token& about, const U256& amount, bool is_item,
+                          const std::string& identity) const {
     const std::string number =
         is_item ? amount.to_decimal() : amount_text(amount, about.decimals.value_or(0));
     const std::string unit =
         fmt::format(R"({} <span class="of">{}</span>)",
                     about.symbol.empty() ? translate("explorer.token.unnamed")
                                          : chosen(about.symbol, symbol_bytes_shown),
-                    address(token));
+                    identity);
     return translate(is_item          ? "explorer.amount.item"
                      : about.decimals ? "explorer.amount"
                                       : "explorer.amount.units",
@@ -162,30 +226,20 @@ std::string Names::amount(const Address& token, const U256& amount, bool is_item
 
 std::string Names::ledger_name(const Hash32& ledger) const {
     if (ledger == context_.reader.genesis()) return translate("explorer.ledger.this");
-    const std::string whole = to_hex0x(ledger.view());
-    return translate("explorer.ledger.other",
-                     {fmt::format(R"(<code title="{}">{}</code>)", whole, shortened(whole))});
+    return translate("explorer.ledger.other", {short_code(to_hex0x(ledger.view()))});
 }
 
 std::string Names::status(chain::BundleStatus status) const {
     return translate(status_text_key(status));
 }
 
-std::string Names::moves(const chain::Bundle& bundle) const {
-    const auto party = [this](const Hash32& ledger, const Address& account) {
-        const bool is_here = ledger == context_.reader.genesis();
-        return translate(
-            "explorer.move.party",
-            {is_here ? address(account)
-                     : "<code>" + shortened(crypto::with_checksum(account)) + "</code>",
-             ledger_name(ledger)});
-    };
+std::string Names::moves(const chain::Bundle& bundle) {
     std::string items;
     for (const chain::Move& move : bundle.moves)
-        items += fmt::format(
-            "<li>{}</li>", translate("explorer.move", {ether(move.amount), ledger_name(move.asset),
-                                                       party(move.from_ledger, move.from),
-                                                       party(move.to_ledger, move.to)}));
+        items += fmt::format("<li>{}</li>",
+                             translate("explorer.move", {asset(move.asset, move.amount),
+                                                         party(move.from_ledger, move.from),
+                                                         party(move.to_ledger, move.to)}));
     return line_list(items);
 }
 

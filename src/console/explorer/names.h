@@ -6,6 +6,7 @@
 
 #include "chain/bundle.h"
 #include "console/explorer/html.h"
+#include "links/token_link.h"
 
 namespace holdfast::console::explorer {
 
@@ -13,6 +14,8 @@ namespace holdfast::console::explorer {
 struct Token {
     std::string name, symbol;
     std::optional<size_t> decimals;
+    /// What it stands for, if the token link has created it.
+    std::optional<links::token_link::Token> wrapped;
 };
 
 class Names : public Html {
@@ -41,11 +44,15 @@ class Names : public Html {
     std::string whole_account(const Address& address);
     /// "50 CRN 0xee170e…5200".
     std::string amount(const Address& token, const U256& amount, bool is_item);
+    /// For a wrapper, a space and its original. Otherwise empty.
+    std::string home_of(const Address& token);
+    /// An amount in the links contract: of money, of a token, or of another issuer's asset.
+    std::string asset(const Hash32& asset, const U256& amount);
     /// "This ledger", or the hash of another one.
     [[nodiscard]] std::string ledger_name(const Hash32& ledger) const;
     [[nodiscard]] std::string status(chain::BundleStatus status) const;
     /// The payments that a bundle proposes, as a list. Show its status next to them.
-    [[nodiscard]] std::string moves(const chain::Bundle& bundle) const;
+    std::string moves(const chain::Bundle& bundle);
 
     std::optional<solidity::Decoded> call(const Address& contract, ByteView data);
     std::optional<solidity::Decoded> error(const Address& contract, ByteView data);
@@ -56,12 +63,21 @@ class Names : public Html {
     [[nodiscard]] std::string values(const solidity::Decoded& decoded) const;
 
   private:
+    /// Null: the token link does not know it, or the page has no gas left.
+    std::optional<links::token_link::Token> linked_token(Bytes call);
+    /// "0xee170e…5200 on this ledger".
+    [[nodiscard]] std::string party(const Hash32& ledger, const Address& account) const;
+    [[nodiscard]] std::string home_of(const links::token_link::Token& token) const;
+    /// `identity` follows the symbol.
+    [[nodiscard]] std::string amount(const Token& about, const U256& amount, bool is_item,
+                                     const std::string& identity) const;
     const solidity::Abi* own_abi(const Address& contract);
     [[nodiscard]] std::string value(const solidity::Value& value) const;
 
     const Context& context_;
     std::map<Address, Token> tokens_;
     std::map<Address, std::shared_ptr<const solidity::Verified>> verified_;
+    std::map<Hash32, std::optional<links::token_link::Token>> assets_;
     uint64_t gas_left_ = page_gas_max;
 };
 
