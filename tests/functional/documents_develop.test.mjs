@@ -45,7 +45,10 @@ describe("pages for developers", { skip: Machines.lacking ?? false }, () => {
         await follow(machine, page.take("--out bank"));
         await Promise.all(["bank", "shop"].map(start_ledger));
         const payments = [...page.take("--to shop:"), ...page.take("link balance")];
-        assert.match(await follow(machine, payments), /^shop .*\b5 ether/m);
+        payments.push("token=money", ...page.take("--token"));
+        const printed = await follow(machine, payments);
+        assert.match(printed, /^shop .*\b5 ether/m);
+        assert.match(printed, /^complete: 12.5 ether of bank's money/m);
         await follow(machine, page.take("--out second"));
         await start_ledger("second");
         await follow(machine, page.take("link spread"));
