@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "api/http/tls_stream.h"
+#include "rpc_client/batch_size.h"
 #include "rpc_client/http_post.h"
 #include "rpc_client/https_caller.h"
 #include "rpc_client/pass_file.h"
@@ -20,8 +21,6 @@ namespace beast = boost::beast;
 namespace http = boost::beast::http;
 namespace json = boost::json;
 constexpr size_t response_bytes_max = 64 << 20;
-/// Half of what a node accepts by default.
-constexpr size_t batch_max = 500;
 
 }  // namespace
 
@@ -125,7 +124,7 @@ Response Client::call(const Request& request) {
 CallResult<std::vector<Response>> Client::batch(std::span<const Request> requests) {
     std::vector<Response> all;
     while (all.size() < requests.size()) {
-        const size_t count = std::min(batch_max, requests.size() - all.size());
+        const size_t count = batch_size(requests.subspan(all.size()));
         auto body = TRY(post(encode_batch(requests.subspan(all.size(), count))));
         if (!body.is_array()) {
             TRY(decode_response(std::move(body)));

@@ -6,6 +6,7 @@
 #include "api/wire/errors.h"
 #include "api/wire/rpc_error.h"
 #include "mempool/mempool.h"
+#include "rpc_client/batch_size.h"
 
 namespace holdfast::rpc_client {
 namespace {
@@ -102,6 +103,16 @@ TEST(CallFailures, AConversionKeepsValueAndError) {
     EXPECT_EQ(Response(value).value().as_int64(), 7);
     const Result<json::value> error = Response(std::unexpected(unnamed(1, "x")));
     EXPECT_EQ(describe(Response(error).error()), "rpc.refused: x");
+}
+
+TEST(BatchSize, IsLimitedByCallsAndByBytes) {
+    const auto size_of = [](size_t calls, size_t bytes) {
+        return batch_size(std::vector<Request>(calls, {"eth_call", std::string(bytes, ' ')}));
+    };
+    EXPECT_EQ(size_of(3, 2), 3U);
+    EXPECT_EQ(size_of(batch_calls_max + 1, 2), batch_calls_max);
+    EXPECT_EQ(size_of(batch_calls_max, batch_bytes_max / 128), 128U) << "as with proofs";
+    EXPECT_EQ(size_of(2, batch_bytes_max + 1), 1U);
 }
 
 }  // namespace
