@@ -5,6 +5,7 @@
 #include "base/check.h"
 #include "private/sealing/card.h"
 #include "private/sealing/key_layout.h"
+#include "private/sealing/key_offer.h"
 #include "private/sealing/payload_post.h"
 #include "private/sealing/testing/test_group.h"
 
@@ -53,6 +54,11 @@ void read_all(ByteView post) {
     if (const auto card = read_card(post)) {
         const auto signature = crypto::NodeSignature::from(post.last(64));
         CHECK(equal(card_post(*card, signature.value()), post), "a card has one form");
+    }
+    if (const auto offer = read_offer(post)) {
+        CHECK(equal(encoded(*offer), post.first(post.size() - 64).subspan(2)), "so has an offer");
+        CHECK(!read_card(post), "no post is both");
+        CHECK(offer->pick(1, 3, {}).has_value() != offer->spare.empty(), "a spare key is found");
     }
 }
 

@@ -22,6 +22,8 @@ void fields(auto& codec, Like<Card> auto& it) {
     codec(it.member, it.number, it.voting_key, it.sealing_key, it.operator_account);
 }
 
+inline constexpr size_t card_post_bytes = 166;
+
 /// To sign with the member's voting key on the shared ledger. `shared`: identity of that ledger.
 Bytes card_message(const Card& card, const Hash32& shared);
 Bytes card_post(const Card& card, const crypto::NodeSignature& signature);

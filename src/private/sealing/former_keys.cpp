@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
 #include "private/sealing/key_layout.h"
 
@@ -17,6 +18,11 @@ Result<GroupKey> open_any_box(const KeyPost& post, std::span<const SealingKey> o
             if (opened && opened->check() == post.facts.check) return *opened;
         }
     return fail(errc::no_key, "the key post has no box for the sealing keys of this node");
+}
+
+bool has_box_for(const KeyPost& post, const GroupKey& key, const SealingKey& receiver) {
+    const Box box = key.box(post.facts.previous, receiver.receiver());
+    return !std::ranges::search(post.boxes, box.bytes).empty();
 }
 
 /// Key posts, and where the key of each leads.
@@ -95,6 +101,36 @@ std::vector<KeyChain> KeySearch::find(std::span<const Bytes> posts) {
         key_chain->keys.insert(key_chain->keys.end(), keys.begin(), keys.end());
     }
     return key_chains;
+}
+
+Access find_access(const Hash32& first, std::span<const Bytes> posts, const KeyChain& key_chain,
+                   std::span<const SealingKey> own) {
+    Access access;
+    std::set<Hash32> opened, opened_last;
+    Hash32 replaced;
+    for (const Bytes& bytes : posts) {
+        const auto post = read_key_post(bytes);
+        const Hash32 id = id_of(bytes);
+        if (!post || (id != first && !opened.contains(post->facts.previous))) continue;
+        const auto known = std::ranges::find_if(key_chain.keys, [&](const KnownKey& one) {
+            return one.previous == post->facts.previous && one.key.check() == post->facts.check;
+        });
+        if (known == key_chain.keys.end()) {
+            if (opened_last.contains(post->facts.previous)) access.is_current = false;
+            continue;
+        }
+        opened.insert(id);
+        // Members may have made several successors of one key at once.
+        if (std::exchange(replaced, post->facts.previous) != post->facts.previous)
+            opened_last.clear();
+        opened_last.insert(id);
+        access.is_current = true;
+        for (const SealingKey& key : own)
+            if (std::ranges::count(access.keys, key.listed(), &SealingKey::listed) == 0 &&
+                has_box_for(*post, known->key, key))
+                access.keys.push_back(key);
+    }
+    return access;
 }
 
 }  // namespace holdfast::sealing

@@ -38,4 +38,14 @@ class KeySearch {
     std::set<Hash32> strange_;  ///< ids of posts without a box for this node
 };
 
+/// How a member gets into one ledger.
+struct Access {
+    std::vector<SealingKey> keys;  ///< each opens a key post; in the order of these posts
+    bool is_current = false;       ///< no key post follows the last of them
+};
+/// `first`: the id of the first key post that counts. Only posts that lead back to it are tried, so
+/// a stranger cannot add a key. `posts`: as for KeySearch, which has found `key_chain` in them.
+Access find_access(const Hash32& first, std::span<const Bytes> posts, const KeyChain& key_chain,
+                   std::span<const SealingKey> own);
+
 }  // namespace holdfast::sealing

@@ -26,6 +26,8 @@ class SealingKey {
     /// As a member list and a card have it.
     [[nodiscard]] const crypto::NodePublicKey& listed() const { return listed_; }
     [[nodiscard]] const ReceiverKey& receiver() const { return receiver_; }
+    /// The secret, for a key file.
+    [[nodiscard]] const crypto::NodeSeed& seed() const { return seed_; }
 
   private:
     friend class GroupKey;
