@@ -29,7 +29,9 @@ const to_have = (node, wei) =>
 const voting_key = async (node, id) =>
     (await node.rpc.call("holdfast_members", [])).members.find((one) => one.id === id).votingKey;
 const are_encrypted = (folder) =>
-    readdirSync(folder).map((name) => /ciphertext/.test(readFileSync(path.join(folder, name))));
+    readdirSync(folder)
+        .filter((name) => name.endsWith(".key"))
+        .map((name) => /ciphertext/.test(readFileSync(path.join(folder, name))));
 
 async function rekey(host, key = operator_of(host)) {
     const before = await voting_key(host, host.id);
@@ -126,7 +128,8 @@ it("cards that no operator approved keep their ledgers", { skip: without_release
     await group.join(one);
 
     await group.command(two, "on", "--key", offline);
-    await all_see(two);
+    await group.command(one, "on");
+    for (const host of [one, two]) await all_see(host);
     assert.equal((await attempt(one, ["new", "third", "--with", 2])).error_out, "");
     await all_see(one);
     assert.match(await group.command(two, "list"), /^third .* not joined$/m);

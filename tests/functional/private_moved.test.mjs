@@ -22,7 +22,7 @@ const inbox_of = (node) => /^inbox = "(.*)"/m.exec(readFileSync(node.config, "ut
 const operator_of = (host) => path.join(host.folder, "keys", "operator.key");
 async function use_nonces(host) {
     const nothing = ["--key", operator_of(host), "--to", payee, "--value", "0"];
-    for (let count = 0; count < 2; count++)
+    for (let count = 0; count < 3; count++)
         await holdfast_ok(["transfer", "--rpc", door(host), ...nothing]);
 }
 async function lose_blocks(group, backup, cluster) {

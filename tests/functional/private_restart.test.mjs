@@ -187,7 +187,7 @@ it("a ledger that the backup lacks is created again, and signs after its restart
     await start(service);
     await assert.rejects(run("--send"), /private\.no_data/);
     const rejoin = group.command(host, "join", group.name, "--id", 1_000_001);
-    await assert.rejects(rejoin, /set id = 1000001 in the settings of the service/);
+    await assert.rejects(rejoin, /--installed with the settings of the service/);
     await run("--send", ...moved);
     await service.stop();
     await holdfast_ok(["verify", "--config", service.config]);

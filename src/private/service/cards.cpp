@@ -103,11 +103,32 @@ Result<std::optional<PlacedCard>> Cards::in_force(NodeId member,
 
 Result<Cards::Match> Cards::compare(const chain::Member& entry, const group::TxPosition& founded) {
     const auto then = TRY(in_force(entry.id, founded));
-    if (then && sealing::is_on_card(entry, then->card)) return Match::same;
+    if (then && fits(entry, then->card)) return Match::same;
     for (const PlacedCard& one : TRY(signed_by(entry.id)))
-        if (one.is_approved && one.place > founded && sealing::is_on_card(entry, one.card))
-            return Match::same;
+        if (one.is_approved && one.place > founded && fits(entry, one.card)) return Match::same;
     return then ? Match::other_keys : Match::no_card;
+}
+
+// Any account can post an old offer again, so their order on the ledger means nothing.
+std::vector<sealing::KeyOffer> Cards::offers(NodeId member,
+                                             const crypto::NodePublicKey& signer) const {
+    std::vector<sealing::KeyOffer> all;
+    for (const FoundPost& found : setup_.posts.all) {
+        auto offer = sealing::read_offer(found.post.data);
+        if (offer && offer->member == member &&
+            sealing::verify_offer(found.post.data, setup_.ledger, signer))
+            all.push_back(std::move(*offer));
+    }
+    std::ranges::sort(all, {}, [](const sealing::KeyOffer& offer) {
+        return std::pair(offer.number, offer.key_count);
+    });
+    return all;
+}
+
+bool Cards::fits(chain::Member entry, const sealing::Card& card) const {
+    for (const sealing::KeyOffer& offer : offers(card.member, card.sealing_key))
+        if (offer.names(entry.transport_key)) entry.transport_key = card.sealing_key;
+    return sealing::is_on_card(entry, card);
 }
 
 // If cards may be missing, the height is above their numbers: a command posts one in each block.

@@ -10,6 +10,7 @@
 #include "chain/members/member.h"
 #include "private/group/host.h"
 #include "private/sealing/card.h"
+#include "private/sealing/key_offer.h"
 #include "private/service/found_posts.h"
 
 namespace holdfast::app {
@@ -47,6 +48,12 @@ class Cards {
     /// Compares an entry of a genesis with the card in force when the ledger was founded. An
     /// operator can also confirm the keys later, with a new card.
     Result<Match> compare(const chain::Member& entry, const group::TxPosition& founded);
+
+    /// Those that this sealing key of a card has signed. The last one is in force.
+    [[nodiscard]] std::vector<sealing::KeyOffer> offers(NodeId member,
+                                                        const crypto::NodePublicKey& signer) const;
+    /// Whether the entry has the keys of the card. Its sealing key may be from an offer instead.
+    [[nodiscard]] bool fits(chain::Member entry, const sealing::Card& card) const;
 
     /// For the member's next card. Older programs take the card with the highest number.
     Result<uint64_t> next_number(NodeId member);

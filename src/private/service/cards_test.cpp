@@ -71,6 +71,29 @@ class CardsTest : public ::testing::Test {
     bool is_old = false;
 };
 
+TEST_F(CardsTest, VouchForTheKeysInTheirOffers) {
+    sealing::Card card = card_with(11, 1);
+    card.sealing_key = sealing::testing::sealing_key(2).listed();
+    const auto offer = [&](uint8_t number, uint8_t signer) {
+        const Bytes data = sealing::offer_post(
+            {.member = member, .number = number, .spare = {filled<crypto::NodePublicKey>(number)}},
+            ledger, sealing::testing::sealing_key(signer));
+        posts.all.push_back({.post = {.data = data}, .to = {}});
+        return chain::Member{.id = member,
+                             .voting_key = card.voting_key,
+                             .transport_key = filled<crypto::NodePublicKey>(number),
+                             .operator_account = card.operator_account};
+    };
+    chain::Member newest = offer(2, 2);
+    const chain::Member replayed = offer(1, 2), forged = offer(3, stranger);
+    EXPECT_EQ(cards().offers(member, card.sealing_key).back().number, 2U);
+    EXPECT_TRUE(cards().fits(newest, card));
+    EXPECT_TRUE(cards().fits(replayed, card));
+    EXPECT_FALSE(cards().fits(forged, card));
+    newest.voting_key = {};
+    EXPECT_FALSE(cards().fits(newest, card));
+}
+
 TEST_F(CardsTest, OutliveTheKeyThatSignedThemAndTheMember) {
     post(10, card_with(11, 1), first_key, the_operator);
     for (const uint64_t height : {40U, 60U, 100U}) {

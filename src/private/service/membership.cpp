@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <set>
+#include <thread>
 
 #include <fmt/format.h>
 
@@ -16,13 +17,12 @@
 #include "app/config/genesis_file.h"
 #include "app/config/node_keys.h"
 #include "crypto/typed_address.h"
-#include "ledger/contracts/members/member_guards.h"
-#include "ledger/contracts/members/validators.h"
 #include "private/group/errors.h"
 #include "private/sealing/former_keys.h"
 #include "private/sealing/key_post.h"
 #include "private/sealing/key_verdict.h"
 #include "private/service/cards.h"
+#include "private/service/erased_files.h"
 #include "private/service/free_port.h"
 #include "private/service/publish_card.h"
 #include "private/service/restart_files.h"
@@ -36,42 +36,57 @@ namespace fs = std::filesystem;
 
 constexpr uint64_t wait_ms = 30'000;
 constexpr size_t name_bytes_max = 32;
-constexpr uint64_t returns_max = 100;  ///< of one member to one ledger
 
-bool is_name(std::string_view name) {
+sealing::Access access_as_founder(const chain::Genesis& genesis,
+                                  std::vector<sealing::SealingKey> own) {
+    std::erase_if(own, [&](const sealing::SealingKey& key) {
+        return std::ranges::count(genesis.members.members, key.listed(),
+                                  &chain::Member::transport_key) == 0;
+    });
+    return {.keys = std::move(own), .is_current = false};
+}
+
+}  // namespace
+
+bool is_private_name(std::string_view name) {
     return !name.empty() && name.size() <= name_bytes_max && name != "keys" &&
            std::ranges::all_of(name, [](char c) {
                return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-';
            });
 }
 
-struct Founded {
-    chain::Genesis genesis;
-    group::TxPosition place;  ///< of the first key post
-};
+bool has_private_name(const chain::Genesis& genesis, std::string_view name) {
+    return genesis.traits().is_private &&
+           (text_of(genesis.extra_data) == name || name_by_hash(genesis) == name);
+}
 
-/// The private ledgers that these key posts created, and that the keys open. A later member finds
-/// the first key through its own one.
+// A later member finds the first key through its own one.
 std::vector<Founded> founded_in(const std::vector<FoundPost>& posts, NodeId self,
                                 const std::vector<sealing::SealingKey>& own) {
     std::vector<Bytes> all;
     for (const FoundPost& one : posts)
         if (std::ranges::find(all, one.post.data) == all.end()) all.push_back(one.post.data);
-    sealing::OwnKeys keys{.member = self, .sealing = own, .known = {}};
-    for (const sealing::KeyChain& key_chain : sealing::KeySearch(own).find(all))
+    const auto key_chains = sealing::KeySearch(own).find(all);
+    sealing::OwnKeys keys{.member = self, .sealing = {}, .known = {}};
+    for (const sealing::KeyChain& key_chain : key_chains)
         keys.known.insert(keys.known.end(), key_chain.keys.begin(), key_chain.keys.end());
     std::vector<Founded> found;
     std::set<Hash32> seen;
     for (const FoundPost& one : posts) {
         auto verdict = sealing::judge_first_key_post(one.post.data, 0, keys);
         auto* first = std::get_if<sealing::FirstKey>(&verdict);
-        if (first != nullptr && seen.insert(first->key.record.genesis).second)
-            found.push_back({.genesis = std::move(first->genesis), .place = one.post.place()});
+        if (first == nullptr) continue;
+        const sealing::KeyRecord& record = first->key.record;
+        const auto key_chain =
+            std::ranges::find(key_chains, record.genesis, &sealing::KeyChain::genesis);
+        if (key_chain != key_chains.end() && seen.insert(record.genesis).second)
+            found.push_back({.genesis = std::move(first->genesis),
+                             .place = one.post.place(),
+                             .access = sealing::find_access(record.post, all, *key_chain, own)});
     }
     return found;
 }
 
-/// The ledgers that have a folder here, by its name.
 std::map<std::string, chain::Genesis> joined_in(const fs::path& folder) {
     std::map<std::string, chain::Genesis> joined;
     std::error_code error;
@@ -81,22 +96,6 @@ std::map<std::string, chain::Genesis> joined_in(const fs::path& folder) {
                 joined.emplace(entry.path().filename().string(), std::move(*genesis));
     return joined;
 }
-
-/// A member that returns keeps its folder: the blocks in it are still those of the ledger.
-Result<PrivateMember::Joined> change_id(const fs::path& file, std::optional<NodeId> id) {
-    auto config = TRY(read_config(file));
-    if (!id || id->value == config.id) return fail(errc::private_joined, file.string());
-    if (!has_data(config))
-        return fail(errc::private_joined,
-                    fmt::format("{} has no data. If `holdfast install` has moved it, set id = {} "
-                                "in the settings of the service",
-                                file.parent_path().string(), *id));
-    config.id = id->value;
-    TRY(write_config(config.folder, config));
-    return PrivateMember::Joined{.config = file, .api = config.listen.api};
-}
-
-}  // namespace
 
 std::string name_by_hash(const chain::Genesis& genesis) {
     return to_hex(chain::genesis_hash(genesis).view()).substr(0, 16);
@@ -156,7 +155,10 @@ Result<FoundPosts> PrivateMember::posts(sealing::PostKind kind) {
 
 Result<std::vector<PrivateMember::Found>> PrivateMember::list(
     const std::optional<Address>& wanted) {
-    const auto own = TRY(keys_.sealing_keys());
+    const auto joined = joined_in(folder());
+    std::set<Hash32> here;
+    for (const auto& [name, genesis] : joined) here.insert(chain::genesis_hash(genesis));
+    const auto own = TRY(all_sealing_keys(here));
     const auto key_posts = TRY(posts(sealing::PostKind::key));
     ledgers_known_from_ = key_posts.from;
     std::map<Address, std::vector<FoundPost>> inboxes;
@@ -166,14 +168,13 @@ Result<std::vector<PrivateMember::Found>> PrivateMember::list(
         if (!inboxes.contains(*one.to)) order.push_back(*one.to);
         inboxes[*one.to].push_back(one);
     }
-    const auto joined = joined_in(folder());
     std::vector<Found> found;
     std::set<Hash32> listed;
     const auto is_listed = [&](const std::string& name) {
         return std::ranges::find(found, name, &Found::name) != found.end();
     };
     for (const Address& inbox : order)
-        for (auto& [genesis, place] : founded_in(inboxes[inbox], id_, own)) {
+        for (auto& [genesis, place, access] : founded_in(inboxes[inbox], id_, own)) {
             if (genesis.hosted.ledger != ledger_) continue;
             const auto claims = TRY(find_claims(calls_of(*shared_), key_posts.all, genesis));
             const auto chosen = choose_inbox(calls_of(*shared_), claims, genesis, wanted);
@@ -187,10 +188,11 @@ Result<std::vector<PrivateMember::Found>> PrivateMember::list(
             // Another member could give a second ledger the same name.
             std::string name(text_of(genesis.extra_data));
             const std::string digits = name_by_hash(genesis);
-            if (!is_here(name) &&
-                (!is_name(name) || is_listed(name) || joined.contains(name) || is_here(digits)))
+            if (!is_here(name) && (!is_private_name(name) || is_listed(name) ||
+                                   joined.contains(name) || is_here(digits)))
                 name = digits;
             Found next{.name = name, .genesis = std::move(genesis), .is_joined = is_here(name)};
+            next.access = std::move(access);
             if (inbox != next.genesis.hosted.inbox) next.moved_to = inbox;
             if (!next.is_joined)
                 next.refusal = chosen ? TRY(refusal_of(next, claims, place)) : chosen.error();
@@ -198,7 +200,11 @@ Result<std::vector<PrivateMember::Found>> PrivateMember::list(
         }
     for (const auto& [name, genesis] : joined)
         if (!is_listed(name))
-            found.push_back({.name = name, .genesis = genesis, .is_joined = true});
+            found.push_back({.name = name,
+                             .genesis = genesis,
+                             .is_joined = true,
+                             .access = access_as_founder(genesis, own),
+                             .has_posts = false});
     if (key_posts.from > 0)
         warnings_.push_back(fmt::format(
             "the node has deleted blocks before {}. To find older private ledgers that have no "
@@ -210,7 +216,7 @@ Result<std::vector<PrivateMember::Found>> PrivateMember::list(
 Result<std::optional<Error>> PrivateMember::refusal_of(const Found& ledger,
                                                        std::span<const InboxClaim> claims,
                                                        const group::TxPosition& place) {
-    if (!ledger.moved_to) return compare(ledger.genesis, place);
+    if (!ledger.moved_to) return compare(ledger, place);
     if (ledgers_known_from_ > 0)
         return Error{errc::private_pruned,
                      fmt::format("the ledger has moved, and may be in another inbox that blocks "
@@ -219,14 +225,17 @@ Result<std::optional<Error>> PrivateMember::refusal_of(const Found& ledger,
     // This member had accepted the genesis before. The cards of the others may be lost. A thief may
     // have its former keys.
     const chain::Member* own = ledger.genesis.members.find(id_);
-    if (has_moved_to(claims, id_, *ledger.moved_to) && TRY(keys_.fit(*own)) &&
+    if (has_moved_to(claims, id_, *ledger.moved_to) && keys_.fit(*own, ledger.access.keys) &&
         TRY(keys_.card(id_)).voting_key == own->voting_key)
         return std::nullopt;
-    return compare(ledger.genesis, place);
+    return compare(ledger, place);
 }
 
 Status PrivateMember::check_free(const std::string& name) const {
     const fs::path home = folder() / name;
+    if (storage::is_there(erasure_note_file(folder(), name)))
+        return fail(errc::private_exists,
+                    fmt::format("\"{}\" is half erased: repeat `holdfast private erase`", name));
     if (!storage::is_there(home / "config.toml")) return {};
     return fail(errc::private_exists, fmt::format("{} is there already", home.string()));
 }
@@ -257,18 +266,18 @@ Status PrivateMember::check_first_claim(const chain::Genesis& genesis) {
 }
 
 Result<PrivateMember::Joined> PrivateMember::create(const Options& options) {
-    if (!is_name(options.name))
+    if (!is_private_name(options.name))
         return fail(errc::private_exists,
                     fmt::format("\"{}\" cannot be a name: use up to {} small letters, digits and -",
                                 options.name, name_bytes_max));
     TRY(self());
-    const auto own = TRY(keys_.sealing_keys());
+    TRY(keys_.sealing_keys());
     TRY(check_free(options.name));
     TRY(check_posts_stay());
-    for (const Found& one : TRY(list()))
-        if (one.name == options.name)
-            return fail(errc::private_exists,
-                        fmt::format("there is a private ledger \"{}\" of this member", one.name));
+    const auto ledgers = TRY(list());
+    if (std::ranges::count(ledgers, options.name, &Found::name) > 0)
+        return fail(errc::private_exists,
+                    fmt::format("there is a private ledger \"{}\" of this member", options.name));
 
     std::vector<NodeId> ids{id_};
     for (const uint64_t id : options.others) ids.emplace_back(id);
@@ -301,19 +310,17 @@ Result<PrivateMember::Joined> PrivateMember::create(const Options& options) {
     if (!missing.empty()) return fail(errc::private_no_card, missing);
 
     // The card may name older keys than the newest ones here.
-    const chain::Member founder = *genesis.members.find(id_);
-    const auto seal = std::ranges::find(own, founder.transport_key, &sealing::SealingKey::listed);
-    if (seal == own.end())
-        return fail(errc::private_off, "the newest card of this member has another key");
-    const auto voting = TRY(keys_.voting_key(founder.voting_key));
-
+    const auto voting = TRY(keys_.voting_key(genesis.members.find(id_)->voting_key));
     const auto payer_key = TRY(read_account_key(payer()));
     const Address inbox = options.inbox ? *options.inbox : TRY(create_inbox(*shared_, payer_key));
     genesis.hosted = {.ledger = ledger_, .inbox = inbox};
+    TRY(take_keys(ledgers));
+    const auto seal = TRY(assign_keys(genesis));
+    TRY(renew_offer(inbox));
     // As every node will read it.
     genesis = TRY(chain::parse_genesis(chain::genesis_to_json(genesis)));
     auto draft = TRY(sealing::draft_first_key_post(
-        genesis, {.signer = id_, .sealing_key = *seal, .random = random_hash()}));
+        genesis, {.signer = id_, .sealing_key = seal, .random = random_hash()}));
     const auto signature = voting.sign(draft.message);
     TRY(execute(*shared_, payer_key,
                 {.to = genesis.hosted.inbox,
@@ -321,60 +328,85 @@ Result<PrivateMember::Joined> PrivateMember::create(const Options& options) {
                  .data = sealing::finish_key_post(std::move(draft), signature),
                  .wait_ms = wait_ms}));
     TRY(check_first_claim(genesis));
-    return write_folder(options.name, genesis, {.id = id_, .port = options.port});
+    return write_folder(options.name, genesis, {.id = id_, .port = options.port, .keys = {seal}});
 }
 
-Result<PrivateMember::Approval> PrivateMember::invite(std::string_view name, NodeId id,
-                                                      bool only_reads) {
-    const auto config = read_config(folder() / name / "config.toml");
-    if (!config) return fail(errc::private_unknown, fmt::format("\"{}\" is not joined", name));
-    auto member = TRY(member_on_card(id));
-    if (only_reads) member.weight = 0;
-    const auto operator_key = TRY(keys_.operator_key());
-    RpcClient node(config->listen.api);
-    node.read_as(operator_key);
-    const auto changes = TRY(fetch_changes(node));
-    // All operators try the same ids in the same order, so they approve the same proposal.
-    for (uint64_t returns = 0;; ++returns, member.id.value += return_id_step) {
-        // A vote cannot be given or taken later, because no id is used twice.
-        if (!warnings_about(changes, {ledger::Action::add, member}).empty())
-            return Approval{.differs = true, .id = member.id};
-        const auto done = execute(node, operator_key,
-                                  {.to = ledger::validators_address(),
-                                   .value = {},
-                                   .data = ledger::encode_add_member(member),
-                                   .wait_ms = wait_ms});
-        if (done) {
-            const auto approval = ledger::read_approval(done->logs());
-            return Approval{.approvals = approval ? approval->approvals : 0,
-                            .needed = approval ? approval->needed : 0,
-                            .id = member.id};
+// A member that returns has a new sealing key. Only the next key post shows which one.
+Result<PrivateMember::Found> PrivateMember::find_invitation(std::string_view name,
+                                                            const std::optional<Address>& inbox,
+                                                            bool is_returning) {
+    constexpr unsigned searches_max = 15;
+    const size_t warnings_before = warnings_.size();
+    for (unsigned searches = 1;; ++searches) {
+        const auto ledgers = TRY(list(inbox));
+        const auto found = std::ranges::find(ledgers, name, &Found::name);
+        if (found == ledgers.end()) break;
+        const bool lacks_key = is_returning && found->genesis.rules.has_own_sealing_keys() &&
+                               !found->access.is_current;
+        if (lacks_key && searches < searches_max) {
+            warnings_.resize(warnings_before);
+            std::this_thread::sleep_for(std::chrono::seconds(1));
+            continue;
         }
-        if (done.error().detail != ledger::id_used_before || returns == returns_max)
-            return std::unexpected(done.error());
-        // The last approval may have arrived since the members were read.
-        if (TRY(fetch_members(node)).find(member.id) != nullptr)
-            return fail(errc::private_joined,
-                        fmt::format("member {} is in \"{}\", with the id {}", id, name, member.id));
-    }
-}
-
-Result<PrivateMember::Joined> PrivateMember::join(std::string_view name, uint16_t port,
-                                                  std::optional<NodeId> id,
-                                                  const std::optional<Address>& inbox) {
-    for (const Found& one : TRY(list(inbox))) {
-        if (one.name != name) continue;
-        if (one.is_joined) return change_id(folder() / name / "config.toml", id);
-        if (one.refusal) return std::unexpected(*one.refusal);
-        return write_folder(one.name, one.genesis,
-                            {.id = id.value_or(id_),
-                             .port = port,
-                             .needs_history = true,
-                             .moved_to = one.moved_to});
+        if (lacks_key)
+            warnings_.emplace_back(
+                "no new group key for this member was found. Repeat this command when another "
+                "member's node has made one: until then, the node lacks its new sealing key");
+        TRY(take_keys(ledgers));
+        return *found;
     }
     if (ledgers_known_from_ == 0) return fail(errc::private_unknown, fmt::format("\"{}\"", name));
     return fail(errc::private_pruned, fmt::format("\"{}\" was not created in block {} or later",
                                                   name, ledgers_known_from_));
+}
+
+Result<PrivateMember::Joined> PrivateMember::join(std::string_view name, uint16_t port,
+                                                  std::optional<NodeId> id,
+                                                  const std::optional<Address>& inbox,
+                                                  const fs::path& installed) {
+    const Found ledger = TRY(find_invitation(name, inbox, id && *id != id_));
+    if (ledger.refusal) return std::unexpected(*ledger.refusal);
+    TRY(renew_offer(ledger.moved_to.value_or(ledger.genesis.hosted.inbox)));
+    if (ledger.is_joined || !installed.empty()) return join_again(ledger, id, installed);
+    return write_folder(ledger.name, ledger.genesis,
+                        {.id = id.value_or(id_),
+                         .port = port,
+                         .needs_history = true,
+                         .moved_to = ledger.moved_to,
+                         .keys = ledger.access.keys});
+}
+
+// A member that returns keeps its folder: the blocks in it are still those of the ledger. Key files
+// can also be missing because the keys are from an old copy.
+Result<PrivateMember::Joined> PrivateMember::join_again(const Found& ledger,
+                                                        std::optional<NodeId> id,
+                                                        const fs::path& installed) {
+    const fs::path file = installed.empty() ? folder() / ledger.name / "config.toml" : installed;
+    auto config = TRY(read_config(file));
+    const auto genesis = TRY(read_genesis(config.path(config.genesis)));
+    if (chain::genesis_hash(genesis) != chain::genesis_hash(ledger.genesis))
+        return fail(errc::private_unknown, file.string() + " is a node of another ledger");
+    const bool has_new_id = id && id->value != config.id;
+    if (has_new_id && !has_data(config))
+        return fail(errc::private_joined,
+                    fmt::format("{} has no data. If `holdfast install` has moved it, add "
+                                "--installed with the settings of the service",
+                                file.parent_path().string()));
+    const fs::path common = keys() / PrivateKeys::sealing_file;
+    const fs::path key_file = TRY(key_file_for(genesis, ledger.access.keys));
+    bool has_new_key = false;
+    if (key_file != common) {
+        if (std::error_code ignored;
+            fs::equivalent(config.path(config.transport_key), common, ignored))
+            config.transport_key =
+                fs::path(config.transport_key).replace_filename(key_file.filename()).string();
+        has_new_key = TRY(add_sealing_keys(config.path(config.transport_key), ledger.access.keys,
+                                           config.path(config.voting_key)));
+    }
+    if (!has_new_id && !has_new_key) return fail(errc::private_joined, file.string());
+    if (id) config.id = id->value;
+    TRY(storage::write_file(file, view_of(config_to_toml(config)), 0644));
+    return Joined{.config = file, .api = config.listen.api};
 }
 
 Result<PrivateMember::Joined> PrivateMember::write_folder(const std::string& name,
@@ -387,6 +419,9 @@ Result<PrivateMember::Joined> PrivateMember::write_folder(const std::string& nam
     TRY(storage::set_aside(store_folder(home / "data")));
     TRY(set_aside_all_but_store(home / "data"));
     const uint16_t port = seat.port != 0 ? seat.port : free_port(id_, folder());
+    const fs::path key_file = TRY(key_file_for(genesis, seat.keys));
+    if (const fs::path common = keys() / PrivateKeys::sealing_file; key_file != common)
+        TRY(add_sealing_keys(key_file, seat.keys, common));
     TRY(make_folder(home));
     TRY(storage::write_file(home / "genesis.json", view_of(chain::genesis_to_json(genesis)), 0644));
     TRY(create_store(home / "data", genesis, {}));
@@ -395,7 +430,7 @@ Result<PrivateMember::Joined> PrivateMember::write_folder(const std::string& nam
     config.id = seat.id.value;
     config.genesis = "genesis.json";
     config.voting_key = fmt::format("../keys/{}", PrivateKeys::voting_file);
-    config.transport_key = fmt::format("../keys/{}", PrivateKeys::sealing_file);
+    config.transport_key = fmt::format("../keys/{}", key_file.filename().string());
     config.listen.api = fmt::format("127.0.0.1:{}", port);
     config.listen.peers = fmt::format("127.0.0.1:{}", port + 1);
     config.listen.operators = fmt::format("127.0.0.1:{}", port + 2);

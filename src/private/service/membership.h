@@ -13,6 +13,7 @@
 #include "app/client/rpc_client.h"
 #include "app/config/config.h"
 #include "chain/genesis/genesis.h"
+#include "private/sealing/former_keys.h"
 #include "private/service/cards.h"
 #include "private/service/inbox_claims.h"
 #include "private/service/own_keys.h"
@@ -31,6 +32,20 @@ inline constexpr Errc private_strange{"private.strange"};  ///< its genesis diff
 
 /// The name of a private ledger whose own one is taken.
 std::string name_by_hash(const chain::Genesis& genesis);
+bool is_private_name(std::string_view name);
+/// Whether this is the genesis of a private ledger with that name.
+bool has_private_name(const chain::Genesis& genesis, std::string_view name);
+/// The ledgers that have a folder in this one, by its name.
+std::map<std::string, chain::Genesis> joined_in(const std::filesystem::path& folder);
+
+struct Founded {
+    chain::Genesis genesis;
+    group::TxPosition place;  ///< of the first key post
+    sealing::Access access;
+};
+/// The private ledgers that these key posts created, and that the keys open.
+std::vector<Founded> founded_in(const std::vector<FoundPost>& posts, NodeId self,
+                                const std::vector<sealing::SealingKey>& own);
 
 /// A member of the shared ledger, on the machine of its node.
 class PrivateMember {
@@ -54,11 +69,16 @@ class PrivateMember {
     struct Published {
         bool is_new = true;     ///< false: the card in force had these keys already
         bool had_keys = false;  ///< they were in the folder before
-        Bytes waiting;          ///< the card, if the operator's key is not here to send it
+        std::string waiting;    ///< CardPosts, if the operator's key is not here to send them
     };
-    /// Creates the keys if there are none, and puts the card on the shared ledger. Empty
+    /// Creates the missing keys, and puts card and offer on the shared ledger. Empty
     /// `operator_key`: see find_operator_key. Errors: those of publish_card.
     Result<Published> publish(const std::string& operator_key = {});
+    /// The same, but creates no key: the operator would not know that its copy lacks it.
+    Result<Published> publish_again(const std::string& operator_key = {});
+    /// After keys were taken. If it may create no contract, it uses `inbox`. Failing to send it is
+    /// only a warning.
+    Status renew_offer(const Address& inbox);
 
     /// A private ledger that this member can open.
     struct Found {
@@ -67,10 +87,14 @@ class PrivateMember {
         bool is_joined = false;                ///< its folder is here
         std::optional<Error> refusal = {};     ///< of `join`
         std::optional<Address> moved_to = {};  ///< its inbox, if genesis names another one
+        sealing::Access access = {};
+        bool has_posts = true;  ///< false: only its folder was found
     };
     /// In the order of their creation, then those of which only the folder is left. `wanted`: see
     /// choose_inbox. Errors: errc::private_off.
     Result<std::vector<Found>> list(const std::optional<Address>& wanted = {});
+    /// Takes the keys of these ledgers out of the next offer.
+    Status take_keys(std::span<const Found> ledgers);
 
     struct Options {
         std::string name;
@@ -97,10 +121,12 @@ class PrivateMember {
     /// auditor. Errors: as `create`, errc::private_joined, those of the private ledger.
     Result<Approval> invite(std::string_view name, NodeId member, bool only_reads);
     /// Takes part in one that another member created. `id`: of this member there, if it has
-    /// returned. Errors: errc::private_unknown, errc::private_strange, errc::private_joined,
-    /// errc::private_pruned, errc::private_no_inbox.
+    /// returned. `installed`: the settings of its service, which then gets that id. Errors:
+    /// errc::private_unknown, errc::private_strange, errc::private_joined, errc::private_pruned,
+    /// errc::private_no_inbox.
     Result<Joined> join(std::string_view name, uint16_t port, std::optional<NodeId> id = {},
-                        const std::optional<Address>& inbox = {});
+                        const std::optional<Address>& inbox = {},
+                        const std::filesystem::path& installed = {});
 
   private:
     explicit PrivateMember(Config config);
@@ -113,8 +139,7 @@ class PrivateMember {
     /// As private ledgers list it. Errors: errc::private_no_member, errc::private_no_card.
     Result<chain::Member> member_on_card(NodeId id);
     /// Null if its members have the keys of their cards at the time of its first key post.
-    Result<std::optional<Error>> compare(const chain::Genesis& genesis,
-                                         const group::TxPosition& place);
+    Result<std::optional<Error>> compare(const Found& ledger, const group::TxPosition& place);
     /// Null: this member may join it.
     Result<std::optional<Error>> refusal_of(const Found& ledger, std::span<const InboxClaim> claims,
                                             const group::TxPosition& place);
@@ -129,8 +154,29 @@ class PrivateMember {
         uint16_t port = 0;
         bool needs_history = false;  ///< its node must read old posts
         std::optional<Address> moved_to = {};
+        std::vector<sealing::SealingKey> keys = {};
     };
+    /// Errors: errc::private_unknown, errc::private_pruned.
+    Result<Found> find_invitation(std::string_view name, const std::optional<Address>& inbox,
+                                  bool is_returning);
+    Result<Joined> join_again(const Found& ledger, std::optional<NodeId> id,
+                              const std::filesystem::path& installed);
     Result<Joined> write_folder(const std::string& name, const chain::Genesis& genesis, Seat seat);
+
+    // membership_keys.cpp
+    Result<std::vector<sealing::KeyOffer>> own_offers();
+    /// Without the key files of these ledgers: each encrypted one takes long.
+    Result<std::vector<sealing::SealingKey>> all_sealing_keys(const std::set<Hash32>& joined);
+    /// Empty: none is needed.
+    Result<Bytes> next_offer_post(const sealing::SealingKey& signer);
+    Status send_offer(const Bytes& post, const std::optional<Address>& inbox);
+    /// A sealing key of this other member, whose entry has the one of its card.
+    Result<crypto::NodePublicKey> pick_key(const chain::Member& member);
+    /// Gives each founder a sealing key for this ledger alone. Returns that of this member.
+    Result<sealing::SealingKey> assign_keys(chain::Genesis& genesis);
+    /// The file for the node's `transport_key`.
+    [[nodiscard]] Result<std::filesystem::path> key_file_for(
+        const chain::Genesis& genesis, std::span<const sealing::SealingKey> own) const;
 
     Config config_;
     NodeId id_;

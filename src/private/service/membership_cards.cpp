@@ -47,11 +47,11 @@ Result<chain::Member> PrivateMember::member_on_card(NodeId id) {
 }
 
 Result<PrivateMember::Published> PrivateMember::publish(const std::string& operator_key) {
-    const chain::Member member = TRY(self());
-    const auto genesis = TRY(read_genesis(config_.path(config_.genesis)));
+    TRY(self());
     // First, so that a wrong passphrase is noticed before it encrypts anything.
-    const auto signer = TRY(read_keys(config_, genesis)).named_by(&member).voting;
-    Published published{.is_new = true, .had_keys = !keys_.files().empty(), .waiting = {}};
+    const auto genesis = TRY(read_genesis(config_.path(config_.genesis)));
+    TRY(read_keys(config_, genesis));
+    const bool had_keys = !keys_.files().empty(), had_stock = keys_.has_stock();
     if (!keys_.exist()) {
         const KeyForm form = private_key_form(config_);
         TRY(keys_.create(form));
@@ -61,17 +61,39 @@ Result<PrivateMember::Published> PrivateMember::publish(const std::string& opera
                 "text. Encrypt them: holdfast key encrypt {}/*.key",
                 keys().string()));
     }
+    const auto offers = TRY(own_offers());
+    TRY(keys_.change_stock([&](sealing::KeyStock& stock) { stock.follow(offers); }));
+    // A warning, so that it is also shown after an error: the next run would not know.
+    if (had_keys && !had_stock)
+        warnings_.push_back(fmt::format(
+            "{} is new, and has the keys of future private ledgers. Copy the whole folder again: "
+            "older copies cannot restore these ledgers",
+            keys_.stock_file().string()));
+    auto published = TRY(publish_again(operator_key));
+    published.had_keys = had_keys;
+    return published;
+}
+
+Result<PrivateMember::Published> PrivateMember::publish_again(const std::string& operator_key) {
+    const chain::Member member = TRY(self());
+    const auto genesis = TRY(read_genesis(config_.path(config_.genesis)));
+    const auto signer = TRY(read_keys(config_, genesis)).named_by(&member).voting;
+    const auto common = TRY(keys_.sealing_keys());
+    CardPosts posts;
+    posts.offer = TRY(next_offer_post(common.back()));
+    Published published;
     sealing::Card card = TRY(keys_.card(id_));
     Cards* all = TRY(cards());
     if (const auto last = TRY(all->in_force(id_)); last && last->is_approved) {
         card.number = last->card.number;
         published.is_new = card != last->card;
-        if (!published.is_new) return published;
+        if (!published.is_new && (posts.offer.empty() || send_offer(posts.offer, std::nullopt)))
+            return published;
     }
     card.number = TRY(all->next_number(id_));
     const auto signature = TRY(signer.sign(sealing::card_message(card, ledger_)));
-    const Bytes post = sealing::card_post(card, signature);
-    TRY(sealing::verify_card(post, ledger_, member.voting_key));
+    posts.card = sealing::card_post(card, signature);
+    TRY(sealing::verify_card(posts.card, ledger_, member.voting_key));
 
     std::optional<crypto::AccountKey> key;
     if (operator_key.empty())
@@ -79,17 +101,17 @@ Result<PrivateMember::Published> PrivateMember::publish(const std::string& opera
     else
         key = TRY(read_account_key(operator_key));
     if (key)
-        TRY(publish_card(*shared_, post, *key));
+        TRY(publish_card(*shared_, posts, *key));
     else
-        published.waiting = post;
+        published.waiting = posts.to_text();
     return published;
 }
 
-Result<std::optional<Error>> PrivateMember::compare(const chain::Genesis& genesis,
+Result<std::optional<Error>> PrivateMember::compare(const Found& ledger,
                                                     const group::TxPosition& place) {
     Cards* all = TRY(cards());
-    for (const chain::Member& entry : genesis.members.members) {
-        if (entry.id == id_ && TRY(keys_.fit(entry))) continue;
+    for (const chain::Member& entry : ledger.genesis.members.members) {
+        if (entry.id == id_ && keys_.fit(entry, ledger.access.keys)) continue;
         const Cards::Match match = TRY(all->compare(entry, place));
         if (match == Cards::Match::same) continue;
         if (match == Cards::Match::other_keys)

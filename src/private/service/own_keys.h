@@ -1,8 +1,13 @@
 // The folder with a member's keys for all its private ledgers. The keys are always in files: a copy
 // of the folder must bring the ledgers back, and no device can open sealed posts.
+//
+// `sealing.key` is the common key: that of the card, and of ledgers without a key of their own.
+// `stock` has the other sealing keys. Nodes do not read it, but `sealing-HASH.key` of their ledger.
 #pragma once
 
 #include <filesystem>
+#include <functional>
+#include <set>
 #include <string_view>
 #include <vector>
 
@@ -10,7 +15,8 @@
 #include "app/config/keys.h"
 #include "chain/members/member.h"
 #include "private/sealing/card.h"
-#include "private/sealing/sealing_key.h"
+#include "private/sealing/key_stock.h"
+#include "storage/posix.h"
 
 namespace holdfast::app {
 
@@ -35,17 +41,43 @@ class PrivateKeys {
 
     /// With the newest keys, and without a number. Errors, also below: errc::key_*.
     [[nodiscard]] Result<sealing::Card> card(NodeId member) const;
-    /// Errors: errc::private_off.
+    /// The common ones. Errors: errc::private_off.
     [[nodiscard]] Result<std::vector<sealing::SealingKey>> sealing_keys() const;
     /// Errors: errc::private_off, if the key is not here.
     [[nodiscard]] Result<crypto::NodeKey> voting_key(const crypto::NodePublicKey& named) const;
     [[nodiscard]] Result<crypto::AccountKey> operator_key() const;
-    /// Whether all keys of this entry of a genesis are here.
-    [[nodiscard]] Result<bool> fit(const chain::Member& entry) const;
+    /// Whether all keys of this entry of a genesis are here, or among `sealing_keys`.
+    [[nodiscard]] bool fit(const chain::Member& entry,
+                           std::span<const sealing::SealingKey> sealing_keys) const;
+
+    /// Waits until no other command has it. Errors: those of storage.
+    [[nodiscard]] Result<storage::FileHandle> lock() const;
+    [[nodiscard]] std::filesystem::path stock_file() const { return folder_ / "stock"; }
+    [[nodiscard]] bool has_stock() const;
+    [[nodiscard]] Result<sealing::KeyStock> stock() const;
+    /// Creates the stock if there is none. Takes the lock: another command could
+    /// otherwise bring back a destroyed key. Errors: also those of storage.
+    [[nodiscard]] Status change_stock(const std::function<void(sealing::KeyStock&)>& change) const;
+
+    /// The first key file of the ledger with this genesis.
+    [[nodiscard]] std::filesystem::path ledger_file(const Hash32& ledger) const;
+    /// The key files of all ledgers but these.
+    [[nodiscard]] std::vector<std::filesystem::path> ledger_files(
+        const std::set<Hash32>& except = {}) const;
 
   private:
     std::filesystem::path folder_;
 };
+
+/// Skips files that are not there. Errors: errc::key_*.
+Result<std::vector<sealing::SealingKey>> read_sealing_keys(
+    const std::vector<std::filesystem::path>& files);
+/// Writes those that are not among key_files_at(first), with the form and the owner of the key file
+/// `model`. False: all were there. Errors: errc::key_*, those of storage.
+Result<bool> add_sealing_keys(const std::filesystem::path& first,
+                              std::span<const sealing::SealingKey> keys,
+                              const std::filesystem::path& model);
+bool is_among(std::span<const sealing::SealingKey> keys, const crypto::NodePublicKey& listed);
 
 /// The form that protects new keys for private ledgers like the keys of this node. If its voting
 /// key is in a device, that is encryption, provided that a passphrase can be had.

@@ -28,9 +28,24 @@ Result<std::optional<crypto::AccountKey>> find_operator_key(const Config& node,
     return std::nullopt;
 }
 
-Status publish_card(RpcClient& shared, ByteView post, const crypto::AccountKey& operator_key) {
+std::string CardPosts::to_text() const {
+    return to_hex0x(card) + to_hex(offer);
+}
+
+std::optional<CardPosts> CardPosts::from_text(std::string_view text) {
+    const auto bytes = from_hex(text);
+    if (!bytes || bytes->size() < sealing::card_post_bytes) return std::nullopt;
+    CardPosts posts{.offer = to_bytes(ByteView(*bytes).subspan(sealing::card_post_bytes)),
+                    .card = to_bytes(ByteView(*bytes).first(sealing::card_post_bytes))};
+    if (!sealing::read_card(posts.card)) return std::nullopt;
+    if (!posts.offer.empty() && !sealing::read_offer(posts.offer)) return std::nullopt;
+    return posts;
+}
+
+Status publish_card(RpcClient& shared, const CardPosts& posts,
+                    const crypto::AccountKey& operator_key) {
     shared.read_as(operator_key);
-    const auto card = TRY(sealing::read_card(post));
+    const auto card = TRY(sealing::read_card(posts.card));
     const auto members = TRY(fetch_members(shared));
     const chain::Member* member = members.find(card.member);
     if (member == nullptr)
@@ -41,8 +56,13 @@ Status publish_card(RpcClient& shared, ByteView post, const crypto::AccountKey& 
                                 crypto::with_checksum(account_of(operator_key)),
                                 crypto::with_checksum(member->operator_account), member->id));
     const Hash32 ledger = TRY(fetch_first_block(shared));
-    TRY(sealing::verify_card(post, ledger, member->voting_key));
-    TRY(create_contract(shared, operator_key, card_creation(post)));
+    TRY(sealing::verify_card(posts.card, ledger, member->voting_key));
+    // First the offer: a founder that found only the card would use the common key.
+    if (!posts.offer.empty()) {
+        TRY(sealing::verify_offer(posts.offer, ledger, card.sealing_key));
+        TRY(create_contract(shared, operator_key, card_creation(posts.offer)));
+    }
+    TRY(create_contract(shared, operator_key, card_creation(posts.card)));
     return {};
 }
 

@@ -20,9 +20,19 @@ inline constexpr Errc private_no_operator{"private.no_operator"};
 Result<std::optional<crypto::AccountKey>> find_operator_key(const Config& node,
                                                             const chain::Member& member);
 
-/// `post`: a card with the signature of its member's present voting key. Errors:
-/// errc::private_no_operator, errc::not_a_member, those of sealing::verify_card, rpc.*.
-Status publish_card(RpcClient& shared, ByteView post, const crypto::AccountKey& operator_key);
+/// What a member's operator sends.
+struct CardPosts {
+    Bytes offer;  ///< empty: the one on the shared ledger still holds
+    Bytes card;   ///< with the signature of its member's present voting key
+
+    /// For a command line.
+    [[nodiscard]] std::string to_text() const;
+    /// Null: it is malformed.
+    static std::optional<CardPosts> from_text(std::string_view text);
+};
+/// Errors: errc::private_no_operator, errc::not_a_member, those of sealing::verify_card, rpc.*.
+Status publish_card(RpcClient& shared, const CardPosts& posts,
+                    const crypto::AccountKey& operator_key);
 
 /// Creates a contract and waits for its receipt. Errors: rpc.*, errc::reverted.
 Result<boost::json::object> create_contract(RpcClient& shared, const crypto::AccountKey& key,

@@ -13,11 +13,11 @@ namespace fs = std::filesystem;
 
 constexpr size_t restart_file_bytes_max = size_t{4} << 20;
 
+}  // namespace
+
 fs::path loss_file(const Config& config) {
     return config.path("lost-blocks");
 }
-
-}  // namespace
 
 fs::path displaced_data(const fs::path& data) {
     return data.string() + ".next";

@@ -37,6 +37,7 @@ Status prepend_transactions(const std::filesystem::path& file, const std::string
 /// What `again` has found. Null: nothing. Errors: those of storage, storage::errc::damaged.
 Result<std::optional<group::Loss>> read_loss(const Config& config);
 Status write_loss(const Config& config, const group::Loss& loss);
+std::filesystem::path loss_file(const Config& config);
 void forget_loss(const Config& config);
 
 /// The restart that the operator can approve now. The running node writes it.

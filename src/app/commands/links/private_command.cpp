@@ -5,6 +5,8 @@
 
 #include "app/client/connection.h"
 #include "app/client/operators_line.h"
+#include "app/commands/links/auditor_command.h"
+#include "app/commands/links/erase_command.h"
 #include "app/commands/verbs.h"
 #include "app/config/genesis_file.h"
 #include "app/config/node_keys.h"
@@ -84,7 +86,7 @@ Result<ExitCode> publish_keys(const PrivateArguments& options, PrivateMember& me
         fmt::print(
             "the member's operator must publish the keys, from any machine:\n"
             "  holdfast private on --card {} --key OPERATOR_KEY\n",
-            to_hex0x(published.waiting));
+            published.waiting);
         return fail(errc::private_no_operator, "its key is not on this machine");
     }
     if (published.is_new) print_wait(member);
@@ -93,20 +95,20 @@ Result<ExitCode> publish_keys(const PrivateArguments& options, PrivateMember& me
 
 /// Runs where the operator's key is, which needs no files of the node.
 Result<ExitCode> send_card(const PrivateArguments& options) {
-    const auto post = from_hex(options.card);
-    if (!post || !sealing::read_card(*post))
+    const auto posts = CardPosts::from_text(options.card);
+    if (!posts)
         return refuse_option("--card is no card: copy the whole command that `private on` printed");
     const auto key = TRY(read_account_key(options.key));
     Connection connection;
     if (!options.rpc.empty()) connection.rpc = {options.rpc};
-    const Status sent = publish_card(*connect_to(endpoints_of(connection)), *post, key);
+    const Status sent = publish_card(*connect_to(endpoints_of(connection)), *posts, key);
     if (!sent && sent.error().code == sealing::errc::bad_signature)
         return refuse_option(
             "--card is not signed by the member's present voting key on this ledger: run "
             "`private on` on the node's machine again, and copy the whole command");
     TRY(sent);
     fmt::print("the keys of member {} for private ledgers are on the shared ledger\n",
-               sealing::read_card(*post)->member);
+               sealing::read_card(posts->card)->member);
     return ExitCode::ok;
 }
 
@@ -169,7 +171,7 @@ Result<ExitCode> invite(const PrivateArguments& options, PrivateMember& member) 
 /// The backup may be older than this member's card, without which no other member can join again.
 Status restore_card(const PrivateArguments& options) {
     auto member = TRY(PrivateMember::find(options.config));
-    if (TRY(member.publish()).waiting.empty()) return {};
+    if (TRY(member.publish_again()).waiting.empty()) return {};
     return fail(errc::private_no_operator, "the shared ledger lacks this member's card");
 }
 
@@ -186,8 +188,7 @@ Result<Config> settings_of_node(const PrivateArguments& options,
 
 Result<bool> is_node_of(const Config& config, std::string_view name) {
     const auto genesis = TRY(read_genesis(config.path(config.genesis)));
-    return genesis.traits().is_private &&
-           (text_of(genesis.extra_data) == name || name_by_hash(genesis) == name);
+    return has_private_name(genesis, name);
 }
 
 Result<ExitCode> send_lost(const PrivateArguments& options, const std::filesystem::path& folder,
@@ -278,8 +279,17 @@ Result<ExitCode> join(const PrivateArguments& options, PrivateMember& member) {
                         *id, member.id()));
     const auto inbox = typed_inbox(options.inbox);
     if (!inbox) return refuse_option(inbox.error().detail);
-    print_start(TRY(member.join(options.name, options.port, id, *inbox)));
+    print_start(TRY(member.join(options.name, options.port, id, *inbox, options.installed)));
     return ExitCode::ok;
+}
+
+void add_join_options(CLI::App& joining, PrivateArguments& options) {
+    joining.add_option("--id", options.id,
+                       "New id of a member that returns, as `private add` printed it");
+    joining.add_option("--installed", options.installed,
+                       "Settings of its private node, if `holdfast install` has moved it");
+    joining.add_option("--inbox", options.inbox,
+                       "Contract that the ledger has moved to, if it is not a plain inbox");
 }
 
 void add_loss_options(CLI::App& again, PrivateArguments& options) {
@@ -363,14 +373,13 @@ void add_private_command(CLI::App& app, Run& chosen) {
     CLI::App* joining =
         add("join", "Take part in a private ledger that another member created", as_member<join>);
     add_name(joining);
-    joining->add_option("--id", options->id,
-                        "New id of a member that returns, as `private add` printed it");
-    joining->add_option("--inbox", options->inbox,
-                        "Contract that the ledger has moved to, if it is not a plain inbox");
+    add_join_options(*joining, *options);
     for (CLI::App* verb : {creating, listing, inviting, joining})
         verb->add_option("--rpc", options->rpc,
                          "Read old posts from this node of the shared ledger, as host:port "
                          "(default: the member's own)");
+    add_erase_command(*command, chosen);
+    add_auditor_command(*command, chosen);
 }
 
 }  // namespace holdfast::app
