@@ -84,6 +84,10 @@ Reason LinkAccounts::hold_debit(const chain::Move& move) {
         store_.put_owed(store_.owed() + move.amount);
         return std::nullopt;
     }
+    // The receiver would refuse it, but neither `repay` nor a dishonest coordinator asks there.
+    if (const auto issued = description(move.asset); issued && !move.amount.is_zero())
+        if (!is_here(move.to_ledger) && !is_here(issued->home) && issued->home != move.to_ledger)
+            return "send the asset home first";
     return take_tokens(move.asset, move.from, move.amount);
 }
 

@@ -85,7 +85,10 @@ TEST_F(LinkedAssetsTest, TheyPassBetweenTwoOthersOnlyThroughTheirHome) {
     AssetLedger third(2);
     third.link_with(far);
     ASSERT_EQ(home.transfer(1, far, 2, coin, 40), "");
-    EXPECT_EQ(far.transfer(2, third, 3, coin, 1), returns_too_much);
+    const Bundle onward{
+        .deadline = far.now() + 1000, .salt = 0, .moves = {far.move(2, third, 3, coin.name(), 1)}};
+    EXPECT_EQ(far.call(2, encode_begin(onward)), "send the asset home first");
+    EXPECT_EQ(far.call(2, encode_repay(correction(third, coin, 1))), "send the asset home first");
     expect_abroad(coin, 40);
 }
 
@@ -262,7 +265,7 @@ TEST_F(HomesTest, AnAssetHasOnePartAsItsHomeAndMovesNoAccount) {
         Bundle bundle = homeward_bundle(from, {.account = owner, .balance = 5, .home = to.id});
         bundle.moves.front().asset = coin.name();
         EXPECT_EQ(from.call(mover, encode_begin(bundle)), "somebody does not agree");
-        EXPECT_EQ(from.call(0, encode_begin(bundle)), "");
+        if (auto why = from.call(0, encode_begin(bundle)); !why.empty()) return why;
         EXPECT_EQ(to.call(mover, encode_describe(coin)), "");
         return relay_bundle(bundle);
     };
@@ -271,7 +274,7 @@ TEST_F(HomesTest, AnAssetHasOnePartAsItsHomeAndMovesNoAccount) {
     EXPECT_EQ(send_coins(*parts[0], *parts[1]), "");
     EXPECT_EQ(parts[0]->slot(remote_balance_slot(parts[1]->id, coin.name())), U256(5));
     EXPECT_EQ(pay(*parts[0], 0, plain_address(1), 1), "") << "its money has not left";
-    EXPECT_EQ(send_coins(*parts[1], *parts[2]), returns_too_much);
+    EXPECT_EQ(send_coins(*parts[1], *parts[2]), "send the asset home first");
 }
 
 }  // namespace
