@@ -6,8 +6,11 @@
 #include "consensus/pow/headers/difficulty.h"
 #include "consensus/pow/headers/header_chain.h"
 #include "crypto/hash.h"
+#include "ledger/contracts/links/links_corrections.h"
+#include "ledger/contracts/links/links_install.h"
 #include "ledger/contracts/links/links_sources.h"
 #include "linked_world.h"
+#include "links/token_link.h"
 #include "memory_bound.h"
 
 namespace {
@@ -25,6 +28,11 @@ void check_decoders(ByteView input) {
     check_decoder(input, chain::decode_storage_proof);
     check_decoder(input, chain::decode_member_step);
     check_decoder(input, pow::decode_run);
+    if (const auto page = ledger::decode_asset_page(input))
+        CHECK(equal(encode_asset_page(*page), input), "one encoding per page");
+    (void)fuzz::bounded(input, links::token_link::decode_token);
+    (void)fuzz::bounded(input, links::token_link::decode_transfer);
+    (void)links::token_link::decode_next_approval(input, {});
     const auto founding = fuzz::bounded(input, chain::decode_founding);
     if (founding && founding->engine == chain::EngineKind::pow)
         CHECK(pow::problem_of(
@@ -74,6 +82,7 @@ class Caller {
                 return call(ledger::encode_follow_work(
                     world_.mined.id, encode(world_.mined.mine(which / 8, 1 + which % 8))));
             case 6:
+                if (which >= 128) return use_asset(which / 4 % 8, world_.issued(which));
                 return call(
                     ledger::encode_send(signer().id, fuzz::LinkedWorld::person(other_), which));
             default:
@@ -90,6 +99,32 @@ class Caller {
         constexpr uint64_t enough = 10'000'000;
         const uint64_t gas = in_.u16();
         world_.call(by_, std::move(data), gas == 0 ? enough : gas, about);
+    }
+
+    void use_asset(int kind, const ledger::IssuedAsset& asset) {
+        const U256 digits = in_.u8(), amount = digits << in_.u8();
+        const Address caller = fuzz::LinkedWorld::person(by_),
+                      other = fuzz::LinkedWorld::person(other_);
+        const Hash32 name = asset.name();
+        switch (kind) {
+            case 0:
+                return call(ledger::encode_issue(asset.id, asset.is_unique, other, amount));
+            case 1:
+                return call(ledger::encode_redeem(asset.id, asset.is_unique, other, amount));
+            case 2:
+                return call(ledger::encode_describe(asset));
+            case 3:
+                return call(ledger::encode_approve_asset(name, other, amount));
+            case 4:
+                return call(ledger::encode_send_from(name, other, caller, amount));
+            case 5:
+                return call(ledger::encode_repay(
+                    {.ledger = signer().id, .asset = name, .number = 0, .amount = amount}));
+            case 6:
+                return call(ledger::encode_assets_of(other, asset.is_unique, amount.low64()));
+            default:
+                return call(ledger::encode_install(amount.to_minimal_bytes()));
+        }
     }
 
     void act(uint8_t kind, const Bundle& bundle, uint8_t status) {
@@ -134,6 +169,7 @@ class Caller {
                              .to = fuzz::LinkedWorld::person(who >> 2 & 3),
                              .asset = ledgers[where >> 4 & 3],
                              .amount = U256(amount) << ((who >> 4) * 8)};
+            if ((where >> 6) == 1) move.asset = world_.issued(where >> 4).name();
             if ((where >> 4) == 15) move = ledger::code_query(move.to_ledger, move.from);
             bundle.moves.push_back(move);
         }

@@ -7,37 +7,10 @@
 
 #include "ledger/contracts/links/links_homes.h"
 #include "ledger/contracts/links/links_work.h"
-#include "ledger/state/journaled_state.h"
+#include "linked_state.h"
 #include "other_ledgers.h"
 
 namespace holdfast::fuzz {
-
-/// The state before the block at hand.
-class Store final : public ledger::StateSource {
-  public:
-    chain::Account account(const Hash32& key) override {
-        const auto at = accounts_.find(key);
-        return at == accounts_.end() ? chain::new_account() : at->second;
-    }
-    U256 slot(const Hash32& account_key, const Hash32& slot_key) override {
-        const auto at = slots_.find({account_key, slot_key});
-        return at == slots_.end() ? U256{} : at->second;
-    }
-    Bytes code(const Hash32& code_hash) override { return code_[code_hash]; }
-    void keep(const ledger::JournaledState& block) {
-        for (const auto& [address, entry] : block.accounts()) accounts_[entry.key] = entry.now;
-        for (const auto& [address, slots] : block.slots())
-            for (const auto& [key, entry] : slots)
-                slots_[{crypto::keccak256(address.view()), crypto::keccak256(key.view())}] =
-                    entry.now;
-        code_.insert(block.new_code().begin(), block.new_code().end());
-    }
-
-  private:
-    std::map<Hash32, chain::Account> accounts_;
-    std::map<std::pair<Hash32, Hash32>, U256> slots_;
-    std::map<Hash32, Bytes> code_;
-};
 
 struct WorldKind {
     bool is_old = false;     ///< by the first rules that know links
@@ -47,7 +20,7 @@ struct WorldKind {
 
 class LinkedWorld {
   public:
-    static constexpr size_t people = 4;
+    static constexpr size_t people = 4, issued_assets = 4;
 
     /// Each of a kind begins alike, which takes longer than most of what follows.
     LinkedWorld(const LinkedWorld& other)
@@ -65,6 +38,7 @@ class LinkedWorld {
         rules_.ledger.bytes.fill(0x77);
         rules_.genesis = rules_.ledger;
         assets_ = {rules_.ledger, raft.id, bft.id};
+        for (size_t i = 0; i < issued_assets; ++i) assets_[assets - 1 - i] = issued(i).name();
         for (size_t i = 0; i < people; ++i) state_->add_balance(person(i), 1000);
         state_->set_code(person(people - 1), {0x60});
         ledger::put_native_code(*state_, ledger::links_address());
@@ -93,6 +67,13 @@ class LinkedWorld {
         return address;
     }
     [[nodiscard]] const Hash32& here() const { return rules_.ledger; }
+    /// The first two have their home here. Those with odd numbers are unique.
+    [[nodiscard]] ledger::IssuedAsset issued(size_t number) const {
+        return {.home = number % issued_assets < 2 ? here() : raft.id,
+                .issuer = person(0),
+                .id = {},
+                .is_unique = number % 2 == 1};
+    }
     [[nodiscard]] uint64_t now() const { return state_->block().timestamp; }
     /// Another block begins.
     void pass(uint64_t seconds) {
@@ -110,6 +91,7 @@ class LinkedWorld {
         for (size_t i = 0; i < people; ++i)
             may_pay[i] = about == nullptr || kind_.is_spread || i == by ||
                          links().consent(name, person(i)) == ledger::Consent::given;
+        const auto supplies = own_supplies();
         const ledger::RunResult result = ledger::call_links(
             *state_, {.caller = person(by), .value = {}, .data = data, .gas = gas}, rules_);
         state_->end_transaction();
@@ -120,6 +102,14 @@ class LinkedWorld {
                 CHECK(may_pay[i] || held_[i][asset] >= before[i][asset],
                       "nobody pays who has not agreed");
         check_money();
+        if (!kind_.is_old) {
+            CHECK((by == 0 && about == nullptr) || own_supplies() == supplies,
+                  "at home, only the issuer changes the supply");
+            for (size_t i = assets - issued_assets; i < assets; ++i)
+                check_issued(links(), here(), assets_[i],
+                             {person(0), person(1), person(2), person(3)},
+                             {raft.id, bft.id, mined.id});
+        }
         check_links();
         if (about != nullptr) check_end(name);
     }
@@ -128,7 +118,7 @@ class LinkedWorld {
     MinedLedger mined;
 
   private:
-    static constexpr size_t assets = 3;
+    static constexpr size_t assets = 3 + issued_assets;
     using Holdings = std::array<std::array<U256, assets>, people>;
 
     static U256 number_of(const Hash32& hash) { return *U256::from_big_endian(hash.view()); }
@@ -165,6 +155,9 @@ class LinkedWorld {
         }
         CHECK(links().owed() <= state_->account(ledger::links_address()).balance,
               "what is owed is there");
+    }
+    std::array<U256, 2> own_supplies() {
+        return {links().supply(issued(0).name()), links().supply(issued(1).name())};
     }
     void check_links() {
         for (const Hash32& other : {raft.id, bft.id, mined.id}) {

@@ -8,6 +8,8 @@ import hashlib
 import os
 import struct
 
+from link_seeds import linked_lives
+
 HERE = os.path.dirname(os.path.abspath(__file__))
 
 
@@ -313,54 +315,6 @@ def bundle_seeds():
     }
 
 
-def linked_lives():
-    """What happens to the links contract, in the short form that the fuzzer reads."""
-    (step_move, step_pass, step_ahead, step_members, step_work, step_send, step_agree, step_begin,
-     step_prepare, step_vote, step_finish, step_acknowledge, step_forget, step_cancel,
-     step_claim) = range(1, 16)
-    here, raft, bft = range(3)
-    preparing, held, refused, committed = range(1, 5)
-    newest, old, family, spread = b"\xf0", b"\xf1", b"\xf2", b"\xf4"
-
-    def step(kind, which=0, by=0, other=0, fate=0, gas=0):
-        return struct.pack("<BBH", kind + 16 * by + 64 * other, which + 32 * fate, gas)
-
-    def plain(kind, which, by=0, other=0):
-        return step(kind, which, by, other)[:2]
-
-    def bundle(*moves, seconds=200):
-        return plain(step_move, seconds, other=len(moves) - 1) + b"".join(
-            bytes([source + 4 * target + 16 * asset, giver + 4 * taker + 16 * shift, amount])
-            for source, target, asset, giver, taker, shift, amount in moves)
-    out, back = (here, raft, here, 0, 1, 0, 9), (raft, here, raft, 1, 2, 0, 5)
-    pays = bundle(out, back) + step(step_begin)
-    end = plain(step_pass, 250) + step(step_forget)
-    commit = step(step_vote, fate=held) + step(step_acknowledge, fate=committed)
-    joins = step(step_agree, by=0) + step(step_prepare, by=3, fate=preparing)
-    third = bundle((raft, bft, raft, 1, 1, 0, 3), (bft, here, bft, 2, 2, 0, 4), out)
-    return {
-        "commits": newest + pays + commit + end, "commits_by_old_rules": old + pays + commit + end,
-        "refused": newest + pays + step(step_vote, fate=refused) + end,
-        "cancelled": newest + pays + step(step_cancel) + end,
-        "takes_part": newest + bundle(back, out) + joins + step(step_finish, fate=committed) + end,
-        "three_ledgers": newest + third + joins + step(step_finish, fate=committed) + step(
-            step_acknowledge, other=1, fate=committed) + step(step_claim) + end,
-        "token_sent": newest + pays + commit + step(step_send, 2, by=2),
-        "family": family + bundle((here, raft, raft, 0, 1, 0, 9), (raft, here, raft, 1, 2, 1, 10))
-        + step(step_begin) + commit,
-        "family_without_gas": family + bundle((here, raft, raft, 0, 1, 0, 9), *[
-            (raft, here, raft, 1, 2, 1, 15)] * 2) + step(step_begin)
-        + step(step_vote, fate=held, gas=12_000),
-        "spread": spread + bundle((here, raft, here, 1, 1, 0, 9)) + step(step_begin, by=2) + commit,
-        "code": spread + bundle((raft, raft, 3, 3, 3, 15, 0), out) + joins,
-        "members": newest + step(step_members) * 3 + pays + commit,
-        "work": newest + b"".join(step(step_work, 8 * i + 7) + plain(step_pass, 9)
-                                  for i in range(6)) + step(step_work, 4),
-        "late": newest + pays + plain(step_ahead, 200) + step(step_vote, fate=held) + end,
-        "raw_call": newest + b"\0\0" + struct.pack("<H", 4) + b"\1\2\3\4",
-    }
-
-
 GENESIS = """{"config": {"chainId": 1337, "londonBlock": 0}, "timestamp": "0x5",
 "gasLimit": "30000000", "baseFeePerGas": "0x3b9aca00", "extraData": "0xabcd", "difficulty": "0x1",
 "alloc": {"0x70997970C51812dc3A010C7d01b50e0d17dc79C8": {
@@ -461,7 +415,8 @@ def private_post_seeds():
         said = struct.pack("<QBI", member, 0, len(content)) + content
         return (bytes(64) + said).ljust(size, b"\0")
     posts = {"key_post": key_post(4) + bytes(138), "many_boxes": key_post(65535) + bytes(138),
-             "payload": b"\1\0" + former_post + bytes(1064), "card": b"\1\2" + bytes(164)}
+             "payload": b"\1\0" + former_post + bytes(1064), "card": b"\1\2" + bytes(164),
+             "offer": b"\1\2" + struct.pack("<QQQI64xI32x64x", 2, 1, 48, 2, 1)}
     signed = {"right": key_post(4) + bytes(74), "fewer": key_post(2) + bytes(74),
               "late": key_post(4, height=4) + bytes(74), "other": key_post(4, former) + bytes(74)}
     inside = {
