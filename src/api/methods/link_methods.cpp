@@ -69,7 +69,8 @@ void put_debts(JsonOut& out, const std::vector<links::Difference>& all, const Ha
         if (one.payer.ledger != ledger && one.receiver.ledger != ledger) continue;
         out.object().key("kind").text(to_string(one.kind));
         out.key("payer").data(one.payer.ledger).key("receiver").data(one.receiver.ledger);
-        out.key("asset").data(one.money.ledger).key("amount").quantity(one.amount).end_object();
+        out.key("asset").data(one.asset.name).key("assetKind").text(to_string(one.asset.kind));
+        out.key("amount").quantity(one.amount).end_object();
     }
     out.end_array();
 }
