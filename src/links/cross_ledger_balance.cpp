@@ -10,7 +10,7 @@
 namespace holdfast::links {
 namespace {
 
-Result<ledger::PartitionMap> spread_at(LinkedLedger& at) {
+Result<ledger::PartitionMap> spread_at(Books& at) {
     Status requested;
     ledger::PartitionMap spread = ledger::read_spread([&](const Hash32& key) {
         const auto slot = at.slot(key);
@@ -21,37 +21,36 @@ Result<ledger::PartitionMap> spread_at(LinkedLedger& at) {
     return spread;
 }
 
-Result<U256> paid_out_at(LinkedLedger& at, const Hash32& asset) {
+Result<U256> paid_out_at(Books& at, const Hash32& asset) {
     if (TRY(at.money()) != asset) return at.slot(ledger::supply_slot(asset));
     const U256 first = TRY(at.first_reserve());
-    const auto contract = TRY(at.accounts({ledger::links_address()}));
-    if (contract.empty()) return fail(errc::no_response);
-    return first - contract.front().balance + TRY(at.slot(ledger::owed_slot()));
+    const U256 left = TRY(at.contract_balance());
+    return first - left + TRY(at.slot(ledger::owed_slot()));
 }
 
 }  // namespace
 
-Result<std::optional<CrossLedgerBalance>> CrossLedgerBalance::between(
-    LinkedLedger& one, LinkedLedger& other, const Hash32& asset,
-    std::span<LinkedLedger* const> all) {
-    const auto named = [&](const Hash32& name) -> LinkedLedger* {
-        const auto found = std::ranges::find(all, name, &LinkedLedger::ledger);
+Result<std::optional<CrossLedgerBalance>> CrossLedgerBalance::between(Books& one, Books& other,
+                                                                      const Hash32& asset,
+                                                                      std::span<Books* const> all) {
+    const auto named = [&](const Hash32& name) -> Books* {
+        const auto found = std::ranges::find(all, name, &Books::ledger);
         return found == all.end() ? nullptr : *found;
     };
-    LinkedLedger* home = named(asset);
+    Books* home = named(asset);
     if (home == nullptr) return std::nullopt;
-    LinkedLedger& far = home == &one ? other : one;
+    Books& far = home == &one ? other : one;
     const auto parts = TRY(spread_at(*home)).parts;
     const bool is_part =
         std::ranges::find(parts, far.ledger(), &ledger::Part::ledger) != parts.end();
-    std::vector<LinkedLedger*> ledgers{home};
+    std::vector<Books*> ledgers{home};
     if (!is_part) ledgers.push_back(&far);
     for (const ledger::Part& part : parts)
         if (is_part && part.ledger != asset) ledgers.push_back(named(part.ledger));
     if (std::ranges::count(ledgers, nullptr) != 0 || std::ranges::count(ledgers, &one) == 0 ||
         std::ranges::count(ledgers, &other) == 0)
         return std::nullopt;
-    for (LinkedLedger* at : ledgers) {
+    for (Books* at : ledgers) {
         const U256 steward = TRY(at->slot(ledger::steward_slot()));
         if (!steward.is_zero() && TRY(at->money()) == asset) return std::nullopt;
     }
@@ -62,9 +61,21 @@ Result<std::optional<CrossLedgerBalance>> CrossLedgerBalance::between(
 Result<std::vector<U256>> CrossLedgerBalance::read() const {
     const U256 sent = TRY(ledgers_.front()->slot(ledger::remote_balance_slot(holder_, asset_)));
     std::vector<U256> numbers{U256{} - sent};
-    for (LinkedLedger* at : std::span(ledgers_).subspan(1))
+    for (Books* at : std::span(ledgers_).subspan(1))
         numbers.push_back(TRY(paid_out_at(*at, asset_)));
     return numbers;
+}
+
+Result<bool> can_money_pass(Books& one, Books& other, const Hash32& money) {
+    for (const auto& [at, peer] :
+         {std::pair(&one, other.ledger()), std::pair(&other, one.ledger())}) {
+        if (peer == money) return true;
+        const U256 allowed = TRY(at->slot(ledger::remote_balance_slot(peer, money)));
+        const auto parts = TRY(spread_at(*at)).parts;
+        if (!allowed.is_zero() || std::ranges::count(parts, peer, &ledger::Part::ledger) != 0)
+            return true;
+    }
+    return false;
 }
 
 }  // namespace holdfast::links

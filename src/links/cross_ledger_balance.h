@@ -5,7 +5,7 @@
 
 #include <span>
 
-#include "links/linked_ledger.h"
+#include "links/books.h"
 
 namespace holdfast::links {
 
@@ -14,24 +14,26 @@ class CrossLedgerBalance {
     /// Of `asset`, where it passes between these two. `all`: in which their other parts are found.
     /// Null: it cannot be counted, because a part is not among them, or genesis allows money to
     /// come from elsewhere.
-    static Result<std::optional<CrossLedgerBalance>> between(LinkedLedger& one, LinkedLedger& other,
+    static Result<std::optional<CrossLedgerBalance>> between(Books& one, Books& other,
                                                              const Hash32& asset,
-                                                             std::span<LinkedLedger* const> all);
+                                                             std::span<Books* const> all);
 
     /// First the one that the money began on.
-    [[nodiscard]] const std::vector<LinkedLedger*>& ledgers() const { return ledgers_; }
+    [[nodiscard]] const std::vector<Books*>& ledgers() const { return ledgers_; }
     /// A number for each ledger. Their sum, which wraps around, is the money that exists twice, or
     /// below zero the money that is missing.
     [[nodiscard]] Result<std::vector<U256>> read() const;
 
   private:
-    CrossLedgerBalance(const Hash32& asset, const Hash32& holder,
-                       std::vector<LinkedLedger*> ledgers)
+    CrossLedgerBalance(const Hash32& asset, const Hash32& holder, std::vector<Books*> ledgers)
         : asset_(asset), holder_(holder), ledgers_(std::move(ledgers)) {}
 
     Hash32 asset_;
     Hash32 holder_;  ///< under this name, the first ledger counts the others
-    std::vector<LinkedLedger*> ledgers_;
+    std::vector<Books*> ledgers_;
 };
+
+/// Directly: to and from its home, between parts, or by an allowance.
+Result<bool> can_money_pass(Books& one, Books& other, const Hash32& money);
 
 }  // namespace holdfast::links

@@ -1,16 +1,21 @@
-// Answers that follow from other ones.
+// The books, from what relayers ask anyway.
 #include "links/linked_ledger.h"
 
-#include "chain/genesis/genesis_encoding.h"
 #include "ledger/contracts/links/links.h"
 
 namespace holdfast::links {
 
-Result<U256> LinkedLedger::first_reserve() {
-    if (first_reserve_) return *first_reserve_;
-    const Bytes genesis = TRY(encoded_genesis());
-    first_reserve_ = TRY(chain::decode_first_balance(genesis, ledger::links_address()));
-    return *first_reserve_;
+Result<U256> LinkedLedger::contract_balance() {
+    const auto contract = TRY(accounts({ledger::links_address()}));
+    if (contract.empty()) return fail(errc::no_response);
+    return contract.front().balance;
+}
+
+Result<std::vector<ledger::BundlePart>> LinkedLedger::parts(const std::vector<Hash32>& bundles) {
+    const auto all = TRY(reports(bundles));
+    std::vector<ledger::BundlePart> found;
+    for (const Report& one : all) found.push_back(one.part);
+    return found;
 }
 
 }  // namespace holdfast::links

@@ -2,15 +2,11 @@
 // own ledger through its store (local_ledger.h), and the others by JSON-RPC.
 #pragma once
 
-#include <functional>
-#include <map>
-
-#include "chain/bundle.h"
 #include "chain/members/member_history.h"
 #include "chain/rule_set.h"
 #include "ledger/contracts/links/links_work.h"
 #include "ledger/queries/misplaced_accounts.h"
-#include "ledger/queries/next_steps.h"
+#include "links/books.h"
 
 namespace holdfast::links {
 
@@ -55,21 +51,11 @@ struct PlacedAccount {
     U256 balance;
 };
 
-class LinkedLedger {
+/// Its books are those after the newest block.
+class LinkedLedger : public Books {
   public:
-    LinkedLedger() = default;
-    virtual ~LinkedLedger() = default;
-    LinkedLedger(const LinkedLedger&) = delete;
-    LinkedLedger& operator=(const LinkedLedger&) = delete;
-
-    [[nodiscard]] virtual const std::string& name() const = 0;
-    /// Hash of its genesis.
-    [[nodiscard]] virtual const Hash32& ledger() const = 0;
     [[nodiscard]] virtual bool is_final_by_work() const = 0;
 
-    /// All bundles that it has not forgotten, except those that `is_known`.
-    virtual Result<std::map<Hash32, chain::Bundle>> open_bundles(
-        const std::function<bool(const Hash32&)>& is_known) = 0;
     /// Bundles that became known there from block `from` on; null: none, only where to start.
     virtual Result<NewBundles> new_bundles(std::optional<Height> from) = 0;
     /// With proof of work: after block `height`, or after the newest block that can be proven.
@@ -80,14 +66,10 @@ class LinkedLedger {
     virtual Result<chain::MemberSet> members() = 0;
     /// How its members changed after `known`: what another ledger needs to follow it further.
     virtual Result<std::vector<chain::MemberStep>> member_steps(const ledger::Link& known) = 0;
-    /// What another ledger needs to admit it.
-    virtual Result<Bytes> encoded_genesis() = 0;
     virtual Result<ConfirmingWork> confirming_work(Height height, uint64_t headers_max) = 0;
     /// Of its newest block, in seconds.
     virtual Result<uint64_t> time() = 0;
     virtual Result<chain::RuleSet> rules() = 0;
-    /// Whether it has restarted from a backup, or recovered after a lost quorum.
-    virtual Result<bool> has_gone_back() = 0;
 
     // Accounts that are spread over several ledgers.
     /// Number of the decision about it; 0: they are not.
@@ -100,23 +82,13 @@ class LinkedLedger {
     /// Which of them have transactions in the pool.
     virtual Result<std::vector<bool>> are_sending(const std::vector<Address>& accounts) = 0;
 
-    /// A slot of its links contract, after the newest block.
-    virtual Result<U256> slot(const Hash32& key) = 0;
-    /// Of the ledger that its money comes from.
-    Result<Hash32> money() {
-        const U256 family = TRY(slot(ledger::family_slot()));
-        return family.is_zero() ? ledger() : Hash32{family.to_big_endian()};
-    }
-    /// The balance of its links contract in genesis.
-    Result<U256> first_reserve();
+    Result<U256> contract_balance() final;
+    Result<std::vector<ledger::BundlePart>> parts(const std::vector<Hash32>& bundles) final;
 
     /// One transaction for each call of the links contract, without waiting for receipts. A call
     /// that would revert is not sent, and its reason is returned in its place. Errors of a call:
     /// errc::outrun, and why the ledger refused it.
     virtual Result<std::vector<Status>> send(const std::vector<Bytes>& calls) = 0;
-
-  private:
-    std::optional<U256> first_reserve_;
 };
 
 /// For operators: which ledger, and what went wrong there.

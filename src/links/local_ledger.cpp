@@ -1,6 +1,8 @@
 // Reading a store, behind the interface of linked_ledger.h.
 #include "links/local_ledger.h"
 
+#include <algorithm>
+
 #include "chain/genesis/genesis_encoding.h"
 #include "ledger/contracts/links/homes.h"
 #include "ledger/contracts/links/links.h"
@@ -196,9 +198,11 @@ Result<bool> LocalLedger::has_code(const Address& account) {
     return !code.empty();
 }
 
-Result<U256> LocalLedger::slot(const Hash32& key) {
+Result<std::vector<U256>> LocalLedger::slots(std::span<const Hash32> keys) {
     const auto reader = TRY(read());
-    return ledger::links_slots(reader)(key);
+    std::vector<U256> values;
+    std::ranges::transform(keys, std::back_inserter(values), ledger::links_slots(reader));
+    return values;
 }
 
 Result<std::vector<Status>> LocalLedger::send(const std::vector<Bytes>& calls) {

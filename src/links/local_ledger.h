@@ -54,7 +54,7 @@ class LocalLedger : public LinkedLedger {
     Result<std::vector<bool>> are_sending(const std::vector<Address>& accounts) override {
         return access_.are_sending(accounts);
     }
-    Result<U256> slot(const Hash32& key) override;
+    Result<std::vector<U256>> slots(std::span<const Hash32> keys) override;
     Result<std::vector<Status>> send(const std::vector<Bytes>& calls) override;
 
   private:

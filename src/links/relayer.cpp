@@ -8,6 +8,8 @@
 
 #include "ledger/contracts/links/links.h"
 #include "ledger/contracts/links/links_sources.h"
+#include "ledger/contracts/links/links_stock.h"
+#include "links/listed_assets.h"
 
 namespace holdfast::links {
 namespace {
@@ -53,7 +55,9 @@ Relayer::Round Relayer::relay(Instant now) {
     followed_.clear();
     views_.clear();
     updated_pairs_.clear();
+    described_.clear();
     calls_.clear();
+    std::erase_if(describe_again_, [now](const auto& one) { return one.second <= now; });
     for (const Hash32& back : ledgers_.connect(now, round_.problems)) {
         // Some may have waited for this ledger, and it may have others.
         for (auto& [name, open] : open_)
@@ -278,6 +282,8 @@ void Relayer::add_step(const Hash32& name, const chain::Bundle& bundle,
     if (at == nullptr || (source == nullptr && !step.proof_from.is_zero())) return;
     if (step.act == ledger::RelayAction::prepare || step.act == ledger::RelayAction::acknowledge)
         introduce_sources(bundle, *at);
+    // Only a step with a proof can credit.
+    if (source != nullptr && !are_assets_described(bundle, *at)) return;
     chain::StorageProof statement;
     if (const auto view = views_.find({step.at, step.proof_from}); view != views_.end()) {
         statement = view->second.reports.at(name).statement;
@@ -302,6 +308,40 @@ void Relayer::introduce_sources(const chain::Bundle& bundle, LinkedLedger& at) {
         else
             round_.problems.push_back({source->name(), genesis.error()});
     }
+}
+
+// After an error, the step is tried anyway: it may end the bundle without a credit.
+bool Relayer::are_assets_described(const chain::Bundle& bundle, LinkedLedger& at) {
+    bool are_all = true;
+    for (const chain::Move& move : bundle.moves) {
+        LinkedLedger* payer = ledgers_.find(move.from_ledger);
+        const bool is_money = ledgers_.find(move.asset) != nullptr;
+        if (move.to_ledger != at.ledger() || payer == nullptr || payer == &at || is_money) continue;
+        if (move.amount.is_zero()) continue;
+        const auto is_sent = send_description(at, *payer, move.asset);
+        if (!is_sent) round_.problems.push_back({at.name(), is_sent.error()});
+        if (is_sent.value_or(false)) are_all = false;
+    }
+    return are_all;
+}
+
+Result<bool> Relayer::send_description(LinkedLedger& at, LinkedLedger& payer, const Hash32& asset) {
+    const AssetAt key{at.ledger(), asset};
+    if (described_.contains(key)) return false;
+    if (!TRY(descriptions_of({asset}, {&at})).empty()) {
+        described_.insert(key);
+        return false;
+    }
+    if (describe_again_.contains(key)) return true;
+    const auto found = TRY(descriptions_of({asset}, {&payer}));
+    // A ledger refuses a description for what it has counted as money.
+    if (found.empty() || !TRY(at.slot(ledger::supply_slot(asset))).is_zero()) return false;
+    if (const auto rules = TRY(at.rules()); !rules.has_issued_assets())
+        return fail(errc::refused, fmt::format("it has rules {}, and tokens from {} need rules 8",
+                                               rules.number, payer.name()));
+    describe_again_.emplace(key, now_ + timeout_for(at.ledger()));
+    calls_[at.ledger()].push_back({.step = {}, .data = ledger::encode_describe(found.at(asset))});
+    return true;
 }
 
 bool Relayer::is_followed(LinkedLedger& at, LinkedLedger& of, const Hash32& members) {

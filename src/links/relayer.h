@@ -39,7 +39,8 @@ class Relayer {
 
   private:
     using StepKey = std::tuple<Hash32, ledger::RelayAction, Hash32, Hash32>;
-    using Pair = std::pair<Hash32, Hash32>;  ///< who follows, and whom
+    using Pair = std::pair<Hash32, Hash32>;     ///< who follows, and whom
+    using AssetAt = std::pair<Hash32, Hash32>;  ///< a ledger, and an asset
     struct PendingBundle {
         chain::Bundle bundle;
         Instant next;  ///< when to ask about it again
@@ -74,6 +75,10 @@ class Relayer {
     void add_step(const Hash32& name, const chain::Bundle& bundle, const ledger::LinkStep& step);
     /// Participants need each other's statements, so they have to know each other.
     void introduce_sources(const chain::Bundle& bundle, LinkedLedger& at);
+    /// False: `at` cannot credit an asset of the bundle yet. Its description is sent.
+    bool are_assets_described(const chain::Bundle& bundle, LinkedLedger& at);
+    /// False: `at` needs no description of this asset, or cannot get one.
+    Result<bool> send_description(LinkedLedger& at, LinkedLedger& payer, const Hash32& asset);
     /// False: `at` does not know these members of `of` yet. What it needs for that is sent.
     bool is_followed(LinkedLedger& at, LinkedLedger& of, const Hash32& members);
     void report_unknown(const LinkedLedger& at, const LinkedLedger& other);
@@ -96,6 +101,7 @@ class Relayer {
     WorkRelayer work_;
     std::map<Pair, Instant> follow_again_;
     Instant follow_at_;
+    std::map<AssetAt, Instant> describe_again_;
 
     // Of this round.
     Instant now_;
@@ -105,6 +111,7 @@ class Relayer {
     std::map<Hash32, std::map<Hash32, FollowStatus>> followed_;  ///< by ledger
     std::map<Pair, WorkRelayer::View> views_;
     std::set<Pair> updated_pairs_;
+    std::set<AssetAt> described_;  ///< not kept longer: a restart from a backup loses descriptions
     std::map<Hash32, std::vector<Call>> calls_;  ///< by ledger
 };
 

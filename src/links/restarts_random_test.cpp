@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include "ledger/contracts/links/links_stock.h"
 #include "links/testing/restarting_world.h"
 
 namespace holdfast::links {
@@ -25,6 +26,9 @@ class RestartRun : testing::RestartingWorld {
             // Without totals, open bundles can hide a debt.
             if (step % 4 == 0 && bank.chain.genesis().rules.counts_link_totals())
                 expect_debts_to_explain_the_money(false);
+            if (step % 4 == 2 && bank.restarts + shop.restarts + branch.restarts == 0) {
+                EXPECT_TRUE(audit().empty()) << "open bundles explain all, in step " << step;
+            }
         }
         heal();
     }
@@ -73,8 +77,29 @@ class RestartRun : testing::RestartingWorld {
         replay(offer);
     }
 
+    /// By an owner, if there is one. Nothing is issued before the first backup.
+    chain::Move drawn_move_of(const ledger::IssuedAsset& asset) {
+        const Hash32 name = asset.name();
+        if (supply_of(asset).is_zero()) issue(asset, ann, asset.is_unique ? 1 : 1000);
+        std::vector<chain::Move> possible;
+        for (testing::RestartingLedger* far : {&bank, &branch})
+            for (const auto& [from, to] : {std::pair(far, &shop), std::pair(&shop, far)})
+                for (const uint64_t by : users) {
+                    const uint64_t owned = from->holding(name, by).low64();
+                    if (owned == 0) continue;
+                    const uint64_t amount = random_.between(1, owned);
+                    possible.push_back(move(*from, by, *to, any_of(users), name, amount));
+                }
+        return possible.empty() ? move(shop, ann, bank, ben, name, 1) : any_of(possible);
+    }
+    /// What a vault would hold.
+    U256 supply_of(const ledger::IssuedAsset& asset) {
+        return shop.slot(ledger::supply_slot(asset.name()));
+    }
+
     chain::Move drawn_move() {
         testing::RestartingLedger& far = random_.chance(1, 2) ? shop : branch;
+        if (random_.chance(1, 3)) return drawn_move_of(any_of(assets_));
         const Hash32 asset = random_.chance(1, 2) ? bank.id : far.money();
         const bool is_out = random_.chance(1, 2);
         const uint64_t by = any_of(users), whom = any_of(users), amount = random_.below(100);
@@ -170,11 +195,12 @@ class RestartRun : testing::RestartingWorld {
     /// Before all has come to rest, some money is held, or in flight.
     void expect_debts_to_explain_the_money(bool is_exact) {
         std::map<Hash32, U256> named_money = issued_;
+        for (const auto& asset : assets_) named_money[asset.name()] = supply_of(asset);
         for (const Difference& one : differences()) {
             EXPECT_GT(named(one.debtor().ledger).restarts, 0)
                 << "ledger " << one.debtor().name
                 << " has lost nothing, and owes: " << to_string(one.kind);
-            U256& sum = named_money.at(one.money.ledger);
+            U256& sum = named_money.at(one.asset.name);
             sum = one.kind == Difference::Kind::debt ? sum + one.amount : sum - one.amount;
         }
         for (const auto& [asset, amount] : named_money) {
@@ -185,14 +211,46 @@ class RestartRun : testing::RestartingWorld {
         }
     }
 
+    /// The owners give it to the treasury, which takes it home, or issues more.
+    void collect_for(const Difference& debt) {
+        const Hash32& name = debt.asset.name;
+        const ledger::IssuedAsset& asset = assets_[debt.asset.kind == Asset::Kind::unique ? 1 : 0];
+        const U256 needed = asset.is_unique ? U256(1) : debt.amount;
+        testing::RestartingLedger& debtor = named(debt.payer.ledger);
+        for (testing::RestartingLedger* one : all())
+            for (const uint64_t user : users)
+                one->call(user, ledger::encode_send(name, asset.issuer, one->holding(name, user)));
+        if (debtor.holding(name, treasury) >= needed) return;
+        if (!issue(asset, treasury, needed))
+            for (testing::RestartingLedger* far : {&bank, &branch})
+                pay(*far, shop, treasury, name, 1);
+        if (&debtor != &shop) pay(shop, debtor, treasury, name, needed);
+    }
+
+    /// A debt can keep a bundle open, and the corrections of an NFT take turns.
+    void correct_all() {
+        for (int rounds = 8; rounds > 0; --rounds) {
+            const auto found = differences();
+            if (found.empty()) return;
+            for (const Difference& one : found) {
+                if (one.asset.is_issued() && one.kind == Difference::Kind::debt) collect_for(one);
+                EXPECT_TRUE(correct(one) || one.asset.is_issued());
+            }
+            rest();
+        }
+    }
+
     void heal() {
         bank.vote_for_rules();
         reopen_links();
         rest();
+        expect_debts_to_explain_the_money(is_at_rest());
+        EXPECT_EQ(audit().empty(), differences().empty());
+        correct_all();
         ASSERT_TRUE(is_at_rest());
-        expect_debts_to_explain_the_money(true);
-        for (const Difference& one : differences()) EXPECT_TRUE(correct(one));
         EXPECT_TRUE(differences().empty());
+        EXPECT_TRUE(audit().empty());
+        expect_debts_to_explain_the_money(true);
         for (const auto& [far, home] :
              {std::pair(&shop, &bank), std::pair(&bank, &shop), std::pair(&branch, &bank)})
             for (const uint64_t account : {ann, ben, treasury}) {
@@ -212,6 +270,7 @@ class RestartRun : testing::RestartingWorld {
 
     Random random_;
     uint64_t victims_;  ///< the ledgers that restart, as bits
+    std::array<ledger::IssuedAsset, 2> assets_{asset_of(shop, 1, false), asset_of(shop, 1, true)};
     std::vector<Offer> offers_;
     std::map<Hash32, U256> issued_;
     std::map<Hash32, std::vector<testing::RestartingLedger::Backup>> backups_;

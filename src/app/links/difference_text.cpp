@@ -7,9 +7,27 @@
 
 namespace holdfast::app {
 
+std::string asset_title(const links::Asset& asset) {
+    if (!asset.is_issued()) return asset.home.name + "'s money";
+    return fmt::format("{}'s {} {}", asset.home.name,
+                       asset.kind == links::Asset::Kind::unique ? "NFT" : "token",
+                       to_hex0x(asset.name.view()));
+}
+
+std::string asset_amount_text(const links::Asset& asset, const U256& amount) {
+    if (!asset.is_issued()) return amount_text(amount) + " of " + asset_title(asset);
+    if (asset.kind == links::Asset::Kind::fungible)
+        return amount.to_decimal() + " units of " + asset_title(asset);
+    return asset_title(asset) + (amount == U256(1) ? "" : " " + amount.to_decimal() + " times");
+}
+
+std::string left_out_text(std::string_view one, std::string_view other, uint64_t needed) {
+    return fmt::format("{} and {}: not all assets were compared. That needs --assets-max {}", one,
+                       other, needed);
+}
+
 std::string difference_text(const links::Difference& difference) {
-    const std::string amount =
-        fmt::format("{} of {}'s money", amount_text(difference.amount), difference.money.name);
+    const std::string amount = asset_amount_text(difference.asset, difference.amount);
     if (difference.kind == links::Difference::Kind::debt)
         return fmt::format("{0} owes {1} to {2}: {0} has lost payments that arrived there",
                            difference.payer.name, amount, difference.receiver.name);
@@ -19,17 +37,22 @@ std::string difference_text(const links::Difference& difference) {
 
 std::string correcting_command(const links::Difference& difference) {
     const bool is_debt = difference.kind == links::Difference::Kind::debt;
-    return fmt::format("holdfast link {} {} {} --money-of {} --value {}{}",
-                       is_debt ? "repay" : "release", difference.debtor().name,
-                       difference.other().name, difference.money.name,
-                       difference.amount.to_decimal(), is_debt ? "" : " --to ACCOUNT");
+    const links::Asset& asset = difference.asset;
+    // A ledger cannot have an NFT twice, so repayments and releases take turns.
+    const U256 value = asset.kind == links::Asset::Kind::unique ? U256(1) : difference.amount;
+    return fmt::format("holdfast link {} {} {} {} --value {}{}", is_debt ? "repay" : "release",
+                       difference.debtor().name, difference.other().name,
+                       asset.is_issued() ? "--asset " + to_hex0x(asset.name.view())
+                                         : "--money-of " + asset.home.name,
+                       value.to_decimal(), is_debt ? "" : " --to ACCOUNT");
 }
 
 boost::json::object difference_json(const links::Difference& difference) {
     return {{"kind", to_string(difference.kind)},
             {"payer", to_hex0x(difference.payer.ledger.view())},
             {"receiver", to_hex0x(difference.receiver.ledger.view())},
-            {"asset", to_hex0x(difference.money.ledger.view())},
+            {"asset", to_hex0x(difference.asset.name.view())},
+            {"assetKind", to_string(difference.asset.kind)},
             {"amount", difference.amount.to_hex_quantity()}};
 }
 

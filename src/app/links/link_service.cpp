@@ -48,8 +48,8 @@ constexpr size_t requested_max = 10'000;
 /// Each is signed on the core thread.
 constexpr size_t calls_at_once = 64;
 constexpr Duration compare_interval = 30s;
-/// A comparison reads the open bundles, and payments wait for it.
-constexpr uint64_t compared_open_max = 256;
+/// A comparison reads open bundles and assets, and payments wait for it.
+constexpr uint64_t compared_open_max = 256, compared_assets_max = 128;
 /// Between two nodes of one ledger.
 constexpr Duration place_interval = 2s;
 /// Where accounts are spread, a payment to an account on another ledger may come at any time, and
@@ -160,16 +160,22 @@ void LinkService::compare_totals() {
     links::LinkedLedger* own = relayed_.find(own_);
     if (own == nullptr) return;
     compare_at_ = time_now() + compare_interval;
-    for (links::LinkedLedger* other : relayed_.all()) {
+    const auto ledgers = relayed_.all();
+    for (links::LinkedLedger* other : ledgers) {
         if (other == own) continue;
-        auto found = links::differences_between(*own, *other, relayed_.all(), compared_open_max);
-        if (!found || *found == differences_[other->ledger()]) continue;
-        for (const links::Difference& one : *found)
+        links::DebtWatch& watch =
+            watches_.try_emplace(other->ledger(), compared_assets_max).first->second;
+        const auto fresh = watch.update({.one = *own,
+                                         .other = *other,
+                                         .all = {ledgers.begin(), ledgers.end()},
+                                         .open_max = compared_open_max});
+        if (!fresh) continue;
+        for (const links::Difference& one : *fresh)
             logger_.warn("links", "{}", difference_text(one));
-        differences_[other->ledger()] = std::move(*found);
     }
     std::vector<links::Difference> all;
-    for (const auto& [ledger, some] : differences_) all.insert(all.end(), some.begin(), some.end());
+    for (const auto& [ledger, watch] : watches_)
+        std::ranges::copy(watch.differences(), std::back_inserter(all));
     show_(std::move(all));
 }
 

@@ -12,7 +12,7 @@
 #include "app/links/linked_node.h"
 #include "base/log.h"
 #include "links/account_mover.h"
-#include "links/differences.h"
+#include "links/debt_watch.h"
 #include "links/local_ledger.h"
 #include "links/relayer.h"
 
@@ -74,8 +74,8 @@ class LinkService {
     links::AccountMover mover_;
     Hash32 own_;
     std::function<void(std::vector<links::Difference>)> show_;
-    /// By the other ledger. They stay while it does not answer.
-    std::map<Hash32, std::vector<links::Difference>> differences_;
+    /// By the other ledger. Their differences stay while it does not answer.
+    std::map<Hash32, links::DebtWatch> watches_;
     Instant compare_at_;
     Logger logger_;
     std::thread thread_;

@@ -379,10 +379,18 @@ Result<std::vector<bool>> LinkedNode::are_sending(const std::vector<Address>& ac
     return all;
 }
 
-Result<U256> LinkedNode::slot(const Hash32& key) {
-    return fetch_quantity(
-        client_, "eth_getStorageAt",
-        {to_hex0x(ledger::links_address().view()), to_hex0x(key.view()), "latest"});
+Result<std::vector<U256>> LinkedNode::slots(std::span<const Hash32> keys) {
+    std::vector<json::array> params;
+    for (const Hash32& key : keys)
+        params.push_back(
+            {to_hex0x(ledger::links_address().view()), to_hex0x(key.view()), "latest"});
+    const auto responses = TRY(client_.batch("eth_getStorageAt", params));
+    std::vector<U256> values;
+    for (const auto& response : responses) {
+        if (!response) return std::unexpected(response.error());
+        values.push_back(TRY(quantity_of(*response)));
+    }
+    return values;
 }
 
 Result<U256> LinkedNode::balance(const Hash32& asset, const Address& owner) {

@@ -76,7 +76,7 @@ class LinkedNode final : public links::LinkedLedger {
         const std::vector<Address>& accounts) override;
     Result<bool> has_code(const Address& account) override;
     Result<std::vector<bool>> are_sending(const std::vector<Address>& accounts) override;
-    Result<U256> slot(const Hash32& key) override;
+    Result<std::vector<U256>> slots(std::span<const Hash32> keys) override;
     Result<std::vector<Status>> send(const std::vector<Bytes>& calls) override;
     /// Its changes of members and its recoveries after that block, as many as fit one answer.
     Result<std::vector<chain::MemberStep>> steps_after(Height after);

@@ -2,7 +2,8 @@
 // who correct what the totals show. The branch shares the bank's money, and the shop has its own.
 #pragma once
 
-#include "links/differences.h"
+#include "links/comparison.h"
+#include "links/listed_assets.h"
 #include "links/testing/restarting_ledger.h"
 
 namespace holdfast::links::testing {
@@ -88,17 +89,55 @@ class RestartingWorld {
                                   std::back_inserter(found));
         return found;
     }
+    /// As `holdfast link audit` compares them.
+    Comparison comparison_of(const RestartingLedger& one, const RestartingLedger& other) {
+        const auto sides = ledgers_.all();
+        return {.one = *ledgers_.find(one.id),
+                .other = *ledgers_.find(other.id),
+                .all = {sides.begin(), sides.end()},
+                .always_counts_stock = true};
+    }
+    /// Those of all assets between all ledgers, except `agrees`.
+    std::set<Finding::Outcome> audit() {
+        std::set<Finding::Outcome> found;
+        for (const Comparison& it : {comparison_of(bank, shop), comparison_of(bank, branch),
+                                     comparison_of(shop, branch)}) {
+            const auto listed = listed_assets(it.one, it.other, UINT64_MAX).value();
+            const auto findings = compare(it, listed.names).value();
+            for (const Finding& one : findings) found.insert(one.outcome);
+        }
+        found.erase(Finding::Outcome::agrees);
+        return found;
+    }
+
+    /// The treasury is the issuer.
+    static ledger::IssuedAsset asset_of(const RestartingLedger& home, uint8_t id, bool is_unique) {
+        return {.home = home.id,
+                .issuer = ledger::testing::account_address(treasury),
+                .id = Hash32{{id}},
+                .is_unique = is_unique};
+    }
+    bool issue(const ledger::IssuedAsset& asset, uint64_t account, const U256& amount) {
+        const Address to = ledger::testing::account_address(account);
+        return named(asset.home)
+            .call(treasury, ledger::encode_issue(asset.id, asset.is_unique, to, amount));
+    }
+
     /// As `holdfast link repay` and `release` do.
     bool correct(const Difference& difference) {
         RestartingLedger& debtor = named(difference.debtor().ledger);
         const bool is_debt = difference.kind == Difference::Kind::debt;
         ledger::Correction it{.ledger = difference.other().ledger,
-                              .asset = difference.money.ledger,
+                              .asset = difference.asset.name,
                               .number = 0,
                               .amount = difference.amount};
+        if (difference.asset.kind == Asset::Kind::unique) it.amount = 1;
         const auto calls = is_debt ? ledger::Total::repayments : ledger::Total::releases;
         it.number = debtor.slot(ledger::total_slot(it.ledger, it.asset, calls)).low64();
         if (is_debt) return debtor.call(treasury, ledger::encode_repay(it));
+        const auto described = descriptions_of({it.asset}, {ledgers_.find(it.ledger)}).value();
+        if (!described.empty())
+            debtor.call(treasury, ledger::encode_describe(described.at(it.asset)));
         const Address to = ledger::testing::account_address(treasury);
         return debtor.call(
             treasury, ledger::encode_release(it, to,

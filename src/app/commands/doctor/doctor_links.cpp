@@ -8,10 +8,19 @@
 namespace holdfast::app {
 namespace {
 
+std::string owed_text(const boost::json::value& debt) {
+    const std::string kind = text_at(debt, "/assetKind");
+    const U256 amount = amount_at(debt, "/amount");
+    const Hash32 asset = fixed_from_hex<Hash32>(text_at(debt, "/asset")).value_or(Hash32{});
+    if (kind == "unique") return "the NFT " + to_hex0x(asset.view());
+    if (kind != "fungible") return amount_text(amount);
+    return fmt::format("{} units of the token {}", amount.to_decimal(), to_hex0x(asset.view()));
+}
+
 Diagnosis diagnose_debt(const boost::json::value& debt, const std::string& other) {
     const bool is_missing = text_at(debt, "/kind") == "missing";
     const bool is_own = text_at(debt, is_missing ? "/receiver" : "/payer") != other;
-    const std::string amount = amount_text(amount_at(debt, "/amount"));
+    const std::string amount = owed_text(debt);
     const std::string_view way = is_missing ? "from" : "to";
     return {.subject = "links",
             .health = Health::warning,

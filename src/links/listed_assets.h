@@ -1,0 +1,32 @@
+// Finds the issued assets that have passed between two ledgers. Any account can make the lists as
+// long as it pays for, so each reader names a limit.
+#pragma once
+
+#include <array>
+#include <set>
+
+#include "ledger/contracts/links/issued_assets.h"
+#include "links/books.h"
+
+namespace holdfast::links {
+
+/// Each ledger lists fungible and unique assets. A ledger that has lost blocks lacks some, so all
+/// four lists are read.
+using ListPositions = std::array<uint64_t, 4>;
+
+struct ListedAssets {
+    std::set<Hash32> names;
+    ListPositions next{};  ///< where to continue; 0 after the end of a list
+    uint64_t longest = 0;  ///< entries of the longest list
+};
+/// At most `entries_max` of each list, the oldest first.
+Result<ListedAssets> listed_assets(Books& one, Books& other, uint64_t entries_max,
+                                   const ListPositions& from = {});
+
+using Descriptions = std::map<Hash32, ledger::IssuedAsset>;
+/// Each from the first ledger that has it. A description counts only if it gives the asset's name,
+/// so the ledgers need no trust.
+Result<Descriptions> descriptions_of(std::vector<Hash32> assets,
+                                     std::initializer_list<Books*> ledgers);
+
+}  // namespace holdfast::links

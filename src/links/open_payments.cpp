@@ -1,0 +1,139 @@
+// The bundles are read once for all assets.
+#include "links/open_payments.h"
+
+#include <algorithm>
+
+#include "ledger/contracts/links/links_sources.h"
+
+namespace holdfast::links {
+namespace {
+
+using chain::BundleStatus;
+
+/// A coordinator takes its money back when it hears that the receiver has ended differently.
+bool awaits_refund(const ledger::StatusRecord& at_coordinator, uint64_t receiver_bit) {
+    return at_coordinator.status == BundleStatus::committed && !at_coordinator.is_kept &&
+           (at_coordinator.counting & ~at_coordinator.reporters & receiver_bit) != 0;
+}
+
+/// See links_accounts.h.
+bool is_unreserved(const ledger::StatusRecord& at_receiver, const OpenPayment& it,
+                   uint64_t payer_bit) {
+    if (at_receiver.status == BundleStatus::unknown) return true;
+    if (!at_receiver.is_late || it.payer_decides) return false;
+    if (at_receiver.status == BundleStatus::preparing) return true;
+    if (it.receiver_decides)
+        return at_receiver.status == BundleStatus::aborted &&
+               (at_receiver.reporters & payer_bit) == 0;
+    return at_receiver.status == BundleStatus::held || (at_receiver.awaited & payer_bit) != 0;
+}
+
+/// A bundle on one ledger.
+struct BundleSide {
+    ledger::BundlePart certified;
+    ledger::StatusRecord newest;
+};
+
+OpenPayment payment_of(const chain::Bundle& bundle, const chain::Move& move,
+                       const BundleSide& payer, const BundleSide& receiver) {
+    const ledger::BundlePart& end = receiver.certified;
+    const uint64_t payer_bit = ledger::participant_bit(bundle, move.from_ledger);
+    OpenPayment it{
+        .payer = move.from_ledger,
+        .receiver = move.to_ledger,
+        .amount = move.amount,
+        .at_payer = payer.certified.record.status,
+        .at_receiver = end.record.status,
+        .payer_decides = payer_bit == 0,
+        .receiver_decides = bundle.coordinator() == move.to_ledger,
+        .is_awaited = (end.record.awaited & payer_bit) != 0,
+        .is_cleared = end.record.status == BundleStatus::unknown && end.time >= bundle.deadline};
+    it.is_counted =
+        ledger::is_counted(bundle, move, (it.is_held() ? receiver : payer).newest.counting);
+    if (!it.is_held() && (it.at_payer != BundleStatus::committed || it.has_arrived())) return it;
+    it.is_unreserved = is_unreserved(receiver.newest, it, payer_bit);
+    const BundleStatus newest = receiver.newest.status;
+    if (it.payer_decides && (newest == BundleStatus::refused || newest == BundleStatus::aborted))
+        it.will_return =
+            awaits_refund(payer.newest, ledger::participant_bit(bundle, move.to_ledger));
+    return it;
+}
+
+}  // namespace
+
+bool will_be_taken_again(const OpenPayment& it) {
+    return it.is_held() && it.is_over_at_receiver();
+}
+
+// A coordinator can have forgotten a bundle that the receiver holds again after a restart.
+bool is_in_flight(const OpenPayment& it) {
+    const bool may_be_taken = it.is_held() || it.at_payer == BundleStatus::committed ||
+                              (it.at_payer == BundleStatus::unknown && it.payer_decides &&
+                               it.at_receiver == BundleStatus::held);
+    return may_be_taken && !it.has_arrived() && !it.is_cleared;
+}
+
+bool is_in_stock_twice(const OpenPayment& it) {
+    const bool is_reserved = it.payer_decides ? it.at_receiver == BundleStatus::held
+                                              : it.receiver_decides && it.is_awaited &&
+                                                    it.at_receiver == BundleStatus::committed;
+    return (it.is_held() && it.has_arrived()) ||
+           (is_reserved && it.at_payer != BundleStatus::committed);
+}
+
+// Only amounts that a payer has held count: any account can name any other amount in a bundle.
+bool may_be_in_stock_twice(const OpenPayment& it) {
+    return is_in_stock_twice(it) || will_be_taken_again(it) || (it.is_held() && !it.is_unreserved);
+}
+
+bool is_in_no_stock(const OpenPayment& it) {
+    return it.will_return ||
+           (it.at_payer == BundleStatus::committed && it.is_unreserved && !it.is_cleared);
+}
+
+Result<std::optional<OpenPayments>> open_payments(std::span<Books* const> ledgers,
+                                                  const std::set<Hash32>& assets,
+                                                  uint64_t open_max) {
+    std::map<Hash32, chain::Bundle> open;
+    std::map<Hash32, std::vector<BundleSide>> sides;  // by ledger, in the order of `names`
+    for (Books* at : ledgers) {
+        const U256 count = TRY(at->slot(ledger::open_count_slot()));
+        if (count > U256(open_max)) return std::nullopt;
+        auto some = TRY(at->open_bundles([](const Hash32&) { return false; }));
+        if (U256(some.size()) < count) return std::nullopt;
+        open.merge(some);
+        sides.try_emplace(at->ledger());
+    }
+    const auto counts = [&](const chain::Move& move) {
+        return move.from_ledger != move.to_ledger && sides.contains(move.from_ledger) &&
+               sides.contains(move.to_ledger) && assets.contains(move.asset) &&
+               !move.amount.is_zero();
+    };
+    std::vector<Hash32> names, keys;
+    for (const auto& [name, bundle] : open) {
+        if (std::ranges::none_of(bundle.moves, counts)) continue;
+        names.push_back(name);
+        keys.push_back(ledger::status_slot(name));
+    }
+    for (Books* at : ledgers) {
+        const auto parts = TRY(at->parts(names));
+        for (const ledger::BundlePart& part : parts)
+            sides[at->ledger()].push_back({.certified = part, .newest = {}});
+    }
+    for (Books* at : ledgers) {
+        const auto slots = TRY(at->slots(keys));
+        for (size_t i = 0; i < names.size(); ++i)
+            sides[at->ledger()][i].newest = ledger::decode_status(slots[i]);
+    }
+    OpenPayments found;
+    for (size_t i = 0; i < names.size(); ++i) {
+        const chain::Bundle& bundle = open.at(names[i]);
+        for (const chain::Move& move : bundle.moves)
+            if (counts(move))
+                found[move.asset].push_back(
+                    payment_of(bundle, move, sides[move.from_ledger][i], sides[move.to_ledger][i]));
+    }
+    return found;
+}
+
+}  // namespace holdfast::links
