@@ -1,18 +1,15 @@
 // holdfast proof: writes a file that proves an account, a slot or a receipt. To check it, the hash
 // of the genesis is enough. The nodes need no trust: the proof is checked before it is written.
 #include <algorithm>
-#include <chrono>
+#include <deque>
 #include <memory>
-#include <thread>
 
 #include <fmt/format.h>
 
 #include "app/backup/verify.h"
 #include "app/client/block_by_time.h"
 #include "app/client/connection.h"
-#include "app/client/json_at.h"
-#include "app/client/recoveries.h"
-#include "app/client/rpc_client.h"
+#include "app/client/fetch_proof.h"
 #include "app/commands/verbs.h"
 #include "app/config/data_folder.h"
 #include "app/config/genesis_file.h"
@@ -28,7 +25,6 @@ namespace holdfast::app {
 namespace {
 
 namespace json = boost::json;
-constexpr auto certificate_poll_interval = std::chrono::milliseconds(50);
 
 struct ProofArguments {
     std::vector<std::string> rpc;
@@ -38,20 +34,6 @@ struct ProofArguments {
     uint64_t wait_ms = 10'000;
     bool json = false;
 };
-
-/// The requested proof, parsed from the command line.
-struct ProofQuery {
-    Address address;
-    Hash32 slot;
-    Hash32 transaction;
-    std::optional<Height> height;
-    std::optional<uint64_t> before_s;  ///< the height is searched by this time
-    enum class Kind : uint8_t { account, slot, receipt } kind = Kind::account;
-};
-
-std::string hex_number(uint64_t number) {
-    return U256(number).to_hex_quantity();
-}
 
 /// Null if an argument is invalid. Then prints the reason on standard error.
 std::optional<ProofQuery> query_from(const ProofArguments& options, ProofQuery::Kind kind) {
@@ -98,85 +80,12 @@ std::optional<ProofQuery> query_from(const ProofArguments& options, ProofQuery::
     return query;
 }
 
-RpcResponse fetch_evidence(RpcClient& client, const ProofQuery& query) {
-    const json::value block =
-        query.height ? json::value(hex_number(query.height->value)) : json::value();
-    switch (query.kind) {
-        case ProofQuery::Kind::account:
-            return client.call("holdfast_accountProof", {to_hex0x(query.address.view()), block});
-        case ProofQuery::Kind::slot:
-            return client.call("holdfast_slotProof", {to_hex0x(query.address.view()),
-                                                      to_hex0x(query.slot.view()), block});
-        case ProofQuery::Kind::receipt:
-            return client.call("holdfast_receiptProof", {to_hex0x(query.transaction.view())});
-    }
-    return fail(errc::rpc_malformed);
-}
-
-/// Waits for the certificate: blocks are executed before they are certified.
-RpcResponse wait_evidence(RpcClient& client, const ProofQuery& query, uint64_t wait_ms) {
-    const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(wait_ms);
-    while (true) {
-        auto response = fetch_evidence(client, query);
-        if (response || !response.error().is(ledger::errc::not_certified) ||
-            std::chrono::steady_clock::now() >= deadline)
-            return response;
-        std::this_thread::sleep_for(certificate_poll_interval);
-    }
-}
-
-/// All changes of the members up to `upto`, the oldest first. Pages of different nodes fit
-/// together.
-Result<json::array> fetch_history(std::vector<std::unique_ptr<RpcClient>>& clients, Height upto) {
-    json::array newest_first;
-    size_t client_index = 0;
-    while (true) {
-        const auto page =
-            clients[client_index]->call("holdfast_memberHistory", {hex_number(upto.value)});
-        if (!page) {
-            if (++client_index < clients.size()) continue;
-            return std::unexpected(page.error());
-        }
-        const json::array* list = page->if_array();
-        if (list == nullptr)
-            return fail(errc::rpc_malformed, "the history of the members is not a list");
-        if (list->empty()) break;
-        newest_first.insert(newest_first.end(), list->begin(), list->end());
-        const auto bytes = from_hex(string_at(list->back(), "/header"));
-        const auto decoded = chain::decode_header(bytes.value_or(Bytes{}));
-        if (!decoded || decoded->number > upto || decoded->number == Height(0))
-            return fail(errc::rpc_malformed, "a change of the members has a wrong header");
-        upto = decoded->number.previous();
-    }
-    std::ranges::reverse(newest_first);
-    return newest_first;
-}
-
-Result<chain::Proof> from_nodes(const ProofArguments& options, ProofQuery& query) {
-    std::vector<std::unique_ptr<RpcClient>> clients;
+Result<chain::Proof> from_nodes(const ProofArguments& options, const ProofQuery& query) {
+    std::deque<RpcClient> nodes;
+    std::vector<RpcClient*> clients;
     for (const std::string& url : endpoints_of({.rpc = options.rpc, .cluster = {}}))
-        clients.push_back(std::make_unique<RpcClient>(url));
-    const auto genesis = TRY(clients[0]->call("holdfast_genesis"));
-    if (query.before_s) query.height = TRY(last_block_before(*query.before_s, *clients[0]));
-    const auto evidence = TRY(wait_evidence(*clients[0], query, options.wait_ms));
-    const json::object* found = evidence.if_object();
-    const json::object* response = genesis.if_object();
-    if (found == nullptr || response == nullptr || !found->contains("block") ||
-        !found->contains("claim") || !response->contains("genesis"))
-        return fail(errc::rpc_malformed, "the answer lacks a part of the proof");
-    json::object file{{"format", "holdfast/proof/v1"},
-                      {"genesis", response->at("genesis")},
-                      {"history", json::array()},
-                      {"block", found->at("block")},
-                      {"claim", found->at("claim")}};
-    if (const json::value* work = found->if_contains("work")) file["work"] = *work;
-    auto proof = chain::parse_proof(json::serialize(file), chain::JsonStrictness::any);
-    const Height height = proof ? proof->block.header.number : Height(0);
-    if (!proof || height == Height(0) || !proof->genesis.traits().members_sign) return proof;
-    file["history"] = TRY(fetch_history(clients, height.previous()));
-    if (const auto before = chain::before(TRY(recoveries_in(genesis)), height); !before.empty())
-        file["continuations"] = to_hex0x(chain::encode_recoveries(before));
-    return chain::parse_proof(json::serialize(file), chain::JsonStrictness::any);
+        clients.push_back(&nodes.emplace_back(url));
+    return fetch_proof(clients, query, options.wait_ms);
 }
 
 Result<chain::Proof> from_data(const ProofArguments& options, ProofQuery& query) {
@@ -223,34 +132,11 @@ Result<chain::Proof> from_data(const ProofArguments& options, ProofQuery& query)
     return proof;
 }
 
-/// A node may return a proof of something else.
-bool is_about(const chain::Proof& proof, const ProofQuery& query) {
-    if (query.height && proof.block.header.number != *query.height) return false;
-    if (query.before_s && proof.block.header.timestamp >= *query.before_s) return false;
-    switch (query.kind) {
-        case ProofQuery::Kind::account: {
-            const auto* claim = std::get_if<chain::AccountClaim>(&proof.claim);
-            return claim != nullptr && claim->address == query.address;
-        }
-        case ProofQuery::Kind::slot: {
-            const auto* claim = std::get_if<chain::SlotClaim>(&proof.claim);
-            return claim != nullptr && claim->address == query.address && claim->slot == query.slot;
-        }
-        case ProofQuery::Kind::receipt: {
-            const auto* claim = std::get_if<chain::ReceiptClaim>(&proof.claim);
-            return claim != nullptr && claim->transaction == query.transaction;
-        }
-    }
-    return false;
-}
-
 Result<ExitCode> write_proof(const ProofArguments& options, ProofQuery::Kind kind) {
     auto query = query_from(options, kind);
     if (!query) return ExitCode::usage;
     const auto proof =
         TRY(options.config.empty() ? from_nodes(options, *query) : from_data(options, *query));
-    if (!is_about(proof, *query))
-        return fail(errc::rpc_malformed, "the node returned a proof of something else");
     // The nodes are not trusted, so check the proof in the same way as its reader will.
     const Hash32 genesis = chain::genesis_hash(proof.genesis);
     const auto proven = TRY(chain::check_proof(proof, genesis, pow::check_work_proof));
