@@ -9,6 +9,7 @@
 #include "ledger/contracts/links/links.h"
 #include "ledger/contracts/links/links_corrections.h"
 #include "ledger/queries/link_proof.h"
+#include "links/comparison.h"
 
 namespace holdfast::app {
 
@@ -65,10 +66,11 @@ Result<LinkedNode*> linked_node_named(const LinkedNodes& nodes, const std::strin
 }
 
 Result<std::vector<links::Difference>> differences_between(LinkedNode& one, LinkedNode& other,
-                                                           const LinkedNodes& all) {
-    std::vector<links::LinkedLedger*> ledgers;
-    for (const auto& node : all) ledgers.push_back(node.get());
-    return links::differences_between(one, other, ledgers, UINT64_MAX);
+                                                           const LinkedNodes& all,
+                                                           const std::set<Hash32>& issued) {
+    links::Comparison comparison{.one = one, .other = other, .all = {}};
+    for (const auto& node : all) comparison.all.push_back(node.get());
+    return links::differences_in(TRY(links::compare(comparison, issued)));
 }
 
 namespace {

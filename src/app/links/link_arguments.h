@@ -1,6 +1,8 @@
 // What the verbs of `holdfast link` are given, and the ledgers that it names.
 #pragma once
 
+#include <set>
+
 #include "app/client/exit_code.h"
 #include "app/links/linked_node.h"
 #include "links/differences.h"
@@ -11,8 +13,8 @@ struct LinkArguments {
     std::vector<std::string> ledgers;
     std::string key, bundle, account, allowance = "0";
     std::vector<std::string> parts, keys, approvals;
-    std::string to, here, other, money_of, value;
-    uint64_t wait_ms = 30'000;
+    std::string to, here, other, money_of, value, asset, token, item;
+    uint64_t wait_ms = 30'000, assets_max = 0;
     bool once = false, json = false, prints_approval = false;
 };
 
@@ -45,9 +47,10 @@ Result<ExitCode> repay_debt(const LinkArguments& options);
 Result<ExitCode> release_missing(const LinkArguments& options);
 Result<ExitCode> reopen_link(const LinkArguments& options);
 
-/// However many bundles are open.
+/// In their money and in these assets, however many bundles are open.
 Result<std::vector<links::Difference>> differences_between(LinkedNode& one, LinkedNode& other,
-                                                           const LinkedNodes& all);
+                                                           const LinkedNodes& all,
+                                                           const std::set<Hash32>& issued);
 
 struct ClosedLink {
     ledger::Link known, reopened;

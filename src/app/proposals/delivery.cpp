@@ -274,7 +274,8 @@ Result<Executed> send_approvals(const LedgerClient& client, const Subject& subje
         [&](const SpreadSubject& it) {
             return call(links, ledger::encode_spread(it.spread, approvals));
         },
-        [&](const ReleaseSubject& it) {
+        [&](const ReleaseSubject& it) -> Result<Executed> {
+            if (it.issued) TRY(call(links, ledger::encode_describe(*it.issued)));
             return call(links, ledger::encode_release(it.correction, it.to, approvals));
         },
         [&](const ReopenSubject& it) {

@@ -73,7 +73,8 @@ std::string subject_report(const Subject& subject) {
     const auto change = change_of(subject);
     if (const auto* parameters = change ? std::get_if<chain::SetParameters>(&*change) : nullptr)
         text += fees_in_words(*parameters);
-    if (const auto* release = std::get_if<ReleaseSubject>(&subject))
+    const auto* release = std::get_if<ReleaseSubject>(&subject);
+    if (release != nullptr && !release->issued)
         text += fmt::format("That is {}.\n", amount_text(release->correction.amount));
     if (const auto* recovery = std::get_if<chain::Recovery>(&subject))
         text += remaining_in_words(*recovery);

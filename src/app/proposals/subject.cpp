@@ -12,6 +12,12 @@
 #include "ledger/contracts/proposals/voting.h"
 #include "ledger/rules/rules_vote.h"
 
+namespace holdfast::ledger {
+void fields(auto& codec, Like<IssuedAsset> auto& it) {
+    codec(it.home, it.issuer, it.id, it.is_unique);
+}
+}  // namespace holdfast::ledger
+
 namespace holdfast::app {
 namespace {
 
@@ -51,6 +57,8 @@ void fields(auto& codec, Like<SpreadSubject> auto& it) {
 void fields(auto& codec, Like<ReleaseSubject> auto& it) {
     codec(it.ledger, it.instance, it.to);
     codec(it.correction.ledger, it.correction.asset, it.correction.number, it.correction.amount);
+    codec(it.issued);
+    codec.expect([&] { return !it.issued || it.issued->name() == it.correction.asset; });
 }
 void fields(auto& codec, Like<ReopenSubject> auto& it) {
     codec(it.ledger, it.other, it.known.instance);

@@ -7,6 +7,7 @@
 #include "chain/proposals/proposal.h"
 #include "chain/transactions/transaction.h"
 #include "ledger/contracts/links/homes.h"
+#include "ledger/contracts/links/issued_assets.h"
 #include "ledger/contracts/links/links_corrections.h"
 #include "ledger/contracts/members/validators_store.h"
 
@@ -40,6 +41,7 @@ struct ReleaseSubject {
     Hash32 ledger, instance;
     ledger::Correction correction;
     Address to;
+    std::optional<ledger::IssuedAsset> issued = {};  ///< null: it is money
 };
 struct ReopenSubject {
     Hash32 ledger, other;

@@ -6,9 +6,12 @@
 
 #include "app/commands/links/link_decisions.h"
 #include "app/config/keys.h"
+#include "app/links/asset_text.h"
 #include "app/links/difference_text.h"
+#include "app/links/token_ledger.h"
 #include "crypto/typed_address.h"
 #include "ledger/contracts/links/links_corrections.h"
+#include "ledger/contracts/links/links_stock.h"
 
 namespace holdfast::app {
 namespace {
@@ -18,6 +21,8 @@ using links::Difference;
 struct PlannedCorrection {
     LinkedNode* debtor = nullptr;
     ledger::Correction correction;
+    KnownAsset asset;
+    U256 opposite;  ///< what the debtor misses if this is a debt, or the reverse
 };
 
 Status check_can_correct(LinkedNode& node) {
@@ -28,35 +33,130 @@ Status check_can_correct(LinkedNode& node) {
                             node.name(), rules.number));
 }
 
+Result<KnownAsset> corrected_asset(const LinkArguments& options, const LinkedNodes& nodes) {
+    if (!options.money_of.empty()) {
+        LinkedNode* home = TRY(linked_node_named(nodes, options.money_of));
+        const Hash32 money = TRY(home->money());
+        return KnownAsset{.name = money};
+    }
+    const auto name = fixed_from_hex<Hash32>(options.asset);
+    if (!name)
+        return fail(errc::link_argument,
+                    "give --money-of NAME, or --asset with 0x and 64 hexadecimal digits, as "
+                    "`holdfast link list` prints them");
+    auto known = TRY(find_asset(nodes, *name));
+    if (!known.issued)
+        return fail(errc::link_argument, "--asset: these ledgers have no such token");
+    return known;
+}
+
+Result<U256> corrected_amount(const LinkArguments& options, const KnownAsset& asset) {
+    const auto amount = asset.issued ? U256::parse(options.value) : parse_amount(options.value);
+    if (!amount)
+        return fail(errc::link_argument,
+                    asset.issued ? "--value: give a whole number of the token's smallest unit"
+                                 : "--value: give an amount such as 100ether");
+    if (asset.issued && asset.issued->is_unique && *amount != U256(1))
+        return fail(errc::link_argument, "--value: give 1 for an NFT");
+    return *amount;
+}
+
 Result<PlannedCorrection> plan_correction(const LinkArguments& options, const LinkedNodes& nodes,
                                           Difference::Kind kind) {
-    const auto amount = parse_amount(options.value);
-    if (!amount) return fail(errc::link_argument, "--value: give an amount such as 100ether");
+    const KnownAsset known = TRY(corrected_asset(options, nodes));
+    const Hash32& asset = known.name;
+    const U256 amount = TRY(corrected_amount(options, known));
     LinkedNode* debtor = TRY(linked_node_named(nodes, options.here));
     LinkedNode* other = TRY(linked_node_named(nodes, options.other));
-    LinkedNode* home = TRY(linked_node_named(nodes, options.money_of));
-    const Hash32 asset = TRY(home->money());
     TRY(check_can_correct(*debtor));
     // First, so that the contract refuses this correction if another one comes in between.
     const auto calls =
         kind == Difference::Kind::debt ? ledger::Total::repayments : ledger::Total::releases;
     const U256 number = TRY(debtor->slot(ledger::total_slot(other->ledger(), asset, calls)));
-    const auto all = TRY(differences_between(*debtor, *other, nodes));
-    const auto found = std::ranges::find_if(all, [&](const Difference& one) {
-        return one.kind == kind && one.debtor().ledger == debtor->ledger() &&
-               one.money.ledger == asset;
+    std::set<Hash32> issued;
+    if (known.issued) issued.insert(asset);
+    auto all = TRY(differences_between(*debtor, *other, nodes, issued));
+    std::erase_if(all, [&](const Difference& one) {
+        return one.debtor().ledger != debtor->ledger() || one.asset.name != asset;
     });
+    const auto found = std::ranges::find(all, kind, &Difference::kind);
     if (found == all.end())
         return fail(
             errc::link_argument,
             fmt::format("{} owes nothing of this kind: see `holdfast link list`", debtor->name()));
-    if (found->amount < *amount)
+    if (found->amount < amount)
         return fail(errc::link_argument, "--value is too high: " + difference_text(*found));
+    U256 opposite;
+    for (const Difference& one : all)
+        if (one.kind != kind) opposite = one.amount;
     return PlannedCorrection{.debtor = debtor,
                              .correction = {.ledger = other->ledger(),
                                             .asset = asset,
                                             .number = number.low64(),
-                                            .amount = *amount}};
+                                            .amount = amount},
+                             .asset = known,
+                             .opposite = opposite};
+}
+
+/// If the home has lost the deposit before the token was delivered, no ledger knows its contract.
+Result<token_link::Token> token_to_deposit(const LinkArguments& options, const KnownAsset& asset,
+                                           TokenLedger& debtor) {
+    if (asset.token) return *asset.token;
+    const bool is_unique = asset.issued->is_unique;
+    const auto number = U256::parse(is_unique ? options.item : "0");
+    if (options.token.empty() || !number)
+        return fail(errc::link_argument,
+                    fmt::format("no ledger knows this asset's contract: add --token ADDRESS{}",
+                                is_unique ? " --item NUMBER" : ""));
+    const Address address = TRY(crypto::typed_address(options.token));
+    auto token = TRY(debtor.token_at(address, is_unique, *number));
+    if (token.asset() != asset.name)
+        return fail(errc::link_argument, "--token: a deposit of it would be another asset");
+    return token;
+}
+
+/// `repay` takes a balance in the links contract. Returns how much of the amount the payer has
+/// there: a token can take a fee for the deposit.
+Result<U256> fund_repayment(const LinkArguments& options, const PlannedCorrection& plan,
+                            const crypto::AccountKey& key) {
+    const U256& amount = plan.correction.amount;
+    if (TRY(plan.debtor->money()) == plan.asset.name) return amount;
+    const auto balance = [&] { return plan.debtor->balance(plan.asset.name, account_of(key)); };
+    if (TRY(balance()) >= amount) return amount;
+    KnownAsset asset = plan.asset;
+    if (!asset.issued) {
+        const auto wrapped = TRY(find_tokens(*plan.debtor, {asset.name}));
+        if (wrapped.empty()) return amount;
+        asset.token = wrapped.front();
+    } else if (asset.issued->issuer != token_link::address()) {
+        return amount;
+    }
+    const TokenSigner signer{.key = key,
+                             .wait_ms = options.wait_ms,
+                             .on_step = [](const std::string& line) { fmt::print("{}\n", line); }};
+    auto debtor = TRY(TokenLedger::open(*plan.debtor, signer));
+    const auto token = TRY(token_to_deposit(options, asset, debtor));
+    TRY(debtor.deliver(token, account_of(key)));  // an aborted transfer returns to the mailbox
+    TRY(debtor.provide(token, amount));
+    const U256 arrived = TRY(balance());
+    return std::min(amount, arrived);
+}
+
+/// After a lost round trip, a ledger can release only what it has repaid, or the reverse.
+Status check_order(const PlannedCorrection& plan, Difference::Kind kind) {
+    if (!plan.asset.issued || plan.opposite.is_zero()) return {};
+    const ledger::Correction& it = plan.correction;
+    const bool is_home = plan.asset.issued->home == plan.debtor->ledger();
+    const U256 stock =
+        TRY(plan.debtor->slot(is_home ? ledger::remote_balance_slot(it.ledger, it.asset)
+                                      : ledger::supply_slot(it.asset)));
+    const bool is_debt = kind == Difference::Kind::debt, adds_to_stock = is_debt == is_home;
+    if (adds_to_stock ? !plan.asset.issued->is_unique || stock.is_zero() : stock >= it.amount)
+        return {};
+    return fail(errc::link_argument,
+                fmt::format("first run `holdfast link {}` for this asset, as `holdfast link list` "
+                            "prints it",
+                            is_debt ? "release" : "repay"));
 }
 
 void print_correction(const std::string& name, uint64_t block) {
@@ -76,21 +176,31 @@ Result<ExitCode> repay_debt(const LinkArguments& options) {
     const auto key = TRY(read_account_key(options.key));
     const auto nodes = TRY(connect_all(options));
     const auto plan = TRY(plan_correction(options, nodes, Difference::Kind::debt));
-    const auto done =
-        TRY(plan.debtor->transact(key, ledger::encode_repay(plan.correction), options.wait_ms));
+    TRY(check_order(plan, Difference::Kind::debt));
+    ledger::Correction paid = plan.correction;
+    paid.amount = TRY(fund_repayment(options, plan, key));
+    const auto done = TRY(plan.debtor->transact(key, ledger::encode_repay(paid), options.wait_ms));
     print_correction(plan.debtor->name(), done.height());
+    if (paid.amount != plan.correction.amount)
+        fmt::print("the token took a fee, so only {} units are repaid\n", paid.amount.to_decimal());
     return ExitCode::ok;
 }
 
 Result<Subject> draft_release(const LinkArguments& options, const LinkedNodes& nodes) {
-    const auto to = TRY(crypto::typed_address(options.to));
+    const Address to =
+        options.to == "debt" ? ledger::links_address() : TRY(crypto::typed_address(options.to));
     const auto plan = TRY(plan_correction(options, nodes, Difference::Kind::missing));
+    if (to != ledger::links_address())
+        TRY(check_order(plan, Difference::Kind::missing));
+    else if (plan.opposite < plan.correction.amount)
+        return fail(errc::link_argument, "--to debt: the debt in this asset is less than --value");
     const auto recoveries = TRY(plan.debtor->recoveries());
     const Hash32 instance = recoveries.empty() ? plan.debtor->ledger() : recoveries.back().name();
     return ReleaseSubject{.ledger = plan.debtor->ledger(),
                           .instance = instance,
                           .correction = plan.correction,
-                          .to = to};
+                          .to = to,
+                          .issued = plan.asset.issued};
 }
 
 Result<Subject> draft_reopen(const LinkArguments& options, const LinkedNodes& nodes) {

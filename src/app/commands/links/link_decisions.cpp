@@ -5,6 +5,20 @@
 #include "app/proposals/at_once.h"
 
 namespace holdfast::app {
+namespace {
+
+void add_correction_options(CLI::App& verb, LinkArguments& options) {
+    verb.add_option("debtor", options.here, "Name of the ledger that has lost blocks")->required();
+    verb.add_option("other", options.other, "Name of the other ledger")->required();
+    verb.add_option("--money-of", options.money_of, "Name of the ledger whose money it is");
+    verb.add_option("--asset", options.asset, "Instead, name of a token's asset, 0x...")
+        ->excludes("--money-of");
+    verb.add_option("--value", options.value,
+                    "Amount, such as 5ether; of a token, in its smallest unit")
+        ->required();
+}
+
+}  // namespace
 
 void add_ledgers_option(CLI::App& verb, LinkArguments& options) {
     verb.add_option("--ledger", options.ledgers,
@@ -19,17 +33,20 @@ void add_spread_options(CLI::App& verb, LinkArguments& options) {
         "Ledgers, as NAME or NAME:WEIGHT; weight 0 moves all accounts away (default: all ledgers)");
 }
 
-void add_correction_options(CLI::App& verb, LinkArguments& options) {
-    verb.add_option("debtor", options.here, "Name of the ledger that has lost blocks")->required();
-    verb.add_option("other", options.other, "Name of the other ledger")->required();
-    verb.add_option("--money-of", options.money_of, "Name of the ledger whose money it is")
-        ->required();
-    verb.add_option("--value", options.value, "Amount, such as 5ether")->required();
+void add_repay_options(CLI::App& verb, LinkArguments& options) {
+    add_correction_options(verb, options);
+    verb.add_option("--token", options.token,
+                    "Address of the token to deposit, if no ledger knows it")
+        ->needs("--asset");
+    verb.add_option("--item", options.item, "Number of its item, for an ERC-721")->needs("--token");
 }
 
 void add_release_options(CLI::App& verb, LinkArguments& options) {
     add_correction_options(verb, options);
-    verb.add_option("--to", options.to, "Address of the account that gets the money")->required();
+    verb.add_option(
+            "--to", options.to,
+            "Address of the account that gets it; or `debt`, to pay the debt in the same asset")
+        ->required();
 }
 
 void add_reopen_options(CLI::App& verb, LinkArguments& options) {

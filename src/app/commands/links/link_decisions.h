@@ -9,7 +9,7 @@ namespace holdfast::app {
 
 void add_ledgers_option(CLI::App& verb, LinkArguments& options);
 void add_spread_options(CLI::App& verb, LinkArguments& options);
-void add_correction_options(CLI::App& verb, LinkArguments& options);
+void add_repay_options(CLI::App& verb, LinkArguments& options);
 void add_release_options(CLI::App& verb, LinkArguments& options);
 void add_reopen_options(CLI::App& verb, LinkArguments& options);
 
