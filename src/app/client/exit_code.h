@@ -11,6 +11,7 @@ namespace holdfast::app {
 enum class ExitCode : int {
     ok = 0,
     failed = 1,         ///< or a problem was found, for example a refused transaction
+    not_checked = 2,    ///< `link audit` found no difference, but could not check everything
     bad_config = 3,     ///< wrong configuration, keys or genesis
     bad_data = 4,       ///< the data folder is missing, in use, damaged, or belongs to another node
     cannot_listen = 5,  ///< an address is in use, or does not belong to this machine

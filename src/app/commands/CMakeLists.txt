@@ -1,8 +1,9 @@
 find_package(Boost 1.81 REQUIRED COMPONENTS json)
 holdfast_module(app_commands FOLDERS backup client develop doctor governance help links run setup
                 DEPS base crypto mnemonic solidity placement chain private_sealing ethereum
-                ledger_contracts journal ledger private_group pow session ledger_queries
-                ethereum_chain node_shared node_engines node_members api_wire api_http net sockets
-                storage log_index dev_fork dev ethereum_explore app_config app_dev app_client
-                app_cli app_links private_service app_node app_backup app_setup app_lab
-                app_proposals LIBRARIES Boost::headers Boost::json Threads::Threads EXCEPTIONS COLD)
+                ledger_contracts journal ledger private_group private_auditor pow session
+                ledger_queries ethereum_chain node_shared node_engines node_members api_wire
+                api_http net sockets storage log_index dev_fork dev ethereum_explore app_config
+                app_dev app_client app_cli app_links private_service app_node app_backup app_setup
+                app_lab app_proposals links LIBRARIES Boost::headers Boost::json
+                Threads::Threads EXCEPTIONS COLD)

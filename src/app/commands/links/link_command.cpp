@@ -7,14 +7,14 @@
 #include <fmt/format.h>
 
 #include "app/commands/governance/rules.h"
+#include "app/commands/links/link_debts.h"
 #include "app/commands/links/link_decisions.h"
+#include "app/commands/links/token_commands.h"
 #include "app/commands/verbs.h"
 #include "app/config/keys.h"
 #include "app/links/bundle_text.h"
-#include "app/links/difference_text.h"
 #include "app/links/link_arguments.h"
 #include "app/links/link_service.h"
-#include "crypto/typed_address.h"
 #include "ledger/contracts/links/links.h"
 #include "node/shared/config.h"
 
@@ -64,16 +64,6 @@ Result<OpenBundles> open_bundles_at(LinkedNode& node) {
     return open;
 }
 
-Result<std::vector<links::Difference>> all_differences(const LinkedNodes& nodes) {
-    std::vector<links::Difference> all;
-    for (size_t i = 0; i < nodes.size(); ++i)
-        for (size_t k = 0; k < i; ++k) {
-            const auto found = TRY(differences_between(*nodes[k], *nodes[i], nodes));
-            all.insert(all.end(), found.begin(), found.end());
-        }
-    return all;
-}
-
 /// Returns the names of the other ledgers.
 Result<std::vector<std::string>> list_closed_links(const LinkArguments& options, LinkedNode& node,
                                                    const LinkedNodes& nodes) {
@@ -93,7 +83,7 @@ Result<std::vector<std::string>> list_closed_links(const LinkArguments& options,
 
 Result<ExitCode> list(const LinkArguments& options) {
     auto nodes = TRY(connect_some(options));
-    const auto differences = all_differences(nodes);
+    const auto differences = find_debts(nodes, options.assets_max);
     std::vector<Result<OpenBundles>> bundles;
     for (const auto& node : nodes) bundles.push_back(open_bundles_at(*node));
     // Debts cannot be computed without the moves, but the rest can still be listed.
@@ -113,14 +103,8 @@ Result<ExitCode> list(const LinkArguments& options) {
         if (const std::string risk = risk_under(rules); !risk.empty() && !options.json)
             fmt::print("  {}: its operators should vote for rules {}\n", risk,
                        chain::final_rules.number);
-        json::array debts;
-        for (const links::Difference& one :
-             differences.value_or(std::vector<links::Difference>{})) {
-            if (one.debtor().ledger != node->ledger()) continue;
-            debts.push_back(difference_json(one));
-            if (!options.json)
-                fmt::print("  {}\n    {}\n", difference_text(one), correcting_command(one));
-        }
+        json::value debts;
+        if (differences) debts = list_debts(*differences, *node, nodes, !options.json);
         const auto closed = TRY(list_closed_links(options, *node, nodes));
         json::array names;
         for (const Hash32& name : open.unfinished) {
@@ -132,33 +116,14 @@ Result<ExitCode> list(const LinkArguments& options) {
                                    {"rules", rules.number},
                                    {"open", std::move(names)},
                                    {"done", open.done},
-                                   {"debts", differences ? std::move(debts) : json::value()},
+                                   {"debts", std::move(debts)},
+                                   {"allAssets", differences && differences->has_all_assets},
                                    {"closed", json::array(closed.begin(), closed.end())}});
     }
     if (options.json) print_json(all);
     if (differences) return ExitCode::ok;
     return fail(differences.error().code,
                 "debts are not known without an old block: " + differences.error().detail);
-}
-
-/// The balance of an account on each ledger, for the money of each ledger.
-Result<ExitCode> balance(const LinkArguments& options) {
-    const auto account = TRY(crypto::typed_address(options.account));
-    auto nodes = TRY(connect_some(options));
-    json::array all;
-    for (const auto& here : nodes)
-        for (const auto& home : nodes) {
-            const bool is_own = here == home;
-            const auto amount = TRY(is_own ? fetch_balance(here->client(), account)
-                                           : here->balance(home->ledger(), account));
-            all.push_back(json::object{
-                {"on", here->name()}, {"moneyOf", home->name()}, {"amount", amount.to_decimal()}});
-            if (!options.json && (is_own || !amount.is_zero()))
-                fmt::print("{:<16} {} of {}'s money\n", here->name(), amount_text(amount),
-                           home->name());
-        }
-    if (options.json) print_json(all);
-    return ExitCode::ok;
 }
 
 /// Finds the bundle with this name on one of the ledgers.
@@ -184,16 +149,18 @@ Result<ExitCode> show(const LinkArguments& options) {
     auto nodes = TRY(connect_some(options));
     const auto bundle = TRY(find_bundle(nodes, name));
     std::map<Hash32, ledger::BundlePart> parts;
-    LedgerNames names;
     for (const auto& node : nodes) {
-        names.emplace(node->ledger(), node->name());
         const auto reported = TRY(node->reports({name}));
         parts.emplace(node->ledger(), reported.front().part);
     }
+    const LedgerNames names = ledger_names(nodes);
+    BundleAssets assets;
+    for (const chain::Move& move : bundle.moves)
+        assets[move.asset] = TRY(find_asset(nodes, move.asset));
     if (options.json)
-        print_json(bundle_json(bundle, parts, names));
+        print_json(bundle_json(bundle, parts, names, assets));
     else
-        fmt::print("{}", bundle_text(bundle, parts, names));
+        fmt::print("{}", bundle_text(bundle, parts, names, assets));
     return ExitCode::ok;
 }
 
@@ -223,14 +190,25 @@ Result<ExitCode> run_relay(const LinkArguments& options) {
     return ExitCode::ok;
 }
 
-/// Sends a call about a bundle to each ledger where the key's account pays in it.
-Result<ExitCode> send_as_payer(
-    const LinkArguments& options,
-    const std::function<std::optional<Bytes>(const chain::Bundle&, bool decides)>& call_for) {
+struct PayersBundle {
+    crypto::AccountKey key;
+    LinkedNodes nodes;
+    chain::Bundle bundle;
+};
+
+Result<PayersBundle> find_payers_bundle(const LinkArguments& options) {
     const auto key = TRY(read_account_key(options.key));
     const auto name = TRY(typed_name(options.bundle));
     auto nodes = TRY(connect_some(options));
-    const auto bundle = TRY(find_bundle(nodes, name));
+    auto bundle = TRY(find_bundle(nodes, name));
+    return PayersBundle{.key = key, .nodes = std::move(nodes), .bundle = std::move(bundle)};
+}
+
+/// Sends a call about a bundle to each ledger where the key's account pays in it.
+Result<ExitCode> send_as_payer(
+    const LinkArguments& options, const PayersBundle& found,
+    const std::function<std::optional<Bytes>(const chain::Bundle&, bool decides)>& call_for) {
+    const auto& [key, nodes, bundle] = found;
     const Address payer = account_of(key);
     if (std::ranges::find(bundle.moves, payer, &chain::Move::from) == bundle.moves.end())
         return fail(errc::rpc_refused, "it takes nothing from the caller");
@@ -248,13 +226,17 @@ Result<ExitCode> send_as_payer(
 }
 
 Result<ExitCode> agree(const LinkArguments& options) {
-    return send_as_payer(options, [](const chain::Bundle& bundle, bool decides) {
+    const auto found = TRY(find_payers_bundle(options));
+    return send_as_payer(options, found, [](const chain::Bundle& bundle, bool decides) {
         return decides ? std::nullopt : std::optional(ledger::encode_agree(bundle.name()));
     });
 }
 
 Result<ExitCode> cancel(const LinkArguments& options) {
-    return send_as_payer(options, [](const chain::Bundle& bundle, bool decides) {
+    const auto found = TRY(find_payers_bundle(options));
+    if (found.bundle.moves.front().from == links::token_link::mailbox_of(account_of(found.key)))
+        return cancel_token_transfer(found.nodes, found.bundle, found.key);
+    return send_as_payer(options, found, [](const chain::Bundle& bundle, bool decides) {
         return std::optional(decides ? ledger::encode_cancel(bundle)
                                      : ledger::encode_refuse(bundle));
     });
@@ -285,11 +267,11 @@ void add_link_command(CLI::App& app, Run& chosen) {
     with_key(verb("add", "Link these ledgers with each other", add))
         ->add_option("--allowance", options->allowance,
                      "Amount of the family's money that the other ledger may send (default: 0)");
-    verb("list", "List unfinished bundles, and debts", list)
-        ->add_flag("--json", options->json, "Print JSON");
-    CLI::App* balances = verb("balance", "Show what an account has on each ledger", balance);
-    balances->add_option("account", options->account, "Address of the account")->required();
-    balances->add_flag("--json", options->json, "Print JSON");
+    CLI::App* listing = verb("list", "List unfinished bundles, and debts", list);
+    add_assets_option(*listing, options->assets_max);
+    listing->add_flag("--json", options->json, "Print JSON");
+    add_link_audit_verb(*command, chosen);
+    add_token_verbs(*command, chosen);
     with_bundle(verb("show", "Show the state of a bundle, and the next step", show))
         ->add_flag("--json", options->json, "Print JSON");
     with_key(verb("relay", "Relay proofs between these ledgers, until Ctrl-C", run_relay))
@@ -307,7 +289,7 @@ void add_link_command(CLI::App& app, Run& chosen) {
     with_key(with_bundle(verb("agree", "Agree to what this account pays in a bundle", agree)));
     with_key(with_bundle(verb("cancel", "Cancel a bundle in which this account pays", cancel)));
     CLI::App* repay = verb("repay", "Pay a debt that a restart from a backup has left", repay_debt);
-    add_correction_options(*repay, *options);
+    add_repay_options(*repay, *options);
     add_key_option(*repay, options->key, "the account that pays the debt");
     CLI::App* release =
         verb("release", "Credit payments that a restart has lost, as operators", release_missing);

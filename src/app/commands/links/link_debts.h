@@ -1,0 +1,24 @@
+// What `holdfast link list` and `holdfast link audit` compare.
+#pragma once
+
+#include "app/commands/verbs.h"
+#include "app/links/link_arguments.h"
+
+namespace holdfast::app {
+
+/// --assets-max, with its default.
+void add_assets_option(CLI::App& verb, uint64_t& assets_max);
+
+struct FoundDebts {
+    std::vector<links::Difference> all;
+    bool has_all_assets = true;
+};
+/// Between each two of them. Assets that are left out are reported on the terminal.
+Result<FoundDebts> find_debts(const LinkedNodes& nodes, uint64_t assets_max);
+/// Those of one ledger. `prints`: also as text, with the commands that correct them.
+boost::json::array list_debts(const FoundDebts& found, const LinkedNode& debtor,
+                              const LinkedNodes& nodes, bool prints);
+
+void add_link_audit_verb(CLI::App& link, Run& chosen);
+
+}  // namespace holdfast::app
