@@ -7,6 +7,7 @@
 #include "api/methods/overview_methods.h"
 #include "api/methods/parity_methods.h"
 #include "api/methods/proposal_methods.h"
+#include "api/methods/run_methods.h"
 #include "base/check.h"
 
 namespace holdfast::api {
@@ -130,6 +131,8 @@ const std::vector<Method>& table() {
             {"holdfast_peers", 0, &method::peers, other},
             {"holdfast_proposal", 1, &method::proposal},
             {"holdfast_proposals", 1, &method::proposals},
+            {"holdfast_provenBlocks", 3, LongRead{&method::proven_blocks}},
+            {"holdfast_provenHead", 2, &method::proven_head},
             {"holdfast_receiptProof", 1, &method::receipt_proof},
             {"holdfast_recoveries", 0, &method::recoveries, other},
             {"holdfast_rules", 0, &method::rules, other},

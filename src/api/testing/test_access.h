@@ -83,6 +83,8 @@ inline constexpr auto guarded_calls = std::to_array<GuardedCall>({
     {"holdfast_peers", "[]", "node2.example"},
     {"holdfast_proposal", R"(["$tx"])", R"("result":null)"},
     {"holdfast_proposals", R"(["0x0"])", "$newcomer"},
+    {"holdfast_provenBlocks", R"(["$block","$block"])", "$fee"},
+    {"holdfast_provenHead", R"(["0x0"])", "0000000fee"},  // the fee recipient
     {"holdfast_receiptProof", R"(["$tx"])", "$kept"},
     {"holdfast_rules", "[]", R"("known":)"},
     {"holdfast_slotProof", R"(["$teller","0x0","$block"])", "$kept"},

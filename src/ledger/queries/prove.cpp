@@ -3,6 +3,7 @@
 #include "ledger/queries/prove.h"
 
 #include "chain/hidden_logs.h"
+#include "chain/proofs/block_run.h"
 #include "chain/trie/trie.h"
 #include "ledger/ledger.h"
 #include "ledger/recovery/recoveries.h"
@@ -110,10 +111,7 @@ using Sets = std::vector<std::pair<Height, chain::MemberSet>>;
 Result<std::optional<chain::MemberSet>> brought_by_block(const LedgerView& reader, Height height,
                                                          chain::MemberSet in_force) {
     const chain::Recoveries all = recoveries(reader.view());
-    if (std::ranges::any_of(all, [height](const chain::Recovery& one) {
-            return one.certified < height && height <= one.height;
-        }))
-        return std::nullopt;
+    if (chain::is_covered_by_recovery(all, height)) return std::nullopt;
     const auto recovery = std::ranges::find(all, height, &chain::Recovery::height);
     if (recovery == all.end()) return in_force;
     const auto before = height == Height(0) ? std::nullopt : reader.members(height.previous());
@@ -183,6 +181,12 @@ std::optional<Sets::value_type> next_set(const LedgerView& reader, Height after,
 }
 
 }  // namespace
+
+Result<Evidence> prove_block(const LedgerView& reader, std::optional<Height> height) {
+    auto block = TRY(block_to_prove(reader, height));
+    auto work = TRY(work_proof_of(reader, block.header.number));
+    return Evidence{.block = std::move(block), .work = std::move(work), .claim = {}};
+}
 
 Result<Evidence> prove_account(const LedgerView& reader, const Address& address,
                                std::optional<Height> height, ProofEffort effort) {

@@ -22,6 +22,9 @@ struct Evidence {
     chain::Claim claim;
 };
 
+/// Only the block: this one, or the newest certified one. Errors: errc::not_certified,
+/// errc::unknown_height, errc::history_unknown.
+Result<Evidence> prove_block(const LedgerView& reader, std::optional<Height> height);
 /// In the state after `height`, or after the newest certified block. Also proves that an account or
 /// a slot does not exist. Errors: errc::not_certified, errc::history_unknown, and those of
 /// LedgerView::proof.
