@@ -1,10 +1,15 @@
 // Proof files from anyone: what is read in the strict form is written as the same bytes, and the
 // check of it ends, whatever it finds. Files of proposals, and their subjects, are safe to print.
+// An auditor accepts no run of blocks without a certificate.
 #include <cstdint>
 
 #include "app/proposals/proposal_report.h"
 #include "base/check.h"
 #include "chain/proofs/proof.h"
+#include "ledger/testing/test_cast.h"
+#include "private/auditor/auditor_card.h"
+#include "private/auditor/run_checker.h"
+#include "private/sealing/post_event.h"
 
 namespace {
 
@@ -21,11 +26,36 @@ void check_proposal_file(holdfast::ByteView input) {
     CHECK(shown.find_first_of("\x1b\r\b") == std::string::npos, "text stays text");
 }
 
+void check_as_auditor(holdfast::ByteView input) {
+    using namespace holdfast;
+    if (const auto card = auditor::parse_card_file(text_of(input)))
+        CHECK(auditor::check_fingerprint(*card, auditor::fingerprint_of(*card)).has_value(),
+              "a card has its fingerprint");
+    static const auditor::ProvenMembers members(ledger::testing::make_genesis());
+    if (const auto proof = decoded<chain::HeadProof>(input)) {
+        auditor::ProvenMembers next = members;
+        if (auto all = chain::decode_recoveries(proof->recoveries))
+            (void)next.assume(std::move(*all));
+        for (const chain::MemberChange& change : proof->changes) (void)next.follow(change);
+        CHECK(!next.check(proof->head).has_value(), "no member has signed it");
+    }
+    auto run = decoded<chain::BlockRun>(input);
+    if (!run || run->blocks.empty()) return;
+    run->instance = members.instance();
+    auditor::RunChecker checker(
+        members, {.number = UINT64_MAX, .hash = {}, .time_s = 0},
+        {.inbox = {}, .topics = {crypto::keccak256(view_of(sealing::post_event))}},
+        run->blocks.front().header.number.value, UINT64_MAX);
+    const auto range = checker.take(*run);
+    CHECK(!range || !*range, "no member has signed it");
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size);
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     check_proposal_file({data, size});
+    check_as_auditor({data, size});
     namespace chain = holdfast::chain;
     const std::string_view text = holdfast::text_of({data, size});
     const auto proof = chain::parse_proof(text, chain::JsonStrictness::any);

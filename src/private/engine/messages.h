@@ -51,7 +51,7 @@ struct Condition {
     };
     State state = State::silent;
     Bytes checkpoint;  ///< of the last payload that was reported
-    std::string note;  ///< unless current: what is wrong, and what to do
+    std::string note;  ///< what is wrong, and what to do; empty: nothing
     /// Operators approve a restart after the newest block, and an empty one would void that.
     bool wants_no_empty = false;
 };

@@ -115,6 +115,8 @@ void GroupClient::report_condition(Instant now, const Status& done, Round& round
                 : fmt::format("catching up: at block {} of {} of the shared ledger",
                               std::min(at_.block, newest_.number), newest_.number);
     }
+    if (const std::string more = done ? host_.note() : ""; !more.empty())
+        condition.note += (condition.note.empty() ? "" : "; ") + more;
     condition.wants_no_empty =
         setup_.awaits_operator ||
         (setup_.approvals && setup_.approvals->are_open(post_validator_.height()));

@@ -2,6 +2,7 @@
 // through any node of that ledger, with Ethereum's usual calls.
 #pragma once
 
+#include <string>
 #include <vector>
 
 #include "base/bytes.h"
@@ -48,6 +49,8 @@ class Host {
     virtual Result<SharedBlock> newest(bool surely) = 0;
     /// Fails if its node knows that the shared ledger may have gone on without it.
     virtual Status check_current() { return {}; }
+    /// What status should show although reading works. Empty: nothing.
+    [[nodiscard]] virtual std::string note() const { return {}; }
     /// The oldest first.
     virtual Result<std::vector<SharedRecovery>> recoveries() = 0;
     /// The time of the newest block, final or not.

@@ -15,15 +15,17 @@ std::string key_post_record(const TxPosition& place) {
     return fmt::format("key-post-{}-{}", place.block, place.index);
 }
 
-Status write_record(const Records::Write& write, const std::string& name, Bytes record) {
-    if (!write) return {};
+}  // namespace
+
+Status Records::keep(const std::string& name, Bytes record) const {
+    if (!write_) return {};
     const Hash32 hash = crypto::sha256(record);
     append(record, hash.view());
-    return write(name, record);
+    return write_(name, record);
 }
 
-std::optional<Bytes> read_record(const Records::Read& read, const std::string& name) {
-    auto record = read ? read(name) : std::nullopt;
+std::optional<Bytes> Records::find(const std::string& name) const {
+    auto record = read_ ? read_(name) : std::nullopt;
     if (!record || record->size() < Hash32::size_bytes) return std::nullopt;
     const ByteView all = *record;
     const ByteView content = all.first(all.size() - Hash32::size_bytes);
@@ -31,10 +33,8 @@ std::optional<Bytes> read_record(const Records::Read& read, const std::string& n
     return to_bytes(content);
 }
 
-}  // namespace
-
 std::optional<std::set<Hash32>> Records::recoveries() const {
-    const auto record = read_record(read_, recoveries_record);
+    const auto record = find(recoveries_record);
     if (!record) return std::nullopt;
     std::set<Hash32> names;
     ByteReader in(*record);
@@ -45,11 +45,11 @@ std::optional<std::set<Hash32>> Records::recoveries() const {
 Status Records::keep_recoveries(std::span<const SharedRecovery> all) const {
     Bytes record;
     for (const SharedRecovery& one : all) append(record, one.name.view());
-    return write_record(write_, recoveries_record, std::move(record));
+    return keep(recoveries_record, std::move(record));
 }
 
 std::optional<Post> Records::key_post(const TxPosition& place) const {
-    const auto record = read_record(read_, key_post_record(place));
+    const auto record = find(key_post_record(place));
     if (!record) return std::nullopt;
     Post post;
     post.block.number = place.block;
@@ -64,7 +64,7 @@ Status Records::keep_key_post(const Post& post) const {
     ByteWriter out;
     out(post.block.hash, post.block.time_s, post.sender, post.nonce);
     out.bytes(post.data);
-    return write_record(write_, key_post_record(post.place()), out.take());
+    return keep(key_post_record(post.place()), out.take());
 }
 
 Hash32 newest_restart(std::span<const SharedRecovery> all) {

@@ -31,6 +31,10 @@ class Records {
     [[nodiscard]] std::optional<Post> key_post(const TxPosition& place) const;
     Status keep_key_post(const Post& post) const;
 
+    /// Any record, also one of the host. Null: it is missing or damaged.
+    [[nodiscard]] std::optional<Bytes> find(const std::string& name) const;
+    Status keep(const std::string& name, Bytes record) const;
+
   private:
     Read read_;
     Write write_;
