@@ -64,6 +64,9 @@ class Reading {
     void field_if_set(const char* name, std::string& value, const char* help) {
         field(name, value, help);
     }
+    void field_if_set(const char* name, uint64_t& value, const Bounds& bounds, const char* help) {
+        field(name, value, bounds, help);
+    }
     void field(const char* name, std::vector<std::string>& value, const char*) {
         const toml::node* node = find(name);
         if (node == nullptr) return;
@@ -180,6 +183,9 @@ class Printing {
     void field_if_set(const char* name, const std::string& value, const char* help) {
         line(fmt::format("{}{}", value.empty() ? "# " : "", name), in_quotes(value), help);
     }
+    void field_if_set(const char* name, const uint64_t& value, const Bounds&, const char* help) {
+        line(fmt::format("{}{}", value == 0 ? "# " : "", name), fmt::format("{}", value), help);
+    }
     void field(const char* name, const std::vector<std::string>& value, const char* help) {
         std::string items;
         for (const std::string& item : value)
@@ -289,6 +295,8 @@ Status check_config(const Config& config) {
     if (!config.shared.inbox.empty() && !fixed_from_hex<Address>(config.shared.inbox))
         return fail(errc::config_invalid,
                     fmt::format("shared.inbox = \"{}\" is not an address", config.shared.inbox));
+    if (!config.shared.genesis.empty() && !fixed_from_hex<Hash32>(config.shared.genesis))
+        return fail(errc::config_invalid, "shared.genesis is not 0x and 64 hexadecimal digits");
     if (!config.listen.gateway.empty() && config.listen.api.empty())
         return fail(errc::config_invalid,
                     "listen.gateway needs listen.api, because it uses this node's API");

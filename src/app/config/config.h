@@ -127,6 +127,8 @@ struct Config {
         std::vector<std::string> nodes;  ///< "host:port"
         std::string key;                 ///< of the account that pays there
         std::string inbox;               ///< empty: the one that genesis names
+        std::string genesis;       ///< its hash, for an auditor without a seat: no node is trusted
+        uint64_t first_block = 0;  ///< where that auditor begins to read
     } shared;
 
     struct Queues {

@@ -57,6 +57,11 @@ void visit_machine(AnyConfig& c, Visitor& v) {
     v.field("key", c.shared.key,
             "Key of the account there that pays for the posts of this node. Mode 0600.");
     v.field_if_set("inbox", c.shared.inbox, "Set by commands if the ledger has moved.");
+    v.field_if_set("genesis", c.shared.genesis,
+                   "For an auditor without a seat: the genesis hash of the shared ledger. Then no "
+                   "node is\ntrusted, and the key only signs passes.");
+    v.field_if_set("first_block", c.shared.first_block, Bounds{0, INT64_MAX},
+                   "Set by commands for such an auditor: the block with the first post.");
 
     v.section("queues");
     v.field("messages_max", c.queues.messages_max, Bounds{256, 10'000'000},

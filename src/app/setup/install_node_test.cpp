@@ -68,6 +68,19 @@ TEST(InstallNode, GivesAWholeNodeToTheService) {
     EXPECT_TRUE(fs::exists(machine.node / "keys/voting.key")) << "the operator's copy";
 }
 
+TEST(InstallNode, LeavesAnAuditorWithoutTrustInItsServers) {
+    const FakeMachine machine;
+    const std::string genesis = to_hex0x(Hash32{}.view());
+    machine.change_settings([&](Config& config) {
+        config.shared = {.key = "keys/operator.key", .genesis = genesis, .first_block = 7};
+    });
+    const Config config =
+        read_config(install_node(machine.node, machine.place).value().config).value();
+    EXPECT_EQ(config.shared.genesis, genesis);
+    EXPECT_EQ(config.shared.first_block, 7U);
+    EXPECT_TRUE(fs::exists(config.path(config.shared.key)));
+}
+
 TEST(InstallNode, RefusesWithoutChangingAnything) {
     FakeMachine machine;
     auto unknown = machine.place;

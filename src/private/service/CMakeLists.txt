@@ -1,5 +1,5 @@
 find_package(Boost 1.81 REQUIRED COMPONENTS json)
 holdfast_module(private_service DEPS base crypto chain consensus env private_engine private_sealing
-                private_group session ledger_contracts ledger node_shared storage net app_config
-                app_client app_links TEST_DEPS ledger_queries ledger_verify ledger_simulate evm
-                LIBRARIES Boost::json Threads::Threads EXCEPTIONS)
+                private_group private_auditor ledger_queries session ledger_contracts ledger
+                node_shared storage net app_config app_client app_links TEST_DEPS ledger_verify
+                ledger_simulate evm LIBRARIES Boost::json Threads::Threads EXCEPTIONS)

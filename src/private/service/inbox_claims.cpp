@@ -73,15 +73,26 @@ Bytes move_post(const Hash32& ledger, NodeId signer, const crypto::NodeSignature
 Result<std::vector<InboxClaim>> find_claims(const CallNode& call_node,
                                             std::span<const FoundPost> key_posts,
                                             const chain::Genesis& genesis) {
+    auto claims = claims_in(key_posts, genesis, 0);
+    if (std::ranges::none_of(claims, &InboxClaim::is_move)) return claims;
+    return claims_in(key_posts, genesis, TRY(last_block_before_recovery(call_node)));
+}
+
+std::vector<InboxClaim> claims_in(std::span<const FoundPost> key_posts,
+                                  const chain::Genesis& genesis, uint64_t unbroken) {
     const Hash32 ledger = chain::genesis_hash(genesis);
     std::vector<InboxClaim> claims;
-    for (const FoundPost& found : key_posts)
-        if (const auto claim = claim_in(found, genesis, ledger)) claims.push_back(*claim);
-    if (std::ranges::none_of(claims, &InboxClaim::is_move)) return claims;
-    const uint64_t unbroken = TRY(last_block_before_recovery(call_node));
-    std::erase_if(
-        claims, [unbroken](const InboxClaim& one) { return one.is_move && one.block <= unbroken; });
+    for (const FoundPost& found : key_posts) {
+        const auto claim = claim_in(found, genesis, ledger);
+        if (claim && (!claim->is_move || claim->block > unbroken)) claims.push_back(*claim);
+    }
     return claims;
+}
+
+std::optional<uint64_t> first_block_of(std::span<const FoundPost> key_posts, const Address& inbox) {
+    for (const FoundPost& found : key_posts)
+        if (found.to == inbox) return found.post.block.number;
+    return std::nullopt;
 }
 
 bool has_moved_to(std::span<const InboxClaim> claims, NodeId founder, const Address& inbox) {

@@ -40,6 +40,11 @@ struct InboxClaim {
 Result<std::vector<InboxClaim>> find_claims(const CallNode& call_node,
                                             std::span<const FoundPost> key_posts,
                                             const chain::Genesis& genesis);
+/// The same, if `unbroken` is the last block before the first recovery.
+std::vector<InboxClaim> claims_in(std::span<const FoundPost> key_posts,
+                                  const chain::Genesis& genesis, uint64_t unbroken);
+/// Of the first key post in this inbox: no post before it counts. Null: there is none.
+std::optional<uint64_t> first_block_of(std::span<const FoundPost> key_posts, const Address& inbox);
 bool has_moved_to(std::span<const InboxClaim> claims, NodeId founder, const Address& inbox);
 
 /// That of the first claim; null: there is none. A contract with other code than a plain inbox can

@@ -11,8 +11,10 @@
 #include "app/config/keys.h"
 #include "node/shared/messages.h"
 #include "private/group/member_state.h"
+#include "private/service/audited_ledger.h"
 #include "private/service/inbox_claims.h"
 #include "private/service/restart_files.h"
+#include "private/service/shared_node.h"
 #include "storage/files.h"
 
 namespace holdfast::app {
@@ -22,6 +24,25 @@ namespace {
 std::string repair_of_problem(std::string_view problem) {
     const Advice* advice = advice_on(Errc{problem.substr(0, problem.find(':'))});
     return advice == nullptr ? "" : fmt::format(". Repair: {}", advice->repair);
+}
+
+Status connect_to_shared(const Config& config, const chain::Genesis& genesis, const Logger& logger,
+                         PrivateNetwork::Setup& setup) {
+    if (!has_no_seat(config)) {
+        const auto payer = TRY(read_account_key(config.key_source(config.shared.key)));
+        setup.shared =
+            std::make_unique<SharedNode>(config.shared.nodes, inbox_of(config, genesis), payer);
+        return {};
+    }
+    const auto warn = [logger](const Error& why) {
+        logger.warn("private", "passing over a server: {}", describe(why));
+    };
+    setup.is_audit_cancelled = std::make_shared<std::atomic<bool>>(false);
+    setup.shared = TRY(open_audited_ledger(config, {.genesis = &genesis,
+                                                    .records = setup.client.records,
+                                                    .warn = warn,
+                                                    .is_cancelled = setup.is_audit_cancelled}));
+    return {};
 }
 
 }  // namespace
@@ -40,6 +61,7 @@ PrivateNetwork::~PrivateNetwork() {
 }
 
 void PrivateNetwork::stop() {
+    if (setup_.is_audit_cancelled) *setup_.is_audit_cancelled = true;
     {
         const MutexLock lock(mutex_);
         is_ending_ = true;
@@ -151,8 +173,11 @@ void PrivateNetwork::log_key(const sealing::KeyRecord& key) {
 void PrivateNetwork::log_problem(const private_engine::Condition& condition) {
     const std::string problem =
         condition.state == private_engine::Condition::State::silent ? condition.note : "";
-    if (problem == logged_problem_) return;
-    logged_problem_ = problem;
+    const auto& is_cancelled = setup_.is_audit_cancelled;
+    // The details of an auditor's problems change all the time: an age, or a server's text.
+    const std::string kind = is_cancelled ? problem.substr(0, problem.find(':')) : problem;
+    if (kind == logged_problem_ || (is_cancelled && *is_cancelled)) return;
+    logged_problem_ = kind;
     if (problem.empty())
         logger_.info("private", "the shared ledger takes and shows posts again");
     else
@@ -166,7 +191,6 @@ Result<std::unique_ptr<net::Network>> start_private_network(
         return fail(errc::config_invalid,
                     "a private ledger needs shared.nodes, a node of the ledger that keeps it, and "
                     "shared.key, which pays there");
-    const auto payer = TRY(read_account_key(config.key_source(config.shared.key)));
     std::vector<crypto::VotingKey> voting_keys{keys.voting};
     voting_keys.insert(voting_keys.end(), keys.other_voting.begin(), keys.other_voting.end());
     std::vector<sealing::SealingKey> sealing_keys{sealing::SealingKey(keys.transport)};
@@ -196,12 +220,13 @@ Result<std::unique_ptr<net::Network>> start_private_network(
                    .sync_blocks = node.flush,
                    .approvals = std::make_shared<group::Approvals>(reader),
                    .awaits_operator = needs_restart && has_lost_transactions(config)},
-        .shared =
-            std::make_unique<SharedNode>(config.shared.nodes, inbox_of(config, genesis), payer),
+        .shared = {},
+        .is_audit_cancelled = {},
         .node = std::move(node),
         .needs_restart = needs_restart,
         .plan_file = restart_plan_file(config),
         .approval_file = restart_approval_file(config)};
+    TRY(connect_to_shared(config, genesis, logger, setup));
     return std::make_unique<PrivateNetwork>(std::move(setup), logger);
 }
 

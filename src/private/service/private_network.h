@@ -3,6 +3,7 @@
 // group::GroupClient.
 #pragma once
 
+#include <atomic>
 #include <condition_variable>
 #include <thread>
 
@@ -12,7 +13,6 @@
 #include "ledger/ledger_view.h"
 #include "net/network.h"
 #include "private/group/group_client.h"
-#include "private/service/shared_node.h"
 
 namespace holdfast::app {
 
@@ -28,7 +28,9 @@ class PrivateNetwork final : public net::Network {
     };
     struct Setup {
         group::GroupClient::Setup client;
-        std::unique_ptr<SharedNode> shared;
+        std::unique_ptr<group::Host> shared;
+        /// Ends the requests of an auditor without a seat. Null for other nodes.
+        std::shared_ptr<std::atomic<bool>> is_audit_cancelled;
         Hooks node;
         bool needs_restart = false;  ///< see Loss
         std::filesystem::path plan_file, approval_file;

@@ -13,6 +13,7 @@
 #include "ledger/contracts/links/links.h"
 #include "private/group/errors.h"
 #include "private/group/loss.h"
+#include "private/service/audited_ledger.h"
 #include "private/service/inbox_claims.h"
 #include "private/service/restart_files.h"
 #include "private/service/restart_founding.h"
@@ -91,6 +92,21 @@ Status use_next_data(const fs::path& data) {
     return {};
 }
 
+Status replace_data(const fs::path& data) {
+    TRY(storage::sync_tree(next_data(data)));
+    TRY(storage::set_aside(store_folder(data)));
+    return use_next_data(data);
+}
+
+/// Also finishes what an interrupted command has left.
+Result<storage::FolderLock> lock_whole_data(const fs::path& data) {
+    TRY(check_links(data));
+    std::ignore = storage::rename_durably(displaced_data(data), data);  // only if `data` is missing
+    auto lock = TRY(storage::FolderLock::take(data));
+    TRY(use_next_data(data));
+    return lock;
+}
+
 Status keep_inbox(Config config, const Address& inbox) {
     config.shared.inbox = crypto::with_checksum(inbox);
     return storage::write_file(config.path(config.file_name), view_of(config_to_toml(config)),
@@ -110,6 +126,9 @@ Result<group::SharedBlock> fetch_whole_ledger(SharedNode& shared, const chain::G
 }  // namespace
 
 Result<RestartResult> restart_private(const Config& config, const PrivateRestartOptions& options) {
+    if (has_no_seat(config))
+        return fail(errc::config_invalid,
+                    "with shared.genesis, use `holdfast private auditor again`");
     const auto genesis = TRY(read_genesis(config.path(config.genesis)));
     const auto payer = TRY(read_account_key(config.key_source(config.shared.key)));
     const Address inbox = inbox_of(config, genesis);
@@ -117,10 +136,7 @@ Result<RestartResult> restart_private(const Config& config, const PrivateRestart
     TRY(fetch_whole_ledger(shared, genesis));
     const auto recoveries = TRY(shared.recoveries());
     const fs::path data = config.path(config.data);
-    TRY(check_links(data));
-    std::ignore = storage::rename_durably(displaced_data(data), data);  // only if `data` is missing
-    const auto lock = TRY(storage::FolderLock::take(data));
-    TRY(use_next_data(data));
+    const auto lock = TRY(lock_whole_data(data));
     RestartResult result;
     bool is_replaced = false;
     {
@@ -148,11 +164,35 @@ Result<RestartResult> restart_private(const Config& config, const PrivateRestart
         if (is_replaced) TRY(make_next_data(reader, result.kept, genesis, data));
     }
     TRY(records_in(is_replaced ? next_data(data) : data).keep_recoveries(recoveries));
-    if (!is_replaced) return result;
-    TRY(storage::sync_tree(next_data(data)));
-    TRY(storage::set_aside(store_folder(data)));
-    TRY(use_next_data(data));
+    if (is_replaced) TRY(replace_data(data));
     return result;
+}
+
+// Without the records: a backup may be older than a recovery that they have.
+Result<Height> restart_auditor(const Config& config) {
+    const auto genesis = TRY(read_genesis(config.path(config.genesis)));
+    const auto shared = TRY(open_audited_ledger(config, {.genesis = &genesis}));
+    const fs::path data = config.path(config.data);
+    if (!has_data(config))
+        return fail(errc::private_no_data, "for a service, give its own settings as --config");
+    const auto lock = TRY(lock_whole_data(data));
+    const auto recoveries = TRY(shared->recoveries());
+    TRY(shared->check_current());
+    group::LossReport damage;
+    {
+        const auto store = TRY(storage::open_rocks_store(store_folder(data), {.read_only = true}));
+        const ledger::LedgerView reader(store->snapshot());
+        damage = TRY(
+            group::find_damage(reader, NodeId(config.id), records_in(data), *shared, recoveries));
+        // The founders may create the ledger again, in another inbox or an earlier block.
+        if (damage.kept == Height{}) return fail(errc::auditor_all_lost, shared->age_text());
+        if (damage.needs_new_store) TRY(make_next_data(reader, damage.kept, genesis, data));
+    }
+    const group::Records records = records_in(damage.needs_new_store ? next_data(data) : data);
+    TRY(shared->keep_in(records, inbox_of(config, genesis)));
+    TRY(records.keep_recoveries(recoveries));
+    if (damage.needs_new_store) TRY(replace_data(data));
+    return damage.kept;
 }
 
 }  // namespace holdfast::app

@@ -18,6 +18,7 @@ namespace holdfast::app {
 namespace errc {
 /// Too few operators have approved the restart so far.
 inline constexpr Errc private_unapproved{"private.unapproved"};
+inline constexpr Errc auditor_all_lost{"auditor.all_lost"};
 }  // namespace errc
 
 struct PrivateRestartOptions {
@@ -36,6 +37,9 @@ struct RestartResult {
 /// `config`: of a private ledger whose node has stopped. Data with lost blocks is set aside.
 /// Errors: errc::private_no_inbox, errc::private_pruned, with no file changed.
 Result<RestartResult> restart_private(const Config& config, const PrivateRestartOptions& options);
+/// The same for an auditor without a seat. Returns the newest block that is kept. Errors: shared.*,
+/// errc::private_no_data, errc::auditor_all_lost.
+Result<Height> restart_auditor(const Config& config);
 
 struct SendOptions {
     std::filesystem::path config;  ///< of the private ledger

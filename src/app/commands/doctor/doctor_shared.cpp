@@ -8,6 +8,7 @@
 #include "crypto/typed_address.h"
 #include "private/group/errors.h"
 #include "private/sealing/post.h"
+#include "private/service/audited_ledger.h"
 #include "private/service/cards.h"
 #include "private/service/inbox_claims.h"
 #include "private/service/restart_files.h"
@@ -40,9 +41,19 @@ Result<std::string> query_posts(RpcClient& shared, const Address& inbox, const A
     return fmt::format("takes posts of {}, which has {}", who, amount_text(balance));
 }
 
+/// Writes no record, because the node may run.
+Result<std::string> examine_servers(const Config& config, const chain::Genesis& genesis) {
+    const auto shared = TRY(open_audited_ledger(config, {.genesis = &genesis}));
+    TRY(shared->newest(false));
+    TRY(shared->check_current());
+    const std::string note = shared->note();
+    return note.empty() ? shared->age_text() : note;
+}
+
 }  // namespace
 
 Result<std::string> examine_shared(const Config& config, const chain::Genesis& genesis) {
+    if (has_no_seat(config)) return examine_servers(config, genesis);
     const auto key = TRY(read_account_key(config.key_source(config.shared.key)));
     std::string last = "shared.nodes is empty";
     for (const std::string& node : config.shared.nodes) {
