@@ -50,11 +50,12 @@ it("an auditor without a seat", async (t) => {
     };
 
     await t.test("is admitted by most operators, with its fingerprint", async () => {
+        await refuses(create.replace(/audit$/, "node1/private"), /auditor\.folder_used/);
         await refuses(add, /auditor\.other_fingerprint/, { fingerprint: "0".repeat(32) });
         assert.equal(await auditor.approve(1, add), undefined);
         await refuses(join, /auditor\.not_admitted/);
         const printed = await auditor.approve(2, add);
-        assert.match(printed ?? "", /--ledger 0x\w+ --from \d+/);
+        assert.match(printed ?? "", /--ledger 0x\w+ --inbox 0x\w+ --from \d+/);
         assert.equal(await auditor.approve(1, add), printed);
     });
 

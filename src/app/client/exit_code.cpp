@@ -229,7 +229,7 @@ constexpr std::array advices{
            "more than half of its operators must approve the card. Then wait a few seconds"},
     Advice{"auditor.ambiguous", ExitCode::failed, "several private ledgers or inboxes fit",
            "get the right one from an operator"},
-    Advice{"auditor.folder_used", ExitCode::failed, "the folder has the settings of a node",
+    Advice{"auditor.folder_used", ExitCode::failed, "the folder has settings or keys of a node",
            "start that node. For another private ledger, use a new folder"},
     Advice{"auditor.all_lost", ExitCode::failed,
            "the shared ledger has none of this auditor's blocks",

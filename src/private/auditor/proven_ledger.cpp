@@ -66,12 +66,13 @@ Status ProvenLedger::fetch_genesis(Server& server) {
 
 Status ProvenLedger::poll(Server& server) {
     if (!members_) TRY(fetch_genesis(server));
-    // The newest block itself may have changed the members.
-    const Height after = std::max(members_->changed_at().next(), Height(newest_.number)).previous();
-    auto proof = TRY(server.head(after, members_->instance()));
+    // Not only the changes after the newest block: former keys may have signed that one.
+    auto proof = TRY(server.head(members_->changed_at(), members_->instance()));
     if (proof.instance != members_->instance() || !proof.changes.empty())
         return follow_members(server, std::move(proof));
     const chain::Header& header = proof.head.block.header;
+    if (header.number.value == newest_.number && chain::header_hash(header) != newest_.hash)
+        return fail(errc::unproven, fmt::format("another block {} was proven", header.number));
     if (newest_.number > 0 && header.number.value <= newest_.number) return {};
     TRY(members_->check(proof.head));
     set_newest(header);
@@ -82,6 +83,9 @@ Status ProvenLedger::poll(Server& server) {
 Status ProvenLedger::follow_members(Server& server, chain::HeadProof proof) {
     ProvenMembers next = *members_;
     const bool has_recovered = proof.instance != next.instance();
+    // A block that was proven without an earlier change was signed with former keys.
+    const bool is_newest_void =
+        has_recovered || proof.changes.front().block.header.number.value < newest_.number;
     if (has_recovered) {
         auto all = chain::decode_recoveries(proof.recoveries);
         if (!all) return fail(errc::unproven, "its recoveries: " + describe(all.error()));
@@ -98,8 +102,6 @@ Status ProvenLedger::follow_members(Server& server, chain::HeadProof proof) {
     if (has_recovered && header.number <= next.recoveries().back().height)
         return fail(errc::unproven, "it names a recovery, but no certified block after it");
     TRY(next.check(proof.head));
-    // A block that was proven without one of these changes was signed with former keys.
-    const bool is_newest_void = has_recovered || Height(newest_.number) > next.changed_at();
     members_ = std::move(next);
     are_members_kept_ = false;
     if (is_newest_void) {

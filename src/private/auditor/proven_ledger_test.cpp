@@ -248,6 +248,16 @@ TEST_F(Auditing, DetectsLiesAboutMembersAndRecoveries) {
     }
 }
 
+TEST_F(Auditing, LearnsFromOneHonestServerThatKeysAreFormerOnes) {
+    add_member(chain_, 4);
+    post(chain_, "a");
+    for (const char* letters : {"", "x", "", ""}) post(other_, letters);
+    byzantine_->source = &other_;
+    start({byzantine_, honest_});
+    EXPECT_EQ(read(), "a");
+    EXPECT_EQ(warnings_, std::vector{errc::unproven});
+}
+
 TEST_F(Auditing, PassesOverAnotherLedger) {
     TestChain strange;
     post(strange, "");
@@ -292,8 +302,9 @@ TEST_F(Auditing, NeverReturnsToWhatARestartHasDiscarded) {
     EXPECT_TRUE(shared_->key_posts({}, 3).value().empty());
     EXPECT_TRUE(shared_->recoveries().value().at(0).is_restart);
 
+    EXPECT_EQ(warnings_, std::vector{errc::other_history});
     start({byzantine_});
-    EXPECT_EQ(read(), "shared.stale");
+    EXPECT_EQ(read(), "shared.other_history");
     recover(other_, false);
     post(other_, "");
     EXPECT_EQ(read(), "shared.other_history");

@@ -48,7 +48,7 @@ Status ProvenMembers::follow(const chain::MemberChange& change) {
 Status ProvenMembers::assume(chain::Recoveries all) {
     const auto [added, known] =
         std::ranges::mismatch(all, recoveries_, {}, &chain::Recovery::name, &chain::Recovery::name);
-    if (added == all.end()) return fail(errc::stale, "it lacks the newest recovery");
+    if (added == all.end()) return fail(errc::other_history, "it lacks the newest recovery");
     if (known != recoveries_.end() || genesis_->is_pow())
         return fail(errc::other_history,
                     fmt::format("it names another recovery, after block {}", added->height));

@@ -22,7 +22,7 @@ class ProvenMembers {
     /// Errors: errc::unproven.
     Status follow(const chain::MemberChange& change);
     /// Takes more recoveries, and forgets the changes that they discard. They are proven only once
-    /// `check` accepts a block after them, so call it on a copy. Errors: errc::stale,
+    /// `check` accepts a block after them, so call it on a copy. Errors:
     /// errc::other_history.
     Status assume(chain::Recoveries all);
     /// All changes before that block must have been followed. Errors: errc::unproven.

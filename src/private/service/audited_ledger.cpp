@@ -78,7 +78,7 @@ Result<std::unique_ptr<auditor::ProvenLedger>> open_audited_ledger(const Config&
                     "an auditor without a seat needs shared.genesis and shared.nodes");
     auditor::ProvenLedger::Setup setup{.genesis = *hash,
                                        .block_zero = {},
-                                       .inbox = {},
+                                       .inbox = fixed_from_hex<Address>(config.shared.inbox),
                                        .first_block = config.shared.first_block,
                                        .post_topic = post_topic(),
                                        .key_topic = topic_of(sealing::PostKind::key),

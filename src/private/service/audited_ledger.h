@@ -14,7 +14,7 @@ inline bool has_no_seat(const Config& config) {
 }
 
 struct AuditedLedgerOptions {
-    const chain::Genesis* genesis = nullptr;  ///< of the private ledger; null: read all inboxes
+    const chain::Genesis* genesis = nullptr;  ///< of the private ledger; null: not known yet
     group::Records records = {};
     std::function<void(const Error&)> warn = [](const Error&) {};
     /// Once it is set, all requests fail: one search can take hours.

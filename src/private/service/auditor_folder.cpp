@@ -67,7 +67,7 @@ Result<Config> auditor_settings(const AuditorJoining& joining, NodeId id) {
     config.api.safe_retries = true;
     config.shared = {.nodes = joining.servers,
                      .key = auditor_reader_key,
-                     .inbox = {},
+                     .inbox = joining.inbox ? crypto::with_checksum(*joining.inbox) : "",
                      .genesis = to_hex0x(joining.shared_genesis.view()),
                      .first_block = joining.first_block};
     config = TRY(parse_config(config_to_toml(config)));
@@ -93,6 +93,11 @@ Result<std::vector<FoundPost>> search_key_posts(auditor::ProvenLedger& shared,
 /// Null: none has this auditor.
 Result<std::optional<chain::Genesis>> choose_ledger(std::vector<Founded> all,
                                                     const AuditorJoining& joining) {
+    if (all.size() > 1)
+        joining.report(
+            fmt::format("these keys open {} private ledgers, which cannot be erased "
+                        "separately: use a new card for each",
+                        all.size()));
     std::erase_if(all, [&](const Founded& one) {
         if (joining.ledger) return chain::genesis_hash(one.genesis) != *joining.ledger;
         return text_of(one.genesis.extra_data) != joining.name;
@@ -104,11 +109,9 @@ Result<std::optional<chain::Genesis>> choose_ledger(std::vector<Founded> all,
 }
 
 // Members choose between several inboxes by their code and by agreement, so only they know which.
-Result<Address> choose_claimed_inbox(std::span<const InboxClaim> claims,
-                                     const std::optional<Address>& wanted) {
+Result<Address> choose_claimed_inbox(std::span<const InboxClaim> claims) {
     std::set<Address> inboxes;
-    for (const InboxClaim& claim : claims)
-        if (wanted.value_or(claim.inbox) == claim.inbox) inboxes.insert(claim.inbox);
+    for (const InboxClaim& claim : claims) inboxes.insert(claim.inbox);
     if (inboxes.size() == 1) return *inboxes.begin();
     if (inboxes.empty())
         return fail(errc::auditor_not_admitted, "no founder has put the ledger into that inbox");
@@ -136,6 +139,11 @@ Status write_auditor_node(const Config& config, const chain::Genesis& genesis,
 
 Result<auditor::AuditorCard> create_auditor(const fs::path& folder, KeyForm form) {
     TRY(check_has_no_node(folder));
+    // A member's keys have the same names, except for this one, which is written first.
+    if (!storage::is_there(folder / auditor_reader_key))
+        for (const char* name : {auditor_voting_key, auditor_sealing_key, auditor_operator_key})
+            if (storage::is_there(folder / name))
+                return fail(errc::auditor_folder_used, (folder / name).string());
     for (const fs::path& one : {folder, folder / "keys"}) {
         if (storage::is_there(one)) continue;
         TRY(make_folder(one));
@@ -143,12 +151,12 @@ Result<auditor::AuditorCard> create_auditor(const fs::path& folder, KeyForm form
         fs::permissions(one, fs::perms::owner_all, error);
         if (error) return storage::fail_at(storage::errc::cannot_write, one, error.message());
     }
+    for (const char* name : {auditor_reader_key, auditor_operator_key})
+        if (!storage::is_there(folder / name))
+            TRY(write_key(folder / name, new_account_key().view(), form));
     for (const char* name : {auditor_voting_key, auditor_sealing_key})
         if (!storage::is_there(folder / name))
             TRY(write_key(folder / name, new_node_key().view(), form));
-    for (const char* name : {auditor_operator_key, auditor_reader_key})
-        if (!storage::is_there(folder / name))
-            TRY(write_key(folder / name, new_account_key().view(), form));
     if (form == KeyForm::encrypted)  // an earlier run may have left plain ones
         for (const char* name :
              {auditor_voting_key, auditor_sealing_key, auditor_operator_key, auditor_reader_key})
@@ -186,7 +194,7 @@ Result<JoinedAuditor> join_as_auditor(const AuditorJoining& joining) {
     const auto recoveries = TRY(shared->recoveries());
     const auto claims =
         claims_in(posts, *genesis, recoveries.empty() ? UINT64_MAX : recoveries.front().height);
-    const Address inbox = TRY(choose_claimed_inbox(claims, joining.inbox));
+    const Address inbox = TRY(choose_claimed_inbox(claims));
     if (inbox != genesis->hosted.inbox) config.shared.inbox = crypto::with_checksum(inbox);
     config.shared.first_block = *first_block_of(posts, inbox);
     TRY(write_auditor_node(config, *genesis, *shared));

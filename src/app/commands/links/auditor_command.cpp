@@ -52,7 +52,7 @@ Result<std::string> options_to_join(const AuditorArguments& options, const Confi
         fmt::format("--genesis {} --ledger {}", to_hex0x(chain::genesis_hash(shared).view()),
                     to_hex0x(chain::genesis_hash(genesis).view()));
     const Address inbox = inbox_of(node, genesis);
-    if (!node.shared.inbox.empty()) text += " --inbox " + crypto::with_checksum(inbox);
+    text += " --inbox " + crypto::with_checksum(inbox);
     const auto posts = find_posts(member.shared(), sealing::PostKind::key);
     if (const auto first =
             posts && posts->from == 0 ? first_block_of(posts->all, inbox) : std::nullopt)
@@ -151,7 +151,7 @@ Result<ExitCode> audit_again(const AuditorArguments& options) {
 
 void add_auditor_join_options(CLI::App& verb, AuditorArguments& options) {
     verb.add_option("--shared", options.servers,
-                    "Nodes or observers of the shared ledger, as URL,URL; none is trusted")
+                    "Nodes or observers of the shared ledger, as URL,URL")
         ->delimiter(',')
         ->required();
     verb.add_option("--genesis", options.genesis, "Genesis hash of the shared ledger")->required();
@@ -160,7 +160,8 @@ void add_auditor_join_options(CLI::App& verb, AuditorArguments& options) {
     verb.add_option("--from", options.first_block,
                     "Shared block with its first post, as `add` printed it (default: search all)")
         ->needs(ledger);
-    verb.add_option("--inbox", options.inbox, "Contract that the ledger has moved to");
+    verb.add_option("--inbox", options.inbox,
+                    "Contract that takes its posts (default: search all)");
     verb.add_option("--port", options.port,
                     "First of three ports on this machine (default: free ones from 8600 on)");
 }
