@@ -44,6 +44,11 @@ function(write_parts file)
         add_part("@noble/${name}" "${version}" "pkg:npm/%40noble/${name}@${version}")
     endforeach()
 
+    # The token link is compiled with the packages of the tests.
+    file(READ "${HOLDFAST_SOURCE}/tests/functional/package-lock.json" lock)
+    string(JSON version GET "${lock}" packages "node_modules/@openzeppelin/contracts" version)
+    add_part("@openzeppelin/contracts" "${version}" "pkg:npm/%40openzeppelin/contracts@${version}")
+
     list(JOIN parts "," parts)
     file(WRITE "${file}" "{
   \"bomFormat\": \"CycloneDX\",
