@@ -1,0 +1,184 @@
+// Sends a token to another ledger. Only the ledgers record the progress, so this function and
+// `holdfast transfer --token` can finish each other's transfers.
+import type { Address, Hex } from "viem";
+import { keccak256, stringToBytes, zeroAddress, zeroHash } from "viem";
+import { bundleName, decodeBundle } from "./bundle.js";
+import { type Ledger, transact } from "./ledger.js";
+import { carry, fates, links, nameOf, partOf } from "./relay.js";
+import { tokenLink } from "./token_link.js";
+import type { Holding, Order, Token } from "./tokens.js";
+import { approve, deliver, failure, installTokenLink, isInstalled } from "./tokens.js";
+import { naming, orderOf, read, tokenOf, wrapperOf } from "./tokens.js";
+import { type Abortable, abortable, pause } from "./waiting.js";
+
+export type TransferStep = "install" | "approve" | "send" | "relay" | "deliver" | "refund";
+
+/** With the zero address as `token`, it sends the money of `from`. */
+export type TokenTransfer = Holding & {
+    /** Its account is the sender. */
+    from: Ledger;
+    /** Its account only pays for gas. */
+    to: Ledger;
+    receiver: Address;
+    /** Distinguishes otherwise equal transfers. */
+    reference?: string;
+    /** Until the bundle can be aborted. */
+    withinSeconds?: number;
+    /** Called before each step. */
+    onStep?: (step: TransferStep) => void;
+};
+
+export interface TransferResult {
+    /** The contract on the receiver's ledger; zero for that ledger's money. */
+    token: Address;
+    /** After the token's fee for the deposit. */
+    amount: bigint;
+    /** An earlier call had sent it. */
+    repeated: boolean;
+}
+
+const defaultWithinSeconds = 600;
+const attemptsMax = 64;
+
+async function progressOf(ledger: Ledger, order: Order, options: Abortable) {
+    type Output = [number, Hex, bigint, Hex];
+    const args = [ledger.account.address, order];
+    const [fate, asset, amount, bytes] = await read<Output>(ledger, ["transferOf", args], options);
+    const bundle = bytes === "0x" ? undefined : decodeBundle(bytes);
+    return { fate: fates[fate], asset, amount, bundle };
+}
+
+/** Otherwise the token would be held until the deadline. */
+async function checkLinked(ledger: Ledger, other: Hex, options: Abortable) {
+    const [, , members] = await abortable(options, () =>
+        ledger.readContract({ ...links, functionName: "linkOf", args: [other] }),
+    );
+    if (members === zeroHash)
+        throw failure("token.refused", "the ledgers are not linked: run `holdfast link add`");
+}
+
+/** On parts, relayers could move such money out of the mailbox before its delivery. */
+async function checkForeignMoney({ from, to }: TokenTransfer, options: Abortable) {
+    const moneyOf = async (ledger: Ledger) =>
+        (await ledger.readContract({ ...links, functionName: "thisLedger" }))[1];
+    const [sent, own] = await abortable(options, () => Promise.all([from, to].map(moneyOf)));
+    if (sent === own)
+        throw failure("token.refused", "both ledgers have this money: make an ordinary payment");
+}
+
+/** False if it was sent before. */
+async function sendOnce(transfer: TokenTransfer, order: Order, options: Abortable) {
+    const { from, to, onStep, withinSeconds = defaultWithinSeconds } = transfer;
+    const isSent = async () => (await progressOf(from, order, options)).fate !== "unknown";
+    if (await isSent()) return false;
+    const source = await nameOf(from, options);
+    if (source !== order.toLedger) await checkLinked(to, source, options);
+    if (order.token === zeroAddress) await checkForeignMoney(transfer, options);
+    try {
+        await approve(from, order, options, () => onStep?.("approve"));
+        onStep?.("send");
+        const { timestamp } = await abortable(options, () => from.getBlock());
+        const args = [order, timestamp + BigInt(withinSeconds)];
+        const value = order.token === zeroAddress ? order.value : 0n;
+        await transact(from, { ...tokenLink, functionName: "send", args, value }, options);
+        return true;
+    } catch (error) {
+        // The transaction of an interrupted call may have been executed meanwhile.
+        if (await isSent()) return false;
+        throw error;
+    }
+}
+
+/** With proof of work, an abort can be undone. The next attempt would then pay twice. */
+async function isFinallyAborted(ledger: Ledger, order: Order, options: Abortable) {
+    const args = [ledger.account.address, order] as const;
+    const query = { ...tokenLink, functionName: "transferOf", args } as const;
+    while ((await progressOf(ledger, order, options)).fate === "aborted") {
+        const { result } = await abortable(options, () =>
+            ledger.simulateContract({ ...query, blockTag: "finalized" }),
+        );
+        if (fates[result[0]] === "aborted") return true;
+        await pause(ledger.pollingInterval, options);
+    }
+    return false;
+}
+
+/** A restarted ledger can abort what has arrived. Once that is cleared, only a debt shows it. */
+async function checkNoDebt({ from, to }: TokenTransfer, token: Token, options: Abortable) {
+    const [home, away] = (await nameOf(from, options)) === token.home ? [from, to] : [to, from];
+    const args = [await nameOf(away, options), token.asset] as const;
+    const [sent, supply] = await abortable(options, () =>
+        Promise.all([
+            home.readContract({ ...links, functionName: "moneyWith", args }),
+            away.readContract({ ...links, functionName: "supplyOf", args: [token.asset] }),
+        ]),
+    );
+    if (supply > sent)
+        throw failure("token.may_have_arrived", "the ledgers disagree: run holdfast link list");
+}
+
+/** Undefined if an earlier call's attempt has failed, so that `next` is due. */
+async function attempt(transfer: TokenTransfer, order: Order, next: Order, options: Abortable) {
+    const { from, to, onStep } = transfer;
+    const sending = sendOnce(transfer, order, options);
+    const repeated = !(await naming("token.refused", "nothing was sent", sending));
+    const { fate, asset, amount, bundle } = await progressOf(from, order, options);
+    if (fate === "unknown") throw new Error("the ledger does not show the transfer: try again");
+    if (!bundle) return { token: order.token, amount, repeated };
+
+    const token = await tokenOf(from, asset, options);
+    const name = bundleName(bundle);
+    const found = await partOf(from, name, options);
+    const isLate = found.time >= bundle.deadline;
+    const isCleared = isLate && found.fate === "unknown";
+    if (!isCleared) {
+        onStep?.("relay");
+        await carry(bundle, [from, to], options);
+    }
+    const isAborted = (await progressOf(from, order, options)).fate === "aborted";
+    // The two can differ after a restart from a backup. Then the receiver's ledger counts.
+    const there = (await partOf(to, name, options)).fate;
+    if (there === "held" && !isAborted)
+        throw failure("links.unknown_bundle", `${name} is half lost: run holdfast link list`);
+    if (there === "aborted" || (isAborted && there !== "committed")) {
+        onStep?.("refund");
+        await deliver(from, token, from.account.address, options);
+        const wasOver = repeated && (isLate || fate === "aborted");
+        if (!wasOver || !(await isFinallyAborted(from, order, options)))
+            throw failure("token.aborted", "the bundle was aborted, and the token goes back");
+        const isNextSent = (await progressOf(from, next, options)).fate !== "unknown";
+        if (!isNextSent && there !== "aborted") await checkNoDebt(transfer, token, options);
+        return undefined;
+    }
+    onStep?.("deliver");
+    await deliver(to, token, order.to, options);
+    const isHome = token.home === order.toLedger;
+    return { token: isHome ? token.origin : await wrapperOf(to, token, options), amount, repeated };
+}
+
+/**
+ * Gives the receiver an ordinary token on its ledger. After any interruption, call it again with
+ * the same arguments: only a restart from a backup can make it send twice. See README.md.
+ */
+export async function transferToken(
+    transfer: TokenTransfer,
+    options: Abortable = {},
+): Promise<TransferResult> {
+    const { from, to, receiver, reference = "", onStep } = transfer;
+    if (reference.includes("\0")) throw new TypeError("a reference cannot have a zero byte");
+    const order = { ...orderOf(transfer), toLedger: await nameOf(to, options), to: receiver };
+    for (const ledger of [to, from]) {
+        if (await isInstalled(ledger, options)) continue;
+        onStep?.("install");
+        await installTokenLink(ledger, options);
+    }
+    const numbered = (number: number) => ({
+        ...order,
+        id: keccak256(stringToBytes(number === 1 ? reference : `${reference}\0${number}`)),
+    });
+    for (let number = 1; number <= attemptsMax; ++number) {
+        const result = await attempt(transfer, numbered(number), numbered(number + 1), options);
+        if (result) return result;
+    }
+    throw failure("token.refused", `${attemptsMax} attempts were aborted: use another reference`);
+}
