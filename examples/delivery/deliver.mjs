@@ -2,8 +2,9 @@
 // registry's ledger. Either both happen or neither. README.md explains how to run it.
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { begin, bundleName, carry, nameOf } from "holdfast-links";
-import { createWalletClient, defineChain, http, parseEther, publicActions } from "viem";
+import { begin, bundleName, call, carry } from "holdfast-links";
+import { deliver, deposit, mailboxOf, withdraw } from "holdfast-links";
+import { createWalletClient, defineChain, erc20Abi, http, publicActions } from "viem";
 import { mnemonicToAccount } from "viem/accounts";
 
 const here = new URL("./", import.meta.url);
@@ -16,7 +17,7 @@ async function open(url, account) {
     const chain = { name: url, nativeCurrency, rpcUrls: { default: { http: [url] } } };
     const asked = createWalletClient({ transport: http(url) }).extend(publicActions);
     const id = await asked.getChainId();
-        return createWalletClient({
+    return createWalletClient({
         account,
         chain: defineChain({ ...chain, id }),
         transport: http(url),
@@ -38,55 +39,50 @@ function compile(name) {
     return { abi, bytecode: `0x${evm.bytecode.object}` };
 }
 
-/** A contract with its functions: `await it.read.balanceOf(...)`, `await it.write.offer(...)`. */
-async function deploy(client, name, ...args) {
-    const { abi, bytecode } = compile(name);
-    const hash = await client.deployContract({ abi, bytecode, args });
-    const { contractAddress: address } = await client.waitForTransactionReceipt({ hash });
-    const read = (functionName, ...values) =>
-        client.readContract({ address, abi, functionName, args: values });
-    const write = async (functionName, ...values) => {
-        const call = await client.writeContract({ address, abi, functionName, args: values });
-        const { status } = await client.waitForTransactionReceipt({ hash: call });
-        if (status !== "success") throw new Error(`${name}.${functionName} was reverted`);
-    };
-    return { address, read, write };
+async function deploy(client, contract, ...args) {
+    const hash = await client.deployContract({ ...contract, args });
+    return (await client.waitForTransactionReceipt({ hash })).contractAddress;
+}
+
+async function balance(client, address, owner) {
+    const view = { address, abi: erc20Abi, functionName: "balanceOf", args: [owner.address] };
+    return Number(await client.readContract(view));
+}
+
+/** From the client's account to the receiver's mailbox, on the token's own ledger. */
+async function move(client, { home, asset, amount }, receiver) {
+    const to = await mailboxOf(client, receiver.address);
+    return { fromLedger: home, from: client.account.address, toLedger: home, to, asset, amount };
 }
 
 const [bank_url, registry_url] = process.argv.slice(2);
 const bank = await open(bank_url, buyer);
 const registry = await open(registry_url, seller);
-const [money, titles] = await Promise.all([nameOf(bank), nameOf(registry)]);
+const plain_token = compile("Security");
+const cash = await deploy(bank, plain_token, 5000n);
+const shares = await deploy(registry, plain_token, 100n);
 
-const security = await deploy(registry, "Security", 100n);
-const escrow = await deploy(registry, "Escrow");
+// Each side turns its token into a balance that a bundle can hold.
+const price = await deposit(bank, { token: cash, amount: 3000n });
+const goods = await deposit(registry, { token: shares, amount: 40n });
 
-const { timestamp } = await bank.getBlock();
-const price = parseEther("3");
 const trade = {
-    deadline: timestamp + 600n,
+    deadline: (await bank.getBlock()).timestamp + 600n,
     salt: BigInt(Date.now()),
-    moves: [
-        {
-            ...{ fromLedger: money, from: buyer.address, toLedger: money, to: seller.address },
-            ...{ asset: money, amount: price },
-        },
-        // The escrow only gives its consent: the ledgers decide who gets what it holds.
-        {
-            ...{ fromLedger: titles, from: escrow.address, toLedger: titles, to: buyer.address },
-            ...{ asset: titles, amount: 0n },
-        },
-    ],
+    moves: [await move(bank, price, seller), await move(registry, goods, buyer)],
 };
-const name = bundleName(trade);
-
-await security.write("approve", escrow.address, 40n);
-await escrow.write("offer", name, buyer.address, security.address, 40n);
-const before = await bank.getBalance({ address: seller.address });
+await call(registry, ["agree", [bundleName(trade)]]);
 await begin(bank, trade);
 const fate = await carry(trade, [bank, registry]);
-await escrow.write("settle", name);
 
-const paid = (await bank.getBalance({ address: seller.address })) - before;
-const owned = await security.read("balanceOf", buyer.address);
-console.log(JSON.stringify({ fate, paid: paid.toString(), owned: Number(owned) }));
+if (fate === "committed") {
+    await deliver(bank, price, seller.address);
+    await deliver(registry, goods, buyer.address);
+} else {
+    await withdraw(bank, price);
+    await withdraw(registry, goods);
+}
+
+const paid = await balance(bank, cash, seller);
+const owned = await balance(registry, shares, buyer);
+console.log(JSON.stringify({ fate, paid, owned }));

@@ -107,8 +107,7 @@ describe("linked ledgers", () => {
             cwd: example,
         });
         assert.equal(code, 0, error_out);
-        const paid = (3n * 10n ** 18n).toString();
-        assert.deepEqual(JSON.parse(out), { fate: "committed", paid, owned: 40 });
+        assert.deepEqual(JSON.parse(out), { fate: "committed", paid: 3000, owned: 40 });
     });
 
     it("credit a payment to the coordinator when the library acknowledges it", async (t) => {
