@@ -197,6 +197,7 @@ it("a service joins late, returns, changes its keys, and erases all of them", as
     await three.refuses(`erase deal ${installed}`, /money or tokens/);
 
     for (const by of [one, two]) await holdfast_ok(["member", "remove", "--id", "3", ...as(by)]);
+    await first.logged(/for members 1, 2, 3\n[^]*for members 1, 2\n/);
     service.spawn();
     const members = async () => (await service.rpc.call("holdfast_members", [])).members;
     await until("the removal", async () => (await members()).length === 2);
@@ -204,6 +205,9 @@ it("a service joins late, returns, changes its keys, and erases all of them", as
     await three.refuses(`erase deal ${installed}`, /nothing was erased.*--yes/);
 
     await add();
+    await first.logged(/for members 1, 2, 1000003/);
+    await one.run("list");
+    await three.refuses(`erase deal --yes ${installed}`, /may have a vote/);
     await three.run(`join deal --id 1000003 ${installed}`);
     await start(service);
     await pay(service);
@@ -211,6 +215,7 @@ it("a service joins late, returns, changes its keys, and erases all of them", as
     await service.logged(/restarts with them/);
     await service.stop();
     await three.refuses("erase deal --yes", /add --installed/);
+    await three.refuses("erase deal --force", /MAY STILL READ IT/);
     await three.refuses(`erase deal --installed ${one.host.config}`, /private\.ambiguous/);
     await three.run(`erase deal --yes --force ${installed}`);
     assert.match(await three.run("list"), /in no private ledger/);
@@ -254,6 +259,10 @@ it("a key of two ledgers goes with the second, and is not offered again", async 
     assert.match(await two.run("erase other --yes --force"), /has no key that opens it/);
     fs.rmSync(one.file("picked.bin"));
     await one.run("new third --with 2");
+
+    await holdfast_ok(["key", "new", "--kind", "account", two.file("poor.key")]);
+    two.host.set_config("", "report_key", two.file("poor.key"));
+    await two.refuses("erase third --yes --force", /still published as a spare one/);
     assert.match(await two.run("list"), /^third .* not joined\n$/);
 });
 

@@ -125,10 +125,13 @@ Access find_access(const Hash32& first, std::span<const Bytes> posts, const KeyC
             opened_last.clear();
         opened_last.insert(id);
         access.is_current = true;
+        std::vector<SealingKey> boxed;
         for (const SealingKey& key : own)
-            if (std::ranges::count(access.keys, key.listed(), &SealingKey::listed) == 0 &&
-                has_box_for(*post, known->key, key))
-                access.keys.push_back(key);
+            if (has_box_for(*post, known->key, key)) boxed.push_back(key);
+        // A post for several keys of one member is made up, to tie those of other ledgers to this.
+        if (boxed.size() == 1 &&
+            std::ranges::count(access.keys, boxed[0].listed(), &SealingKey::listed) == 0)
+            access.keys.push_back(boxed[0]);
     }
     return access;
 }

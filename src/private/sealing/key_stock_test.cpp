@@ -174,6 +174,15 @@ TEST_F(KeyStockTest, StrangerCannotTieAKeyToALedger) {
     EXPECT_FALSE(find_access(ledger.first.post, key_posts, found, keys).is_current);
 }
 
+TEST_F(KeyStockTest, PostForSeveralKeysOfOneMemberTiesNone) {
+    const Ledger ledger = create_ledger();
+    const auto keys = stock.keys();
+    const Group twice{.members = {{.sealing_key = use_key()}, {.sealing_key = use_key()}}};
+    post(draft_key_post({ledger.first, open_key(key_posts[0], keys).value()}, twice, {}, maker));
+    const KeyChain found = KeySearch(keys).find(key_posts).at(0);
+    EXPECT_EQ(find_access(ledger.first.post, key_posts, found, keys).keys.size(), 1U);
+}
+
 TEST_F(KeyStockTest, FileNeedsTheCommonKey) {
     Bytes file = stock.seal(common);
     EXPECT_FALSE(KeyStock::open(file, testing::sealing_key(3)));

@@ -106,6 +106,11 @@ Result<Cards::Match> Cards::compare(const chain::Member& entry, const group::TxP
     if (then && fits(entry, then->card)) return Match::same;
     for (const PlacedCard& one : TRY(signed_by(entry.id)))
         if (one.is_approved && one.place > founded && fits(entry, one.card)) return Match::same;
+    // The offer with its sealing key may be in a deleted block.
+    chain::Member with_common_key = entry;
+    if (then) with_common_key.transport_key = then->card.sealing_key;
+    if (then && known_from() > 0 && sealing::is_on_card(with_common_key, then->card))
+        return Match::no_card;
     return then ? Match::other_keys : Match::no_card;
 }
 

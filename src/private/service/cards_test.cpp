@@ -90,6 +90,10 @@ TEST_F(CardsTest, VouchForTheKeysInTheirOffers) {
     EXPECT_TRUE(cards().fits(newest, card));
     EXPECT_TRUE(cards().fits(replayed, card));
     EXPECT_FALSE(cards().fits(forged, card));
+    post(10, card, first_key, the_operator);
+    EXPECT_EQ(cards().compare(forged, {.block = 20}).value(), Cards::Match::other_keys);
+    posts.from = 5;
+    EXPECT_EQ(cards().compare(forged, {.block = 20}).value(), Cards::Match::no_card);
     newest.voting_key = {};
     EXPECT_FALSE(cards().fits(newest, card));
 }

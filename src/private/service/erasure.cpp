@@ -197,6 +197,10 @@ Status Erasure::choose_keys() {
         // Any account can make up a ledger for a key, and must not keep it alive that way.
         const bool is_made_up = one.refusal && one.refusal->code == errc::private_strange;
         if (hash == note_.ledger) {
+            // Nor must it get a key destroyed that an admission in flight has picked.
+            if (is_made_up) return std::unexpected(*one.refusal);
+            if (one.access.is_current && !one.access.keys.empty())
+                newest_key_ = one.access.keys.back().listed();
             std::ranges::copy(one.access.keys, std::back_inserter(opening));
             note_.is_checked = one.has_posts;
         } else if (one.is_joined || (!is_made_up && !storage::is_there(erased_mark(hash)))) {
@@ -238,6 +242,8 @@ Status Erasure::examine_data() {
         TRY(expect_ledger(reader.genesis(), place));
         examine_state(reader, node);
     }
+    const Config& own = nodes_.front();
+    if (!has_store && storage::is_there(own.path(own.file_name))) note_.is_checked = false;
     if (!has_store)
         risks_.emplace_back(
             "its data is not here, so money and members were not checked. If its node is a "
@@ -255,11 +261,16 @@ void Erasure::examine_state(const ledger::LedgerView& reader, const Config& node
     const chain::Member* self = members.find(NodeId(node.id));
     note_.is_member = self != nullptr;
     if (!keys_) return;
-    if (!ever.contains(NodeId(node.id)))
-        risks_.emplace_back("its node has not caught up, so money and members were not checked");
+    const bool has_vote = self != nullptr && self->weight > 0;
+    const bool has_other_seat =
+        newest_key_ && (self == nullptr || self->transport_key != *newest_key_);
+    if (!has_vote && (has_other_seat || !ever.contains(NodeId(node.id))))
+        risks_.emplace_back(
+            "this member may have a vote that its node does not know of: let the node catch up, "
+            "after `holdfast private join --id` if the member was added again");
     if (has_lost_transactions(node) || storage::is_there(left_transactions_file(node)))
         risks_.emplace_back("lost transactions wait here: `holdfast private again --send`");
-    if (self == nullptr || self->weight == 0) return;
+    if (!has_vote) return;
     if (is_needed_to_sign(*self, members))
         risks_.emplace_back(
             "the other members cannot sign without this one, so later deposits would be locked: "
@@ -310,7 +321,7 @@ Result<std::vector<fs::path>> Erasure::carry_out() {
         TRY(keys_->change_stock([&](sealing::KeyStock& stock) {
             for (const crypto::NodePublicKey& key : note_.keys) stock.take(key);
         }));
-        TRY(member_->renew_offer(genesis_->hosted.inbox));
+        TRY(member_->renew_offer(genesis_->hosted.inbox, note_.keys));
     }
     TRY(storage::write_file(note, encoded(note_), 0600));
     ErasedFiles first;

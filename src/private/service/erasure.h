@@ -1,6 +1,6 @@
 // Destroys one member's sealing keys and data of a private ledger. It first tries all keys of the
 // member on the shared ledger's key posts, so it knows whether one that stays opens the ledger. It
-// never destroys a key that another ledger needs.
+// keeps a key that it finds in another ledger too.
 #pragma once
 
 #include <filesystem>
@@ -27,7 +27,7 @@ struct ErasureNote {
     std::vector<crypto::NodePublicKey> keys;  ///< to destroy in the stock
     std::vector<NodeId> others;               ///< all other members that it is known to have had
     bool has_common_key = false;              ///< that key opens the ledger, and stays
-    bool is_checked = false;      ///< all key posts were tried, so no further key opens it
+    bool is_checked = false;      ///< all key posts and nodes were found: no further key opens it
     bool is_member = false;       ///< the others still seal their posts for this member
     std::string shares_key_with;  ///< a ledger for which a key stays; empty: none
 };
@@ -43,7 +43,7 @@ class Erasure {
     };
     /// Deletes nothing. The node cannot start while the result lives. Errors:
     /// storage::errc::in_use, errc::private_unknown, errc::private_ambiguous, errc::private_off,
-    /// those of settings and keys.
+    /// errc::private_strange, those of settings and keys.
     static Result<Erasure> prepare(Options options);
 
     [[nodiscard]] const ErasureNote& note() const { return note_; }
@@ -53,7 +53,8 @@ class Erasure {
     [[nodiscard]] std::filesystem::path keys_folder() const;
     [[nodiscard]] std::vector<std::string> warnings() const;
 
-    /// Returns the folders that stay: see ErasedFiles::remove. Errors: those of storage and keys.
+    /// Returns the folders that stay: see ErasedFiles::remove. Errors: those of storage and keys,
+    /// rpc.*.
     Result<std::vector<std::filesystem::path>> carry_out();
 
   private:
@@ -82,6 +83,8 @@ class Erasure {
     std::optional<chain::Genesis> genesis_;
     std::optional<PrivateMember> member_;  ///< null: the shared ledger is not asked
     std::vector<PrivateMember::Found> ledgers_;
+    /// This member's key in the newest key post. Null: it has none there, or that is not known.
+    std::optional<crypto::NodePublicKey> newest_key_;
     ErasureNote note_;
     std::vector<std::string> risks_;
 };

@@ -77,8 +77,8 @@ class PrivateMember {
     /// The same, but creates no key: the operator would not know that its copy lacks it.
     Result<Published> publish_again(const std::string& operator_key = {});
     /// After keys were taken. If it may create no contract, it uses `inbox`. Failing to send it is
-    /// only a warning.
-    Status renew_offer(const Address& inbox);
+    /// only a warning, unless one of `withdrawn` then stays on offer.
+    Status renew_offer(const Address& inbox, std::span<const crypto::NodePublicKey> withdrawn = {});
 
     /// A private ledger that this member can open.
     struct Found {

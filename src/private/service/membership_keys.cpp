@@ -98,7 +98,8 @@ Status PrivateMember::send_offer(const Bytes& post, const std::optional<Address>
     return {};
 }
 
-Status PrivateMember::renew_offer(const Address& inbox) {
+Status PrivateMember::renew_offer(const Address& inbox,
+                                  std::span<const crypto::NodePublicKey> withdrawn) {
     const auto common = TRY(keys_.sealing_keys());
     Cards* published = TRY(cards());
     const auto card = TRY(published->in_force(id_));
@@ -107,11 +108,18 @@ Status PrivateMember::renew_offer(const Address& inbox) {
         if (card && key.listed() == card->card.sealing_key) signer = &key;
     const Bytes post = TRY(next_offer_post(*signer));
     if (post.empty()) return {};
-    if (const Status sent = send_offer(post, inbox); !sent)
-        warnings_.push_back(fmt::format(
-            "this member's spare keys were not renewed: {}. Run `holdfast private on`, or another "
-            "ledger may get the same key",
-            describe(sent.error())));
+    const Status sent = send_offer(post, inbox);
+    if (sent) return {};
+    const auto offers = published->offers(id_, signer->listed());
+    if (!offers.empty() &&
+        std::ranges::find_first_of(withdrawn, offers.back().spare) != withdrawn.end())
+        return fail(
+            sent.error().code,
+            "the key is still published as a spare one, so it must stay: " + sent.error().detail);
+    warnings_.push_back(fmt::format(
+        "this member's spare keys were not renewed: {}. Run `holdfast private on`, or another "
+        "ledger may get the same key",
+        describe(sent.error())));
     return {};
 }
 

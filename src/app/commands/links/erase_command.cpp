@@ -2,6 +2,7 @@
 #include "app/commands/links/erase_command.h"
 
 #include <iostream>
+#include <ranges>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -25,7 +26,13 @@ std::string access_after(const ErasureNote& note) {
         return fmt::format("CAN STILL READ IT, until you also erase {:?}, which has the same key",
                            note.shares_key_with);
     return note.is_checked ? "has no key that opens it"
-                           : "may have a further key that opens it: see `holdfast private list`";
+                           : "MAY STILL READ IT, with a key or a service that was not found";
+}
+
+std::string_view what_was_erased(const ErasureNote& note) {
+    if (!note.is_checked) return "only what was found";
+    const bool keeps_key = note.has_common_key || !note.shares_key_with.empty();
+    return keeps_key ? "only the data" : "the sealing keys and the data";
 }
 
 void print_what_stays(const Erasure& erasure) {
@@ -65,6 +72,8 @@ Result<ExitCode> erase_ledger(const EraseArguments& options) {
                                          .name = options.name,
                                          .installed = options.installed,
                                          .history = options.rpc}));
+    const auto warnings = erasure.warnings();
+    for (const std::string& warning : warnings) fmt::print(stderr, "holdfast: {}\n", warning);
     for (const std::string& risk : erasure.risks()) fmt::print(stderr, "holdfast: {}\n", risk);
     if (!erasure.risks().empty() && !options.is_forced)
         return fail(errc::private_at_risk, "nothing was erased");
@@ -72,11 +81,9 @@ Result<ExitCode> erase_ledger(const EraseArguments& options) {
     if (!options.is_confirmed && !is_name_typed(options.name))
         return refuse_option("nothing was erased: type the name in a terminal, or give --yes");
     const auto left = TRY(erasure.carry_out());
-    for (const std::string& warning : erasure.warnings())
+    for (const std::string& warning : erasure.warnings() | std::views::drop(warnings.size()))
         fmt::print(stderr, "holdfast: {}\n", warning);
-    const bool keeps_key = erasure.note().has_common_key || !erasure.note().shares_key_with.empty();
-    fmt::print("erased {} of \"{}\"\n",
-               keeps_key ? "only the data" : "the sealing keys and the data", options.name);
+    fmt::print("erased {} of \"{}\"\n", what_was_erased(erasure.note()), options.name);
     for (const auto& folder : left)
         fmt::print("{} has other files, which stay: check them\n", folder.string());
     if (!options.installed.empty())
