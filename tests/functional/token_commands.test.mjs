@@ -29,7 +29,7 @@ it("a mistake is refused before the first transaction", async () => {
         [coins.address, "--amount 1 --load", /does not work with --load/],
         ["", "--value 1", /--token/],
         ["money", "--amount 99999999999", /insufficient funds/],
-        ["money", "--amount 1", /only on another ledger/, bob.address],
+        ["money", "--amount 1", /same money/, bob.address],
         [coins.address, "--amount 1", /would be lost/, `away:${zeroAddress}`],
     ])
         await refused(linked, transfer_line(home, token, to, ...options.split(" ")), expected);
@@ -47,6 +47,9 @@ it("an ERC-20 travels once for each reference, and returns", async () => {
     has(balances, ` 25 ${coin_name} at ${getAddress(contract)}`);
     has(balances, ` 75 ${coin_name} at ${getAddress(coins.address)}`);
 
+    const to_wrapper = transfer_line(home, coins.address, `away:${contract}`, "--amount", "1");
+    await refused(linked, to_wrapper, /would be lost/);
+
     const receiver = new_receiver();
     await send(away, contract, receiver.address, "--amount", "1");
     has(await linked.ok("link", "balance", receiver.address), ` 1 ${coin_name}`);
@@ -57,6 +60,8 @@ it("an ERC-20 travels once for each reference, and returns", async () => {
 it("an item of an ERC-721 travels, and returns", async () => {
     const { contract } = await send(home, bonds.address, `away:${alice.address}`, "--item", "0");
     assert.match(await linked.ok("link", "balance", alice.address), /^away +item 0 of "BOND"/m);
+    const { tokens } = (await linked.json("link", "balance", alice.address)).at(-1);
+    assert.deepEqual(tokens.map((one) => [one.contract, one.token.item]), [[contract, "0"]]);
     await send(away, contract, `home:${bob.address}`, "--item", "0");
     assert.equal(await bonds.read("ownerOf", 0n), bob.address);
 });

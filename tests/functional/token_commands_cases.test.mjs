@@ -10,6 +10,7 @@ import { filter_api, refusal } from "./lib/api_filter.mjs";
 import { holdfast_ok } from "./lib/binary.mjs";
 import { links_library } from "./lib/bundles.mjs";
 import { Cluster } from "./lib/cluster.mjs";
+import { back_up } from "./lib/link_audit.mjs";
 import { LinkedLedgers } from "./lib/linked.mjs";
 import { PrivateGroup } from "./lib/private_group.mjs";
 import { compile } from "./lib/solidity.mjs";
@@ -24,7 +25,7 @@ const unusual = compile("Unusual");
 const { linked, alice, bob } = await token_ledgers({ after });
 const watched = await WatchedLedgers.create({ after }, linked);
 const [home, away] = watched.ledgers;
-const habits = { none: 0, pauses: 1, fee: 6 };
+const habits = { none: 0, pauses: 1, returns_false: 3, fee: 8 };
 const send = (...line) => linked.json(...transfer_line(...line));
 const calls = (raw, signature) => raw.includes(toFunctionSelector(signature).slice(2));
 const relay_until_waiting = (ledgers, { address }) =>
@@ -41,6 +42,8 @@ it("a paused token is not sent home; if it pauses later, the receiver withdraws 
     const line = transfer_line(away, contract, `home:${bob.address}`, "--amount", "20");
     await set_habit(habits.pauses);
     await refused(watched, line, /paused\\u\{a\}, on home \(transfer.token_refused/);
+    await set_habit(habits.returns_false);
+    await refused(watched, line, /returns false/);
     await set_habit(habits.none);
     watched.on_transaction = async () => void (await set_habit(habits.pauses));
     await refused(watched, line, /wait for the receiver.*paused.*transfer.unfinished/);
@@ -132,6 +135,30 @@ it("a ledger under older rules gets no token, and still shows balances", async (
     const line = transfer_line(old.ledgers[0], "money", `away:${bob.address}`, "--amount", "1");
     await refused(old, line, /away has rules 7, and tokens need rules 8/);
     assert.equal((await old.balances(bob.address))["away/home"], 0);
+});
+
+it("no new attempt follows a decision that a restart has lost", async (t) => {
+    const { linked: pair, alice: owner } = await token_ledgers(t);
+    const { address } = await create(owner.home, coin, 1_000_000n);
+    const line = transfer_line(pair.ledgers[0], address, `away:${bob.address}`, "--amount", "1");
+    await pair.ok(...line, "--relayed", "--within", 15);
+    const restart = await back_up(pair, pair.ledgers[0]);
+    await pair.ok(...line);
+    await until("the bundle to be cleared", async () => {
+        await pair.ok("link", "relay", "--once", "--key", "dev:0");
+        const ledgers = await pair.json("link", "list");
+        return ledgers.every(({ open, done }) => open.length + done === 0);
+    }, { every: 500 });
+    await restart();
+    await refused(pair, line, /transfer.may_have_arrived/);
+    assert.equal(await balance_of(owner.home, address, owner), 1_000_000n);
+});
+
+it("money is no token within its family", async (t) => {
+    const family = await linked.ledgers[0].nodes[0].rpc.call("holdfast_genesisHash");
+    const { linked: later } = await token_ledgers(t, "--family", family);
+    const line = transfer_line(home, "money", `away:${bob.address}`, "--amount", "1");
+    await refused(later, line, /same money/);
 });
 
 /** Money goes out as a token and as a plain payment. Both return as one ERC-20. */

@@ -150,6 +150,8 @@ Status TokenLedger::check_payout(const token_link::Token& token, const Address& 
     const Bytes data = call.address(to).word(value).take();
     const auto response = simulate(token_link::address(), {.to = token.origin, .data = data});
     if (!response) return refusal(response.error());
+    if (fixed_from_hex<Hash32>(string_at(*response, "")) == Hash32{})
+        return fail(errc::token_refused, "its transfer returns false, on " + node_->name());
     return {};
 }
 

@@ -10,6 +10,7 @@
 #include "app/links/asset_text.h"
 #include "app/links/link_service.h"
 #include "app/links/link_transfer.h"
+#include "links/comparison.h"
 
 namespace holdfast::app {
 namespace {
@@ -30,11 +31,30 @@ Status check_linked(LinkedNode& at, LinkedNode& other) {
     return {};
 }
 
+/// A restart can lose a commit that the other ledger has followed and cleared. Then the bundle is
+/// aborted here, and only the debt shows that the receiver has the tokens.
+Status check_no_debt(LinkedNode& from, LinkedNode& to, const token_link::Token& token) {
+    if (!TRY(from.has_gone_back())) return {};
+    std::set<Hash32> issued;
+    if (!token.origin.is_zero()) issued.insert(token.asset());
+    const links::Comparison comparison{.one = from, .other = to, .all = {&from, &to}};
+    const auto findings = TRY(links::compare(comparison, issued));
+    for (const links::Difference& one : links::differences_in(findings))
+        if (one.kind == links::Difference::Kind::debt && one.payer.ledger == from.ledger() &&
+            one.asset.name == token.asset())
+            return fail(errc::may_have_arrived,
+                        fmt::format("{} owes this token since a restart: see `holdfast link list`. "
+                                    "If the receiver has it, repay the debt and do not repeat this "
+                                    "command. Otherwise give another --reference",
+                                    from.name()));
+    return {};
+}
+
 class TokenAttempt {
   public:
     TokenAttempt(TokenLedger& here, TokenLedger& there, TokenTransfer transfer, unsigned number)
-        : here_(here), there_(there), transfer_(std::move(transfer)) {
-        if (number > 1) transfer_.order.reference += '\0' + std::to_string(number);
+        : here_(here), there_(there), transfer_(std::move(transfer)), is_first_(number == 1) {
+        if (!is_first_) transfer_.order.reference += '\0' + std::to_string(number);
     }
 
     /// Null: it had failed before this run, and the tokens are back.
@@ -58,6 +78,7 @@ class TokenAttempt {
                         "send the token home first, to ledger " + to_hex0x(token.home.view()));
         TRY(check_linked(from, to));
         TRY(check_linked(to, from));
+        if (!is_first_) TRY(check_no_debt(from, to, token));
         if (token.home == to.ledger() && !token.origin.is_zero())
             TRY(there_.check_payout(token, transfer_.order.to, transfer_.order.value));
         if (transfer_.is_relayed) return {};
@@ -149,6 +170,7 @@ class TokenAttempt {
 
     TokenLedger &here_, &there_;
     TokenTransfer transfer_;
+    bool is_first_;
     std::string problem_;  ///< the last one of the relayer
 };
 

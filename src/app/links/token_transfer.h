@@ -8,6 +8,7 @@ namespace holdfast::app {
 
 namespace errc {
 inline constexpr Errc transfer_aborted{"transfer.aborted"};  ///< the sender has the tokens back
+inline constexpr Errc may_have_arrived{"transfer.may_have_arrived"};  ///< despite its abort
 }  // namespace errc
 
 struct TokenTransfer {
@@ -26,7 +27,8 @@ struct TokenReceipt {
 };
 
 /// Both ledgers may be the same. Errors: errc::transfer_unfinished once tokens may have moved,
-/// errc::transfer_aborted, and before that errc::token_refused, links.*, rpc.*.
+/// errc::transfer_aborted, and before that errc::token_refused, errc::may_have_arrived, links.*,
+/// rpc.*.
 Result<TokenReceipt> transfer_token(TokenLedger& here, TokenLedger& there,
                                     const TokenTransfer& transfer);
 

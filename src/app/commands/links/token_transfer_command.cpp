@@ -3,6 +3,7 @@
 
 #include "app/client/decimal.h"
 #include "app/commands/links/token_commands.h"
+#include "app/config/keys.h"
 #include "app/links/asset_text.h"
 #include "app/links/token_transfer.h"
 #include "crypto/typed_address.h"
@@ -30,9 +31,6 @@ Result<token_link::Order> typed_order(const TokenArguments& options, const std::
         if (order.token.is_zero())
             return fail(errc::link_argument, "--token: there is no token at the zero address");
     }
-    if (order.to.is_zero() || order.to == order.token || order.to == token_link::address() ||
-        order.to == ledger::links_address())
-        return fail(errc::link_argument, "--to: tokens would be lost at this address");
     if (!order.is_unique) return order;
     if (order.token.is_zero())
         return fail(errc::link_argument, "money has no items: give --amount");
@@ -40,6 +38,18 @@ Result<token_link::Order> typed_order(const TokenArguments& options, const std::
     if (!item) return fail(errc::link_argument, "--item: give the token's id, such as 7 or 0x1f");
     order.value = *item;
     return order;
+}
+
+/// Commands print these addresses, so they are easily pasted as the receiver.
+Status check_token_receiver(const token_link::Order& order, const token_link::Token& token,
+                            TokenLedger& there) {
+    const Address contract = TRY(there.contract_of(token));
+    const Address mailbox = token_link::mailbox_of(account_of(there.signer().key));
+    for (const Address& keyless : {Address{}, order.token, contract, mailbox, token_link::address(),
+                                   ledger::links_address()})
+        if (order.to == keyless)
+            return fail(errc::link_argument, "--to: tokens would be lost at this address");
+    return {};
 }
 
 Result<U256> typed_token_amount(const std::string& text, unsigned decimals) {
@@ -98,8 +108,11 @@ Result<ExitCode> run_token_transfer(const TokenArguments& options, const TokenRo
     if (far) nodes.push_back(TRY(connect_named(route.ledgers, far->ledger, how.key)));
     order.to_ledger = nodes.back()->ledger();
     if (order.to_ledger == nodes.front()->ledger()) nodes.resize(1);
-    if (order.token.is_zero() && nodes.size() == 1)
-        return refuse_option("money is a token only on another ledger: give --to LEDGER:ACCOUNT");
+    // On parts, relayers could also move it out of the mailbox before its delivery.
+    const Hash32 money = TRY(nodes.front()->money());
+    if (order.token.is_zero() && TRY(nodes.back()->money()) == money)
+        return refuse_option(
+            "the receiver's ledger has the same money: give --value, and no --token");
 
     const auto show_step = [is_json](const std::string& line) {
         fmt::print(is_json ? stderr : stdout, "{}\n", line);
@@ -110,6 +123,7 @@ Result<ExitCode> run_token_transfer(const TokenArguments& options, const TokenRo
     TokenLedger there = TRY(TokenLedger::open(*nodes.back(), signer));
     const auto token = TRY(here.token_at(order.token, order.is_unique, order.value));
     if (!order.is_unique) order.value = TRY(typed_token_amount(options.amount, token.decimals));
+    TRY(check_token_receiver(order, token, there));
     const LedgerNames names = ledger_names(nodes);
     show_step(fmt::format("{} to {}:{}",
                           asset_text({.name = token.asset(), .token = token},
