@@ -61,7 +61,7 @@ Result<ExitCode> show_link_balances(const HoldingArguments& options) {
                                            : here->balance(home->ledger(), account));
             json::object row{
                 {"on", here->name()}, {"moneyOf", home->name()}, {"amount", amount.to_decimal()}};
-            if (is_own)
+            if (is_own && (!tokens.all.empty() || !has_all))
                 row.insert({{"tokens", token_holdings_json(tokens)}, {"allTokens", has_all}});
             all.push_back(std::move(row));
             if (!options.link.json && (is_own || !amount.is_zero()))
