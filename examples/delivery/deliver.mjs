@@ -1,9 +1,9 @@
-// Delivery against payment: a buyer pays on the bank's ledger, and gets a security on the
+// Delivery against payment: a buyer on the bank's ledger pays, and gets a security from the
 // registry's ledger. Either both happen or neither. README.md explains how to run it.
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { begin, bundleName, call, carry } from "holdfast-links";
-import { deliver, deposit, mailboxOf, withdraw } from "holdfast-links";
+import { deliver, deposit, mailboxOf, withdraw, wrapperOf } from "holdfast-links";
 import { createWalletClient, defineChain, erc20Abi, http, publicActions } from "viem";
 import { mnemonicToAccount } from "viem/accounts";
 
@@ -49,10 +49,10 @@ async function balance(client, address, owner) {
     return Number(await client.readContract(view));
 }
 
-/** From the client's account to the receiver's mailbox, on the token's own ledger. */
-async function move(client, { home, asset, amount }, receiver) {
+/** From the client's account to the receiver's mailbox, on the other ledger. */
+async function move(client, { home, asset, amount }, toLedger, receiver) {
     const to = await mailboxOf(client, receiver.address);
-    return { fromLedger: home, from: client.account.address, toLedger: home, to, asset, amount };
+    return { fromLedger: home, from: client.account.address, toLedger, to, asset, amount };
 }
 
 const [bank_url, registry_url] = process.argv.slice(2);
@@ -69,20 +69,23 @@ const goods = await deposit(registry, { token: shares, amount: 40n });
 const trade = {
     deadline: (await bank.getBlock()).timestamp + 600n,
     salt: BigInt(Date.now()),
-    moves: [await move(bank, price, seller), await move(registry, goods, buyer)],
+    moves: [
+        await move(bank, price, goods.home, seller),
+        await move(registry, goods, price.home, buyer),
+    ],
 };
 await call(registry, ["agree", [bundleName(trade)]]);
 await begin(bank, trade);
 const fate = await carry(trade, [bank, registry]);
 
 if (fate === "committed") {
-    await deliver(bank, price, seller.address);
-    await deliver(registry, goods, buyer.address);
+    await deliver(registry, price, seller.address);
+    await deliver(bank, goods, buyer.address);
+    const paid = await balance(registry, await wrapperOf(registry, price), seller);
+    const owned = await balance(bank, await wrapperOf(bank, goods), buyer);
+    console.log(JSON.stringify({ fate, paid, owned }));
 } else {
     await withdraw(bank, price);
     await withdraw(registry, goods);
+    console.log(JSON.stringify({ fate }));
 }
-
-const paid = await balance(bank, cash, seller);
-const owned = await balance(registry, shares, buyer);
-console.log(JSON.stringify({ fate, paid, owned }));
