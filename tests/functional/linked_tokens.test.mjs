@@ -11,7 +11,8 @@ import { links_library } from "./lib/bundles.mjs";
 import { balance_of, bond, coin, contract_at, create } from "./lib/token_ledgers.mjs";
 import { homeward, names_of, outward, token_ledgers } from "./lib/token_ledgers.mjs";
 
-const { tokenLinkAddress, transferToken } = await links_library(temporary_folder({ after }));
+const library = await links_library(temporary_folder({ after }));
+const { mailboxOf, tokenLinkAddress, transferToken } = library;
 const { alice, bob } = await token_ledgers({ after });
 const keyless = { address: "0x00000000000000000000000000000000000000AA" };
 
@@ -32,6 +33,9 @@ it("an ERC-20 arrives with its names, once for each reference, and returns", asy
     assert.deepEqual(await transferToken(order), { token, amount: 30n, repeated: true });
     assert.equal((await transferToken({ ...order, reference: "second" })).repeated, false);
     assert.equal(await balance_of(bob.away, token, bob), 60n);
+
+    for (const receiver of [token, address, await mailboxOf(alice.home, alice.address)])
+        await assert.rejects(transferToken({ ...order, receiver }), { code: "token.refused" });
 
     await transferToken({ ...homeward(bob, keyless), token, amount: 25n });
     assert.equal(await balance_of(bob.home, address, keyless), 25n);

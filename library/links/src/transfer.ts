@@ -1,14 +1,14 @@
 // Sends a token to another ledger. Only the ledgers record the progress, so this function and
 // `holdfast transfer --token` can finish each other's transfers.
 import type { Address, Hex } from "viem";
-import { keccak256, stringToBytes, zeroAddress, zeroHash } from "viem";
+import { isAddressEqual, keccak256, stringToBytes, zeroAddress, zeroHash } from "viem";
 import { bundleName, decodeBundle } from "./bundle.js";
 import { type Ledger, transact } from "./ledger.js";
 import { carry, fates, links, nameOf, partOf } from "./relay.js";
 import { tokenLink } from "./token_link.js";
 import type { Holding, Order, Token } from "./tokens.js";
 import { approve, deliver, failure, installTokenLink, isInstalled } from "./tokens.js";
-import { naming, orderOf, read, tokenOf, wrapperOf } from "./tokens.js";
+import { mailboxOf, naming, orderOf, read, tokenOf, wrapperOf } from "./tokens.js";
 import { type Abortable, abortable, pause } from "./waiting.js";
 
 export type TransferStep = "install" | "approve" | "send" | "relay" | "deliver" | "refund";
@@ -66,6 +66,17 @@ async function checkForeignMoney({ from, to }: TokenTransfer, options: Abortable
         throw failure("token.refused", "both ledgers have this money: make an ordinary payment");
 }
 
+/** Callers handle these addresses, so they easily take one for the receiver. */
+async function checkReceiver({ from }: TokenTransfer, order: Order, options: Abortable) {
+    const args = [order.token, order.unique, order.value];
+    const token = await read<Token>(from, ["tokenAt", args], options);
+    const wrapper = await wrapperOf(from, token, options);
+    const mailbox = await mailboxOf(from, from.account.address, options);
+    const keyless = [token.origin, wrapper, mailbox, links.address];
+    if (keyless.some((address) => isAddressEqual(address, order.to)))
+        throw failure("token.refused", "this receiver cannot own tokens");
+}
+
 /** False if it was sent before. */
 async function sendOnce(transfer: TokenTransfer, order: Order, options: Abortable) {
     const { from, to, onStep, withinSeconds = defaultWithinSeconds } = transfer;
@@ -74,6 +85,7 @@ async function sendOnce(transfer: TokenTransfer, order: Order, options: Abortabl
     const source = await nameOf(from, options);
     if (source !== order.toLedger) await checkLinked(to, source, options);
     if (order.token === zeroAddress) await checkForeignMoney(transfer, options);
+    await checkReceiver(transfer, order, options);
     try {
         await approve(from, order, options, () => onStep?.("approve"));
         onStep?.("send");
