@@ -13,6 +13,7 @@
 #include "private/service/auditor_folder.h"
 #include "private/service/membership.h"
 #include "private/service/private_restart.h"
+#include "private/service/restart_files.h"
 #include "storage/files.h"
 
 namespace holdfast::app {
@@ -52,10 +53,15 @@ Result<std::string> options_to_join(const AuditorArguments& options, const Confi
         fmt::format("--genesis {} --ledger {}", to_hex0x(chain::genesis_hash(shared).view()),
                     to_hex0x(chain::genesis_hash(genesis).view()));
     const Address inbox = inbox_of(node, genesis);
-    text += " --inbox " + crypto::with_checksum(inbox);
     const auto posts = find_posts(member.shared(), sealing::PostKind::key);
-    if (const auto first =
-            posts && posts->from == 0 ? first_block_of(posts->all, inbox) : std::nullopt)
+    const bool has_all = posts && posts->from == 0;
+    const auto is_there = [&inbox](const InboxClaim& claim) { return claim.inbox == inbox; };
+    // A service records a move only in its own settings.
+    if (!has_data(node) &&
+        !(has_all && std::ranges::all_of(claims_in(posts->all, genesis, 0), is_there)))
+        return text;
+    text += " --inbox " + crypto::with_checksum(inbox);
+    if (const auto first = has_all ? first_block_of(posts->all, inbox) : std::nullopt)
         text += fmt::format(" --from {}", *first);
     return text;
 }
