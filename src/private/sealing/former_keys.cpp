@@ -129,6 +129,7 @@ Access find_access(const Hash32& first, std::span<const Bytes> posts, const KeyC
         for (const SealingKey& key : own)
             if (has_box_for(*post, known->key, key)) boxed.push_back(key);
         // A post for several keys of one member is made up, to tie those of other ledgers to this.
+        if (boxed.size() > 1) access.has_more_keys = true;
         if (boxed.size() == 1 &&
             std::ranges::count(access.keys, boxed[0].listed(), &SealingKey::listed) == 0)
             access.keys.push_back(boxed[0]);

@@ -42,6 +42,7 @@ class KeySearch {
 struct Access {
     std::vector<SealingKey> keys;  ///< each opens a key post; in the order of these posts
     bool is_current = false;       ///< no key post follows the last of them
+    bool has_more_keys = false;    ///< a made-up post opens with others, which are left out
 };
 /// `first`: the id of the first key post that counts. Only posts that lead back to it are tried, so
 /// a stranger cannot add a key. `posts`: as for KeySearch, which has found `key_chain` in them.

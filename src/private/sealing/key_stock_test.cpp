@@ -180,7 +180,9 @@ TEST_F(KeyStockTest, PostForSeveralKeysOfOneMemberTiesNone) {
     const Group twice{.members = {{.sealing_key = use_key()}, {.sealing_key = use_key()}}};
     post(draft_key_post({ledger.first, open_key(key_posts[0], keys).value()}, twice, {}, maker));
     const KeyChain found = KeySearch(keys).find(key_posts).at(0);
-    EXPECT_EQ(find_access(ledger.first.post, key_posts, found, keys).keys.size(), 1U);
+    const Access access = find_access(ledger.first.post, key_posts, found, keys);
+    EXPECT_EQ(access.keys.size(), 1U);
+    EXPECT_TRUE(access.has_more_keys);
 }
 
 TEST_F(KeyStockTest, FileNeedsTheCommonKey) {

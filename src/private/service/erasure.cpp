@@ -192,6 +192,7 @@ Status Erasure::choose_keys() {
     for (const fs::path& file : keys_->ledger_files({note_.ledger}))
         for (const sealing::SealingKey& key : TRY(read_sealing_keys({file})))
             needed_by[key.listed()] = file.filename().string();
+    bool has_more_keys = false;
     for (const PrivateMember::Found& one : ledgers_) {
         const Hash32 hash = chain::genesis_hash(one.genesis);
         // Any account can make up a ledger for a key, and must not keep it alive that way.
@@ -202,13 +203,18 @@ Status Erasure::choose_keys() {
             if (one.access.is_current && !one.access.keys.empty())
                 newest_key_ = one.access.keys.back().listed();
             std::ranges::copy(one.access.keys, std::back_inserter(opening));
-            note_.is_checked = one.has_posts;
+            note_.is_checked = one.has_posts && !one.access.has_more_keys;
+            has_more_keys = one.access.has_more_keys;
         } else if (one.is_joined || (!is_made_up && !storage::is_there(erased_mark(hash)))) {
             for (const sealing::SealingKey& key : one.access.keys)
                 needed_by[key.listed()] = one.name;
         }
     }
-    if (member_ && !note_.is_checked)
+    if (has_more_keys)
+        risks_.emplace_back(
+            "a dishonest post has sealed its group key for further keys of this member, which "
+            "stay");
+    else if (member_ && !note_.is_checked)
         risks_.emplace_back(
             "its key posts were not found: give --rpc a node that keeps all blocks");
     const auto common = TRY(keys_->sealing_keys());
