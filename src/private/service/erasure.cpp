@@ -142,10 +142,20 @@ Status Erasure::examine() {
         const Status searched = search_shared_ledger();
         if (!searched && !genesis_) return searched;
         if (!searched)
-            risks_.push_back("the shared ledger was not checked: " + describe(searched.error()));
+            risks_.push_back(
+                "the shared ledger was not checked, and may show the key as a spare one until you "
+                "run `holdfast private on`: " +
+                describe(searched.error()));
     }
     if (!genesis_) return fail(errc::private_unknown, fmt::format("{:?}", options_.name));
-    note_.is_checked = !keys_;
+    // `holdfast install` writes an absolute path, and leaves the keys in the original folder too.
+    const bool is_service_alone =
+        !keys_ && nodes_.size() == 1 && fs::path(config_.data).is_absolute();
+    if (is_service_alone)
+        risks_.emplace_back(
+            "these seem to be the settings of a service, whose original folder keeps its key: give "
+            "the settings there as --config, and these as --installed");
+    note_.is_checked = !keys_ && !is_service_alone;
     if (keys_) TRY(choose_keys());
     TRY(examine_data());
     auto links = files().links();
