@@ -78,6 +78,7 @@ const elsewhere = {
     "links.old_rules": "private_released.test.mjs",
     "member.too_few_sign": "private_ledger.test.mjs",
     "node.diverged": "advice_rules.test.mjs",
+    "private.at_risk": "private_erase.test.mjs",
     "private.joined": "private_mistakes.test.mjs",
     "private.no_card": "private_mistakes.test.mjs",
     "private.no_data": "private_restart.test.mjs",

@@ -264,7 +264,7 @@ constexpr std::array advices{
            "the genesis of the private ledger has other keys than the members published",
            "do not join: ask the member that created it"},
     Advice{"private.no_key", ExitCode::stopped, "this node has no key that opens the posts",
-           "bring the folder private/keys back from its copy"},
+           "bring the folder private/keys back from its copy, then join the ledger again"},
     Advice{"node.diverged", ExitCode::stopped,
            "this node computed another block than the members certified",
            "compare program versions and check the disk, then fetch the state again: holdfast init "
