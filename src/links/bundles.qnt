@@ -1,6 +1,6 @@
 // Payments on several ledgers, all or none: every step that the links contract may take, from rules
-// 8 on (ledger/contracts/links/links.cpp). tests/spec checks this text on small instances, and holds runs
-// of real ledgers to it.
+// 8 on (ledger/contracts/links/links.cpp). tests/spec checks this text on small instances, and
+// holds runs of real ledgers to it.
 //
 // It is a two-phase commit in which each party is a whole ledger. A ledger does not crash here:
 // its own agreement sees to that. What it once stored about a bundle can be proven to the others at
@@ -10,8 +10,10 @@
 // lose blocks or are dishonest as a whole, and families that share one money.
 module bundles {
   type Ledger = int
-  /// Money is named after the ledger that issued it.
-  type Asset = Ledger
+  /// Money is named after the ledger that issued it. Tokens have other names.
+  type Asset = int
+  /// A vault issues it for what it holds. A unique one stands for an NFT.
+  type Token = { home: Ledger, isUnique: bool }
   type Move = { source: Ledger, target: Ledger, asset: Asset, amount: int }
   type Bundle = { deadline: int, moves: List[Move] }
   type Name = int
@@ -26,7 +28,12 @@ module bundles {
 
   /// The money that each ledger has issued.
   const ISSUED: Ledger -> int
+  const TOKENS: Asset -> Token
   const BUNDLES: Name -> Bundle
+
+  pure def isToken(asset: Asset): bool = asset.in(TOKENS.keys())
+  pure def isUnique(asset: Asset): bool = isToken(asset) and TOKENS.get(asset).isUnique
+  pure def homeOf(asset: Asset): Ledger = if (isToken(asset)) TOKENS.get(asset).home else asset
 
   pure def coordinatorOf(name: Name): Ledger = BUNDLES.get(name).moves.head().source
   pure def participantsOf(name: Name): Set[Ledger] =
@@ -41,6 +48,10 @@ module bundles {
     purse: Asset -> int,
     // What went to another ledger, less what came from it.
     sent: (Ledger, Asset) -> int,
+    // For each token with its home here: what was issued, less what was redeemed.
+    vault: Asset -> int,
+    // The tokens whose home this ledger knows.
+    described: Set[Asset],
   }
   type Slot = {
     fate: Fate,
@@ -56,11 +67,14 @@ module bundles {
 
   action init =
     val names = ISSUED.keys()
+    val assets = names.union(TOKENS.keys())
     ledgers' = names.mapBy(here => {
       time: 0,
       books: {
-        purse: names.mapBy(asset => if (asset == here) ISSUED.get(here) else 0),
-        sent: tuples(names, names).mapBy(_ => 0),
+        purse: assets.mapBy(asset => if (asset == here) ISSUED.get(here) else 0),
+        sent: tuples(names, assets).mapBy(_ => 0),
+        vault: TOKENS.keys().filter(token => homeOf(token) == here).mapBy(_ => 0),
+        described: Set(),
       },
       slots: BUNDLES.keys().mapBy(_ =>
         { fate: Unknown, heard: Set(), isKept: false, provable: Set() }),
@@ -115,11 +129,50 @@ module bundles {
     books.pay(taken.select(it => it.target == here))
       .addToSent(taken.select(it => it.target != here), it => it.target, 1)
 
-  /// No purse is overdrawn. A ledger can send any amount of the money that it issued. Of other
-  /// money, it can return only what it was sent.
+  /// Only an asset's home can send more of it than it was sent.
+  pure def maySupply(books: Books, source: Ledger, asset: Asset): bool = and {
+    source == homeOf(asset),
+    isToken(asset) implies asset.in(books.described),
+    isUnique(asset) implies books.sent.get((source, asset)) == -1,
+  }
+  /// No purse is overdrawn, and no ledger returns too much.
   pure def isCovered(books: Books): bool = and {
     books.purse.keys().forall(asset => books.purse.get(asset) >= 0),
-    books.sent.keys().forall(it => it._1 == it._2 or books.sent.get(it) >= 0),
+    books.sent.keys().forall(it => books.sent.get(it) >= 0 or books.maySupply(it._1, it._2)),
+  }
+
+  // --------------------------------------------------------------------------------------- tokens
+
+  action storeBooks(here: Ledger, books: Books): bool =
+    ledgers' = ledgers.setBy(here, it => { ...it, books: books })
+  pure def addToVault(books: Books, token: Asset, amount: int): Books = {
+    ...books,
+    vault: books.vault.setBy(token, it => it + amount),
+    purse: books.purse.setBy(token, it => it + amount),
+  }
+
+  /// A token leaves a ledger only from its home, or towards it.
+  pure def passesHome(moves: List[Move]): bool =
+    moves.select(it => isToken(it.asset) and it.amount > 0 and it.source != it.target)
+      .select(it => not(homeOf(it.asset).in(Set(it.source, it.target)))) == []
+
+  /// It needs no proof: a token's name is the hash of its description.
+  action describe(here: Ledger, token: Asset): bool =
+    val books = booksOf(here)
+    storeBooks(here, { ...books, described: books.described.union(Set(token)) })
+
+  /// A deposit. A unique token that is held, or on another ledger, still counts.
+  action issue(here: Ledger, token: Asset, amount: int): bool = all {
+    here == homeOf(token),
+    isUnique(token) implies booksOf(here).vault.get(token) + amount <= 1,
+    storeBooks(here, booksOf(here).addToVault(token, amount)),
+  }
+
+  /// A withdrawal. It never reaches what is held, or on another ledger.
+  action redeem(here: Ledger, token: Asset, amount: int): bool = all {
+    here == homeOf(token),
+    amount <= booksOf(here).purse.get(token),
+    storeBooks(here, booksOf(here).addToVault(token, -amount)),
   }
 
   // ------------------------------------------------------------------------- first phase: holding
@@ -130,6 +183,7 @@ module bundles {
       here == coordinatorOf(name),
       fateOf(here, name) == Unknown,
       not(isLate(here, name)),
+      passesHome(debits(here, name)),
       isCovered(holding),
       become(here, name, Preparing, holding),
     }
@@ -144,6 +198,7 @@ module bundles {
       not(isLate(here, name)),
       here.in(participantsOf(name)),
       canProve(coordinatorOf(name), name, Preparing),
+      passesHome(debits(here, name)),
       isCovered(holding.reserve(credits(here, name, participantsOf(name)))),
       become(here, name, Held, holding),
     }
@@ -251,6 +306,8 @@ module bundles {
   action audit(here: Ledger, found: Books): bool = all {
     found.purse == booksOf(here).purse,
     found.sent == booksOf(here).sent,
+    found.vault == booksOf(here).vault,
+    found.described == booksOf(here).described,
     ledgers' = ledgers,
   }
 
@@ -280,4 +337,15 @@ module bundles {
     tuples(ledgers.keys(), ledgers.keys()).forall(((a, b)) =>
       booksOf(a).sent.get((b, asset)) + booksOf(b).sent.get((a, asset)) == 0),
   })
+
+  /// A vault can pay out each purse at any time. In the end it holds exactly what they have.
+  val vaultsAreExact = TOKENS.keys().forall(token =>
+    val held = booksOf(homeOf(token)).vault.get(token)
+    and {
+      ledgers.keys().forall(here => booksOf(here).purse.get(token) >= 0),
+      if (isAtRest) inPurses(token) == held else inPurses(token) <= held,
+    })
+
+  /// No NFT is in two purses. By `vaultsAreExact`, a deposited one is in one purse in the end.
+  val oneOwner = TOKENS.keys().forall(token => isUnique(token) implies inPurses(token) <= 1)
 }

@@ -3,7 +3,17 @@
 module bundles_instance {
   import bundles.* from "../../src/links/bundles"
 
-  action step =
+  action step = any { stepOfBundle, stepOfToken }
+
+  // A vault takes at most two units, so that the instance is finite.
+  action stepOfToken =
+    nondet here = ledgers.keys().oneOf()
+    nondet token = TOKENS.keys().oneOf()
+    if (here != homeOf(token)) describe(here, token)
+    else if (booksOf(here).vault.get(token) == 2) redeem(here, token, 1)
+    else any { issue(here, token, 1), redeem(here, token, 1) }
+
+  action stepOfBundle =
     nondet here = ledgers.keys().oneOf()
     nondet name = BUNDLES.keys().oneOf()
     any {

@@ -22,8 +22,12 @@ const simplex = (what, goals, constants) => ({
     }).map(([name, value]) => `${name} = ${value}`),
 });
 
+const [NFT_OF_1, TOKEN_OF_2] = [12, 21];
+const TOKENS = new Map([[NFT_OF_1, "{home: 1, isUnique: true}"],
+                        [TOKEN_OF_2, "{home: 2, isUnique: false}"]]);
+
 /**
- * Each ledger has issued one coin. A move is [source, target, asset], of one coin.
+ * Each ledger has issued one coin. A move is [source, target, asset], of one unit.
  * @type {(what: string, goals: string[], ledgers: number, all: number[][][]) => Instance}
  */
 function bundles(what, goals, ledgers, all) {
@@ -31,8 +35,10 @@ function bundles(what, goals, ledgers, all) {
     const named = all.map((moves, i) => `${i + 1} -> {deadline: ${i + 1}, moves: [${moves.map(
         ([source, target, asset]) =>
             `{source: ${source}, target: ${target}, asset: ${asset}, amount: 1}`)}]}`);
-    return { of: "bundles", what, goals,
-             constants: [`ISSUED = Map(${issued})`, `BUNDLES = Map(${named})`] };
+    const tokens = [...TOKENS].filter(([name]) => all.flat().some((move) => move[2] === name))
+        .map((it) => it.join(" -> "));
+    return { of: "bundles", what, goals, constants: [
+        `ISSUED = Map(${issued})`, `TOKENS = Map(${tokens})`, `BUNDLES = Map(${named})`] };
 }
 
 const FOUR = { FOUNDERS: committee([1, 1, 1, 1]), HONEST: "Set(1, 2, 4)", DISHONEST: "Set(3)" };
@@ -58,6 +64,10 @@ export const INSTANCES = {
         ["allWereCommitted"], 2, [[[1, 2, 1], [2, 1, 2]], [[2, 1, 1], [1, 2, 2]]]),
     "spent-twice": bundles("2 ledgers, 2 bundles that need the same coin",
         ["allWereAborted"], 2, [[[1, 2, 1], [2, 1, 2]], [[2, 1, 2]]]),
+    sale: bundles("2 ledgers, 1 bundle: an NFT against a token",
+        ["allWereCommitted", "allWereAborted"], 2, [[[1, 2, NFT_OF_1], [2, 1, TOKEN_OF_2]]]),
+    "nft-returns": bundles("2 ledgers, 2 bundles: an NFT leaves, and returns",
+        ["allWereCommitted"], 2, [[[1, 2, NFT_OF_1]], [[2, 1, NFT_OF_1]]]),
 };
 
 /**
@@ -128,6 +138,16 @@ export const WEAKENINGS = {
         what: "a payer's proof counts each time",
         instance: "ring", promise: "noMoneyCreated",
         rule: "not(payer.in(slot.heard)),", by: "",
+    },
+    "issue-twice": {
+        what: "an NFT that has left can be issued again",
+        instance: "sale", promise: "oneOwner",
+        rule: "vault.get(token) + amount <= 1", by: "purse.get(token) + amount <= 1",
+    },
+    "redeem-held": {
+        what: "a vault pays out what a bundle holds",
+        instance: "sale", promise: "vaultsAreExact",
+        rule: "amount <= booksOf(here).purse", by: "amount <= booksOf(here).vault",
     },
 };
 

@@ -71,6 +71,8 @@ const FEATURES = {
     "a change of committee": (text) => new Set(text.match(/\[\{id: .*\]/g)).size > 1,
     crashes: (text) => /^crash/m.test(text),
     "a lost journal": (text) => /^loseJournal/m.test(text),
+    "a token abroad": (text) => /\((\d), \1[1]\) -> -/.test(text),
+    "an NFT abroad": (text) => /\((\d), \1[2]\) -> -/.test(text),
 };
 
 /** @param {string} name */

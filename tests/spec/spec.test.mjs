@@ -58,7 +58,9 @@ test("a run of linked ledgers is allowed, and edited ones are not", () => {
     assert.equal(status, 0, output);
     expectAllowed(text);
     expectRefused(text.replace(/^commit.*\n/m, "$&$&"), "commit", "== Preparing");
-    expectRefused(text.replace(/(purse: Map\(1 -> )/, "$11"), "audit", "found.purse");
+    expectRefused(text.replace(/(purse: Map\(\d+ -> )/, "$11"), "audit", "found.purse");
+    expectRefused(text.replace(/(vault: Map\(\d+ -> )/, "$11"), "audit", "found.vault");
+    assert.match(text, /\((\d), \1[12]\) -> -/, "a token comes to another ledger");
     expectRefused(text.replace(/^tick.*\n/gm, "").replace(/^hear.*Unknown.*\n/gm, ""),
                   "forget", "isLate");
 });
@@ -153,6 +155,7 @@ test("a second rejoin must cover the skips of the first only if they can have le
 const BUNDLES = `// by a test
 import bundles
 ISSUED = Map(1 -> 5, 2 -> 5, 3 -> 5)
+TOKENS = Map()
 BUNDLES = Map(1 -> {deadline: 9, moves: [{source: 1, target: 2, asset: 1, amount: 2}, \
 {source: 2, target: 3, asset: 2, amount: 3}]}, \
 2 -> {deadline: 9, moves: [{source: 2, target: 1, asset: 3, amount: 1}]})`;
@@ -173,6 +176,26 @@ testGuards(BUNDLES, [
     ["unheard", [...DONE, "tick(3, 9)", "forget(3, 1, false)"]],
     ["hasPaid", [...DONE, "tick(2, 9)", "forget(2, 1, false)"]],
     ["hasFinished", [...HELD, "commit(1, 1)", "tick(1, 9)", "forget(1, 1, false)"]],
+]);
+
+// An NFT of ledger 1 goes to 2 in bundle 1. In bundle 2, it should go on to 3.
+const TOKENS = `// by a test
+import bundles
+ISSUED = Map(1 -> 0, 2 -> 0, 3 -> 0)
+TOKENS = Map(12 -> {home: 1, isUnique: true})
+BUNDLES = Map(1 -> {deadline: 9, moves: [{source: 1, target: 2, asset: 12, amount: 1}]}, \
+2 -> {deadline: 9, moves: [{source: 2, target: 3, asset: 12, amount: 1}]})`;
+const LEAVING = ["issue(1, 12, 1)", "begin(1, 1)"];
+const ARRIVED =
+    [...LEAVING, "describe(2, 12)", "prepare(2, 1)", "commit(1, 1)", "finish(2, 1, Committed)"];
+
+testGuards(TOKENS, [
+    ["homeOf", ["issue(2, 12, 1)"]],
+    ["isUnique", [...ARRIVED, "issue(1, 12, 1)"]],
+    ["homeOf", [...ARRIVED, "redeem(2, 12, 1)"]],
+    ["purse", [...LEAVING, "redeem(1, 12, 1)"]],
+    ["isCovered", [...LEAVING, "prepare(2, 1)"]],
+    ["passesHome", [...ARRIVED, "begin(2, 2)"]],
 ]);
 
 test("what is no file of steps is an error, not a verdict", () => {

@@ -17,7 +17,7 @@ export const SPECIFICATIONS = {
     },
     bundles: {
         path: inProject("src/links/bundles.qnt"),
-        promises: ["allOrNone", "noMoneyCreated", "noMoneyLost"],
+        promises: ["allOrNone", "noMoneyCreated", "noMoneyLost", "vaultsAreExact", "oneOwner"],
     },
 };
 

@@ -193,9 +193,19 @@ class LinksRest final : public Checker {
         if (home.state().owed != away)
             violated(fmt::format("{} is owed, and {} is with others",
                                  home.state().owed.to_decimal(), away.to_decimal()));
+        for (const auto& [asset, at] : home.model().homes())
+            if (at == home.id() && !home.is_behind())
+                expect_in_hands(asset, home.state().supply.at(asset));
     }
 
   private:
+    void expect_in_hands(const Hash32& asset, const U256& issued) {
+        U256 found;
+        for (const LinkedChain& ledger : chains_->all) found += in_hands(ledger, asset);
+        if (found != issued)
+            violated(fmt::format("accounts have {} of asset {}, and {} are issued",
+                                 found.to_decimal(), short_name(asset), issued.to_decimal()));
+    }
     [[nodiscard]] std::string picture(const LinkedChain& home) const {
         std::string text;
         for (const auto& [name, status] : home.state().statuses) {

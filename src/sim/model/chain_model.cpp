@@ -67,7 +67,7 @@ ChainBlock keep(const chain::Block& block, const std::vector<chain::Receipt>& re
     for (const chain::Receipt& receipt : receipts) {
         kept.tx_result.push_back({receipt.success, receipt.cumulative_gas_used - before,
                                   receipt.logs.size(), payments_in(receipt),
-                                  bundle_events_in(receipt)});
+                                  bundle_events_in(receipt), asset_events_in(receipt)});
         before = receipt.cumulative_gas_used;
     }
     kept.tx_result.resize(kept.transactions.size());

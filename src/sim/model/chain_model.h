@@ -35,6 +35,7 @@ struct ChainBlock {
         size_t logs = 0;
         std::vector<StakePayout> paid;  ///< from the logs of the staking contract
         std::vector<BundleEvent> bundles;
+        std::vector<AssetEvent> assets;
     };
     std::vector<TxResult> tx_result;  ///< one for each of `transactions`
 };

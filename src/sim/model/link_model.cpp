@@ -65,6 +65,44 @@ std::vector<BundleEvent> bundle_events_in(const chain::Receipt& receipt) {
     return all;
 }
 
+std::vector<AssetEvent> asset_events_in(const chain::Receipt& receipt) {
+    using enum AssetEvent::Kind;
+    static const std::map<Hash32, AssetEvent::Kind> kinds{
+        {crypto::keccak256(view_of("Described(bytes32,address,bytes32,bytes32,bool)")), described},
+        {crypto::keccak256(view_of("Issued(bytes32,address,uint256)")), issued},
+        {crypto::keccak256(view_of("Redeemed(bytes32,address,uint256)")), redeemed}};
+    std::vector<AssetEvent> all;
+    for (const chain::Log& log : receipt.logs) {
+        if (log.address != ledger::links_address() || log.topics.size() != 3) continue;
+        const auto kind = kinds.find(log.topics[0]);
+        if (kind == kinds.end()) continue;
+        const ByteView word = ByteView(log.data).first(abi_word_bytes);
+        all.push_back({.kind = kind->second,
+                       .asset = log.topics[1],
+                       .home = *Hash32::from(word),
+                       .owner = *Address::from(log.topics[2].view().last(Address::size_bytes)),
+                       .amount = *U256::from_big_endian(word)});
+    }
+    return all;
+}
+
+void LinkModel::take(const AssetEvent& event) {
+    if (event.kind == AssetEvent::Kind::described) {
+        homes_[event.asset] = event.home;
+        return;
+    }
+    for (U256* sum : {&supply_[event.asset], &tokens_[{event.asset, event.owner}]})
+        if (event.kind == AssetEvent::Kind::issued)
+            *sum += event.amount;
+        else
+            less(*sum, event.amount);
+}
+
+const Hash32& LinkModel::home_of(const chain::Move& move) const {
+    const auto found = homes_.find(move.asset);
+    return found == homes_.end() ? move.asset : found->second;
+}
+
 std::vector<LinkModel::Payment> LinkModel::take(const BundleEvent& event) {
     Part& part = parts_[event.name];
     if (event.payer) {
@@ -137,7 +175,7 @@ void LinkModel::hold(const chain::Move& move) {
         owed_ += move.amount;
     } else if (move.from_ledger == here_) {
         less(tokens_[{move.asset, move.from}], move.amount);
-    } else if (move.to_ledger == here_ && move.asset == move.from_ledger) {
+    } else if (move.to_ledger == here_ && home_of(move) == move.from_ledger) {
         supply_[move.asset] += move.amount;
     } else if (move.to_ledger == here_) {
         less(there_[{move.from_ledger, move.asset}], move.amount);
@@ -156,7 +194,7 @@ void LinkModel::give(const chain::Move& move, const Address& to) {
 void LinkModel::settle(const chain::Move& move) {
     if (move.to_ledger == here_) return give(move, move.to);
     if (move.from_ledger != here_) return;
-    if (move.asset == move.to_ledger)
+    if (home_of(move) == move.to_ledger)
         less(supply_[move.asset], move.amount);
     else
         there_[{move.to_ledger, move.asset}] += move.amount;
@@ -165,7 +203,7 @@ void LinkModel::settle(const chain::Move& move) {
 void LinkModel::undo(const chain::Move& move) {
     if (move.from_ledger == here_) return give(move, move.from);
     if (move.to_ledger != here_) return;
-    if (move.asset == move.from_ledger)
+    if (home_of(move) == move.from_ledger)
         less(supply_[move.asset], move.amount);
     else
         there_[{move.from_ledger, move.asset}] += move.amount;

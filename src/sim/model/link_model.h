@@ -23,6 +23,18 @@ struct BundleEvent {
     std::optional<Hash32> payer;
 };
 std::vector<BundleEvent> bundle_events_in(const chain::Receipt& receipt);
+
+/// A log of the contract about an asset that an account or a contract issues.
+struct AssetEvent {
+    enum class Kind : uint8_t { described, issued, redeemed };
+    Kind kind = Kind::described;
+    Hash32 asset;
+    Hash32 home;    ///< only with `described`
+    Address owner;  ///< with the others, as `amount`
+    U256 amount;
+};
+std::vector<AssetEvent> asset_events_in(const chain::Receipt& receipt);
+
 /// The ledger holds what the bundle takes from it.
 constexpr bool is_under_way(chain::BundleStatus status) {
     return status == chain::BundleStatus::preparing || status == chain::BundleStatus::held;
@@ -45,13 +57,16 @@ class LinkModel {
 
     /// Returns the payments that follow from it.
     std::vector<Payment> take(const BundleEvent& event);
+    void take(const AssetEvent& event);
 
     /// All bundles that were ever known here.
     [[nodiscard]] const std::map<Hash32, Part>& parts() const { return parts_; }
     /// How much of an asset is on a ledger, by {ledger, asset}.
     using Placed = std::map<std::pair<Hash32, Hash32>, U256>;
     [[nodiscard]] const Placed& there() const { return there_; }
-    /// Money of other ledgers: the total here, and by owner.
+    /// The home of each issued asset that is described here.
+    [[nodiscard]] const std::map<Hash32, Hash32>& homes() const { return homes_; }
+    /// Issued assets, and money of other ledgers: the total here, and by owner.
     [[nodiscard]] const std::map<Hash32, U256>& supply() const { return supply_; }
     [[nodiscard]] const std::map<std::pair<Hash32, Address>, U256>& tokens() const {
         return tokens_;
@@ -62,6 +77,7 @@ class LinkModel {
     std::vector<std::string> take_problems() { return std::exchange(problems_, {}); }
 
   private:
+    [[nodiscard]] const Hash32& home_of(const chain::Move& move) const;
     void on_payer_report(const Part& part, const Hash32& payer, chain::BundleStatus status);
     /// The money needs the payer's own proof, because neither ledger is the coordinator.
     [[nodiscard]] bool comes_later(const chain::Bundle& bundle, const chain::Move& move) const;
@@ -79,6 +95,7 @@ class LinkModel {
     Hash32 here_;
     chain::RuleSet rules_;
     std::map<Hash32, Part> parts_;
+    std::map<Hash32, Hash32> homes_;
     Placed there_;
     std::map<Hash32, U256> supply_;
     std::map<std::pair<Hash32, Address>, U256> tokens_;

@@ -60,6 +60,7 @@ void LinkedChain::follow() {
         for (size_t i = 0; i < block.transactions.size(); ++i) {
             if (block.transactions[i]->transaction.to != ledger::links_address()) continue;
             touched_at_ = at_;
+            for (const AssetEvent& event : block.tx_result[i].assets) model_.take(event);
             for (const BundleEvent& event : block.tx_result[i].bundles) {
                 if (forgotten_.contains(event.name))
                     problems_.push_back(fmt::format("bundle {} was forgotten and is {} again",
@@ -87,10 +88,12 @@ void LinkedChain::read(const ledger::LedgerView& reader, std::span<const Hash32>
         now.statuses[name] = static_cast<BundleStatus>(record & status_bits);
         if ((record & kept_for_others) != 0) forgotten_.insert(name);
     }
+    std::vector<Hash32> assets(ledgers.begin(), ledgers.end());
+    for (const auto& [asset, home] : model_.homes()) assets.push_back(asset);
     for (const Hash32& other : ledgers)
-        for (const Hash32& asset : ledgers)
+        for (const Hash32& asset : assets)
             now.there[{other, asset}] = slot(links_slot_of_both(placed, other, asset));
-    for (const Hash32& asset : ledgers) now.supply[asset] = slot(links_slot(supplied, asset));
+    for (const Hash32& asset : assets) now.supply[asset] = slot(links_slot(supplied, asset));
     for (const auto& [whose, amount] : model_.tokens())
         now.tokens[whose] = slot(links_slot_of_both(in_hands, whose.first, whose.second));
     now.owed = slot(links_slot(of_all, {}, owed_number));

@@ -22,14 +22,22 @@ constexpr Duration time_to_rest = 60s;
 constexpr uint64_t sim_begins_s = 1'700'000'001;
 /// Of the accounts that relayers have: the first is for honest ones.
 constexpr uint64_t honest_caller = 0;
+constexpr uint64_t issuing_mover = 0;
 
 }  // namespace
+
+std::array<ledger::IssuedAsset, 2> assets_issued_on(const Hash32& home) {
+    const Address issuer = account(mover_number(issuing_mover));
+    return {
+        {{.home = home, .issuer = issuer}, {.home = home, .issuer = issuer, .is_unique = true}}};
+}
 
 LinkTraffic::LinkTraffic(std::vector<Run*> runs, const LinkedChains& chains)
     : runs_(std::move(runs)),
       chains_(chains),
       random_(draw(runs_.front()->plan().seed, "link traffic")),
       again_(draw(runs_.front()->plan().seed, "bundles again")),
+      assets_(draw(runs_.front()->plan().seed, "issued assets")),
       honest_(
           [this] {
               std::vector<RelayedLedger> ledgers;
@@ -99,6 +107,7 @@ void LinkTraffic::send(size_t at, uint64_t caller, Bytes call, Duration after) {
 void LinkTraffic::begin_bundles(size_t at) {
     if (now_ >= runs_[at]->plan().duration) return;
     begin(at);
+    issue_or_redeem(at);
     later(at, from_us(1 + exponential(random_, begins_every_us)),
           [this, at] { begin_bundles(at); });
 }
@@ -129,6 +138,7 @@ void LinkTraffic::begin(size_t at) {
                                 .to = account(any_mover()),
                                 .asset = chains_.ids[asset],
                                 .amount = U256(random_.below(5) * unit)});
+        if (assets_.chance(1, 3)) use_issued_asset(bundle.moves.back(), payers.back().second);
     }
     const Hash32 name = bundle.name();
     for (const auto& [ledger, who] : payers)
@@ -141,6 +151,30 @@ void LinkTraffic::begin(size_t at) {
                       .left_out = random_.below(2 * runs_.size()),
                       .left_out_until = now_ + 2 * timeout,
                       .payers = std::move(payers)});
+}
+
+void LinkTraffic::issue_or_redeem(size_t at) {
+    constexpr uint64_t amount_max = 9;
+    for (const ledger::IssuedAsset& asset : assets_issued_on(chains_.ids[at])) {
+        const Address owner = account(mover_number(assets_.below(movers)));
+        const U256 amount(asset.is_unique ? 1 : assets_.between(1, amount_max));
+        const auto encode = assets_.chance(1, 3) ? ledger::encode_redeem : ledger::encode_issue;
+        send(at, mover_number(issuing_mover), encode(asset.id, asset.is_unique, owner, amount));
+    }
+}
+
+void LinkTraffic::use_issued_asset(chain::Move& move, uint64_t& payer) {
+    const LinkedChain& source = chains_.all[place_of(move.from_ledger)];
+    std::vector<std::pair<Hash32, Address>> owned;
+    for (const auto& [whose, amount] : source.state().tokens)
+        if (!amount.is_zero() && source.model().homes().contains(whose.first))
+            owned.push_back(whose);
+    if (owned.empty()) return;
+    const auto& whose = owned[assets_.below(owned.size())];
+    std::tie(move.asset, move.from) = whose;
+    move.amount = U256(assets_.between(1, source.state().tokens.at(whose).low64()));
+    payer = mover_number(0);
+    while (account(payer) != move.from) ++payer;
 }
 
 void LinkTraffic::begin_again(const StartedBundle& one) {

@@ -3,12 +3,16 @@
 // ones (relayers.h) work all the time, and alone once all ledgers are well again.
 #pragma once
 
+#include "ledger/contracts/links/issued_assets.h"
 #include "ledger/queries/next_steps.h"
 #include "sim/model/linked_chains.h"
 #include "sim/run/relayers.h"
 #include "sim/run/run.h"
 
 namespace holdfast::sim {
+
+/// What an account of this ledger issues: a fungible asset, then a unique one.
+std::array<ledger::IssuedAsset, 2> assets_issued_on(const Hash32& home);
 
 class LinkTraffic {
   public:
@@ -41,6 +45,10 @@ class LinkTraffic {
 
     void begin_bundles(size_t at);
     void begin(size_t at);
+    /// Also when the contract must refuse that.
+    void issue_or_redeem(size_t at);
+    /// Gives the move an issued asset, and an owner of it as its payer, if its ledger has one.
+    void use_issued_asset(chain::Move& move, uint64_t& payer);
     /// Its payers ask for the same bundle again, perhaps after its end or its deadline.
     void begin_again(const StartedBundle& one);
     void interfere(uint64_t relayer);
@@ -67,7 +75,7 @@ class LinkTraffic {
 
     std::vector<Run*> runs_;
     const LinkedChains& chains_;
-    Random random_, again_;
+    Random random_, again_, assets_;
     /// Steps on a ledger with proof of work, or on a private one, take so many times as long.
     uint64_t slowness_ = 1;
     Relayers honest_;

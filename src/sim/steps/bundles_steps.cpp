@@ -8,6 +8,7 @@
 #include "ledger/contracts/links/links.h"
 #include "ledger/simulate/simulate.h"
 #include "sim/model/link_model.h"
+#include "sim/run/link_traffic.h"
 #include "sim/steps/step_list.h"
 
 namespace holdfast::sim {
@@ -25,12 +26,20 @@ std::string difference_text(const U256& one, const U256& other) {
     return one < other ? "-" + (other - one).to_decimal() : (one - other).to_decimal();
 }
 
+/// Money has the number of its ledger. The issued assets of ledger 2 have 21 and 22.
+struct NumberedAsset {
+    size_t number = 0;
+    Hash32 home;
+};
+
 /// What the ledgers of a run have in common.
 struct LinkedSteps {
     StepList& steps;
     std::vector<Hash32> ledgers;
     std::vector<U256> issued;  ///< by genesis; block rewards never reach the accounts that pay
     Numbering ledger_numbers, names;
+    std::map<Hash32, NumberedAsset> assets;
+    std::vector<std::string> tokens;
     std::map<size_t, std::string> bundles;
     bool is_described = true;
 };
@@ -55,6 +64,7 @@ class BundlesObserver final : public Checker {
     void catch_up(NodeId node);
     void learn(const BundleEvent& event);
     void take(const BundleEvent& event);
+    void take(const AssetEvent& event);
     void find_forgotten(const ledger::LedgerView& reader);
     void audit(const ledger::LedgerView& reader);
     [[nodiscard]] U256 call_view(const ledger::LedgerView& reader, Bytes call) const;
@@ -82,8 +92,10 @@ void BundlesObserver::catch_up(NodeId node) {
             time_ = block->header.timestamp;
             add(fmt::format("tick({}, {})", here_, time_));
         }
-        for (const chain::Receipt& receipt : *receipts)
+        for (const chain::Receipt& receipt : *receipts) {
+            for (const AssetEvent& event : asset_events_in(receipt)) take(event);
             for (const BundleEvent& event : bundle_events_in(receipt)) take(event);
+        }
         if (receipts->empty() || height_ < reader.oldest_state()) continue;
         find_forgotten(reader);
         audit(reader);
@@ -96,7 +108,7 @@ void BundlesObserver::learn(const BundleEvent& event) {
         const size_t source = all_.ledger_numbers.of(move.from_ledger);
         const size_t target = all_.ledger_numbers.of(move.to_ledger);
         moves.push_back(fmt::format("{{source: {}, target: {}, asset: {}, amount: {}}}", source,
-                                    target, all_.ledger_numbers.of(move.asset),
+                                    target, all_.assets.at(move.asset).number,
                                     move.amount.to_decimal()));
         if (move.to_ledger == id_ && move.asset != id_) owners_.emplace(move.asset, move.to);
     }
@@ -122,6 +134,16 @@ void BundlesObserver::take(const BundleEvent& event) {
     add(fmt::format("{}({}, {})", actions.at(static_cast<size_t>(event.status)), here_, name));
 }
 
+void BundlesObserver::take(const AssetEvent& event) {
+    const size_t token = all_.assets.at(event.asset).number;
+    has_new_steps_ = true;
+    if (event.kind == AssetEvent::Kind::described)
+        return add(fmt::format("describe({}, {})", here_, token));
+    owners_.emplace(event.asset, event.owner);
+    add(fmt::format("{}({}, {}, {})", event.kind == AssetEvent::Kind::issued ? "issue" : "redeem",
+                    here_, token, event.amount.to_decimal()));
+}
+
 // Forgetting leaves no log.
 void BundlesObserver::find_forgotten(const ledger::LedgerView& reader) {
     std::erase_if(open_, [&](const Hash32& name) {
@@ -139,7 +161,8 @@ U256 BundlesObserver::call_view(const ledger::LedgerView& reader, Bytes call) co
         ledger::simulate(reader, stage_.genesis(), height_,
                          {.to = ledger::links_address(), .data = std::move(call)});
     if (!response || !response->success) return {};
-    return U256::from_big_endian(response->output).value_or(U256{});
+    return U256::from_big_endian(ByteView(response->output).first(Hash32::size_bytes))
+        .value_or(U256{});
 }
 
 // Gas and other payments also change balances in the ledger's own money. So its purse is all that
@@ -147,9 +170,15 @@ U256 BundlesObserver::call_view(const ledger::LedgerView& reader, Bytes call) co
 void BundlesObserver::audit(const ledger::LedgerView& reader) {
     const auto contract = reader.account(ledger::links_address(), height_);
     if (!contract) return;
-    std::vector<std::string> purse, sent;
-    for (const Hash32& asset : all_.ledgers) {
-        const size_t number = all_.ledger_numbers.of(asset);
+    std::vector<std::string> purse, sent, vault;
+    std::vector<size_t> described;
+    for (const auto& [asset, numbered] : all_.assets) {
+        const auto& [number, home] = numbered;
+        const U256 supply = call_view(reader, ledger::encode_supply_of(asset));
+        if (home == id_ && asset != id_)
+            vault.push_back(fmt::format("{} -> {}", number, supply.to_decimal()));
+        if (!call_view(reader, ledger::encode_description_of(asset)).is_zero())
+            described.push_back(number);
         U256 tokens;
         for (const auto& [owned, owner] : owners_)
             if (owned == asset)
@@ -160,14 +189,15 @@ void BundlesObserver::audit(const ledger::LedgerView& reader) {
                                         : tokens.to_decimal()));
         for (const Hash32& other : all_.ledgers) {
             const U256 outflow = call_view(reader, ledger::encode_money_with(other, asset));
-            const U256 inflow =
-                other == asset ? call_view(reader, ledger::encode_supply_of(asset)) : U256{};
+            const U256 inflow = other == home && other != id_ ? supply : U256{};
             sent.push_back(fmt::format("({}, {}) -> {}", all_.ledger_numbers.of(other), number,
                                        difference_text(outflow, inflow)));
         }
     }
-    std::string books = fmt::format("{{purse: Map({}), sent: Map({})}}", fmt::join(purse, ", "),
-                                    fmt::join(sent, ", "));
+    std::string books =
+        fmt::format("{{purse: Map({}), sent: Map({}), vault: Map({}), described: Set({})}}",
+                    fmt::join(purse, ", "), fmt::join(sent, ", "), fmt::join(vault, ", "),
+                    fmt::join(described, ", "));
     if (!std::exchange(has_new_steps_, false) && books == books_) return;
     books_ = std::move(books);
     add(fmt::format("audit({}, {})", here_, books_));
@@ -182,7 +212,7 @@ class BundlesWriter final : public StepWriter {
         // Blocks that can be rolled back, and a reserve in the contract, are not specified.
         if (stage.plan().is_pow() || genesis.alloc.contains(ledger::links_address()))
             all_.is_described = false;
-        all_.ledgers.push_back(chain::genesis_hash(genesis));
+        number_assets(all_.ledgers.emplace_back(chain::genesis_hash(genesis)));
         U256& issued = all_.issued.emplace_back();
         for (const auto& [address, account] : genesis.alloc) issued += account.balance;
         return std::make_unique<BundlesObserver>(stage, all_);
@@ -196,11 +226,23 @@ class BundlesWriter final : public StepWriter {
             issued.push_back(fmt::format("{} -> {}", issued.size() + 1, it.to_decimal()));
         for (const auto& [name, text] : all_.bundles)
             bundles.push_back(fmt::format("{} -> {}", name, text));
-        return fmt::format("import bundles\nISSUED = Map({})\nBUNDLES = Map({})\n",
-                           fmt::join(issued, ", "), fmt::join(bundles, ", "));
+        return fmt::format(
+            "import bundles\nISSUED = Map({})\nTOKENS = Map({})\nBUNDLES = Map({})\n",
+            fmt::join(issued, ", "), fmt::join(all_.tokens, ", "), fmt::join(bundles, ", "));
     }
 
   private:
+    void number_assets(const Hash32& home) {
+        const size_t here = all_.ledger_numbers.of(home);
+        all_.assets[home] = {.number = here, .home = home};
+        size_t number = 10 * here;
+        for (const ledger::IssuedAsset& asset : assets_issued_on(home)) {
+            all_.assets[asset.name()] = {.number = ++number, .home = home};
+            all_.tokens.push_back(
+                fmt::format("{} -> {{home: {}, isUnique: {}}}", number, here, asset.is_unique));
+        }
+    }
+
     LinkedSteps all_;
 };
 
