@@ -34,8 +34,9 @@ void print_combinations(const sim::Tally& tally) {
     });
     rows.push_back({"pairs never reached", list_or_none(sim::missed_pairs(tally.coverage))});
     rows.push_back({"situations missed", list_or_none(missed)});
-    fmt::print("{}\nSeeds that reached each pair:\n\n{}\nProposals and observers:\n\n{}",
-               sim::table(rows), sim::table_of_pairs(tally.coverage), counts);
+    fmt::print(
+        "{}\nSeeds that reached each pair:\n\n{}\nProposals, observers, auditors and tokens:\n\n{}",
+        sim::table(rows), sim::table_of_pairs(tally.coverage), counts);
 }
 
 }  // namespace holdfast::app

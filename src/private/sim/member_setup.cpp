@@ -47,6 +47,17 @@ group::GroupClient::Setup client_setup_of(Machine& machine, const chain::Genesis
             .random = [&random] { return random_hash(Random(random.next())); }};
 }
 
+group::Records records_in(std::map<std::string, Bytes>& files) {
+    return {[&files](const std::string& name) -> std::optional<Bytes> {
+                const auto found = files.find(name);
+                return found == files.end() ? std::nullopt : std::optional(found->second);
+            },
+            [&files](const std::string& name, ByteView record) {
+                files[name] = to_bytes(record);
+                return Status{};
+            }};
+}
+
 Bytes first_key_post(const chain::Genesis& genesis, Random& random) {
     constexpr NodeId first(1);
     auto draft = sealing::draft_first_key_post(

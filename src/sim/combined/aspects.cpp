@@ -9,9 +9,9 @@ namespace holdfast::sim {
 namespace {
 
 constexpr std::array<std::string_view, aspect_count> aspect_names{
-    "links",     "parts",     "private",  "stakes",  "pruning",   "archive",   "roles",
-    "quotas",    "votes",     "keys",     "members", "proposals", "observers", "kill -9",
-    "power cut", "lost disk", "recovery", "restart", "upgrade"};
+    "links",   "parts",     "private",   "stakes",   "pruning",   "archive",   "roles",
+    "quotas",  "votes",     "keys",      "members",  "proposals", "observers", "tokens",
+    "kill -9", "power cut", "lost disk", "recovery", "restart",   "upgrade"};
 
 std::string pair_point(size_t first, size_t second) {
     return fmt::format("{} with {}", aspect_names.at(first), aspect_names.at(second));

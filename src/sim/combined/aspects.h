@@ -25,6 +25,7 @@ enum class Aspect : uint8_t {
     members,
     proposals,
     observers,
+    tokens,
     // Events.
     kill,
     power_cut,
@@ -33,7 +34,7 @@ enum class Aspect : uint8_t {
     restart,
     upgrade,
 };
-inline constexpr size_t aspect_count = 19;
+inline constexpr size_t aspect_count = 20;
 std::string_view to_string(Aspect aspect);
 
 class RunCoverage {

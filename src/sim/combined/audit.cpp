@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "ledger/contracts/links/issued_assets.h"
 #include "ledger/contracts/links/links.h"
 #include "ledger/contracts/links/links_stock.h"
 #include "ledger/recovery/recoveries.h"
@@ -38,24 +39,32 @@ std::function<bool()> paced(Script& script, std::function<bool()> step) {
     };
 }
 
-/// No more than went to the other ledger, which a debt may reduce.
-void release(LedgerSite& debtor, ledger::Correction missing) {
-    const ledger::LedgerView reader = debtor.newest();
-    const ledger::ReadSlot slots = ledger::links_slots(reader);
-    const Hash32 holder =
-        ledger::is_part(slots, missing.ledger) ? ledger::parts_account() : missing.ledger;
-    if (missing.asset == debtor.id())
-        missing.amount =
-            std::min(missing.amount, slots(ledger::remote_balance_slot(holder, missing.asset)));
-    const Address to = account(treasury);
-    const Hash32 instance = ledger::newest_instance(debtor.newest().view(), debtor.id());
-    const std::string text = ledger::release_text(instance, missing, to);
+void release_to(LedgerSite& debtor, const ledger::Correction& missing, const Address& to) {
+    const std::string text = ledger::release_text(debtor.instance(), missing, to);
     debtor.call_links(ledger::encode_release(missing, to, debtor.cluster().approvals(text)));
 }
 
-std::string text_of(const links::Difference& it) {
-    return fmt::format("{} of {} of {}'s money, from {} to {}", to_string(it.kind),
-                       it.amount.to_decimal(), it.money.name, it.payer.name, it.receiver.name);
+/// No more than went to the other ledger, which a debt may reduce.
+void release(LedgerSite& debtor, ledger::Correction missing, const Hash32& home,
+             uint64_t receiver) {
+    const ledger::LedgerView reader = debtor.newest();
+    const ledger::ReadSlot slots = ledger::links_slots(reader);
+    const Hash32 holder = missing.asset == home && ledger::is_part(slots, missing.ledger)
+                              ? ledger::parts_account()
+                              : missing.ledger;
+    if (home == debtor.id())
+        missing.amount =
+            std::min(missing.amount, slots(ledger::remote_balance_slot(holder, missing.asset)));
+    release_to(debtor, missing, account(receiver));
+}
+
+/// A step. True: `at` has the description.
+bool copy_description(LedgerSite& at, const LedgerSite& from, const Hash32& asset) {
+    const ledger::LedgerView here = at.newest(), there = from.newest();
+    if (ledger::read_description(ledger::links_slots(here), asset)) return true;
+    if (const auto description = ledger::read_description(ledger::links_slots(there), asset))
+        at.call_links(ledger::encode_describe(*description));
+    return false;
 }
 
 }  // namespace
@@ -64,7 +73,22 @@ LedgerSite& Audit::site_named(const Hash32& id) const {
     return **std::ranges::find(sites_, id, &LedgerSite::id);
 }
 
-void Audit::check_while_nothing_is_lost() {
+bool Audit::is_token(const Hash32& asset) const {
+    const TravellingToken* token = tokens_.find(asset);
+    return token != nullptr && !token->is_money();
+}
+
+std::string Audit::name_of(const Hash32& asset) const {
+    return is_token(asset) ? tokens_.find(asset)->name() : site_named(asset).name() + "'s money";
+}
+
+std::string Audit::text_of(const links::Difference& it) const {
+    return fmt::format("{} of {} of {}, from {} to {}", to_string(it.kind), it.amount.to_decimal(),
+                       name_of(it.asset.name), it.payer.name, it.receiver.name);
+}
+
+void Audit::check_in_flight() {
+    token_audit_.check_each_ledger();
     if (std::ranges::none_of(sites_, &LedgerSite::has_gone_back)) check_debtors(differences());
 }
 
@@ -105,17 +129,18 @@ bool Audit::wait_for_rest() {
 }
 
 void Audit::settle() {
-    constexpr int rounds_max = 8;
+    constexpr int rounds_max = 10;
     for (int round = 0; round < rounds_max && !script_.is_broken(); ++round) {
         // A bundle that ends can let another one begin, which needs its own day.
         const bool rests = wait_for_rest() || wait_for_rest();
         std::vector<links::Difference> named = differences();
         check_debtors(named);
         if (rests) check_money(named);
+        if (rests) token_audit_.check_vaults(named);
         if (rests) check_corrected(named);
         if (rests && !named.empty()) script_.count("sums with debts");
         if (rests && named.empty()) return;
-        correct_all(std::move(named));
+        if (round > 0 || !correct_tokens_first(named)) correct_all(std::move(named));
     }
     script_.violate("liveness", "not all comes to rest:" + open_bundles());
 }
@@ -140,7 +165,7 @@ std::vector<links::Difference> Audit::differences() {
 }
 
 U256 Audit::in_hands(const LedgerSite& home) const {
-    U256 sum;
+    U256 sum = token_audit_.money_abroad(home);
     for (const LedgerSite* site : sites_) {
         const ledger::LedgerView reader = site->newest();
         if (site->money() == home.id())
@@ -155,7 +180,7 @@ U256 Audit::in_hands(const LedgerSite& home) const {
 void Audit::check_debtors(const std::vector<links::Difference>& named) {
     // With payments that were not counted, the wrong ledger may be named:
     // docs/reference/link-details.md.
-    const auto counts_all = [this](const links::Difference::Side& side) {
+    const auto counts_all = [this](const links::NamedLedger& side) {
         return site_named(side.ledger).genesis().rules.counts_link_totals();
     };
     for (const links::Difference& one : named)
@@ -170,15 +195,19 @@ void Audit::check_debtors(const std::vector<links::Difference>& named) {
 void Audit::check_corrected(const std::vector<links::Difference>& named) {
     for (const LedgerSite* site : sites_)
         if (!site->genesis().rules.counts_link_totals()) return;
-    U256 debts;
+    std::map<Hash32, U256> debts;
     for (const links::Difference& one : named) {
         const bool may_cancel = site_named(one.payer.ledger).has_gone_back() &&
                                 site_named(one.receiver.ledger).has_gone_back();
-        if (one.kind == links::Difference::Kind::debt && !may_cancel) debts += one.amount;
+        if (one.kind == links::Difference::Kind::debt && !may_cancel)
+            debts[is_token(one.asset.name) ? one.asset.name : Hash32{}] += one.amount;
     }
-    if (const U256 before = std::exchange(debts_at_rest_, debts).value_or(debts); debts > before)
-        script_.violate("corrected", fmt::format("debts rise from {} to {}", before.to_decimal(),
-                                                 debts.to_decimal()));
+    auto before = std::exchange(debts_at_rest_, debts).value_or(debts);
+    for (const auto& [asset, amount] : debts)
+        if (amount > before[asset])
+            script_.violate("corrected",
+                            fmt::format("debts rise from {} to {}", before[asset].to_decimal(),
+                                        amount.to_decimal()));
 }
 
 void Audit::check_money(const std::vector<links::Difference>& named) {
@@ -186,7 +215,7 @@ void Audit::check_money(const std::vector<links::Difference>& named) {
         if (home->money() != home->id()) continue;
         U256 expected = home->genesis().supply().value();
         for (const links::Difference& one : named)
-            if (one.money.ledger == home->id())
+            if (one.asset.name == home->id())
                 expected = one.kind == links::Difference::Kind::debt ? expected + one.amount
                                                                      : expected - one.amount;
         if (const U256 found = in_hands(*home); found != expected)
@@ -196,18 +225,11 @@ void Audit::check_money(const std::vector<links::Difference>& named) {
     }
 }
 
-bool Audit::move_home(LedgerSite& home, uint64_t account) {
-    bool is_there = true;
-    for (LedgerSite* part : sites_)
-        if (part->money() == home.money()) is_there = choose_home(*part, home, account) && is_there;
-    return is_there;
-}
-
 // The rest of the treasury's money may be able to come only after it has repaid a part.
 void Audit::repay(LedgerSite& debtor, ledger::Correction debt) {
     const bool is_own = debtor.money() == debt.asset;
     LedgerSite& home = is_own ? debtor : site_named(debt.asset);
-    if (!move_home(home, treasury)) return;
+    if (!move_home(sites_, home, treasury)) return;
     const U256 held = holding(debtor, debt.asset, treasury);
     if (is_own && !held.is_zero()) debt.amount = std::min(debt.amount, held);
     if (held >= debt.amount) return debtor.call_links(treasury, ledger::encode_repay(debt));
@@ -221,20 +243,59 @@ uint64_t Audit::number_for(const links::Difference& difference) const {
     const bool is_debt = difference.kind == links::Difference::Kind::debt;
     const ledger::LedgerView reader = site_named(difference.debtor().ledger).newest();
     const Hash32 slot =
-        ledger::total_slot(difference.other().ledger, difference.money.ledger,
+        ledger::total_slot(difference.other().ledger, difference.asset.name,
                            is_debt ? ledger::Total::repayments : ledger::Total::releases);
     return ledger::links_slots(reader)(slot).low64();
+}
+
+// A release of money voids all old proofs. That would hide whether a release of tokens does.
+bool Audit::correct_tokens_first(const std::vector<links::Difference>& named) {
+    std::vector<links::Difference> missing = named;
+    std::erase_if(missing, [this](const links::Difference& one) {
+        return one.kind == links::Difference::Kind::debt || !is_token(one.asset.name);
+    });
+    if (missing.empty() || script_.random().chance(1, 3)) return false;
+    if (!offset_debts(named))
+        for (const links::Difference& one : missing) correct(one, number_for(one));
+    users_.replay_all();
+    script_.wait(1s);
+    return true;
+}
+
+bool Audit::offset_debts(const std::vector<links::Difference>& named) {
+    bool has_sent = false;
+    for (const links::Difference& missing : named) {
+        const Hash32& asset = missing.asset.name;
+        if (missing.kind == links::Difference::Kind::debt || !is_token(asset)) continue;
+        const auto debt = std::ranges::find_if(named, [&](const links::Difference& one) {
+            return one.kind != missing.kind && one.asset.name == asset &&
+                   one.debtor() == missing.debtor() && one.other() == missing.other();
+        });
+        if (debt == named.end() || script_.random().chance(1, 2)) continue;
+        has_sent = true;
+        script_.note("releasing to its debt a " + text_of(missing));
+        const ledger::Correction it{.ledger = missing.other().ledger,
+                                    .asset = asset,
+                                    .number = number_for(missing),
+                                    .amount = std::min(missing.amount, debt->amount)};
+        release_to(site_named(missing.debtor().ledger), it, ledger::links_address());
+        if (script_.wait(4s, [&] { return number_for(missing) != it.number; }))
+            script_.count(fmt::format("{} released to its debt", tokens_.find(asset)->kind()));
+    }
+    return has_sent;
 }
 
 // Money can come back to the bank, or be released there, only after its debts are repaid. Operators
 // need days for their approvals, so users can come first with old proofs.
 void Audit::correct_all(std::vector<links::Difference> named) {
     std::ranges::stable_sort(named, {}, [this](const links::Difference& one) {
-        return std::pair(one.kind, one.debtor().ledger != sites_.front()->id());
+        return std::tuple(is_token(one.asset.name), one.kind,
+                          one.debtor().ledger != sites_.front()->id());
     });
     std::vector<uint64_t> numbers;
     for (const links::Difference& one : named) numbers.push_back(number_for(one));
-    const bool has_release = !named.empty() && named.back().kind != links::Difference::Kind::debt;
+    const bool has_release =
+        std::ranges::count(named, links::Difference::Kind::missing, &links::Difference::kind) != 0;
     if (has_release && script_.random().chance(1, 2)) users_.replay_all();
     for (size_t i = 0; i < named.size(); ++i) correct(named[i], numbers[i]);
 }
@@ -242,28 +303,48 @@ void Audit::correct_all(std::vector<links::Difference> named) {
 void Audit::correct(const links::Difference& difference, uint64_t number) {
     script_.note("correcting a " + text_of(difference));
     const bool is_debt = difference.kind == links::Difference::Kind::debt;
-    script_.count(is_debt ? "repayments" : "releases");
     LedgerSite& debtor = site_named(difference.debtor().ledger);
     const ledger::Correction it{.ledger = difference.other().ledger,
-                                .asset = difference.money.ledger,
+                                .asset = difference.asset.name,
                                 .number = number,
                                 .amount = difference.amount};
+    if (is_token(it.asset)) return correct_token(difference, it);
+    script_.count(is_debt ? "repayments" : "releases");
     const auto step = [&] {
         if (number_for(difference) != number) return true;
-        is_debt ? repay(debtor, it) : release(debtor, it);
+        is_debt ? repay(debtor, it) : release(debtor, it, it.asset, treasury);
         return false;
     };
     script_.demand("withdraw", audit_timeout, "the correction of a " + text_of(difference),
                    paced(script_, step));
 }
 
+// One correction of an NFT can need another one first, so what fails waits for the next round.
+void Audit::correct_token(const links::Difference& difference, ledger::Correction correction) {
+    const TravellingToken& token = *tokens_.find(correction.asset);
+    const bool is_debt = difference.kind == links::Difference::Kind::debt;
+    LedgerSite& debtor = site_named(difference.debtor().ledger);
+    if (token.is_unique()) correction.amount = U256(1);
+    const auto step = [&] {
+        if (number_for(difference) != correction.number) return true;
+        if (is_debt)
+            token_audit_.repay(debtor, correction);
+        else if (copy_description(debtor, site_named(correction.ledger), token.asset))
+            release(debtor, correction, token.home->id(), first_user);
+        return false;
+    };
+    if (script_.wait(is_debt ? 20s : 8s, paced(script_, step)))
+        script_.count(fmt::format("{} {}", token.kind(), is_debt ? "repaid" : "released"));
+}
+
 // Movers bring the money of a part to the home that an account chooses.
 bool Audit::withdraw() {
+    if (!token_audit_.withdraw()) return false;
     bool is_done = true;
     for (LedgerSite* home : sites_)
         for (uint64_t number = first_user; number <= treasury; ++number) {
             if (home->money() != home->id()) continue;
-            if (!move_home(*home, number)) is_done = false;
+            if (!move_home(sites_, *home, number)) is_done = false;
             for (LedgerSite* far : sites_) {
                 const U256 amount = far == home ? U256{} : holding(*far, home->id(), number);
                 if (amount.is_zero()) continue;
@@ -291,8 +372,8 @@ std::string Audit::open_bundles() const {
 std::string Audit::state_of(const ledger::OpenBundle& open) const {
     std::string text = " bundle " + to_hex(open.name.view().first(4));
     for (const chain::Move& move : open.bundle.value_or(chain::Bundle{}).moves)
-        text += fmt::format(" moves {} of {}'s money from {} to {},", move.amount.to_decimal(),
-                            site_named(move.asset).name(), site_named(move.from_ledger).name(),
+        text += fmt::format(" moves {} of {} from {} to {},", move.amount.to_decimal(),
+                            name_of(move.asset), site_named(move.from_ledger).name(),
                             site_named(move.to_ledger).name());
     for (const LedgerSite* site : sites_) {
         const ledger::LedgerView reader = site->newest();

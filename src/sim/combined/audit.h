@@ -5,28 +5,37 @@
 //   debtor     only a ledger that has gone back owes anything, if both counted all payments
 //   corrected  once all bundles have ended, no replay and no correction raises the debts
 //   withdraw   each correction works, and then each deposit can be withdrawn
+//
+// The last three hold for tokens too. token_audit.h has their own rules.
 #pragma once
 
 #include "ledger/contracts/links/links_corrections.h"
 #include "ledger/queries/link_proof.h"
 #include "links/differences.h"
-#include "sim/combined/users.h"
+#include "sim/combined/token_audit.h"
 
 namespace holdfast::sim {
 
 class Audit {
   public:
-    /// The first is the bank. All must outlive it.
-    Audit(std::vector<LedgerSite*> sites, Users& users, Script& script)
-        : sites_(std::move(sites)), users_(users), script_(script) {}
+    /// All must outlive it.
+    Audit(const Tokens& tokens, Users& users, TokenUsers& token_users, Script& script)
+        : sites_(tokens.sites()),
+          tokens_(tokens),
+          token_audit_(tokens, token_users, script),
+          users_(users),
+          script_(script) {}
 
     /// Payments in flight must not look like debts, or like missing money.
-    void check_while_nothing_is_lost();
+    void check_in_flight();
     /// All ledgers are well, and under the newest rules.
     void run();
 
   private:
     [[nodiscard]] LedgerSite& site_named(const Hash32& id) const;
+    [[nodiscard]] bool is_token(const Hash32& asset) const;
+    [[nodiscard]] std::string name_of(const Hash32& asset) const;
+    [[nodiscard]] std::string text_of(const links::Difference& it) const;
     [[nodiscard]] bool is_at_rest() const;
     bool wait_for_rest();
     /// Each bundle ends, and each difference is corrected.
@@ -38,20 +47,27 @@ class Audit {
     [[nodiscard]] U256 in_hands(const LedgerSite& home) const;
     /// Of the next correction of this kind.
     [[nodiscard]] uint64_t number_for(const links::Difference& difference) const;
+    /// True: it has taken this round.
+    bool correct_tokens_first(const std::vector<links::Difference>& named);
+    /// `holdfast link release --to debt`, for some lost round trips of tokens. True: it was sent.
+    bool offset_debts(const std::vector<links::Difference>& named);
     void correct_all(std::vector<links::Difference> named);
     void correct(const links::Difference& difference, uint64_t number);
+    void correct_token(const links::Difference& difference, ledger::Correction correction);
     /// A step towards that.
     void repay(LedgerSite& debtor, ledger::Correction debt);
-    bool move_home(LedgerSite& home, uint64_t account);
     /// A step. True: all is withdrawn.
     bool withdraw();
     [[nodiscard]] std::string open_bundles() const;
     [[nodiscard]] std::string state_of(const ledger::OpenBundle& open) const;
 
-    std::vector<LedgerSite*> sites_;
+    std::vector<LedgerSite*> sites_;  ///< the bank first
+    const Tokens& tokens_;
+    TokenAudit token_audit_;
     Users& users_;
     Script& script_;
-    std::optional<U256> debts_at_rest_;
+    /// Of each token. Under zero: of all money.
+    std::optional<std::map<Hash32, U256>> debts_at_rest_;
 };
 
 }  // namespace holdfast::sim

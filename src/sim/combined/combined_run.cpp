@@ -15,6 +15,7 @@
 #include "sim/combined/observers.h"
 #include "sim/combined/private_group.h"
 #include "sim/combined/proposals.h"
+#include "sim/combined/token_counter.h"
 #include "sim/run/relayers.h"
 
 namespace holdfast::sim {
@@ -35,6 +36,7 @@ struct Party {
     OperatorActions operator_actions;
     std::optional<Proposals> proposals;
     std::optional<Observers> observers;
+    std::optional<TokenCounter> token_counter;
     std::vector<LedgerSite::Backup> backups;  ///< the oldest first
     RunCoverage events;                       ///< that have struck it
     bool takes_relayers = true;
@@ -69,6 +71,8 @@ class CombinedRun {
     std::deque<Party> parties_;
     std::optional<PrivateGroup> group_;  ///< of the last party
     std::optional<Users> users_;
+    std::optional<Tokens> tokens_;
+    std::optional<TokenUsers> token_users_;
     std::optional<Relayers> relayers_;
     /// If only one ledger goes back, each debt of another one is a fault. Null: any can.
     Party* only_victim_ = nullptr;
@@ -93,11 +97,14 @@ CombinedRun::CombinedRun(uint64_t seed) : script_(seed) {
     }
     if (!group_ && script_.random().chance(2, 3)) only_victim_ = &script_.any_of(parties_);
     users_.emplace(sites(), script_);
+    token_users_.emplace(tokens_.emplace(sites()), *users_, script_);
     for (Party& party : parties_) {
         script_.note(fmt::format("{} has {} and rules {}", party.site.name(),
                                  party.site.plan().engine, party.site.plan().rules));
         party.site.on_going_back.emplace_back([this, &party](Height) { send_discarded(party); });
         watch_extremes(party.site, script_);
+        if (founded.features.has(Aspect::tokens))
+            party.token_counter.emplace(*tokens_, party.site, script_);
         for (const Party& other : parties_)
             if (party.proposals && other.proposals && &other != &party)
                 party.proposals->replay_from(*other.proposals);
@@ -215,10 +222,14 @@ void CombinedRun::strike(Party& party) {
     met.set(Aspect::private_ledger, group_ && (&victim == &bank() || &victim == &parties_.back()) &&
                                         parties_.back().site.newest().head() > Height{});
     const auto open = ledger::open_proposals(victim.site.newest(), victim.site.genesis());
-    RunCoverage governance;
-    governance.set(Aspect::proposals, victim.proposals && !open.empty());
-    governance.set(Aspect::observers, victim.observers && victim.observers->are_in_effect());
-    met |= governance;
+    RunCoverage newest;
+    newest.set(Aspect::proposals, victim.proposals && !open.empty());
+    newest.set(Aspect::observers, victim.observers && victim.observers->are_in_effect());
+    newest.set(Aspect::tokens, std::ranges::any_of(tokens_->claims(), [&](const TokenHolding& one) {
+                   return !one.token->is_money() &&
+                          (one.site == &victim.site || one.token->home == &victim.site);
+               }));
+    met |= newest;
     if (!carry_out(event, victim) || script_.is_broken()) return;
     if (victim.proposals) victim.proposals->checker().note_event(open);
     if (victim.observers) victim.observers->strike(event);
@@ -229,9 +240,9 @@ void CombinedRun::strike(Party& party) {
     met.set(event);
     cover_pairs(met, pairs_);
     cover_pairs(victim.events, pairs_);
-    // Both need the newest rules, so they can only come after an upgrade.
-    governance.set(Aspect::upgrade, victim.events.has(Aspect::upgrade));
-    cover_pairs(governance, pairs_);
+    // These need the newest rules, so they can only come after an upgrade.
+    newest.set(Aspect::upgrade, victim.events.has(Aspect::upgrade));
+    cover_pairs(newest, pairs_);
 }
 
 bool CombinedRun::carry_out(Aspect event, Party& party) {
@@ -318,7 +329,9 @@ bool CombinedRun::restart(Party& party) {
 bool CombinedRun::lose_a_cancellation(Party& party) {
     LedgerSite& other = (&party == &bank() ? parties_.back() : bank()).site;
     if (party.site.money() != party.site.id() || other.money() != other.id()) return restart(party);
-    Users::Offer& offer = users_->offer_exchange(party.site, other);
+    auto token = token_users_->drawn_move(party.site, other);
+    if (!token) token = token_users_->drawn_move(other, party.site);
+    Users::Offer& offer = users_->offer_exchange(party.site, other, token);
     party.takes_relayers = false;
     const bool is_held = script_.wait(4s, [&] {
         const ledger::LedgerView reader = other.newest();
@@ -353,6 +366,7 @@ void CombinedRun::heal() {
     script_.wait(2s);
     is_healed_ = true;
     users_->stop_faults();
+    token_users_->stop_faults();
     relayers_->stop_faults();
     for (Party& party : parties_) {
         LedgerSite& site = party.site;
@@ -377,13 +391,13 @@ void CombinedRun::heal() {
 
 Outcome CombinedRun::run() {
     constexpr uint64_t steps_min = 5, steps_max = 9;
-    Audit audit(sites(), *users_, script_);
-    script_.wait(script_.a_while(1s, 4s));
+    Audit audit(*tokens_, *users_, *token_users_, script_);
+    script_.wait(script_.a_while(1s, tokens_->all().empty() ? 4s : 10s));
     for (uint64_t left = script_.random().between(steps_min, steps_max); left > 0; --left) {
         Party& party = script_.random().chance(1, 3) ? bank() : script_.any_of(parties_);
         change(party);
         script_.wait(script_.a_while({}, 2s));
-        audit.check_while_nothing_is_lost();
+        audit.check_in_flight();
         strike(party);
         script_.wait(script_.a_while({}, 2s));
     }
@@ -395,6 +409,7 @@ Outcome CombinedRun::run() {
     audit.run();
     for (Party& party : parties_) party.promises.read_certificates();
     if (group_) {
+        group_->check_auditor();
         script_.wait(script_.a_while({}, 8s));  // only empty blocks are not synced at once
         group_->cut_power();
         group_->check_acknowledged();

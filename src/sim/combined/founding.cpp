@@ -7,6 +7,7 @@
 #include "ledger/contracts/links/links.h"
 #include "private/sim/inbox.h"
 #include "sim/combined/extremes.h"
+#include "sim/combined/tokens.h"
 #include "sim/plan/draw.h"
 #include "sim/plan/fixture.h"
 
@@ -45,13 +46,15 @@ Plan plan_with(std::string_view engine, uint64_t seed, const RunCoverage& featur
 }
 
 /// Only users and the treasury have money if gas is free.
-chain::Genesis genesis_with(const Plan& plan, bool is_free) {
+chain::Genesis genesis_with(const LedgerSpec& spec, bool is_free) {
+    const Plan& plan = spec.plan;
     chain::Genesis genesis = make_genesis(plan);
     genesis.alloc.clear();
     for (uint64_t user = 0; user < user_count; ++user)
         genesis.alloc[account(first_user + user)].balance = fortune();
     genesis.alloc[account(treasury)].balance = fortune() * U256(1'000);
     add_greedy_contracts(genesis);
+    if (spec.features.has(Aspect::tokens)) add_token_factory(genesis);
     chain::GenesisAccount& rights = genesis.alloc[ledger::rights_address()];
     rights = ledger::first_rights({account(operator_number(NodeId(1)))}, 0);
     std::erase_if(rights.storage, [](const auto& slot) { return slot.second.is_zero(); });
@@ -86,6 +89,7 @@ LedgerSpec found_bank(uint64_t seed) {
                              Aspect::votes, Aspect::keys, Aspect::members, Aspect::upgrade})
         features.set(one, random.chance(1, 2));
     features.set(Aspect::private_ledger, seed % 2 == 0);
+    features.set(Aspect::tokens, seed % 5 == 4 || seed % 5 == 0);
     features.set(Aspect::parts, random.chance(1, 4));
     features.set(Aspect::stakes, engine == "bft" && random.chance(2, 3));
     // They make a run much slower, so dozens of seeds take turns: none, both, one, the other.
@@ -97,7 +101,7 @@ LedgerSpec found_bank(uint64_t seed) {
     // A new part has no money, so nothing could be sent there at a price.
     const bool is_free =
         features.has(Aspect::parts) || (!features.has(Aspect::stakes) && random.chance(1, 2));
-    bank.genesis = genesis_with(bank.plan, is_free);
+    bank.genesis = genesis_with(bank, is_free);
     bank.genesis.alloc[inbox_address(1)] = {.nonce = 1, .code = inbox_code()};
     return bank;
 }
@@ -115,7 +119,7 @@ std::optional<LedgerSpec> found_second(const LedgerSpec& bank) {
     second.plan =
         plan_with(voting_engines.at(random.below(voting_engines.size())), seed, second.features);
     second.plan.ledger = is_part ? 0 : 1;
-    second.genesis = genesis_with(second.plan, is_part || random.chance(1, 2));
+    second.genesis = genesis_with(second, is_part || random.chance(1, 2));
     if (!is_part) return second;
     std::erase_if(second.genesis.alloc,
                   [](const auto& one) { return !ledger::is_first_rights(one); });
@@ -130,8 +134,8 @@ LedgerSpec found_private(const LedgerSpec& bank, const Hash32& first_block) {
     const uint64_t seed = mix(bank.plan.seed, 2);
     Random random = draw(seed, "features");
     LedgerSpec made{.name = "private"};
-    for (const Aspect one :
-         {Aspect::votes, Aspect::keys, Aspect::members, Aspect::proposals, Aspect::upgrade})
+    for (const Aspect one : {Aspect::votes, Aspect::keys, Aspect::members, Aspect::proposals,
+                             Aspect::tokens, Aspect::upgrade})
         made.features.set(one, bank.features.has(one));
     made.plan = plan_with("hosted", seed, made.features);
     made.plan.nodes = random.between(2, 3);
@@ -139,7 +143,7 @@ LedgerSpec found_private(const LedgerSpec& bank, const Hash32& first_block) {
     made.plan.ledger = 2;
     made.plan.streams = false;
     made.plan.reporters = 0;
-    made.genesis = genesis_with(made.plan, true);
+    made.genesis = genesis_with(made, true);
     made.genesis.hosted = {.ledger = first_block, .inbox = inbox_address(1)};
     made.genesis.parameters.empty_interval_ms = random.between(500, 3'000);
     return made;

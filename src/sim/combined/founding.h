@@ -11,6 +11,8 @@ namespace holdfast::sim {
 /// pay for the calls of relayers.
 inline constexpr uint64_t first_user = 0, user_count = 3, treasury = 3;
 inline constexpr uint64_t first_relayer_account = 10, relayer_account_count = 12;
+/// Installs the token link.
+inline constexpr uint64_t installer = first_relayer_account;
 /// All of these, and those that pay for the reports and posts of nodes.
 std::vector<uint64_t> sending_accounts(const Plan& plan);
 
@@ -26,7 +28,8 @@ struct LedgerSpec {
     RunCoverage features;  ///< that its operators use
 };
 
-/// Each second seed has a private ledger, and each third one the same engine.
+/// Each second seed has a private ledger, and each third one the same engine. Two of five have
+/// tokens.
 LedgerSpec found_bank(uint64_t seed);
 /// Another part of the bank, or a ledger with its own money. Null: there is only the private one.
 std::optional<LedgerSpec> found_second(const LedgerSpec& bank);

@@ -9,8 +9,11 @@
 namespace holdfast::sim {
 
 U256 holding(const LedgerSite& site, const Hash32& asset, uint64_t account) {
+    return holding(site, asset, sim::account(account));
+}
+
+U256 holding(const LedgerSite& site, const Hash32& asset, const Address& owner) {
     const ledger::LedgerView reader = site.newest();
-    const Address owner = sim::account(account);
     return asset == site.money() ? reader.account_at_head(owner).balance
                                  : ledger::links_slots(reader)(ledger::token_slot(asset, owner));
 }
@@ -25,10 +28,13 @@ chain::Move own_move(const LedgerSite& from, const LedgerSite& to, uint64_t acco
             .amount = amount};
 }
 
+uint64_t clock_s(const LedgerSite& site) {
+    return site.machine(NodeId(1)).clock().wall_millis() / 1000;
+}
+
 chain::Bundle bundle_at(const LedgerSite& coordinator, uint64_t within_s, uint64_t salt,
                         std::vector<chain::Move> moves) {
-    const uint64_t now_s = coordinator.machine(NodeId(1)).clock().wall_millis() / 1000;
-    return {.deadline = now_s + within_s, .salt = salt, .moves = std::move(moves)};
+    return {.deadline = clock_s(coordinator) + within_s, .salt = salt, .moves = std::move(moves)};
 }
 
 bool choose_home(LedgerSite& queried, const LedgerSite& home, uint64_t account) {
@@ -42,6 +48,13 @@ bool choose_home(LedgerSite& queried, const LedgerSite& home, uint64_t account) 
                                     queried, within_s, reader.head().value,
                                     {own_move(queried, home, account, home.money(), {})})));
     return false;
+}
+
+bool move_home(const std::vector<LedgerSite*>& all, const LedgerSite& home, uint64_t account) {
+    bool is_there = true;
+    for (LedgerSite* part : all)
+        if (part->money() == home.money()) is_there = choose_home(*part, home, account) && is_there;
+    return is_there;
 }
 
 bool reopen_link(LedgerSite& at, const LedgerSite& other, Machine* via) {

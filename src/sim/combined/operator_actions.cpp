@@ -66,7 +66,9 @@ void OperatorActions::vote_for_rules(Machine* via) {
 }
 
 void OperatorActions::keep_rights() {
-    constexpr uint64_t call_gas = 200'000, quota_gas = 4'000'000, period_s = 2;
+    constexpr uint64_t call_gas = 200'000, period_s = 2;
+    const bool has_tokens = site_.uses(Aspect::tokens);
+    const uint64_t quota_gas = has_tokens ? 8'000'000 : 4'000'000;
     constexpr ledger::Roles demanded = ledger::sender_role | ledger::deployer_role;
     const ledger::LedgerView reader = site_.newest();
     const ledger::ReadSlot rights = ledger::rights_view(reader).rights;
@@ -75,7 +77,9 @@ void OperatorActions::keep_rights() {
     if (site_.uses(Aspect::roles) && now.demanded == 0) {
         for (const uint64_t number : sending_accounts(site_.plan()))
             if (!ledger::read_rights(rights, account(number)).has(ledger::sender_role))
-                calls.push_back(ledger::encode_grant(account(number), ledger::sender_role));
+                calls.push_back(ledger::encode_grant(
+                    account(number),
+                    has_tokens && number == installer ? demanded : ledger::sender_role));
         if (calls.empty()) calls.push_back(ledger::encode_demand(demanded));
     }
     if (site_.uses(Aspect::quotas) && now.quota.gas == 0)

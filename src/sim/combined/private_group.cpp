@@ -19,7 +19,8 @@ PrivateGroup::PrivateGroup(const Setup& setup)
       promises_(setup.promises),
       shared_(setup.shared),
       shared_promises_(setup.shared_promises),
-      script_(setup.script) {
+      script_(setup.script),
+      auditor_(shared_, script_) {
     for (const auto& [id, machine] : site_.cluster().machines()) {
         choose_host(id, members_[id]);
         machine->store_disk().flush_after(group::needs_sync);
@@ -51,7 +52,7 @@ void PrivateGroup::discard_posts(Height last) {
     for (InboxHistory::Entry& one : discarded) discarded_posts_.insert(std::move(one.post.data));
     const bool is_restart = chain::is_restart(ledger::recoveries(reader.view()).back());
     for (auto& [id, member] : members_) {
-        member.must_stop |= is_restart && records_of(member).recoveries().has_value();
+        member.must_stop |= is_restart && records_in(member.records).recoveries().has_value();
         member.may_stop |= is_restart || !discarded.empty() ||
                            (member.approvals && member.approvals->has_just_restarted());
     }
@@ -60,17 +61,6 @@ void PrivateGroup::discard_posts(Height last) {
     for (const InboxHistory::Entry& one : std::span(inbox_.all()).subspan(kept))
         discarded_posts_.erase(one.post.data);
     rolled_back_at_ = script_.now();
-}
-
-group::Records PrivateGroup::records_of(Member& member) {
-    return {[&member](const std::string& name) -> std::optional<Bytes> {
-                const auto found = member.records.find(name);
-                return found == member.records.end() ? std::nullopt : std::optional(found->second);
-            },
-            [&member](const std::string& name, ByteView record) {
-                member.records[name] = to_bytes(record);
-                return Status{};
-            }};
 }
 
 bool PrivateGroup::needs_restart(NodeId id) const {
@@ -92,7 +82,7 @@ void PrivateGroup::start_client(Machine& machine, Member& member) {
     member.approvals =
         std::make_shared<group::Approvals>([&store] { return ledger::reader_at_head(store); });
     group::GroupClient::Setup client = client_setup_of(machine, site_.genesis(), script_.random());
-    client.records = records_of(member);
+    client.records = records_in(member.records);
     client.sync_blocks = [&store] { store.flush(); };
     client.approvals = member.approvals;
     client.awaits_operator = needs_restart(id) && member.unsent;
@@ -203,6 +193,7 @@ Height PrivateGroup::signed_by(NodeId id) const {
 
 // A new store can have blocks that were signed from the old one.
 void PrivateGroup::cut_power() {
+    auditor_.restart();
     for (const auto& [id, member] : members_) {
         const Height promised = member.has_first_store ? signed_by(id) : Height{};
         site_.stop(id, CrashCause::power_lost, script_.a_while(1ms, 1500ms));

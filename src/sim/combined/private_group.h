@@ -11,6 +11,7 @@
 
 #include "private/group/loss.h"
 #include "private/sim/group_client_thread.h"
+#include "sim/combined/auditor_reader.h"
 #include "sim/combined/durability_checker.h"
 #include "sim/combined/operator_actions.h"
 
@@ -40,6 +41,7 @@ class PrivateGroup {
     [[nodiscard]] std::string picture() const;
     /// At the end of a run.
     void check_acknowledged();
+    void check_auditor() { auditor_.check(inbox_); }
 
   private:
     struct Member {
@@ -67,7 +69,6 @@ class PrivateGroup {
     void start_client(Machine& machine, Member& member);
     [[nodiscard]] SharedView::Setup view_through(NodeId id, const std::vector<NodeId>& hosts);
     [[nodiscard]] bool has_block(NodeId id, const Machine& host, uint64_t block, bool for_keys);
-    [[nodiscard]] static group::Records records_of(Member& member);
     [[nodiscard]] bool needs_restart(NodeId id) const;
     void take_block(NodeId node, const ledger::Executed& executed);
 
@@ -88,6 +89,7 @@ class PrivateGroup {
     DurabilityChecker& shared_promises_;
     Script& script_;
     InboxHistory inbox_;
+    AuditorReader auditor_;
     std::map<NodeId, Member> members_;
     std::set<Bytes> discarded_posts_;
     std::map<Hash32, std::set<NodeId>> acknowledged_;  ///< and not listed as lost since

@@ -18,6 +18,7 @@ namespace holdfast::sim {
 
 void PrivateGroup::operate() {
     found();
+    auditor_.read();
     const std::vector<NodeId> present = site_.members();
     are_clients_paused_ = false;
     for (auto& [id, member] : members_) {
@@ -71,7 +72,7 @@ void PrivateGroup::restart_private(NodeId id, Member& member) {
     const auto recoveries = view.recoveries().value();
     StoreDisk& store = site_.machine(id).store_disk();
     const ledger::LedgerView old = ledger::reader_at_head(store);
-    auto damage = group::find_damage(old, id, records_of(member), view, recoveries);
+    auto damage = group::find_damage(old, id, records_in(member.records), view, recoveries);
     if (!damage) return;
     script_.note(fmt::format("private member {} keeps {} of {} blocks{}", id, damage->kept,
                              old.head(), damage->loss ? ", and needs a restart" : ""));
@@ -89,13 +90,13 @@ void PrivateGroup::restart_private(NodeId id, Member& member) {
         ledger::Ledger::create(*next, site_.genesis()).value();
         if (group::copy_kept_blocks(old, damage->kept, site_.genesis(), *next).value())
             return script_.violate("acknowledged", "a kept private block has another hash");
-        const auto key_post = group::kept_key_post(old, damage->kept, records_of(member));
+        const auto key_post = group::kept_key_post(old, damage->kept, records_in(member.records));
         member.records.clear();
-        if (key_post) records_of(member).keep_key_post(*key_post).value();
+        if (key_post) records_in(member.records).keep_key_post(*key_post).value();
         store.restore(std::move(next));
         member.has_first_store = false;
     }
-    records_of(member).keep_recoveries(recoveries).value();
+    records_in(member.records).keep_recoveries(recoveries).value();
     member.stopped_until.reset();
     member.must_stop = member.may_stop = false;
     member.sends_from = script_.now() + script_.a_while({}, 2s);

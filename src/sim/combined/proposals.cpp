@@ -3,16 +3,13 @@
 
 #include "ledger/contracts/proposals/proposals.h"
 #include "ledger/queries/proposals.h"
+#include "sim/combined/link_steps.h"
 
 namespace holdfast::sim {
 namespace {
 
 constexpr size_t drafts_max = 40, open_drafts_max = 3, checked_in_a_step = 10;
 constexpr uint64_t usual_lifetime_s = 60;
-
-uint64_t clock_s(const LedgerSite& site) {
-    return site.machine(NodeId(1)).clock().wall_millis() / 1000;
-}
 
 chain::Proposal proposal_by(NodeId proposer, const LedgerSite& site, Script& script,
                             chain::ProposedChange change) {

@@ -1,5 +1,5 @@
-// What runs with proposals and observers must reach. A rule that holds proves nothing if its
-// situation never came about, so each is counted when its effect is seen.
+// What runs with proposals, observers, auditors and tokens must reach. A rule that holds proves
+// nothing if its situation never came about, so each is counted when its effect is seen.
 #pragma once
 
 #include <algorithm>
@@ -53,6 +53,45 @@ inline constexpr auto situations = std::to_array<std::string_view>({
     "lie with paxos",
     "lie with bft",
     "flood",
+    "auditor followed a recovery or restart",
+    "auditor joined again",
+    "auditor ended with all posts",
+    "ERC-20 deposited",
+    "ERC-20 withdrawn",
+    "ERC-20 wrapped",
+    "ERC-20 wrapped on a private ledger",
+    "ERC-20 wrapped on a part",
+    "ERC-20 unwrapped",
+    "ERC-20 sold",
+    "ERC-20 bundle aborted",
+    "ERC-20 proof replayed",
+    "ERC-20 proof replayed after lost blocks",
+    "ERC-20 committed again after lost blocks",
+    "ERC-20 repaid",
+    "ERC-20 released",
+    "ERC-20 released to its debt",
+    "NFT deposited",
+    "NFT withdrawn",
+    "NFT wrapped",
+    "NFT wrapped on a private ledger",
+    "NFT wrapped on a part",
+    "NFT unwrapped",
+    "NFT sold",
+    "NFT bundle aborted",
+    "NFT proof replayed",
+    "NFT proof replayed after lost blocks",
+    "NFT committed again after lost blocks",
+    "NFT repaid",
+    "NFT released",
+    "NFT released to its debt",
+    "NFT with two owners",
+    "NFT without an owner",
+    "money wrapped",
+    "money wrapped on a private ledger",
+    "money unwrapped",
+    "vault lost with its deposits",
+    "vault compared with claims",
+    "vault compared with debts",
 });
 
 constexpr bool is_situation(std::string_view name) {

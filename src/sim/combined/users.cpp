@@ -22,14 +22,13 @@ bool is_call_of(ByteView data, const Bytes& example) {
            equal(data.first(selector_bytes), ByteView(example).first(selector_bytes));
 }
 
-/// With these, money arrives.
+}  // namespace
+
 bool can_pay(ByteView data) {
     static const Bytes finish = ledger::encode_finish({}, {}),
                        acknowledge = ledger::encode_acknowledge({}, {}, {});
     return is_call_of(data, finish) || is_call_of(data, acknowledge);
 }
-
-}  // namespace
 
 Users::Users(std::vector<LedgerSite*> sites, Script& script)
     : sites_(std::move(sites)), script_(script) {
@@ -100,11 +99,14 @@ void Users::pay_within() {
     site.send(any_user(), payment);
 }
 
-Users::Offer& Users::offer_exchange(LedgerSite& coordinator, LedgerSite& other) {
+Users::Offer& Users::offer_exchange(LedgerSite& coordinator, LedgerSite& other,
+                                    const std::optional<chain::Move>& token) {
     const uint64_t user = any_user();
     const U256 amount(1'000'000);
-    return begin({own_move(coordinator, other, user, coordinator.id(), amount),
-                  own_move(other, coordinator, user, other.id(), amount)});
+    std::vector moves{own_move(coordinator, other, user, coordinator.id(), amount),
+                      own_move(other, coordinator, user, other.id(), amount)};
+    if (token) moves.push_back(*token);
+    return begin(std::move(moves));
 }
 
 void Users::keep_proofs(Offer& offer) {

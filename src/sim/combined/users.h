@@ -10,6 +10,9 @@
 
 namespace holdfast::sim {
 
+/// With these calls of the links contract, money arrives.
+bool can_pay(ByteView data);
+
 class Users {
   public:
     struct Offer {
@@ -29,8 +32,12 @@ class Users {
     /// Some senders' transactions, in their order. The first can be left out, so the others wait.
     void resend_lost(LedgerSite& site, const std::vector<ledger::TransactionPtr>& discarded);
 
+    [[nodiscard]] uint64_t any_user();
+    /// Each payer agrees, and the first one begins.
+    Offer& begin(std::vector<chain::Move> moves);
     /// Of so much that other payments cannot hide its loss.
-    Offer& offer_exchange(LedgerSite& coordinator, LedgerSite& other);
+    Offer& offer_exchange(LedgerSite& coordinator, LedgerSite& other,
+                          const std::optional<chain::Move>& token);
     void keep_proofs(Offer& offer);
     void cancel(const Offer& offer);
     /// With the proof that `other` holds it.
@@ -38,9 +45,7 @@ class Users {
 
   private:
     [[nodiscard]] LedgerSite& site_named(const Hash32& id) const;
-    [[nodiscard]] uint64_t any_user();
     [[nodiscard]] chain::Move drawn_move(const LedgerSite& from, const LedgerSite& to);
-    Offer& begin(std::vector<chain::Move> moves);
     void pay();
     void pay_within();
     void replay();

@@ -1,0 +1,45 @@
+// Users who deposit, send, sell, wrap and withdraw tokens, through the contracts of library/links.
+// Their issuers create again what a restart discards, so an NFT can then exist twice.
+#pragma once
+
+#include "sim/combined/tokens.h"
+#include "sim/combined/users.h"
+
+namespace holdfast::sim {
+
+class TokenUsers {
+  public:
+    /// All must outlive it.
+    TokenUsers(const Tokens& tokens, Users& users, Script& script);
+    TokenUsers(const TokenUsers&) = delete;
+    TokenUsers& operator=(const TokenUsers&) = delete;
+
+    /// From now on, users act only on request.
+    void stop_faults() { is_healed_ = true; }
+    /// A move of a balance in the links contract, if `from` has one that can go there.
+    std::optional<chain::Move> drawn_move(const LedgerSite& from, const LedgerSite& to);
+
+    // Each sends its calls once. They can fail.
+    void mint(const TravellingToken& token, uint64_t user, const U256& amount);
+    /// From a mailbox or a balance into the wallet.
+    void collect(const TokenHolding& holding);
+    /// From the wallet into a balance.
+    void deposit(const TokenHolding& holding);
+    /// From the wallet into a mailbox on that ledger.
+    void send(const TokenHolding& holding, const LedgerSite& to, uint64_t receiver);
+
+  private:
+    void keep_contracts();
+    void act();
+    void sell(const TokenHolding& holding, const LedgerSite& to);
+    /// Null: the token can go nowhere.
+    [[nodiscard]] const LedgerSite* drawn_destination(const TokenHolding& holding);
+
+    const Tokens& tokens_;
+    Users& users_;
+    Script& script_;
+    Duration installs_from_{};  ///< so that some backups lack the token link
+    bool is_healed_ = false;
+};
+
+}  // namespace holdfast::sim
