@@ -8,6 +8,7 @@ import { door, payee } from "../lib/private_restart.mjs";
 import { operator_key } from "../lib/recovery.mjs";
 import { until } from "../lib/wait.mjs";
 import { observers, proposal } from "./governance.mjs";
+import { tokens } from "./tokens.mjs";
 import { account_of, each, key_options, operator_door, relayer } from "./world.mjs";
 
 const administrator = "dev:8";
@@ -70,6 +71,9 @@ const roles = {
             await grant(await account_of(key), "deployer");
         for (const account of [...users, await account_of(relayer), sender(0).address])
             await grant(account);
+        // One creates the tokens, and the other installs the token link.
+        for (const account of world.has("tokens") ? [sender(0).address, users[0]] : [])
+            await grant(account, "deployer");
         await rights(world, "demand", "reader", "sender", "deployer");
     },
     async is_in_force(world) {
@@ -92,7 +96,8 @@ const quota = {
 const keys_in = (hosts, below) =>
     hosts
         .map((host) => path.join(host.folder, below))
-        .flatMap((folder) => readdirSync(folder).map((name) => path.join(folder, name)));
+        .flatMap((folder) => readdirSync(folder).map((name) => path.join(folder, name)))
+        .filter((file) => file.endsWith(".key"));
 
 /** Of the private ledger's members. */
 const encryption = {
@@ -141,5 +146,5 @@ const rekey = {
 };
 
 export const features = {
-    pruning, archive, roles, quota, encryption, vote, rekey, observers, proposal,
+    pruning, archive, roles, quota, encryption, vote, rekey, observers, proposal, tokens,
 };

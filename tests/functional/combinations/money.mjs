@@ -6,12 +6,13 @@ import { until } from "../lib/wait.mjs";
 import { account_of, each, key_options, note, relayer } from "./world.mjs";
 
 /** The treasurer pays debts. */
-const [buyer, seller, treasurer] = ["dev:5", "dev:6", "dev:7"];
+export const [buyer, seller, treasurer] = ["dev:5", "dev:6", "dev:7"];
 const keys = [buyer, seller, treasurer];
 const shop = "0x00000000000000000000000000000000000000ab";
 
 const relaying = { within: 60_000, every: 200 };
 
+const is_money = ({ assetKind }) => assetKind === "money";
 const sum = (amounts) => amounts.reduce((total, amount) => total + BigInt(amount), 0n);
 
 export class Money {
@@ -142,19 +143,23 @@ export class Money {
         const named = debts.map(({ kind, amount }) => (kind === "debt" ? amount : -BigInt(amount)));
         assert.equal(sum(held), this.issued + sum(named), "money is what was issued, plus debts");
     }
-    async #correct({ kind, debtor, amount }) {
+    async #correct(debt) {
+        const { kind, debtor, amount } = debt;
         const value = BigInt(amount);
         const other = debtor === "deal" ? "shared" : "deal";
-        const what = [debtor, other, "--money-of", "shared", "--value", value];
+        const asset = is_money(debt) ? ["--money-of", "shared"] : ["--asset", debt.asset];
+        const what = [debtor, other, ...asset, "--value", value];
         if (kind === "debt") {
-            if (debtor === "deal") await this.deposit(treasurer, value);
-            await this.world.ok(["link", "repay", ...what, "--key", treasurer]);
+            if (debtor === "deal" && is_money(debt)) await this.deposit(treasurer, value);
+            const key = is_money(debt) ? treasurer : await this.world.tokens.payer_of(debt);
+            await this.world.ok(["link", "repay", ...what, "--key", key]);
         } else {
             const operators = key_options(this.world.operators_of(debtor));
             const to = ["--to", this.#account(buyer)];
             await this.world.ok(["link", "release", ...what, ...to, ...operators]);
         }
-        this.corrections.add(kind === "debt" ? "repay" : "release");
+        const verb = kind === "debt" ? "repay" : "release";
+        this.corrections.add(is_money(debt) ? verb : `${verb} --asset`);
     }
     /**
      * Does what `link list` asks for. Both ledgers go back to the same moment, so only a replay can
@@ -162,7 +167,9 @@ export class Money {
      */
     async settle({ after_replay = false } = {}) {
         const debts = await this.#finish_bundles();
-        await this.#check_sum(debts);
+        await this.#check_sum(debts.filter(is_money));
+        await this.world.tokens?.check(debts);
+        await this.world.tokens?.deliver();
         const unexpected = debts.filter(({ debtor }) => !after_replay || debtor === "shared");
         assert.deepEqual(unexpected, [], "a discarded payment is not credited again");
         if (debts.length === 0) return;
@@ -190,7 +197,10 @@ export class Money {
             const { deal } = await this.#balances(key);
             if (deal > 0n) await this.withdraw(key, deal, "--carried");
         }
+        const { tokens } = this.world;
+        await tokens?.begin_returns();
         await this.settle();
+        if (tokens) assert.equal(await tokens.check([]), 0n, "the vault is empty");
         for (const key of keys)
             assert.equal((await this.#balances(key)).deal, 0n, `${key} has withdrawn everything`);
     }

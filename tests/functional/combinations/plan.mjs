@@ -3,7 +3,7 @@ import { Random } from "../lib/random.mjs";
 
 export const engines = ["raft", "paxos", "bft"];
 const drawn_features = ["pruning", "archive", "roles", "quota", "encryption", "vote", "rekey"];
-export const features = [...drawn_features, "observers", "proposal"];
+export const features = [...drawn_features, "observers", "proposal", "tokens"];
 export const events = ["kill", "lost folder", "lost disk", "recovery", "restart"];
 /**
  * A restart's backup is taken before the private ledger, the link, the first event with its vote
@@ -37,7 +37,7 @@ function draw_events(random, has_restart) {
     return order;
 }
 
-/** Engines, kinds of restarts and two features take turns, so that a few seeds have them all. */
+/** Engines, kinds of restarts and three features take turns, so that a few seeds have them all. */
 export function plan_of(seed) {
     const random = new Random(first_draw + seed);
     const turn = seed % (ages.length + 1);
@@ -49,7 +49,7 @@ export function plan_of(seed) {
         features: [
             ...drawn_features.filter(() => random.chance(0.5)),
             ...(seed % 2 === 0 ? ["observers"] : []),
-            ...(seed % 4 === 1 ? [] : ["proposal"]),
+            ...(seed % 4 === 1 ? [] : ["proposal", "tokens"]),
         ],
         events: draw_events(random, turn > 0),
         restart: age && { age, is_alone: seed % 2 === 1, has_replay: has_link && seed % 3 > 0 },

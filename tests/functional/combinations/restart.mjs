@@ -82,6 +82,7 @@ export async function restart(world, money) {
     const { is_alone, has_replay } = world.plan.restart;
     await back_up_before(world, "payments");
     await money.trade();
+    await world.tokens?.trade();
     await prove(world, "old.json");
     await money.use();
     const sent = has_replay ? await money.sent_by_seller() : [];

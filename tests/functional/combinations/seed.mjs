@@ -51,6 +51,7 @@ async function run(world) {
     const reached = {};
     for (const event of world.plan.events) {
         await establish_features(world);
+        await world.tokens?.begin_transfers();
         await money.use();
         note(`---- ${event}`);
         await events[event](world, money);

@@ -31,6 +31,8 @@ export class World {
         this.given_up = [];
         /** @type {{node: import("../lib/node_process.mjs").NodeProcess, proposal: string[]}[]} */
         this.observers = [];
+        /** @type {import("./tokens.mjs").Tokens | null} */
+        this.tokens = null;
     }
     has(feature) {
         return this.plan.features.includes(feature);
