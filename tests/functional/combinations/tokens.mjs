@@ -201,8 +201,9 @@ export class Tokens {
 export const tokens = {
     /** @param {World} world @param {string[]} accounts */
     async prepare(world, accounts) {
-        world.tokens = new Tokens(world, await links_library(world.file("library")));
-        await world.tokens.create(accounts);
+        const all = new Tokens(world, await links_library(world.file("library")));
+        await all.create(accounts);
+        Object.assign(world, { tokens: all });
     },
     /** @param {World} world */
     establish: (world) => world.tokens?.take_abroad(),
