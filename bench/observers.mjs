@@ -1,7 +1,9 @@
 // @ts-check
 // What eight observers cost the members, and how far an observer is behind. Started by
 // `bench/run --observers`; writes bench/observers.md.
+import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
+import { availableParallelism } from "node:os";
 import path from "node:path";
 import { wait_for_height } from "../tests/functional/lib/check.mjs";
 import { engine, few } from "../tests/functional/lib/cluster.mjs";
@@ -97,8 +99,23 @@ async function measure_lag(offered) {
             .map(([block, time]) => (watched[at + 1].times.get(block) ?? Infinity) - time)
             .sort((a, b) => a - b);
         const shares = [0.5, 0.99, 1].map((share) => lags[Math.floor(share * (lags.length - 1))]);
-        return [name, rate, ...shares.map(whole)];
+        return [name, rate, ...shares.map((ms) => whole(Math.max(ms, 0)))];
     });
+}
+
+/** Processes that it starts later inherit the cores. @param {number} pid @param {string} cores */
+const pin = (pid, cores) => execFileSync("taskset", ["-apc", cores, String(pid)]);
+
+/** The members get half of the cores, and so have another full load. */
+async function measure_lag_apart() {
+    const count = availableParallelism();
+    const half = Math.floor(count / 2);
+    await arrange("none");
+    for (const { pid } of system.cluster.nodes) pin(pid, `0-${half - 1}`);
+    pin(process.pid, `${half}-${count - 1}`);
+    const rows = await measure_lag(Math.round((await load(0)).per_second / 2));
+    pin(process.pid, `0-${count - 1}`);
+    return rows;
 }
 
 /** @param {Run[]} runs @param {number} offered */
@@ -143,10 +160,12 @@ transfer. So a ratio shows the observers' cost only if the numbers of blocks are
 ## The lag at half of the full load
 
 From a member's \`newHeads\` event to that of an observer, with two observers running. It includes
-the wait for the certificate. The target is at most 100 ms. The last row shows how far members are
-apart on the same cores.
+the wait for the certificate. The target is at most 100 ms. Members keep their cores busy at any
+load, by making smaller blocks. So with *shared* cores, observers also wait for a processor. With
+*apart*, the members have half of the cores, and observers and the client have the rest; the full
+load is measured again for that.
 
-${table(["node", "transfers a second", "p50 ms", "p99 ms", "longest ms"], lags)}
+${table(["cores", "node", "transfers a second", "p50 ms", "p99 ms", "longest ms"], lags)}
 `;
 
 await system.start(path.join(folder, "observers"));
@@ -168,7 +187,9 @@ try {
             for (const offered of offers) runs.push(await measure_cost(layout, offered));
         }
     const costs = offers.flatMap((offered) => cost_rows(runs, offered));
-    const text = page(full, costs, await measure_lag(Math.round(full / 2)));
+    const shared = (await measure_lag(Math.round(full / 2))).map((row) => ["shared", ...row]);
+    const apart = (await measure_lag_apart()).map((row) => ["apart", ...row]);
+    const text = page(full, costs, [...shared, ...apart]);
     writeFileSync(path.join(here, "observers.md"), text);
     console.log(text);
 } finally {
