@@ -171,6 +171,11 @@ constexpr std::array repairs{
            "a restart from a backup has doubled it: its debt must be paid first"},
     Repair{ledger::needs_deployer,
            "let an account with that role make the first transfer of a token on that ledger"},
+    Repair{"the code is too large",
+           "the ledger's codeBytesMax must admit it: the token link needs the default"},
+    Repair{"no contract can have this code", "install the deployed code that a compiler gives"},
+    Repair{"money with that name is here", "this ledger cannot take that asset: issue another"},
+    Repair{"insufficient allowance", "the owner must first call approve() of the links contract"},
     // accounts on several ledgers
     Repair{"another decision came before", "run the command again, with new approvals"},
     Repair{"not approved by enough operators",
