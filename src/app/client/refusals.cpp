@@ -175,6 +175,8 @@ constexpr std::array repairs{
     Repair{"no contract can have this code", "install the deployed code that a compiler gives"},
     Repair{"money with that name is here", "this ledger cannot take that asset: issue another"},
     Repair{"insufficient allowance", "the owner must first call approve() of the links contract"},
+    Repair{"send the asset home first", "it passes between two other ledgers only that way"},
+    Repair{"it names one ledger in two ways", "name each ledger by its exact genesis hash"},
     // accounts on several ledgers
     Repair{"another decision came before", "run the command again, with new approvals"},
     Repair{"not approved by enough operators",
