@@ -2,7 +2,10 @@
 // to a lane, and gets the result in a call on its own thread.
 #pragma once
 
+#include <cstdint>
 #include <functional>
+
+#include "base/workers.h"
 
 namespace holdfast::env {
 
@@ -12,8 +15,9 @@ enum class Lane : uint8_t {
     verify,   ///< signature checks, on any worker
     bulk,     ///< block and snapshot serving, flushing, one at a time, in order
     sign,     ///< signatures by a device, which can take seconds: one at a time, in order
+    run,      ///< runs blocks ahead, while `execute` seals their parents: one at a time, in order
 };
-inline constexpr size_t lane_count = 5;
+inline constexpr size_t lane_count = 6;
 
 class Lanes {
   public:
@@ -21,6 +25,8 @@ class Lanes {
     /// Runs `work` on the lane, then `done` on the node's thread. `work` may use only what it owns
     /// or what is thread-safe. In the simulator, both run on one thread, after a random delay.
     virtual void run(Lane lane, std::function<void()> work, std::function<void()> done) = 0;
+    /// For the work of a lane that can be split.
+    virtual Workers& workers() { return no_workers(); }
 };
 
 }  // namespace holdfast::env

@@ -99,6 +99,7 @@ CoreLoop::CoreLoop(const env::Clock& clock, const Limits& limits)
     : clock_(clock),
       limits_{limits.messages_max, limits.calls_max, SIZE_MAX},
       journal_("journal", 1, [this](auto done) { post(Source::inner, std::move(done)); }),
+      run_("run", 1, [this](auto done) { post(Source::inner, std::move(done)); }),
       execute_("execute", 1, [this](auto done) { post(Source::inner, std::move(done)); }),
       verify_("verify", limits.verify_threads,
               [this](auto done) { post(Source::inner, std::move(done)); }),
@@ -133,6 +134,8 @@ void CoreLoop::run(env::Lane lane, std::function<void()> work, std::function<voi
     switch (lane) {
         case env::Lane::journal:
             return journal_.run(std::move(work), std::move(done));
+        case env::Lane::run:
+            return run_.run(std::move(work), std::move(done));
         case env::Lane::execute:
             return execute_.run(std::move(work), std::move(done));
         case env::Lane::verify:
@@ -212,7 +215,7 @@ void CoreLoop::stop() {
 void CoreLoop::stop_lanes() {
     stop();
     sign_.stop();
-    for (LaneThreads* lane : {&verify_, &bulk_, &execute_, &journal_}) lane->stop();
+    for (LaneThreads* lane : {&verify_, &bulk_, &run_, &execute_, &journal_}) lane->stop();
     const MutexLock lock(mutex_);
     events_.clear();
 }
@@ -244,6 +247,7 @@ std::vector<std::pair<std::string_view, uint64_t>> CoreLoop::depths() const {
             {"core_calls", waiting(Source::call)},
             {"core_inner", waiting(Source::inner)},
             {"lane_journal", journal_.depth()},
+            {"lane_run", run_.depth()},
             {"lane_execute", execute_.depth()},
             {"lane_verify", verify_.depth()},
             {"lane_bulk", bulk_.depth()}};

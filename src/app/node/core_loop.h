@@ -146,7 +146,7 @@ class CoreLoop final : public env::Lanes {
     std::array<std::atomic<uint64_t>, source_count> dropped_{};
     std::array<std::atomic<Instant>, 2 * source_count> shed_at_{};  ///< by source and worth
     bool stopping_ GUARDED_BY(mutex_) = false;
-    LaneThreads journal_, execute_, verify_, bulk_;
+    LaneThreads journal_, run_, execute_, verify_, bulk_;
     DeviceLane sign_;
 };
 

@@ -242,6 +242,7 @@ Duration Machine::lane_time(env::Lane lane) {
             us = exponential(rng, context_.plan.sync_us);
             us += rng.between(0, static_cast<uint64_t>(sync_latency_.count()));
             break;
+        case env::Lane::run:
         case env::Lane::execute:
             us = exponential(rng, context_.plan.execute_us);
             break;
