@@ -20,6 +20,10 @@ constexpr size_t until_record_ends = UINT32_MAX;
 static_assert(contract_gas::log_byte >= log_byte_gas_min);
 static_assert(block_records_bytes_max <= env::stored_bytes_max);
 
+void put_block_part(env::Batch& batch, keys::BlockPart part, Height height, Bytes value) {
+    batch.push_back({env::Column::blocks, keys::block_part(part, height), std::move(value)});
+}
+
 }  // namespace
 
 env::Batch index_of(Height height, const BlockRecords& records) {
@@ -35,22 +39,30 @@ env::Batch index_of(Height height, const BlockRecords& records) {
     return batch;
 }
 
-void put_block(env::Batch& batch, const chain::Block& block,
-               const std::vector<chain::Receipt>& receipts, ByteView checkpoint) {
+void put_contents(env::Batch& batch, const chain::Block& block,
+                  const std::vector<chain::Receipt>& receipts) {
     const Height height = block.header.number;
-    const auto put_part = [&](keys::BlockPart part, Bytes value) {
-        batch.push_back({env::Column::blocks, keys::block_part(part, height), std::move(value)});
-    };
-    put_part(keys::BlockPart::header, encode_header_record(block.hash, block.header));
-    put_part(keys::BlockPart::body, encode_body(block.transactions));
-    put_part(keys::BlockPart::receipts, encode_receipts(receipts));
-    put_part(keys::BlockPart::checkpoint, to_bytes(checkpoint));
-    batch.push_back(
-        {env::Column::hashes, to_bytes(block.hash.view()), encode_number(height.value)});
+    put_block_part(batch, keys::BlockPart::body, height, encode_body(block.transactions));
+    put_block_part(batch, keys::BlockPart::receipts, height, encode_receipts(receipts));
     for (uint32_t index = 0; index < block.transactions.size(); ++index)
         batch.push_back({env::Column::hashes, to_bytes(block.transactions[index]->hash.view()),
                          encode_place({.height = height, .index = index})});
+}
+
+void put_header(env::Batch& batch, const chain::Block& block, ByteView checkpoint) {
+    const Height height = block.header.number;
+    put_block_part(batch, keys::BlockPart::header, height,
+                   encode_header_record(block.hash, block.header));
+    put_block_part(batch, keys::BlockPart::checkpoint, height, to_bytes(checkpoint));
+    batch.push_back(
+        {env::Column::hashes, to_bytes(block.hash.view()), encode_number(height.value)});
     put_meta(batch, keys::head, encode_head({height, block.hash}));
+}
+
+void put_block(env::Batch& batch, const chain::Block& block,
+               const std::vector<chain::Receipt>& receipts, ByteView checkpoint) {
+    put_contents(batch, block, receipts);
+    put_header(batch, block, checkpoint);
 }
 
 Bytes encode_header_record(const Hash32& hash, const chain::Header& header) {

@@ -26,7 +26,12 @@ struct BlockRecords {
 /// The entries that find the block and its transactions by their hashes, as if it had been executed
 /// here.
 env::Batch index_of(Height height, const BlockRecords& records);
-/// Adds all records of the block, and makes it the head.
+/// Adds the records that do not need the block's hash: body, receipts, index of transactions.
+void put_contents(env::Batch& batch, const chain::Block& block,
+                  const std::vector<chain::Receipt>& receipts);
+/// Adds the other records of the block, and makes it the head.
+void put_header(env::Batch& batch, const chain::Block& block, ByteView checkpoint);
+/// Does both.
 void put_block(env::Batch& batch, const chain::Block& block,
                const std::vector<chain::Receipt>& receipts, ByteView checkpoint);
 
