@@ -127,7 +127,7 @@ inline constexpr auto query<Opcode::number> =
     [](FrameRef, Execution& e) { return U256(e.host().block().number.value); };
 template <>
 inline constexpr auto query<Opcode::prevrandao> =
-    [](FrameRef, Execution& e) { return to_word(e.host().block().prev_randao); };
+    [](FrameRef, Execution& e) { return to_word(e.host().read_prev_randao()); };
 template <>
 inline constexpr auto query<Opcode::gaslimit> =
     [](FrameRef, Execution& e) { return U256(e.host().block().gas_limit); };

@@ -10,7 +10,7 @@
 #include "ledger/contracts/members/validators.h"
 #include "ledger/contracts/staking/staking.h"
 #include "ledger/history/block_records.h"
-#include "ledger/state/live_state.h"
+#include "ledger/state/state_tries.h"
 
 namespace holdfast::ledger {
 namespace {
@@ -80,10 +80,11 @@ void erase_leftovers(env::StateStore& store) {
 
 Hash32 put_first_state(env::StateStore& store, const chain::Genesis& genesis, const Rules& rules,
                        const BlockContext& block, env::Batch& last) {
-    LiveState live(store, 0);
+    constexpr size_t cache_bytes = 16 << 20;
+    StateTries tries(store, 0, cache_bytes);
     NoState nothing;
     if (genesis.imported)
-        live.set_root(genesis.imported->root);
+        tries.reset(genesis.imported->root);
     else
         erase_leftovers(store);
     const std::vector<AllocEntry> accounts = by_key(genesis);
@@ -93,12 +94,12 @@ Hash32 put_first_state(env::StateStore& store, const chain::Genesis& genesis, co
         JournaledState state(nothing, block);
         for (const auto& [key, given] : some) put_account(state, given->first, given->second);
         env::Batch batch;
-        live.commit(state, nullptr, batch);
+        tries.commit(state, nullptr, batch, no_workers());
         store.write(std::move(batch));
     }
     JournaledState state(nothing, block);
     put_native_contracts(state, genesis, rules);
-    return live.commit(state, nullptr, last);
+    return tries.commit(state, nullptr, last, no_workers()).root;
 }
 
 }  // namespace holdfast::ledger

@@ -6,6 +6,7 @@
 #include "ledger/history/block_records.h"
 #include "ledger/recovery/recoveries.h"
 #include "ledger/state/live_state.h"
+#include "ledger/state/state_tries.h"
 #include "ledger/state/store_layout.h"
 
 namespace holdfast::ledger {
@@ -32,8 +33,8 @@ void put_contract(JournaledState& state, const Address& address,
 /// Returns the state root.
 Hash32 put_accounts(const env::StateStore& store, const chain::Genesis& genesis,
                     env::Batch& batch) {
-    LiveState live(store, 0);
-    JournaledState state(live, {});
+    PastState stored(store);
+    JournaledState state(stored, {});
     for (const auto& [address, given] : genesis.alloc) {
         if (!given.code.empty()) {
             put_contract(state, address, given);
@@ -45,7 +46,7 @@ Hash32 put_accounts(const env::StateStore& store, const chain::Genesis& genesis,
             state.set_code(address, {});
     }
     state.end_transaction();
-    return live.commit(state, nullptr, batch);
+    return StateTries(store, 0, 0).commit(state, nullptr, batch, no_workers()).root;
 }
 
 }  // namespace

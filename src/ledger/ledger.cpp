@@ -1,19 +1,11 @@
-// Creates and opens a ledger, and executes payloads: all that writes.
+// Creates and opens a ledger, prunes it, and imports snapshots.
 #include "ledger/ledger.h"
 
 #include "base/check.h"
-#include "chain/block_gas.h"
 #include "chain/errors.h"
-#include "chain/hidden_logs.h"
-#include "crypto/hash.h"
-#include "evm/code.h"
+#include "ledger/block_runner.h"
 #include "ledger/contracts/governance/rights.h"
 #include "ledger/contracts/members/validators.h"
-#include "ledger/contracts/policy/policy.h"
-#include "ledger/contracts/proposals/proposal_store.h"
-#include "ledger/contracts/staking/staking.h"
-#include "ledger/contracts/staking/staking_store.h"
-#include "ledger/dev_state.h"
 #include "ledger/first_state.h"
 #include "ledger/history/block_records.h"
 #include "ledger/history/pruning.h"
@@ -22,8 +14,8 @@
 #include "ledger/rules/rules_at.h"
 #include "ledger/rules/rules_vote.h"
 #include "ledger/snapshot/snapshot.h"
-#include "ledger/state/live_state.h"
 #include "ledger/state/meta.h"
+#include "ledger/state/state_tries.h"
 #include "ledger/state/store_layout.h"
 #include "ledger/state/undo.h"
 #include "ledger/transition.h"
@@ -33,53 +25,9 @@ namespace {
 
 using env::Column;
 
-uint64_t seed_from(const Hash32& hash) {
-    return keys::read_big_endian(hash.view());
-}
-
-/// The fields that are equal in every block.
-chain::Header blank_header(const chain::Genesis& genesis) {
-    chain::Header header;
-    header.ommers_hash = chain::empty_list_hash();
-    header.transactions_root = chain::empty_trie_root();
-    header.receipts_root = chain::empty_trie_root();
-    header.withdrawals_root = chain::empty_trie_root();
-    header.requests_hash = chain::empty_requests_hash();
-    header.gas_limit = genesis.gas_limit;
-    return header;
-}
-
-/// The accounts that payments read.
-std::vector<Address> touched_by(const std::vector<TransactionPtr>& transactions) {
-    std::vector<Address> touched;
-    touched.reserve(2 * transactions.size());
-    for (const TransactionPtr& transaction : transactions) {
-        touched.push_back(transaction->sender);
-        if (const auto& to = transaction->transaction.to) touched.push_back(*to);
-    }
-    return touched;
-}
-
-std::vector<Address> changed_in(const JournaledState& state) {
-    std::vector<Address> changed;
-    for (const auto& [address, account] : state.accounts())  // Any order: sorted below.
-        if (account.now != account.before) changed.push_back(address);
-    std::ranges::sort(changed);
-    return changed;
-}
-
-/// How much the block added to a counter of the staking contract.
-U256 counted_here(const JournaledState& state, const Hash32& slot) {
-    const auto slots = state.slots().find(staking_address());
-    if (slots == state.slots().end()) return {};
-    const auto entry = slots->second.find(slot);
-    return entry == slots->second.end() ? U256{} : entry->second.now - entry->second.before;
-}
-
-/// The newest rules that a proposal has adopted. Reads nothing in a block without one.
-chain::RuleSet rules_of_proposals(JournaledState& state, chain::RuleSet now) {
-    if (!now.has_proposals() || !state.slots().contains(proposals_address())) return now;
-    return {state.storage(proposals_address(), adopted_rules_slot()).low64()};
+/// Values get this part of the cache, and the tries the rest.
+size_t bytes_for_values(size_t cache_bytes) {
+    return cache_bytes / 48 * 17;
 }
 
 /// The recoveries above `height`: no member set at or below it includes them.
@@ -99,7 +47,7 @@ Ledger::Ledger(env::StateStore& store, const chain::Genesis& genesis, const Hash
       cache_bytes_(cache_bytes),
       newest_(newest),
       rules_(rules_of(genesis, genesis_hash)),
-      codes_(std::make_unique<evm::CodeCache>()) {}
+      runner_(std::make_unique<BlockRunner>(bytes_for_values(cache_bytes))) {}
 
 Ledger::~Ledger() = default;
 
@@ -198,8 +146,10 @@ Status Ledger::load_head() {
     // wrong values would be read.
     keep_past(keeps_past_ || past_from(store_));
     TRY(apply_recoveries());
-    state_ = std::make_unique<LiveState>(store_, seed_from(head_.hash), cache_bytes_);
-    state_->reset(head_.header.state_root);
+    tries_ = std::make_unique<StateTries>(store_, seed_from(head_.hash),
+                                          cache_bytes_ - bytes_for_values(cache_bytes_));
+    tries_->reset(head_.header.state_root);
+    publish_rules();
     return {};
 }
 
@@ -219,167 +169,11 @@ bool Ledger::take_terms() {
     return true;
 }
 
-chain::Header Ledger::begin_header(const OrderedPayload& payload) const {
-    chain::Header header = blank_header(genesis_);
-    header.parent_hash = head_.hash;
-    header.beneficiary = payload.fee_recipient;
-    header.number = payload.height;
-    // Time never goes back, even if the proposer's clock is behind.
-    header.timestamp = std::max(head_time_ms_, payload.time_ms) / 1000;
-    header.base_fee_per_gas = chain::next_base_fee(head_.header, genesis_.fees);
-    header.prev_randao = crypto::keccak256(head_.hash.view());
-    if (payload.given) give(header, payload.given->block);
-    return header;
-}
-
 void Ledger::keep_past(bool on) {
     keeps_past_ = on;
     const bool is_kept = past_from(store_).has_value();
     if (on && !is_kept) start_keeping_past(store_, undo_from_, head());
     if (!on && is_kept) stop_keeping_past(store_);
-}
-
-Executed Ledger::execute(const OrderedPayload& payload) {
-    CHECK(payload.height == head().next(), "payloads are executed in order");
-    CHECK(rules_.set <= newest_, "a program that does not know the rules has stopped");
-    CHECK(!is_at_turn(), "the ledger is opened again where another instance begins");
-    Executed executed{.block = {.header = begin_header(payload), .hash = {}, .transactions = {}},
-                      .receipts = {},
-                      .left_out = {},
-                      .members = members_};
-    chain::Header& header = executed.block.header;
-    JournaledState state(*state_,
-                         context_of(genesis_, header, std::max(head_time_ms_, payload.time_ms)),
-                         seed_from(head_.hash));
-    state.expect(touched_by(payload.transactions));
-    begin_block(state, header, rules_, recoveries_);
-    if (payload.given) give(state, payload.given->accounts);
-    U256 burnt_here;
-    // The gas limit may be from older rules. Only a development network gives fields of a block.
-    const uint64_t gas_max = rules_.set.limits_by_effect() && !payload.given
-                                 ? chain::usable_gas(header.gas_limit)
-                                 : header.gas_limit;
-    evm::Frames frames;
-    executed.block.transactions.reserve(payload.transactions.size());
-    executed.receipts.reserve(payload.transactions.size());
-    for (const TransactionPtr& transaction : payload.transactions) {
-        auto applied = apply_transaction(state, *transaction, gas_max - header.gas_used, rules_,
-                                         {.codes = *codes_, .frames = &frames});
-        if (!applied) {
-            executed.left_out.push_back(
-                {transaction, std::move(applied.error().reason), applied.error().may_fit_later});
-            continue;
-        }
-        header.gas_used += applied->gas_used;
-        burnt_here += applied->burnt;
-        executed.receipts.push_back({.type = transaction->transaction.type,
-                                     .success = applied->success,
-                                     .cumulative_gas_used = header.gas_used,
-                                     .logs_bloom = {},
-                                     .logs = std::move(applied->logs)});
-        executed.block.transactions.push_back(transaction);
-    }
-    header.logs_bloom = chain::set_blooms(executed.receipts);
-    // If all are plain payments, this is the exact sum, and they change only accounts that they
-    // name.
-    constexpr uint64_t payment_gas = 21'000;
-    if (header.gas_used != payment_gas * executed.receipts.size())
-        executed.touched = changed_in(state);
-    close_block(state, rules_, members_, payload.origin, head_origin_);
-    state.add_balance(header.beneficiary, work_reward());
-    seal(payload, state, burnt_here, executed);
-    return executed;
-}
-
-// The miner gets the reward, at the address in the payload. The sum of all rewards is bounded, as
-// with stakes.
-U256 Ledger::work_reward() const {
-    if (!genesis_.is_pow()) return {};
-    const U256& reward = genesis_.pow.block_reward;
-    return (issued_ + reward).bit_length() > chain::stake_bits_max ? U256{} : reward;
-}
-
-// Undo records above the newest certified block stay, however old, because peers that are far
-// behind get its state. So do those of blocks that may be rolled back. If certificates come late,
-// the waiting records are deleted a few at a time.
-void Ledger::erase_old_undo(Height height, env::Batch& batch) {
-    constexpr size_t at_once_max = 4;
-    if (height.value <= history_blocks) return;
-    const Height upto = std::min(height - history_blocks, reader_at_head(store_).settled());
-    if (undo_from_ > upto) return;
-    for (size_t i = 0; i < at_once_max && undo_from_ <= upto; ++i) {
-        erase_undo(store_, undo_from_, batch);
-        ++undo_from_;
-    }
-    put_meta(batch, keys::undo_from, encode_number(undo_from_.value));
-}
-
-void Ledger::seal(const OrderedPayload& payload, JournaledState& state, const U256& burnt_here,
-                  Executed& executed) {
-    // Only calls of the contract read its storage, so most blocks can skip this.
-    if (state.slots().contains(validators_address()) &&
-        load_members_epoch(state) != members_.epoch) {
-        executed.members = load_members(state);
-        executed.members_changed = true;
-    }
-    chain::Header& header = executed.block.header;
-    const WallMillis time_ms = state.block().time_ms;
-    executed.next_rules =
-        newest_ == chain::RuleSet{}
-            ? newest_
-            : rules_after(executed.block, rules_.set, members_, reader_at_head(store_), genesis_);
-    executed.next_rules = std::max(executed.next_rules, rules_of_proposals(state, rules_.set));
-    chain::put_extra(header,
-                     {.origin = payload.origin,
-                      .time_ms = time_ms,
-                      .payload_hash = payload.payload_hash,
-                      .next_members_hash = executed.members.hash(),
-                      .next_rules = executed.next_rules},
-                     rules_.set);
-    if (!executed.receipts.empty()) {
-        header.transactions_root = chain::transactions_root(executed.block.transactions);
-        if (rules_.traits().is_private && rules_.set.hides_private_logs())
-            chain::hide_logs(header, executed.block.transactions, executed.receipts);
-        else
-            header.receipts_root = chain::receipts_root(executed.receipts);
-    }
-    env::Batch batch;
-    batch.reserve(executed.receipts.size() * 8 + 64);
-    UndoRecorder undo(keeps_past_);
-    if (keeps_past_) undo.keep_tries(store_, payload.height);
-    header.state_root = state_->commit(state, &undo, batch);
-    executed.block.hash = chain::header_hash(header);
-    put_block(batch, executed.block, executed.receipts, payload.checkpoint);
-    if (payload.given) put_dev_overrides(batch, payload.height, payload.given->accounts);
-    if (executed.members_changed) put_members(batch, payload.height, executed.members);
-    const U256 lost = burnt_here + counted_here(state, slashed_slot());
-    const auto keep_sum = [&](std::string_view key) {
-        undo.add(Column::meta, view_of(key), store_.get(Column::meta, view_of(key)));
-    };
-    if (!lost.is_zero()) {
-        keep_sum(keys::burnt);
-        burnt_ += lost;
-        put_meta(batch, keys::burnt, encode_amount(burnt_));
-    }
-    const U256 made = counted_here(state, issued_slot()) + work_reward();
-    if (!made.is_zero()) {
-        keep_sum(keys::issued);
-        issued_ += made;
-        put_meta(batch, keys::issued, encode_amount(issued_));
-    }
-    undo.finish(payload.height, batch);
-    erase_old_undo(payload.height, batch);
-    store_.write(std::move(batch));
-
-    head_ = executed.block;
-    head_time_ms_ = time_ms;
-    head_origin_ = payload.origin;
-    members_ = executed.members;
-    rules_.set = executed.next_rules;
-    if ((state.slots().contains(parameters_address()) || terms_change_at_ == head().next()) &&
-        take_terms())
-        executed.next_genesis = std::make_shared<const chain::Genesis>(genesis_);
-    executed.is_at_turn = is_at_turn();
 }
 
 void Ledger::prune(Height keep_from) {

@@ -6,6 +6,8 @@
 #include <optional>
 #include <vector>
 
+#include "base/workers.h"
+#include "chain/account_funds.h"
 #include "chain/block.h"
 #include "chain/genesis/genesis.h"
 #include "chain/members/member_history.h"
@@ -16,16 +18,19 @@
 #include "ledger/ledger_view.h"
 #include "ledger/state/rules.h"
 
-namespace holdfast::evm {
-class CodeCache;
-}
-
 namespace holdfast::ledger {
 
+struct BlockRun;
+class BlockRunner;
 struct DevOverrides;
-class JournaledState;
-class LiveState;
+struct RunBase;
+struct RunRules;
+struct SealedValues;
 class SnapshotImport;
+class StateTries;
+
+/// So many blocks can have run without being sealed.
+inline constexpr size_t unsealed_blocks_max = 4;
 
 using TransactionPtr = std::shared_ptr<const chain::RecoveredTransaction>;
 
@@ -66,7 +71,8 @@ struct Executed {
     bool members_changed = false;  ///< by this block
     /// All accounts that changed, if code ran: it can change accounts that no transaction names.
     std::vector<Address> touched;
-    chain::RuleSet next_rules;                           ///< for the next block
+    std::vector<chain::AccountFunds> changed;  ///< new nonces or balances, by ascending address
+    chain::RuleSet next_rules;                 ///< for the next block
     std::shared_ptr<const chain::Genesis> next_genesis;  ///< if its parameters change
     bool is_at_turn = false;                             ///< see Ledger::is_at_turn
 };
@@ -91,7 +97,16 @@ class Ledger {
     /// Executes the payload at head + 1 and writes all results in one atomic batch. Invalid
     /// transactions are left out and returned. This program must know the rules of the block:
     /// Executed::next_rules announces them before.
-    Executed execute(const OrderedPayload& payload);
+    Executed execute(const OrderedPayload& payload, Workers& workers = no_workers());
+
+    /// The same in two steps, so that a block runs while its parents are sealed. `run` needs the
+    /// newest `base` that the caller has, which holds a snapshot of the store.
+    [[nodiscard]] std::shared_ptr<const RunBase> base() const;
+    /// Runs the payload after the base, or after the last run. Another thread may call it, beside
+    /// all functions except `execute`. Null: use `execute` when the parent is sealed.
+    std::shared_ptr<BlockRun> run(const OrderedPayload& payload, const RunBase& base);
+    /// Null, with nothing changed, if the head or the rules are not what the run assumed.
+    std::optional<Executed> seal(const OrderedPayload& payload, BlockRun& run, Workers& workers);
 
     /// Rolls back all blocks above `above`, the newest first, each in one atomic batch. After a
     /// crash, the head can be a block in between. The store is then as it was at `above`, except
@@ -149,13 +164,14 @@ class Ledger {
     Status load_head();
     Status apply_recoveries();
     bool take_terms();
-    chain::Header begin_header(const OrderedPayload& payload) const;
+    void publish_rules();
+    [[nodiscard]] RunBase base_without_store() const;
     [[nodiscard]] Status check_reach(Height above) const;
     Status roll_back_old_rules();
-    [[nodiscard]] U256 work_reward() const;
     void erase_old_undo(Height height, env::Batch& batch);
-    void seal(const OrderedPayload& payload, JournaledState& state, const U256& burnt_here,
-              Executed& executed);
+    void join_parent(BlockRun& run) const;
+    void write_block(const OrderedPayload& payload, BlockRun& run, Workers& workers);
+    void move_head(const OrderedPayload& payload, BlockRun& run);
 
     env::StateStore& store_;
     chain::Genesis genesis_;
@@ -172,8 +188,11 @@ class Ledger {
     bool keeps_past_ = false;
     chain::Recoveries recoveries_;
     size_t recoveries_reached_ = 0;
-    std::unique_ptr<LiveState> state_;
-    std::unique_ptr<evm::CodeCache> codes_;
+    std::shared_ptr<const RunRules> run_rules_;
+    uint64_t head_run_ = 0;                                    ///< BlockRun::number
+    std::vector<std::shared_ptr<const SealedValues>> sealed_;  ///< of the newest blocks, in order
+    std::unique_ptr<BlockRunner> runner_;
+    std::unique_ptr<StateTries> tries_;
     std::unique_ptr<SnapshotImport> import_;
 };
 

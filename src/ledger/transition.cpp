@@ -183,15 +183,20 @@ RunResult run_call(Host& host, const Address& from, const Address& to, const U25
 
 void begin_block(JournaledState& state, const chain::Header& header, const Rules& rules,
                  const chain::Recoveries& recoveries) {
+    if (rules.set.runs_contracts()) keep_parent_hash(state, header.parent_hash);
+    begin_native_contracts(state, header.number, rules, recoveries);
+}
+
+void begin_native_contracts(JournaledState& state, Height height, const Rules& rules,
+                            const chain::Recoveries& recoveries) {
     if (rules.set.runs_contracts()) {
-        keep_parent_hash(state, header.parent_hash);
         if (rules.has_links()) put_native_code(state, links_address());
         if (rules.set.changes_parameters()) put_native_code(state, parameters_address());
         if (rules.set.has_proposals()) put_native_code(state, proposals_address());
         count_standstill(state, rules);
         state.end_transaction();
     }
-    const chain::Recovery* last = chain::last_before(recoveries, header.number);
+    const chain::Recovery* last = chain::last_before(recoveries, height);
     if (last == nullptr) return;
     for (const chain::Recovery& one : recoveries)
         if (&one == last || (one.height == last->height && rules.set >= first_rules_seating_all))

@@ -32,6 +32,9 @@ RunResult run_call(Host& host, const Address& from, const Address& to, const U25
 /// least those right before this block.
 void begin_block(JournaledState& state, const chain::Header& header, const Rules& rules,
                  const chain::Recoveries& recoveries);
+/// The same without `keep_parent_hash`.
+void begin_native_contracts(JournaledState& state, Height height, const Rules& rules,
+                            const chain::Recoveries& recoveries);
 /// `gas_left`: the block's remaining gas.
 std::expected<Applied, Refusal> apply_transaction(JournaledState& state,
                                                   const chain::RecoveredTransaction& recovered,

@@ -8,7 +8,6 @@
 #include "ledger/ledger.h"
 #include "ledger/rules/rules_vote.h"
 #include "ledger/snapshot/snapshot.h"
-#include "ledger/state/live_state.h"
 #include "ledger/state/meta.h"
 #include "ledger/state/store_layout.h"
 #include "ledger/state/undo.h"

@@ -6,6 +6,7 @@
 #include "ledger/history/certificates.h"
 #include "ledger/snapshot/snapshot.h"
 #include "ledger/state/live_state.h"
+#include "ledger/state/state_tries.h"
 #include "ledger/state/store_layout.h"
 #include "ledger/state/undo.h"
 #include "ledger/testing/random_calls.h"
@@ -425,7 +426,8 @@ TEST(TakeBack, SurvivesLossOfPower) {
 // Code that a block created goes with it, unless it existed before.
 TEST(TakeBack, CodeGoesWithItsBlock) {
     env::MemoryStore store;
-    LiveState live(store, 0);
+    PastState live(store);
+    StateTries tries(store, 0, 0);
     const auto deploy = [&](uint64_t at, Height height) {
         JournaledState state(live, BlockContext{});
         chain::Account account = chain::new_account();
@@ -433,7 +435,7 @@ TEST(TakeBack, CodeGoesWithItsBlock) {
         state.put_account(plain_address(at), account, Bytes{1, 2, 3});
         UndoRecorder undo;
         env::Batch batch;
-        live.commit(state, &undo, batch);
+        tries.commit(state, &undo, batch, no_workers());
         undo.finish(height, batch);
         store.write(batch);
         return contents(store);

@@ -10,6 +10,7 @@
 #include "ledger/recovery/recoveries.h"
 #include "ledger/state/journaled_state.h"
 #include "ledger/state/live_state.h"
+#include "ledger/state/state_tries.h"
 
 namespace holdfast::ledger {
 namespace {
@@ -57,15 +58,16 @@ Status seat_stand_ins(env::StateStore& scratch, const chain::Genesis& genesis,
     const chain::MemberSet members{.epoch = ledger->members().epoch + 1, .members = stand_ins};
     chain::Block block = ledger->head_block();
 
-    LiveState stored(scratch, head.value);
-    stored.reset(block.header.state_root);
+    PastState stored(scratch);
+    StateTries tries(scratch, head.value, 0);
+    tries.reset(block.header.state_root);
     JournaledState state(stored, {.number = head});
     seat_permanently(state, members);
     equip_payer(state, genesis, payer);
     state.end_transaction();
 
     env::Batch batch;
-    block.header.state_root = stored.commit(state, nullptr, batch);
+    block.header.state_root = tries.commit(state, nullptr, batch, no_workers()).root;
     auto extra = TRY(chain::extra_of(block.header));
     extra.next_members_hash = members.hash();
     chain::put_extra(block.header, extra, extra.next_rules);

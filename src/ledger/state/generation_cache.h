@@ -1,11 +1,13 @@
 // A bounded cache of two generations. When the young one is full, it becomes the old one, and
 // entries that were not used since the last such change are dropped. Cheaper than an LRU list, and
-// as good when the hot set fits half of the cache.
+// as good when the hot set fits half of the cache. Values that the store lacks are never dropped.
 #pragma once
 
 #include <utility>
 
 #include <boost/unordered/unordered_flat_map.hpp>
+
+#include "base/number.h"
 
 namespace holdfast::ledger {
 
@@ -22,6 +24,12 @@ class GenerationCache {
     GenerationCache(size_t entries_max, const Hasher& hasher)
         : half_(entries_max / 2), young_(64, hasher), old_(64, hasher) {}
 
+    /// Values now come from blocks up to `newest`, and the store has those up to `stored`. While
+    /// the old generation may have later ones, the young one grows beyond its size.
+    void set_heights(Height stored, Height newest) {
+        stored_ = stored;
+        newest_ = newest;
+    }
     /// Null if not cached; valid until the next call.
     Value* find(const Key& key) {
         if (const auto young = young_.find(key); young != young_.end()) return &young->second;
@@ -34,7 +42,8 @@ class GenerationCache {
     Value& put(const Key& key, Value value) {
         const auto young = young_.find(key);
         if (young != young_.end()) return young->second = std::move(value);
-        if (young_.size() >= half_) {
+        if (young_.size() >= half_ && newest_in_old_ <= stored_) {
+            newest_in_old_ = newest_;
             old_ = std::move(young_);
             young_.clear();
         } else if (!old_.empty()) {
@@ -46,18 +55,12 @@ class GenerationCache {
         young_.erase(key);
         old_.erase(key);
     }
-    [[nodiscard]] bool contains(const Key& key) const {
-        return young_.contains(key) || old_.contains(key);
-    }
     /// Half of the cache is empty: another entry would evict none.
     [[nodiscard]] bool has_capacity() const { return young_.size() + old_.size() < half_; }
-    void clear() {
-        young_.clear();
-        old_.clear();
-    }
 
   private:
     size_t half_;
+    Height stored_, newest_, newest_in_old_;
     boost::unordered_flat_map<Key, Value, Hasher> young_, old_;
 };
 

@@ -43,6 +43,8 @@ class Host {
     virtual ~Host() = default;
 
     [[nodiscard]] virtual const BlockContext& block() const = 0;
+    /// That of `block`. It follows from the parent's hash, so a host may have to know who reads it.
+    virtual Hash32 read_prev_randao() { return block().prev_randao; }
     /// Valid until the next write; chain::new_account() if there is none.
     virtual const chain::Account& account(const Address& address) = 0;
     virtual Bytes code(const Address& address) = 0;

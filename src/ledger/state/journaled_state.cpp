@@ -69,6 +69,16 @@ JournaledState::SlotEntry& JournaledState::slot_entry(const Address& address, co
     return found->second;
 }
 
+Hash32 JournaledState::read_prev_randao() {
+    has_read_prev_randao_ = true;
+    return block_.prev_randao;
+}
+
+void JournaledState::correct_storage_root(const Address& address, const Hash32& root) {
+    if (const auto found = accounts_.find(address); found != accounts_.end())
+        found->second.before.storage_root = found->second.now.storage_root = root;
+}
+
 Bytes JournaledState::code(const Address& address) {
     const Hash32 hash = entry(address).now.code_hash;
     const auto fresh = new_code_.find(hash);

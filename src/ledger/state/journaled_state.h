@@ -32,12 +32,13 @@ class JournaledState final : public Host {
     };
     using Slots = std::unordered_map<Hash32, SlotEntry, SeededHasher>;  ///< by key, not by its hash
 
-    /// `seed`: the head's hash. It is not known yet when an address or a slot is chosen.
+    /// `seed`: a recent block's hash. It is not known yet when an address or a slot is chosen.
     JournaledState(StateSource& source, const BlockContext& block, uint64_t seed = 0);
     /// Loads these accounts together, which takes less time.
     void expect(const std::vector<Address>& accounts);
 
     [[nodiscard]] const BlockContext& block() const override { return block_; }
+    Hash32 read_prev_randao() override;
     const chain::Account& account(const Address& address) override { return entry(address).now; }
     Bytes code(const Address& address) override;
     U256 storage(const Address& address, const Hash32& key) override;
@@ -64,6 +65,10 @@ class JournaledState final : public Host {
 
     /// Only for genesis: stores an account with its code.
     void put_account(const Address& address, const chain::Account& account, Bytes code);
+
+    /// For a block that ran before its parent was sealed: the root that the account had before it.
+    void correct_storage_root(const Address& address, const Hash32& root);
+    [[nodiscard]] bool has_read_prev_randao() const { return has_read_prev_randao_; }
 
     /// What the current transaction has accessed, without reverted calls, ordered by address.
     [[nodiscard]] std::vector<chain::AccessListEntry> accessed() const;
@@ -116,6 +121,7 @@ class JournaledState final : public Host {
     std::map<TransientSlot, U256> transient_;
     uint64_t transaction_ = 1;  ///< counted within the block, from 1
     uint64_t refund_ = 0;
+    bool has_read_prev_randao_ = false;
     std::vector<Change> journal_;
     mutable size_t snapshot_ = 0;  ///< the newest
     /// A slot is usually accessed several times in a row.

@@ -1,58 +1,55 @@
-// The state at the head: the flat columns and the tries of the store, behind bounded caches. Turns
-// the changes of a block into writes that keep both consistent, and into undo records.
+// The newest state: the flat columns of the store, behind a bounded cache that also has the changes
+// of blocks that have run, but are not stored yet. The tries are in state_tries.h.
 #pragma once
 
-#include "chain/trie/trie.h"
+#include <memory>
+
 #include "env/state_store.h"
-#include "ledger/state/account_cache.h"
 #include "ledger/state/journaled_state.h"
-#include "ledger/state/storage_cache.h"
 
 namespace holdfast::ledger {
 
-class UndoRecorder;
+class ValueCache;
 
 class LiveState final : public StateSource {
   public:
-    /// `seed` must be unpredictable, see AccountCache.
-    LiveState(const env::StateView& store, uint64_t seed, size_t cache_bytes = 24 << 20);
+    /// `seed`: see SeededHasher.
+    LiveState(const env::StateView& store, uint64_t seed, size_t cache_bytes);
+    ~LiveState() override;
 
-    void prepare_account(const Address& account) override { store_.prepare_account(account); }
+    /// Block `next` will run. `store` has the blocks up to `stored`; later ones were given to
+    /// `apply`.
+    void begin(const env::StateView& store, Height stored, Height next);
+    /// Takes the changes of that block. Storage roots stay as they were.
+    void apply(const JournaledState& state);
+    /// What only the seal of a block could tell. The store has it already.
+    void set_storage_root(const Hash32& account_key, const Hash32& root);
+    void set_slot(const Hash32& account_key, const Hash32& slot_key, const U256& value);
+
+    void prepare_account(const Address& account) override { store_->prepare_account(account); }
     void prepare_slot(const Address& account, const Hash32& slot) override {
-        store_.prepare_slot(account, slot);
+        store_->prepare_slot(account, slot);
     }
     chain::Account account(const Hash32& key) override;
     U256 slot(const Hash32& account_key, const Hash32& slot_key) override;
     Bytes code(const Hash32& code_hash) override;
 
-    /// Appends the writes that turn the stored state into `state`, passes what they overwrite to
-    /// `undo` (unless null), and returns the new state root. The caches then hold the new state, so
-    /// the batch must be written.
-    Hash32 commit(const JournaledState& state, UndoRecorder* undo, env::Batch& batch);
-    [[nodiscard]] const Hash32& root() const { return root_; }
-    void set_root(const Hash32& root) { root_ = root; }
-    /// Drops all caches: the store was changed by other code.
-    void reset(const Hash32& root);
-
   private:
-    chain::Account read_account(const Hash32& key);
-    Hash32 commit_slots(const Hash32& account_key, const JournaledState::Slots& slots,
-                        const Hash32& old_root, UndoRecorder* undo, env::Batch& batch);
+    [[nodiscard]] bool reads_ahead() const;
+    void read_accounts_from(const Hash32& key);
+    void read_slots_from(const Hash32& account_key, ByteView key);
 
-    const env::StateView& store_;
-    /// See keys::forked_from. The tries then have only what was written here, and the column of
-    /// accounts is no list of all.
-    bool is_forked_;
-    Hash32 root_;
-    AccountCache accounts_;
-    chain::Trie trie_;  ///< of accounts
-    StorageCache storage_;
+    const env::StateView* store_;
+    bool is_forked_;  ///< see keys::forked_from: the columns are then no lists of all values
+    std::unique_ptr<ValueCache> values_;
+    std::map<Height, std::map<Hash32, Bytes>> unstored_code_;
 };
 
 /// The state after one height, through the same interface: for calls on old states.
 class PastState final : public StateSource {
   public:
-    PastState(const env::StateView& view, Height height, Height head)
+    /// Without heights: the state as it is stored.
+    explicit PastState(const env::StateView& view, Height height = {}, Height head = {})
         : view_(view), height_(height), head_(head) {}
     void prepare_account(const Address& account) override { view_.prepare_account(account); }
     void prepare_slot(const Address& account, const Hash32& slot) override {

@@ -35,7 +35,7 @@ class ListTest : public ::testing::Test {
             .success;
     }
     EpochChain chain{epoch_genesis(chain::Policy::pos)};
-    LiveState live{*chain.chain.store, 0};
+    PastState live{*chain.chain.store};
     JournaledState state{live, BlockContext{.number = Height(1)}};
     Meter meter{unlimited_gas};
     StakingStore store{state, meter};

@@ -1,0 +1,70 @@
+// A value is in one table only: putting it there removes it from the other.
+#include "ledger/state/value_cache.h"
+
+namespace holdfast::ledger {
+
+ValueCache::ValueCache(size_t bytes_max, uint64_t seed)
+    : narrow_(entries_in(bytes_max / 100 * 90, sizeof(std::pair<Place, Words>)), {{seed}}),
+      wide_slots_(entries_in(bytes_max / 100 * 4, sizeof(std::pair<Place, U256>)), {{seed}}),
+      wide_accounts_(entries_in(bytes_max / 100 * 4, sizeof(std::pair<Hash32, chain::Account>)),
+                     {seed}),
+      contracts_(entries_in(bytes_max / 100 * 2, sizeof(std::pair<Hash32, uint64_t>)), {seed}) {}
+
+void ValueCache::set_heights(Height stored, Height newest) {
+    narrow_.set_heights(stored, newest);
+    wide_slots_.set_heights(stored, newest);
+    wide_accounts_.set_heights(stored, newest);
+    contracts_.set_heights(stored, newest);
+}
+
+ValueCache::Place ValueCache::place_of(const Hash32& account_key, const Hash32& slot_key) {
+    const uint64_t* known = contracts_.find(account_key);
+    return {slot_key,
+            known != nullptr ? *known : contracts_.put(account_key, ++contracts_numbered_)};
+}
+
+std::optional<chain::Account> ValueCache::find(const Hash32& account_key) {
+    if (const Words* words = narrow_.find({account_key})) {
+        chain::Account account = chain::new_account();
+        account.balance = {0, 0, (*words)[1], (*words)[0]};
+        account.nonce = (*words)[2];
+        return account;
+    }
+    if (const chain::Account* wide = wide_accounts_.find(account_key)) return *wide;
+    return std::nullopt;
+}
+
+std::optional<U256> ValueCache::find(const Hash32& account_key, const Hash32& slot_key) {
+    const Place place = place_of(account_key, slot_key);
+    if (const Words* words = narrow_.find(place))
+        return U256{0, (*words)[2], (*words)[1], (*words)[0]};
+    if (const U256* wide = wide_slots_.find(place)) return *wide;
+    return std::nullopt;
+}
+
+void ValueCache::put(const Hash32& account_key, const chain::Account& account) {
+    const auto& limbs = account.balance.limbs;
+    chain::Account plain = chain::new_account();
+    plain.nonce = account.nonce;
+    plain.balance = {0, 0, limbs[1], limbs[0]};
+    if (account == plain) {
+        wide_accounts_.erase(account_key);
+        narrow_.put({account_key}, {limbs[0], limbs[1], account.nonce});
+    } else {
+        narrow_.erase({account_key});
+        wide_accounts_.put(account_key, account);
+    }
+}
+
+void ValueCache::put(const Hash32& account_key, const Hash32& slot_key, const U256& value) {
+    const Place place = place_of(account_key, slot_key);
+    if (is_narrow(value)) {
+        wide_slots_.erase(place);
+        narrow_.put(place, {value.limbs[0], value.limbs[1], value.limbs[2]});
+    } else {
+        narrow_.erase(place);
+        wide_slots_.put(place, value);
+    }
+}
+
+}  // namespace holdfast::ledger

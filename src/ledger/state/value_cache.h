@@ -1,0 +1,54 @@
+// The accounts and slots that were used last. Nearly all fit into three words: an account without
+// code or storage, an amount, an address. These share one table, so that a ledger of payments and
+// one of tokens can each use all of the memory.
+#pragma once
+
+#include <optional>
+
+#include "base/seeded_hasher.h"
+#include "chain/account.h"
+#include "ledger/state/generation_cache.h"
+
+namespace holdfast::ledger {
+
+/// All keys are hashed, as in the store.
+class ValueCache {
+  public:
+    /// `seed`: see SeededHasher.
+    ValueCache(size_t bytes_max, uint64_t seed);
+
+    /// See GenerationCache.
+    void set_heights(Height stored, Height newest);
+    std::optional<chain::Account> find(const Hash32& account_key);
+    std::optional<U256> find(const Hash32& account_key, const Hash32& slot_key);
+    void put(const Hash32& account_key, const chain::Account& account);
+    void put(const Hash32& account_key, const Hash32& slot_key, const U256& value);
+    static bool is_narrow(const U256& value) { return value.limbs[3] == 0; }
+    /// Another narrow value would evict none.
+    [[nodiscard]] bool has_capacity() const { return narrow_.has_capacity(); }
+
+  private:
+    struct Place {
+        Hash32 key;
+        uint64_t contract = 0;  ///< its number; 0 if the key is that of an account
+        bool operator==(const Place&) const = default;
+    };
+    struct PlaceHasher {
+        SeededHasher of_key;
+        size_t operator()(const Place& place) const noexcept {
+            return of_key(place.key) + place.contract;
+        }
+    };
+    using Words = std::array<uint64_t, 3>;  ///< the lowest first; of an account, the nonce last
+
+    Place place_of(const Hash32& account_key, const Hash32& slot_key);
+
+    GenerationCache<Place, Words, PlaceHasher> narrow_;
+    GenerationCache<Place, U256, PlaceHasher> wide_slots_;
+    GenerationCache<Hash32, chain::Account, SeededHasher> wide_accounts_;
+    /// No number is given twice. So the slots of a dropped contract are not found again.
+    GenerationCache<Hash32, uint64_t, SeededHasher> contracts_;
+    uint64_t contracts_numbered_ = 0;
+};
+
+}  // namespace holdfast::ledger
