@@ -1,9 +1,11 @@
-// Blocks are prepared in parallel, but executed one at a time, in order.
+// Blocks are prepared in parallel, and then run and sealed in order, one at a time on each lane.
 #include "node/pipeline.h"
 
 #include <ranges>
 
 #include "base/check.h"
+#include "base/portion.h"
+#include "base/sometimes.h"
 #include "crypto/batch.h"
 #include "crypto/hash.h"
 #include "ledger/history/certificates.h"
@@ -13,6 +15,17 @@ namespace {
 
 /// Several times as long as a block full of payments takes.
 constexpr Duration slow_block = 200ms;
+/// A smaller block is executed in one job: waking a second thread would only delay it.
+constexpr size_t large_block_transactions = 32;
+
+using BlockStep = PipelineItem::Step;
+
+/// For the node's thread, which alone may read the payload's list.
+void take_transactions(PipelineItem& item) {
+    item.ordered.transactions.reserve(item.payload->transactions.size());
+    for (const TransactionPtr& transaction : item.payload->transactions)
+        if (transaction) item.ordered.transactions.push_back(transaction);
+}
 
 chain::Origin to_chain(const consensus::Origin& origin) {
     return {.proposer = origin.proposer, .epoch = origin.epoch, .view = origin.view};
@@ -28,7 +41,8 @@ void Pipeline::deliver(const consensus::Deliver& delivered) {
     item->ordered.height = delivered.position;
     item->ordered.time_ms = item->payload->time_ms;
     item->ordered.fee_recipient = item->payload->fee_recipient;
-    item->ordered.payload_hash = crypto::sha256(payloads_.body_of(*delivered.payload));
+    item->ordered.payload_hash = delivered.payload_hash.value_or(Hash32{});
+    item->lacks_payload_hash = !delivered.payload_hash;
     item->ordered.origin = to_chain(delivered.origin);
     item->ordered.checkpoint = delivered.checkpoint;
     push(item);
@@ -75,12 +89,14 @@ void Pipeline::push_event(PipelineItem::Kind kind, Height height) {
     item->kind = kind;
     item->ordered.height = height;
     item->prepared = true;
+    item->step = BlockStep::execute;
     items_.push_back(std::move(item));
     pump();
 }
 
 void Pipeline::clear() {
     items_.resize(executing_ ? 1 : 0);
+    base_.reset();
 }
 
 std::vector<Buffer> Pipeline::unexecuted() const {
@@ -110,7 +126,8 @@ void Pipeline::push(const std::shared_ptr<PipelineItem>& item) {
 void Pipeline::prepare(const std::shared_ptr<PipelineItem>& item) {
     if (item->expected_hash) return synced_checks_.add(item);
     // If nothing else waits, the execution lane is free, and need not be woken a second time.
-    const env::Lane lane = items_.size() == 1 ? env::Lane::execute : env::Lane::verify;
+    const env::Lane lane =
+        items_.size() == 1 && !has_large_block() ? env::Lane::execute : env::Lane::verify;
     // The payload keeps this function, so a strong pointer to its item would make a cycle.
     Payloads::recover(context_, item->payload, find_, lane, [this, weak = std::weak_ptr(item)] {
         if (const auto waiting = weak.lock()) waiting->prepared = true;
@@ -119,10 +136,61 @@ void Pipeline::prepare(const std::shared_ptr<PipelineItem>& item) {
 }
 
 void Pipeline::pump() {
-    if (executing_ || items_.empty() || !items_.front()->prepared || context_.stopped()) return;
+    if (items_.empty() || context_.stopped()) return base_.reset();
+    run_next();
+    execute_next();
+}
+
+bool Pipeline::has_large_block() const {
+    return std::ranges::any_of(
+        items_ | std::views::take(ledger::unsealed_blocks_max), [](const auto& item) {
+            return item->payload &&
+                   item->payload->transactions.size() >= portion(large_block_transactions, 1);
+        });
+}
+
+// Nothing runs past a rollback, or past a block that must wait for its parent.
+void Pipeline::run_next() {
+    if (running_ || !has_large_block()) return;
+    const auto first = items_ | std::views::take(ledger::unsealed_blocks_max);
+    const auto next =
+        std::ranges::find_if(first, [](const auto& item) { return item->step != BlockStep::seal; });
+    if (next == first.end() || !(*next)->prepared || (*next)->step == BlockStep::execute) return;
+    running_ = true;
+    if (!base_) {
+        const auto base = std::make_shared<std::shared_ptr<const ledger::RunBase>>();
+        return context_.ports.lanes.run(
+            env::Lane::execute, [this, base] { *base = ledger_.base(); },
+            [this, base] {
+                running_ = false;
+                if (!base_) base_ = std::move(*base);  // a seal may have brought a newer one
+                pump();
+            });
+    }
+    take_transactions(**next);
+    context_.ports.lanes.run(
+        env::Lane::run,
+        [this, item = *next, base = base_] { item->run = ledger_.run(item->ordered, *base); },
+        [this, item = *next, since = context_.now()] {
+            running_ = false;
+            item->took += context_.now() - since;
+            item->step = item->run ? BlockStep::seal : BlockStep::execute;
+            pump();
+        });
+}
+
+void Pipeline::execute_next() {
+    const std::shared_ptr<PipelineItem> item = items_.front();
+    // Only a seal can be beside a run.
+    if (executing_ || !item->prepared || (running_ && item->step != BlockStep::seal)) return;
+    if (item->step == BlockStep::undecided) {
+        take_transactions(*item);
+        item->step = BlockStep::execute;
+    }
+    if (item->step == BlockStep::execute) base_.reset();
     executing_ = true;
     executing_since_ = context_.now();
-    execute(items_.front());
+    execute(item);
 }
 
 void Pipeline::execute(const std::shared_ptr<PipelineItem>& item) {
@@ -139,19 +207,33 @@ void Pipeline::execute(const std::shared_ptr<PipelineItem>& item) {
 }
 
 void Pipeline::execute_block(const std::shared_ptr<PipelineItem>& item) {
-    for (const TransactionPtr& transaction : item->payload->transactions)
-        if (transaction) item->ordered.transactions.push_back(transaction);
     if (item->certified_by && *item->certified_by != context_.members) item->certified_by.reset();
+    // Set after a seal, also one that was refused.
+    const auto base = std::make_shared<std::shared_ptr<const ledger::RunBase>>();
     context_.ports.lanes.run(
         env::Lane::execute,
-        [this, item] {
+        [this, item, base, body = payloads_.body_of(*item->payload->bytes)] {
+            ledger::OrderedPayload& ordered = item->ordered;
             // A snapshot has replaced this block, on the same lane; or a recovery starts here.
-            if (item->ordered.height != ledger_.head().next() || ledger_.is_at_turn()) return;
-            auto executed = std::make_shared<ledger::Executed>(ledger_.execute(item->ordered));
+            if (ordered.height != ledger_.head().next() || ledger_.is_at_turn()) return;
+            if (item->lacks_payload_hash) ordered.payload_hash = crypto::sha256(body);
+            Workers& workers = context_.ports.lanes.workers();
+            const auto run = std::exchange(item->run, nullptr);
+            auto executed =
+                run ? ledger_.seal(ordered, *run, workers) : ledger_.execute(ordered, workers);
+            if (run) *base = ledger_.base();
+            if (!executed) return;
             if (executed->block.hash != item->expected_hash) item->certified_by.reset();
-            item->executed = std::move(executed);
+            item->executed = std::make_shared<ledger::Executed>(std::move(*executed));
         },
-        [this, item] { finished(item); });
+        [this, item, base] {
+            base_ = std::move(*base);
+            if (!base_ || item->executed) return finished(item);
+            HF_SOMETIMES("node.run_discarded");
+            item->step = BlockStep::execute;
+            executing_ = false;
+            on_jumped();  // one may have come meanwhile
+        });
 }
 
 void Pipeline::finished(const std::shared_ptr<PipelineItem>& item) {
@@ -160,7 +242,7 @@ void Pipeline::finished(const std::shared_ptr<PipelineItem>& item) {
         if (item->ordered.height <= context_.head.number) return on_jumped();
         if (!item->executed) return;  // on_jumped follows
         payloads_.forget(item->payload->bytes);
-        is_slow_ = context_.now() - executing_since_ >= slow_block;
+        is_slow_ = item->took + (context_.now() - executing_since_) >= slow_block;
     }
     items_.pop_front();
     done_(*item);
@@ -169,6 +251,7 @@ void Pipeline::finished(const std::shared_ptr<PipelineItem>& item) {
 
 void Pipeline::on_jumped() {
     if (executing_) return;  // `finished` calls this again
+    base_.reset();
     while (!items_.empty() && items_.front()->ordered.height <= context_.head.number) {
         payloads_.forget(items_.front()->payload->bytes);
         items_.pop_front();

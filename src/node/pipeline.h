@@ -1,6 +1,7 @@
 // From an ordered payload to an executed block: decode it, recover the unknown senders, then
-// execute in order on the execution lane, which alone changes the ledger. With proof of work,
-// blocks are rolled back and become final in the same order.
+// execute in order on the execution lane, which alone changes the ledger. Large blocks run on
+// another lane first, while their parents are sealed. With proof of work, blocks are rolled back
+// and become final in the same order.
 #pragma once
 
 #include <deque>
@@ -50,6 +51,9 @@ class Pipeline {
     void push_event(PipelineItem::Kind kind, Height height);
     void prepare(const std::shared_ptr<PipelineItem>& item);
     void pump();
+    [[nodiscard]] bool has_large_block() const;
+    void run_next();
+    void execute_next();
     void execute(const std::shared_ptr<PipelineItem>& item);
     void execute_block(const std::shared_ptr<PipelineItem>& item);
     void finished(const std::shared_ptr<PipelineItem>& item);
@@ -61,6 +65,9 @@ class Pipeline {
     Done done_;
     SyncedChecks synced_checks_;
     std::deque<std::shared_ptr<PipelineItem>> items_;
+    /// Only while blocks wait, because it keeps old data in the store.
+    std::shared_ptr<const ledger::RunBase> base_;
+    bool running_ = false;
     bool executing_ = false;
     Instant executing_since_;
     bool is_slow_ = false;

@@ -16,6 +16,7 @@ struct PipelineItem {
     Kind kind = Kind::block;
     ledger::OrderedPayload ordered;
     std::shared_ptr<KnownPayload> payload;
+    bool lacks_payload_hash = false;  ///< the execution lane computes it
     /// The hash that execution must give, for a block from a peer.
     std::optional<Hash32> expected_hash;
     bool by_first_rules = false;  ///< that peer used the first rules: it may know no others
@@ -26,6 +27,11 @@ struct PipelineItem {
 
     size_t checks_open = 0;  ///< see SyncedChecks
     bool prepared = false;
+    std::shared_ptr<ledger::BlockRun> run;  ///< until it is sealed
+    /// What the next job does with the block.
+    enum class Step : uint8_t { undecided, seal, execute };
+    Step step = Step::undecided;
+    Duration took{};  ///< to run
     std::shared_ptr<const ledger::Executed> executed;
     Result<ledger::RolledBack> taken;
 };

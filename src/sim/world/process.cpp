@@ -249,7 +249,10 @@ bool Process::is_in_touch(NodeId peer) const {
 
 // NOLINTNEXTLINE(misc-no-recursion): sending yields no message to hear
 void Process::dispatch(NodeId to, env::Priority priority, Buffer message) {
-    context_.watch.sent(machine_.id_, to, *message);
+    // Checkers see what a short proposal stands for.
+    const Buffer whole = node_ ? node_->short_proposals().original() : nullptr;
+    const Buffer meant = whole ? node::encode_message(node::EngineMessage{*whole}) : message;
+    context_.watch.sent(machine_.id_, to, *meant);
     if (!context_.plan.streams)
         return context_.network.send(machine_.address_for(to), machine_.address_of(to), message);
     const auto at = links_.find(to);
@@ -282,6 +285,16 @@ void Process::run(env::Lane lane, std::function<void()> work, std::function<void
             hand_over();
         });
     });
+}
+
+void Process::for_each(size_t count, const Part& part) {
+    Random rng = draw(context_.plan.seed, "parts", machine_.number(), ++splits_);
+    std::vector<size_t> order;
+    for (size_t index = 0; index < count; ++index) {
+        order.push_back(index);
+        std::swap(order.back(), order[rng.below(index + 1)]);
+    }
+    for (const size_t index : order) part(index);
 }
 
 void Process::on_block(const std::shared_ptr<const ledger::Executed>& executed) {

@@ -11,7 +11,10 @@
 
 namespace holdfast::sim {
 
-class Process final : public env::Transport, public env::Lanes, public node::Events {
+class Process final : public env::Transport,
+                      public env::Lanes,
+                      public Workers,
+                      public node::Events {
   public:
     Process(Machine& machine, uint64_t boot);
     ~Process() override;
@@ -43,6 +46,9 @@ class Process final : public env::Transport, public env::Lanes, public node::Eve
     void send(NodeId to, env::Priority priority, Buffer message) override;
     // env::Lanes
     void run(env::Lane lane, std::function<void()> work, std::function<void()> done) override;
+    Workers& workers() override { return *this; }
+    /// In the order of the seed.
+    void for_each(size_t count, const Part& part) override;
     // node::Events
     void on_block(const std::shared_ptr<const ledger::Executed>& executed) override;
     void on_rolled_back(const std::shared_ptr<const ledger::RolledBack>& taken) override;
@@ -91,6 +97,7 @@ class Process final : public env::Transport, public env::Lanes, public node::Eve
     session::Identity identity_;  ///< of the next session: each has an incarnation of its own
     std::map<NodeId, Link> links_;
     std::array<Duration, env::lane_count> lane_free_{};
+    uint64_t splits_ = 0;  ///< calls of `for_each`
     struct Job {
         std::function<void()> work, done;
     };
