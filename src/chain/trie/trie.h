@@ -11,6 +11,7 @@
 
 #include "base/bytes.h"
 #include "base/result.h"
+#include "base/workers.h"
 
 namespace holdfast::chain {
 
@@ -73,9 +74,11 @@ struct TrieChange {
 };
 using TrieChanges = std::vector<TrieChange>;
 
+/// Whether so many changes are worth waking workers.
+bool is_worth_sharing(size_t changes);
+
 namespace trie {
-struct Child;
-struct Node;
+class Node;
 }  // namespace trie
 
 /// The trie in a source, with the nodes near the root in memory. An empty source is the empty trie.
@@ -83,17 +86,17 @@ struct Node;
 /// broken: `fatal`.
 class Trie {
   public:
-    /// Between updates, nodes take about `bytes_max` of memory at most.
-    Trie(TrieSource source, size_t bytes_max);
+    explicit Trie(TrieSource source);
     ~Trie();
     Trie(const Trie&) = delete;
     Trie& operator=(const Trie&) = delete;
 
     /// Reads only nodes on the paths to changed keys that are not in memory. The source must
-    /// contain the returned changes before the next update.
-    TrieUpdate update(const TrieChanges& changes);
-    /// True only if the nodes in memory show that there is no such key. It reads nothing.
-    [[nodiscard]] bool surely_lacks(const Hash32& key) const;
+    /// contain the returned changes before the next update. Workers call the source at the same
+    /// time; the result does not depend on them.
+    TrieUpdate update(const TrieChanges& changes, Workers& workers = no_workers());
+    /// Drops nodes from memory if they take more than `bytes_max`. That visits all of them.
+    void shrink(size_t bytes_max, Workers& workers = no_workers());
     /// To be called after others changed the source.
     void forget();
     /// Drops the nodes in memory that are not on the path to `key`.
@@ -101,28 +104,9 @@ class Trie {
     [[nodiscard]] size_t bytes() const { return bytes_; }
 
   private:
-    using NodePtr = std::unique_ptr<trie::Node>;
-
-    void put(NodePtr& slot, ByteView key, size_t depth, const TrieChange& item);
-    void remove(NodePtr& slot, ByteView key, size_t depth);
-    void remove_from_branch(NodePtr& slot, ByteView key, size_t depth);
-    void split(NodePtr& slot, size_t common);
-    void join_extension(NodePtr& slot, ByteView path);
-    NodePtr& load(trie::Child& child, ByteView path);
-    NodePtr& load(trie::Child& child, ByteView key, size_t depth, const TrieChange& item);
-    void rebuild(trie::Child& child, ByteView path);
-    NodePtr make_node();
-    void leave(trie::Node& node, Nibbles path);
-    TrieUpdate finish();
-    void drop();
-
     TrieSource source_;
-    size_t few_max_;  ///< most keys below a node without a record
-    size_t bytes_max_;
-    bool is_loaded_ = false;
-    NodePtr root_;
-    size_t bytes_ = 0;              ///< about what the nodes take, perhaps with removed ones
-    std::vector<NodeChange> left_;  ///< nodes that the store has and the trie no longer
+    std::unique_ptr<trie::Node> root_;
+    size_t bytes_ = 0;  ///< about what the nodes take, perhaps with removed ones
 };
 
 /// The same for a trie that is updated once.
@@ -144,6 +128,6 @@ Result<std::optional<Bytes>> verify_proof(const Hash32& root, ByteView key,
 /// and for tests.
 Hash32 trie_root(const std::map<Bytes, Bytes>& items);
 /// The root of the trie that maps RLP(index) to each item. [YP §4.4.2]
-Hash32 ordered_trie_root(const std::vector<ByteView>& items);
+Hash32 ordered_trie_root(const std::vector<ByteView>& items, Workers& workers = no_workers());
 
 }  // namespace holdfast::chain

@@ -1,4 +1,4 @@
-// Trie nodes as RLP. [YP §App. C, D]
+// Trie nodes in memory, and as RLP. [YP §App. C, D]
 #include "chain/trie/trie_node.h"
 
 #include <algorithm>
@@ -15,6 +15,7 @@ constexpr uint8_t leaf_flag = 0x20;
 constexpr uint8_t odd_flag = 0x10;
 constexpr uint8_t empty_string = 0x80;
 constexpr uint8_t hash_prefix = 0x80 + Hash32::size_bytes;
+constexpr size_t hash_item_bytes = 1 + Hash32::size_bytes;
 constexpr size_t pair_items = 2;
 constexpr size_t branch_items = branch_width + 1;
 
@@ -43,68 +44,54 @@ std::optional<Ref> parse_ref(ByteView item) {
     return Ref::of_item(item);
 }
 
-std::unique_ptr<Node> decode_pair(ByteView first, ByteView second) {
+std::optional<Node> decode_pair(ByteView first, ByteView second) {
     rlp::Decoder path_in(first);
     const auto path = parse_hex_prefix(path_in.string());
-    if (!path_in.finish() || !path) return nullptr;
-    auto node = std::make_unique<Node>();
-    node->path = path->nibbles;
+    if (!path_in.finish() || !path) return std::nullopt;
     if (path->is_leaf) {
         rlp::Decoder value_in(second);
-        node->value = to_bytes(value_in.string());
-        if (!value_in.finish() || node->value.empty()) return nullptr;
-        return node;
+        const ByteView value = value_in.string();
+        if (!value_in.finish() || value.empty()) return std::nullopt;
+        return Node::leaf(path->nibbles, value);
     }
     const auto ref = parse_ref(second);
-    if (!ref || ref->is_none() || node->path.empty()) return nullptr;
-    node->kind = Kind::extension;
-    node->children.at(0).ref = *ref;
-    return node;
+    if (!ref || ref->is_none() || path->nibbles.empty()) return std::nullopt;
+    return Node::extension(path->nibbles, Node::unloaded(*ref));
 }
 
-std::unique_ptr<Node> decode_branch(const std::array<ByteView, branch_items>& items) {
-    auto node = std::make_unique<Node>();
-    node->kind = Kind::branch;
-    const auto is_there = [](ByteView item) { return item.size() > 1; };
-    node->children.reserve(
-        static_cast<size_t>(std::ranges::count_if(std::span(items).first(branch_width), is_there)));
-    for (size_t i = 0; i < branch_width; ++i) {
-        const auto ref = parse_ref(items[i]);
-        if (!ref) return nullptr;
-        if (!ref->is_none()) node->children.at(i).ref = *ref;
-    }
-    rlp::Decoder value_in(items[branch_width]);
-    node->value = to_bytes(value_in.string());
-    if (!value_in.finish()) return nullptr;
-    return node;
-}
-
-/// Without a value of its own, as in all tries of a state. Most encoded nodes are of this kind, so
-/// it is written in one go.
-Bytes encode_branch(const Children& children) {
-    constexpr size_t hash_item_bytes = 1 + Hash32::size_bytes;
-    size_t length = branch_items - children.count();
-    for (const Child& child : children) length += child.ref.item().size();
-    Bytes out;
-    out.reserve(rlp::size_of_start(length) + length + children.count());  // also for `record_of`
-    rlp::append_list_start(out, length);
-    size_t at = out.size();
-    out.resize(at + length, empty_string);
-    auto next = children.begin();
+std::optional<Node> decode_branch(const std::array<ByteView, branch_items>& items) {
+    Node node = Node::branch(all_places);
     for (size_t place = 0; place < branch_width; ++place) {
-        if (!children.has(place)) {
-            ++at;
-            continue;
-        }
-        const ByteView item = (next++)->ref.item();
-        // A copy of a constant length needs no call.
-        if (item.size() == hash_item_bytes)
-            std::memcpy(out.data() + at, item.data(), hash_item_bytes);
-        else
-            std::ranges::copy(item, out.data() + at);
-        at += item.size();
+        const auto ref = parse_ref(items[place]);
+        if (!ref) return std::nullopt;
+        if (!ref->is_none()) node.children()[place] = Node::unloaded(*ref);
     }
-    return out;
+    node.erase_empty_children();
+    rlp::Decoder value_in(items[branch_width]);
+    const ByteView value = value_in.string();
+    if (!value_in.finish()) return std::nullopt;
+    if (!value.empty()) node.set_content({}, value);
+    return node;
+}
+
+void append_branch(Bytes& out, const Node& node) {
+    size_t length = branch_width - node.children().size();
+    for (const Node& child : node.children()) length += child.ref.item().size();
+    const ByteView value = node.value();
+    rlp::append_list_start(out, length + rlp::size_of_string(value));
+    const size_t start = out.size();
+    out.resize(start + length, empty_string);
+    uint8_t* shifted = out.data() + start;  // by what earlier children take beyond one byte
+    node.each_child([&](size_t place, const Node& child) {
+        const ByteView item = child.ref.item();
+        // A copy of a constant length needs no call.
+        if (child.ref.is_hash())
+            std::memcpy(shifted + place, item.data(), hash_item_bytes);
+        else
+            std::ranges::copy(item, shifted + place);
+        shifted += item.size() - 1;
+    });
+    rlp::append_string(out, value);
 }
 
 void append_hex_prefix(Bytes& out, ByteView nibbles, bool is_leaf) {
@@ -131,7 +118,8 @@ Ref Ref::of_item(ByteView item) {
     return ref;
 }
 
-Ref Ref::of_hash(const Hash32& hash) {
+Ref Ref::of_node(ByteView rlp, const Hash32& hash) {
+    if (rlp.size() < hashed_size_min) return of_item(rlp);
     Ref ref;
     ref.size_ = 1 + Hash32::size_bytes;
     ref.bytes_[0] = hash_prefix;
@@ -139,17 +127,101 @@ Ref Ref::of_hash(const Hash32& hash) {
     return ref;
 }
 
-std::unique_ptr<Node> decode_node(ByteView rlp) {
+Node Node::unloaded(const Ref& ref) {
+    Node node;
+    node.ref = ref;
+    node.unload();
+    return node;
+}
+
+Node Node::leaf(ByteView path, ByteView value) {
+    Node node;
+    node.kind = Kind::leaf;
+    node.set_content(path, value);
+    return node;
+}
+
+Node Node::extension(ByteView path, Node child) {
+    Node node;
+    node.kind = Kind::extension;
+    node.set_content(path, {});
+    node.child_or_new(0) = std::move(child);
+    return node;
+}
+
+Node Node::branch(unsigned places) {
+    Node node;
+    node.kind = Kind::branch;
+    node.set_places(places);
+    return node;
+}
+
+// The arguments may be views of the old content.
+void Node::set_content(ByteView path, ByteView value) {
+    const Sizes sizes{static_cast<uint32_t>(path.size()), static_cast<uint32_t>(value.size())};
+    auto content =
+        std::make_unique_for_overwrite<uint8_t[]>(sizeof sizes + path.size() + value.size());
+    std::memcpy(content.get(), &sizes, sizeof sizes);
+    std::ranges::copy(value, std::ranges::copy(path, content.get() + sizeof sizes).out);
+    content_ = std::move(content);
+}
+
+void Node::set_places(unsigned places) {
+    if (places == places_) return;
+    count_ = static_cast<uint8_t>(std::popcount(places));
+    auto children = std::make_unique<Node[]>(count_);
+    Node* next = children.get();
+    for (unsigned left = places; left != 0; left &= left - 1, ++next)
+        if (Node* old = child(lowest(left))) *next = std::move(*old);
+    places_ = static_cast<uint16_t>(places);
+    children_ = std::move(children);
+}
+
+Node& Node::child_or_new(size_t place) {
+    set_places(places() | 1U << place);
+    return *child(place);
+}
+
+void Node::erase_empty_children() {
+    unsigned filled = 0;
+    each_child([&](size_t place, const Node& below) {
+        if (below.kind != Kind::none) filled |= 1U << place;
+    });
+    set_places(filled);
+}
+
+void Node::unload() {
+    kind = Kind::unloaded;
+    is_named = true;
+    count_ = 0;
+    places_ = 0;
+    children_.reset();
+    content_.reset();
+}
+
+// Both kinds of arrays begin with eight bytes of sizes. An allocator rounds up, by about an eighth.
+size_t Node::bytes() const {
+    const size_t exact = sizeof(Sizes) + path().size() + value().size() + count_ * sizeof(Node);
+    return exact + exact / 8;
+}
+
+void Node::prefetch() const {
+    if (content_ != nullptr) __builtin_prefetch(content_.get());
+    for (const Node& below : children()) __builtin_prefetch(&below);
+    if (count_ > 0) __builtin_prefetch(&children().back().content_);
+}
+
+std::optional<Node> decode_node(ByteView rlp) {
     rlp::Decoder in(rlp);
     rlp::Decoder list = in.list();
     std::array<ByteView, branch_items> items;
     size_t count = 0;
     while (!list.at_end() && count < items.size()) items[count++] = list.item();
     in.close(list);
-    if (!in.finish()) return nullptr;
+    if (!in.finish()) return std::nullopt;
     if (count == pair_items) return decode_pair(items[0], items[1]);
     if (count == branch_items) return decode_branch(items);
-    return nullptr;
+    return std::nullopt;
 }
 
 void append_leaf(Bytes& out, ByteView path, ByteView value) {
@@ -162,49 +234,42 @@ void append_leaf(Bytes& out, ByteView path, ByteView value) {
     rlp::append_string(out, value);
 }
 
-Bytes encode_node(const Node& node) {
-    if (node.kind == Kind::leaf) {
-        Bytes leaf;
-        leaf.reserve(leaf_overhead_bytes + node.path.size() / 2 + node.value.size());
-        append_leaf(leaf, node.path, node.value);
-        return leaf;
-    }
-    if (node.kind == Kind::branch && node.value.empty()) return encode_branch(node.children);
-    rlp::Encoder out;
-    out.begin_list();
-    if (node.kind == Kind::extension) {
-        out.string(hex_prefix(node.path, false));
-        out.raw(node.children.find(0)->ref.item());
-    } else {
-        for (size_t place = 0; place < branch_width; ++place) {
-            const Child* child = node.children.find(place);
-            out.raw(child != nullptr ? child->ref.item() : ByteView(&empty_string, 1));
-        }
-        out.string(node.value);
-    }
-    out.end_list();
-    return out.take();
+void append_node(Bytes& out, const Node& node) {
+    if (node.kind == Kind::leaf) return append_leaf(out, node.path(), node.value());
+    if (node.kind == Kind::branch) return append_branch(out, node);
+    const Bytes path = hex_prefix(node.path(), false);
+    const ByteView child = node.children().front().ref.item();
+    rlp::append_list_start(out, rlp::size_of_string(path) + child.size());
+    rlp::append_string(out, path);
+    append(out, child);
 }
 
-Bytes record_of(const Node& node, Bytes rlp) {
-    const auto has_few = [](const Child& child) { return child.keys != many_keys; };
-    if (std::ranges::any_of(node.children, has_few))
-        for (const Child& child : node.children) rlp.push_back(child.keys);
-    return rlp;
+size_t encoded_bytes_max(const Node& node) {
+    constexpr size_t starts_bytes_max = 3 * (1 + sizeof(uint32_t));  // of list, path and value
+    return starts_bytes_max + branch_width + node.children().size() * hash_item_bytes +
+           node.path().size() / 2 + node.value().size();
+}
+
+Bytes record_of(const Node& node, ByteView rlp) {
+    const auto has_few = [](const Node& child) { return child.keys != many_keys; };
+    if (std::ranges::none_of(node.children(), has_few)) return to_bytes(rlp);
+    Bytes record(rlp.size() + node.children().size());
+    std::ranges::transform(node.children(), std::ranges::copy(rlp, record.data()).out, &Node::keys);
+    return record;
 }
 
 ByteView rlp_of(ByteView record) {
     return rlp::Decoder(record).item();
 }
 
-std::unique_ptr<Node> decode_record(ByteView record) {
+std::optional<Node> decode_record(ByteView record) {
     const ByteView rlp = rlp_of(record);
-    std::unique_ptr<Node> node = decode_node(rlp);
+    std::optional<Node> node = decode_node(rlp);
     const ByteView keys = record.subspan(rlp.size());
-    if (node == nullptr || keys.empty()) return node;
-    if (keys.size() != node->children.count()) return nullptr;
+    if (!node || keys.empty()) return node;
+    if (keys.size() != node->children().size()) return std::nullopt;
     auto next = keys.begin();
-    for (Child& child : node->children) child.keys = *next++;
+    for (Node& child : node->children()) child.keys = *next++;
     return node;
 }
 
@@ -214,28 +279,32 @@ Bytes hex_prefix(ByteView nibbles, bool is_leaf) {
     return bytes;
 }
 
+void write_nibbles(ByteView key, std::span<uint8_t> nibbles) {
+    auto next = nibbles.begin();
+    for (const uint8_t byte : key) {
+        *next++ = byte >> 4;
+        *next++ = byte & 15;
+    }
+}
+
 }  // namespace holdfast::chain::trie
 
 namespace holdfast::chain {
 
 Nibbles to_nibbles(ByteView key) {
     Nibbles nibbles(key.size() * 2);
-    auto next = nibbles.begin();
-    for (const uint8_t byte : key) {
-        *next++ = byte >> 4;
-        *next++ = byte & 15;
-    }
+    trie::write_nibbles(key, nibbles);
     return nibbles;
 }
 
 std::optional<std::vector<Nibbles>> children_with_records(ByteView record) {
-    const std::unique_ptr<trie::Node> node = trie::decode_record(record);
-    if (node == nullptr) return std::nullopt;
+    const std::optional<trie::Node> node = trie::decode_record(record);
+    if (!node) return std::nullopt;
     std::vector<Nibbles> paths;
-    node->children.each([&](size_t place, const trie::Child& child) {
+    node->each_child([&](uint8_t place, const trie::Node& child) {
         if (!child.ref.is_hash() || child.keys != trie::many_keys) return;
         const bool is_branch = node->kind == trie::Kind::branch;
-        paths.push_back(is_branch ? Nibbles{static_cast<uint8_t>(place)} : node->path);
+        paths.push_back(is_branch ? Nibbles{place} : to_bytes(node->path()));
     });
     return paths;
 }

@@ -3,6 +3,7 @@
 
 #include <array>
 #include <bit>
+#include <cstring>
 #include <memory>
 #include <span>
 #include <vector>
@@ -13,6 +14,8 @@
 namespace holdfast::chain::trie {
 
 inline constexpr size_t branch_width = 16;
+inline constexpr unsigned all_places = (1U << branch_width) - 1;
+inline constexpr size_t key_nibbles = 2 * Hash32::size_bytes;
 /// Shorter nodes are embedded in their parent instead of referred to by hash. [YP §App. D]
 inline constexpr size_t hashed_size_min = 32;
 /// What a leaf usually needs beside the bytes of its path and value.
@@ -24,7 +27,8 @@ class Ref {
     Ref() = default;
     /// `item` is a whole RLP item of at most 33 bytes. "0x80" means no child.
     static Ref of_item(ByteView item);
-    static Ref of_hash(const Hash32& hash);
+    /// For the node with this RLP and hash.
+    static Ref of_node(ByteView rlp, const Hash32& hash);
 
     [[nodiscard]] bool is_none() const { return size_ == 0; }
     [[nodiscard]] bool is_hash() const { return size_ == 1 + Hash32::size_bytes; }
@@ -37,98 +41,90 @@ class Ref {
     std::array<uint8_t, 1 + Hash32::size_bytes> bytes_{};
 };
 
-struct Node;
-
 /// For more than few keys.
 inline constexpr uint8_t many_keys = 0xff;
 
-/// A child in memory, or only a reference to it.
-struct Child {
-    Ref ref;
-    uint8_t keys = many_keys;    ///< below it
-    bool may_be_new = true;      ///< since it was named; saves a look at the node
-    std::unique_ptr<Node> node;  ///< takes precedence over `ref`
+enum class Kind : uint8_t {
+    none,      ///< no keys are here
+    unloaded,  ///< only the reference and the number of keys are in memory
+    leaf,
+    extension,
+    branch
 };
 
-/// The children of a branch by their places, or the one of an extension, at 0. Missing children
-/// take no memory: near the leaves, most branches have two or three.
-class Children {
+/// The children of a node are one array, with their references: encoding a branch reads nothing
+/// else. Missing children take no memory. Near the leaves, most branches have two or three.
+class Node {
   public:
-    [[nodiscard]] size_t count() const { return there_.size(); }
-    [[nodiscard]] bool has(size_t place) const { return (places_ >> place & 1) != 0; }
+    static Node unloaded(const Ref& ref);
+    static Node leaf(ByteView path, ByteView value);
+    /// Its child is at place 0.
+    static Node extension(ByteView path, Node child);
+    /// See `set_places`.
+    static Node branch(unsigned places = 0);
+
+    /// Of a leaf or an extension.
+    [[nodiscard]] ByteView path() const { return content(0, sizes().path); }
+    /// Of a leaf. A branch has one only among keys of unequal length.
+    [[nodiscard]] ByteView value() const { return content(sizes().path, sizes().value); }
+    void set_content(ByteView path, ByteView value);
+
+    /// A bit for each child.
+    [[nodiscard]] unsigned places() const { return places_; }
+    [[nodiscard]] uint8_t first_place() const { return lowest(places_); }
+    /// In the order of their places.
+    [[nodiscard]] std::span<Node> children() { return {children_.get(), count_}; }
+    [[nodiscard]] std::span<const Node> children() const { return {children_.get(), count_}; }
     /// Null if there is none.
-    [[nodiscard]] const Child* find(size_t place) const {
-        return has(place) ? &there_[rank(place)] : nullptr;
-    }
-    /// Creates a missing child, which invalidates earlier references.
-    Child& at(size_t place);
-    void erase(size_t place);
-    void reserve(size_t count);
-    [[nodiscard]] size_t first_place() const {
-        return static_cast<size_t>(std::countr_zero(places_));
+    [[nodiscard]] Node* child(size_t place) const {
+        if ((places() >> place & 1) == 0) return nullptr;
+        return children_.get() + std::popcount(places() & ((1U << place) - 1));
     }
     /// Calls `visit(place, child)` for each child.
-    template <class Visit>
-    void each(Visit visit) {  // NOLINT(misc-no-recursion): as deep as a key
-        for (size_t place = 0, index = 0; index < there_.size(); ++place)
-            if (has(place)) visit(place, there_[index++]);
+    void each_child(const auto& visit) const {  // NOLINT(misc-no-recursion): as deep as a key
+        Node* next = children_.get();
+        for (unsigned left = places_; left != 0; left &= left - 1) visit(lowest(left), *next++);
     }
-    /// All children, in the order of their places.
-    [[nodiscard]] auto begin() { return there_.begin(); }
-    [[nodiscard]] auto end() { return there_.end(); }
-    [[nodiscard]] auto begin() const { return there_.begin(); }
-    [[nodiscard]] auto end() const { return there_.end(); }
+    /// These three can move all children. New ones are empty: of the kind `none`.
+    void set_places(unsigned places);
+    Node& child_or_new(size_t place);
+    void erase_empty_children();
+
+    /// Leaves an empty node here.
+    [[nodiscard]] Node take() { return std::exchange(*this, {}); }
+    /// Frees all that is below a named node.
+    void unload();
+    /// About the memory of its content and its array of children.
+    [[nodiscard]] size_t bytes() const;
+    /// Asks the processor to load that memory.
+    void prefetch() const;
+
+    Ref ref;
+    uint8_t keys = many_keys;  ///< below it
+    Kind kind = Kind::none;
+    bool is_named = false;  ///< `ref` and `keys` are up to date, here and below
 
   private:
-    [[nodiscard]] size_t rank(size_t place) const {
-        return static_cast<size_t>(std::popcount(places_ & ((1U << place) - 1)));
+    struct Sizes {
+        uint32_t path, value;
+    };
+
+    static uint8_t lowest(unsigned bits) { return static_cast<uint8_t>(std::countr_zero(bits)); }
+    [[nodiscard]] Sizes sizes() const {
+        Sizes sizes{};
+        if (content_ != nullptr) std::memcpy(&sizes, content_.get(), sizeof sizes);
+        return sizes;
+    }
+    [[nodiscard]] ByteView content(size_t from, size_t size) const {
+        return size == 0 ? ByteView() : ByteView(&content_[sizeof(Sizes) + from], size);
     }
 
+    uint8_t count_ = 0;
     uint16_t places_ = 0;
-    std::vector<Child> there_;
+    std::unique_ptr<Node[]> children_;
+    std::unique_ptr<uint8_t[]> content_;  ///< the sizes, the path and the value
 };
-
-enum class Kind : uint8_t { leaf, extension, branch };
-
-struct Node {
-    Kind kind = Kind::leaf;
-    bool is_named = false;  ///< its parent's reference is up to date, and so is all below
-    bool is_kept = false;   ///< the store has a record of it
-    Nibbles path;           ///< leaf, extension
-    Bytes value;            ///< leaf; a branch's own value (keys of unequal length only)
-    Children children;
-    Bytes before;  ///< until it is named: the store's record in its place
-};
-
-// Defined here because clang needs the complete type of a node to move its owner.
-inline Child& Children::at(size_t place) {
-    const size_t index = rank(place);
-    if (!has(place)) {
-        there_.emplace(there_.begin() + static_cast<std::ptrdiff_t>(index));
-        places_ |= static_cast<uint16_t>(1U << place);
-    }
-    return there_[index];
-}
-inline void Children::reserve(size_t count) {
-    there_.reserve(count);
-}
-inline void Children::erase(size_t place) {
-    if (!has(place)) return;
-    there_.erase(there_.begin() + static_cast<std::ptrdiff_t>(rank(place)));
-    places_ &= static_cast<uint16_t>(~(1U << place));
-}
-
-struct HashedNode {
-    Node* node = nullptr;
-    Nibbles path;
-    Bytes rlp;
-    uint8_t keys = many_keys;
-};
-
-/// Encodes all changed nodes and sets the references to them: the deepest first, and those of one
-/// level hashed together. Returns them in the order of their paths, the root first. Counts up to
-/// `few_max` keys below each node.
-std::vector<HashedNode> name_nodes(Node& root, size_t few_max = 0);
+static_assert(sizeof(Node) <= 56, "a million keys have 1.4 million nodes");
 
 struct PathItem {
     ByteView path;
@@ -136,23 +132,32 @@ struct PathItem {
     Ref leaf = {};  ///< if it is known, no node is built for this item
 };
 /// The node with `items`, which are sorted by path and share their first `depth` nibbles.
-std::unique_ptr<Node> build_node(std::span<const PathItem> items, size_t depth);
+Node build_node(std::span<const PathItem> items, size_t depth);
 /// The same for the result of an ItemSource.
-std::unique_ptr<Node> build_node(const std::vector<TrieItem>& items, size_t depth);
+Node build_node(const std::vector<TrieItem>& items, size_t depth);
 
 /// Null unless `rlp` is a well-formed node.
-std::unique_ptr<Node> decode_node(ByteView rlp);
-/// The `ref` of every child in memory must be up to date.
-Bytes encode_node(const Node& node);
+std::optional<Node> decode_node(ByteView rlp);
+/// Appends its RLP. All children must be named.
+void append_node(Bytes& out, const Node& node);
+size_t encoded_bytes_max(const Node& node);
 void append_leaf(Bytes& out, ByteView path, ByteView value);
 /// The record of a node with this RLP.
-Bytes record_of(const Node& node, Bytes rlp);
-std::unique_ptr<Node> decode_record(ByteView record);
+Bytes record_of(const Node& node, ByteView rlp);
+std::optional<Node> decode_record(ByteView record);
 /// The RLP at the start of a record; empty if there is none.
 ByteView rlp_of(ByteView record);
 /// Nibbles as bytes, with the kind of node in the first. [YP §App. C]
 Bytes hex_prefix(ByteView nibbles, bool is_leaf);
 
+/// `nibbles` has twice the size of `key`.
+void write_nibbles(ByteView key, std::span<uint8_t> nibbles);
+inline size_t nibble_at(const Hash32& key, size_t index) {
+    return index % 2 == 0 ? key.bytes[index / 2] >> 4 : key.bytes[index / 2] & 15;
+}
+inline bool starts_with(ByteView path, ByteView prefix) {
+    return text_of(path).starts_with(text_of(prefix));
+}
 inline size_t common_prefix(ByteView a, ByteView b) {
     return static_cast<size_t>(std::ranges::mismatch(a, b).in1 - a.begin());
 }

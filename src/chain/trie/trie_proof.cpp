@@ -2,7 +2,7 @@
 #include "chain/block.h"
 #include "chain/errors.h"
 #include "chain/trie/trie.h"
-#include "chain/trie/trie_node.h"
+#include "chain/trie/trie_naming.h"
 #include "crypto/hash.h"
 
 namespace holdfast::chain {
@@ -14,29 +14,22 @@ using trie::Ref;
 
 /// One step from a node towards the key's remaining nibbles.
 struct Step {
-    Ref next;                      ///< none: the path ends here
-    size_t taken = 0;              ///< nibbles that this step used
-    const Bytes* value = nullptr;  ///< the value, if the path ends here
+    Ref next;             ///< none: the path ends here
+    size_t taken = 0;     ///< nibbles that this step used
+    ByteView value = {};  ///< if the path ends here, at a value
 };
 
-Ref name_of(const trie::Child* child) {
+Ref name_of(const Node* child) {
     return child != nullptr ? child->ref : Ref();
 }
 
 Step step(const Node& node, ByteView left) {
-    const bool fits = trie::common_prefix(node.path, left) == node.path.size();
-    switch (node.kind) {
-        case Kind::leaf:
-            if (fits && left.size() == node.path.size()) return {.value = &node.value};
-            return {};
-        case Kind::extension:
-            if (!fits) return {};
-            return {.next = name_of(node.children.find(0)), .taken = node.path.size()};
-        case Kind::branch:
-            if (left.empty()) return {.value = node.value.empty() ? nullptr : &node.value};
-            return {.next = name_of(node.children.find(left[0])), .taken = 1};
-    }
-    return {};
+    if (!trie::starts_with(left, node.path())) return {};
+    if (node.kind == Kind::extension)
+        return {.next = name_of(node.child(0)), .taken = node.path().size()};
+    if (left.size() == node.path().size()) return {.value = node.value()};
+    if (node.kind == Kind::leaf) return {};
+    return {.next = name_of(node.child(left[0])), .taken = 1};
 }
 
 /// The RLP of the node at `path`, from its record or from its items.
@@ -45,7 +38,8 @@ std::optional<Bytes> node_at(const TrieSource& source, ByteView path) {
     if (path.empty() || !source.items) return std::nullopt;
     const std::vector<TrieItem> items = source.items(path);
     if (items.empty()) return std::nullopt;
-    return std::move(trie::name_nodes(*trie::build_node(items, path.size())).front().rlp);
+    Node node = trie::build_node(items, path.size());
+    return to_bytes(trie::NamedNodes(node).top_rlp());
 }
 
 }  // namespace
@@ -60,7 +54,7 @@ std::vector<Bytes> prove(const TrieSource& source, const Hash32& key) {
         auto node = trie::decode_node(*rlp);
         rlp.reset();
         // Embedded nodes are followed, but not listed: their parent contains them.
-        while (node != nullptr) {
+        while (node) {
             const Step next = step(*node, ByteView(path).subspan(depth));
             depth += next.taken;
             if (next.next.is_hash()) rlp = node_at(source, ByteView(path).first(depth));
@@ -85,15 +79,14 @@ Result<std::optional<Bytes>> verify_proof(const Hash32& root, ByteView key,
             return fail(errc::proof_invalid, fmt::format("node {} is not the one named", i));
         auto node = trie::decode_node(proof[i]);
         while (true) {
-            if (node == nullptr)
-                return fail(errc::proof_invalid, fmt::format("node {} is malformed", i));
+            if (!node) return fail(errc::proof_invalid, fmt::format("node {} is malformed", i));
             const Step next = step(*node, ByteView(path).subspan(depth));
             depth += next.taken;
             if (next.next.is_none()) {
                 if (i + 1 != proof.size())
                     return fail(errc::proof_invalid, "nodes beyond the end of the way");
-                if (next.value == nullptr) return std::nullopt;
-                return *next.value;
+                if (next.value.empty()) return std::nullopt;
+                return to_bytes(next.value);
             }
             if (next.next.is_hash()) {
                 expected = to_bytes(next.next.hash());

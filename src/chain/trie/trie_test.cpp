@@ -126,8 +126,8 @@ TEST_P(RandomTrie, InMemoryGivesTheSame) {
     Random random(seed + 2000);
     Store store;
     Items items;
-    Trie forgets(store.source(), 10);
-    Trie remembers(store.source(), 1000);
+    Trie forgets(store.source());
+    Trie remembers(store.source());
     for (int round = 0; round < 150; ++round) {
         const Changes changes = random_changes(random, crowded, items);
         const TrieUpdate wanted = update_trie(store.source(), list(changes));
@@ -143,22 +143,7 @@ TEST_P(RandomTrie, InMemoryGivesTheSame) {
             ASSERT_EQ(update.nodes, wanted.nodes) << "round " << round;
         }
         store.apply(wanted);
-    }
-}
-
-TEST_P(RandomTrie, KnowsWhichKeysItLacksAsFarAsItIsInMemory) {
-    const auto [crowded, seed] = GetParam();
-    Random random(seed + 3000);
-    Store store;
-    Items items;
-    Trie trie(store.source(), seed % 2 == 0 ? 2000 : SIZE_MAX);
-    EXPECT_FALSE(trie.surely_lacks({})) << "it has read nothing yet";
-    for (int round = 0; round < 100; ++round) {
-        const Changes changes = random_changes(random, crowded, items);
-        store.apply(trie.update(list(changes)));
-        apply(items, changes);
-        for (const auto& [key, value] : items) ASSERT_FALSE(trie.surely_lacks(*Hash32::from(key)));
-        EXPECT_TRUE(seed % 2 == 0 || trie.surely_lacks(crypto::keccak256(view_of("another"))));
+        forgets.shrink(random.below(4000));
     }
 }
 
@@ -240,8 +225,8 @@ class SmallParts : public ::testing::TestWithParam<uint64_t> {};
 TEST_P(SmallParts, HaveNoRecords) {
     Random random(GetParam());
     ItemStore store;
-    Trie forgets(store.source(), 1000);
-    Trie remembers(store.source(), 10'000'000);
+    Trie forgets(store.source());
+    Trie remembers(store.source());
     size_t most = 0;
     for (int round = 0; round < 60; ++round) {
         const Changes changes = crowding_changes(random, round / 20 == 1);
@@ -252,6 +237,7 @@ TEST_P(SmallParts, HaveNoRecords) {
             ASSERT_EQ(same.nodes, update.nodes) << "round " << round;
         }
         store.apply(changes, update);
+        forgets.shrink(1000);
         ASSERT_EQ(update.root, store.root()) << "round " << round;
         ASSERT_EQ(store.nodes, store.nodes_wanted()) << "round " << round;
         most = std::max(most, store.nodes.size());
@@ -275,7 +261,7 @@ TEST_P(SmallParts, LoseTheRecordsThatTheyHad) {
         store.apply(changes, update_trie(static_cast<Store&>(store).source(), list(changes)));
     }
     const size_t before = store.nodes.size();
-    Trie trie(store.source(), 20'000);
+    Trie trie(store.source());
     for (int round = 0; round < 60; ++round) {
         const Changes changes = crowding_changes(random, round / 20 == 1);
         TrieChanges hinted = list(changes);
@@ -283,6 +269,7 @@ TEST_P(SmallParts, LoseTheRecordsThatTheyHad) {
             if (const auto at = store.items.find(change.key); at != store.items.end())
                 change.before = at->second;
         store.apply(changes, trie.update(hinted));
+        trie.shrink(20'000);
         ASSERT_EQ(store.root(), update_trie(store.source(), {}).root) << "round " << round;
     }
     EXPECT_LT(store.nodes.size(), before / 4);
@@ -349,10 +336,11 @@ TEST(Trie, KeepsInMemoryWhatIsNearTheRoot) {
     Changes many;
     for (uint8_t i = 0; i < 200; ++i) many[crypto::keccak256(Bytes{i})] = Bytes(40, 7);
     store.apply(update_trie(store.source(), list(many)));
-    Trie trie(store.source(), 12'000);
+    Trie trie(store.source());
     const auto reads_for = [&](uint8_t name) {
         store.read.clear();
         store.apply(trie.update({{crypto::keccak256(Bytes{name}), Bytes(40, name)}}));
+        trie.shrink(14'000);
         return store.read.size();
     };
     EXPECT_GT(reads_for(1), 1U);
@@ -448,7 +436,7 @@ TEST(TrieNode, HexPrefix) {
 
 TEST(TrieNode, RefusesWhatNoTrieHolds) {
     const auto refused = [](std::string_view text) {
-        return trie::decode_node(from_hex(text).value()) == nullptr;
+        return trie::decode_node(from_hex(text).value()) == std::nullopt;
     };
     EXPECT_FALSE(refused("c22001"));  // a leaf: empty path, value 1
     EXPECT_TRUE(refused("c22080"));   // a leaf without a value

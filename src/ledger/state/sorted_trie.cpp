@@ -21,7 +21,7 @@ chain::TrieSource nothing(KeptNodes kept) {
 
 SortedTrie::SortedTrie(KeptNodes kept, Sink final_record)
     : final_record_(std::move(final_record)),
-      trie_(nothing(kept), SIZE_MAX),
+      trie_(nothing(kept)),
       root_(chain::empty_trie_root()) {}
 
 void SortedTrie::add(const Hash32& key, Bytes value) {
