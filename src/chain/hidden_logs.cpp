@@ -21,10 +21,11 @@ Bytes receipts_secret(const BlockBody& body) {
 
 }  // namespace
 
-void hide_logs(Header& header, const BlockBody& body, const std::vector<Receipt>& receipts) {
-    std::vector<Bytes> items = encoded_receipts(receipts);
+void hide_logs(Header& header, const BlockBody& body, const std::vector<Receipt>& receipts,
+               Workers& workers) {
+    std::vector<Bytes> items = encoded_receipts(receipts, workers);
     items.push_back(receipts_secret(body));
-    header.receipts_root = ordered_root(items);
+    header.receipts_root = ordered_root(items, workers);
     header.logs_bloom = bloom_of_everything();
 }
 

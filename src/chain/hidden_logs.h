@@ -13,7 +13,8 @@ namespace holdfast::chain {
 using BlockBody = std::vector<std::shared_ptr<const RecoveredTransaction>>;
 
 /// Sets bloom and root of receipts, for a block with transactions.
-void hide_logs(Header& header, const BlockBody& body, const std::vector<Receipt>& receipts);
+void hide_logs(Header& header, const BlockBody& body, const std::vector<Receipt>& receipts,
+               Workers& workers = no_workers());
 
 /// The items of the block's trie of receipts, whether its logs are hidden or not.
 std::vector<Bytes> receipt_items(const Header& header, const BlockBody& body,

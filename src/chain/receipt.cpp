@@ -1,13 +1,17 @@
 // Receipts as RLP, log blooms, and the roots over a block's items.
 #include "chain/receipt.h"
 
+#include "base/for_each_range.h"
 #include "chain/errors.h"
 #include "chain/rlp.h"
 #include "chain/trie/trie.h"
 #include "crypto/batch.h"
+#include "crypto/hash.h"
 
 namespace holdfast::chain {
 namespace {
+
+constexpr size_t receipts_per_part = 256;
 
 void encode_log(rlp::Encoder& out, const Log& log) {
     out.begin_list();
@@ -35,12 +39,16 @@ Log decode_log(rlp::Decoder& in) {
     return log;
 }
 
-/// Three bits of 2048, each from the low 11 bits of a pair of bytes of the hash. [YP §4.4.3]
-void add_to_bloom(Bloom& bloom, const Hash32& hash) {
-    for (size_t i = 0; i < 6; i += 2) {
-        const size_t bit = (size_t{hash.bytes[i]} << 8 | hash.bytes[i + 1]) & 2047;
-        bloom.bytes[255 - bit / 8] |= static_cast<uint8_t>(1U << (bit % 8));
-    }
+/// Each from the low 11 bits of a pair of bytes. [YP §4.4.3]
+BloomBits bits_of_hash(const Hash32& hash) {
+    BloomBits bits;
+    for (size_t i = 0; i < bits.size(); ++i)
+        bits[i] = static_cast<uint16_t>((hash.bytes[2 * i] << 8 | hash.bytes[2 * i + 1]) & 2047);
+    return bits;
+}
+
+size_t byte_of_bit(size_t bit) {
+    return Bloom::size_bytes - 1 - bit / 8;
 }
 
 struct LogsAndBloom {
@@ -68,9 +76,9 @@ Bloom fill_blooms(std::span<const LogsAndBloom> all_logs) {
         }
     std::vector<Hash32> hashes(items.size());
     crypto::keccak256_each(items, hashes);
-    for (const auto& [bloom, index] : uses) add_to_bloom(*bloom, hashes[index]);
+    for (const auto& [bloom, index] : uses) set_bits(*bloom, bits_of_hash(hashes[index]));
     Bloom all;
-    for (const Hash32& hash : hashes) add_to_bloom(all, hash);
+    for (const Hash32& hash : hashes) set_bits(all, bits_of_hash(hash));
     return all;
 }
 
@@ -115,16 +123,36 @@ Result<Receipt> decode_receipt(ByteView bytes) {
     return receipt;
 }
 
+BloomBits bloom_bits(ByteView item) {
+    return bits_of_hash(crypto::keccak256(item));
+}
+
+void set_bits(Bloom& bloom, const BloomBits& bits) {
+    for (const size_t bit : bits)
+        bloom.bytes[byte_of_bit(bit)] |= static_cast<uint8_t>(1U << bit % 8);
+}
+
+bool has_bits(const Bloom& bloom, const BloomBits& bits) {
+    return std::ranges::all_of(
+        bits, [&](size_t bit) { return (bloom.bytes[byte_of_bit(bit)] >> bit % 8 & 1) != 0; });
+}
+
 Bloom bloom_of(const std::vector<Log>& logs) {
     Bloom bloom;
     return fill_blooms(std::array{LogsAndBloom{&logs, &bloom}});
 }
 
-Bloom set_blooms(std::span<Receipt> receipts) {
+Bloom set_blooms(std::span<Receipt> receipts, Workers& workers) {
     std::vector<LogsAndBloom> all_logs;
     for (Receipt& receipt : receipts)
         if (!receipt.logs.empty()) all_logs.push_back({&receipt.logs, &receipt.logs_bloom});
-    return fill_blooms(all_logs);
+    std::vector<Bloom> parts(all_logs.size() / receipts_per_part + 1);
+    for_each_range(workers, all_logs.size(), receipts_per_part, [&](size_t first, size_t count) {
+        parts[first / receipts_per_part] = fill_blooms(std::span(all_logs).subspan(first, count));
+    });
+    Bloom all;
+    for (const Bloom& part : parts) add_to(all, part);
+    return all;
 }
 
 void add_to(Bloom& bloom, const Bloom& more) {
@@ -132,26 +160,30 @@ void add_to(Bloom& bloom, const Bloom& more) {
 }
 
 Hash32 transactions_root(
-    const std::vector<std::shared_ptr<const RecoveredTransaction>>& transactions) {
+    const std::vector<std::shared_ptr<const RecoveredTransaction>>& transactions,
+    Workers& workers) {
     std::vector<ByteView> items;
     items.reserve(transactions.size());
     for (const auto& transaction : transactions) items.emplace_back(transaction->raw);
-    return ordered_trie_root(items);
+    return ordered_trie_root(items, workers);
 }
 
-std::vector<Bytes> encoded_receipts(const std::vector<Receipt>& receipts) {
+std::vector<Bytes> encoded_receipts(const std::vector<Receipt>& receipts, Workers& workers) {
     std::vector<Bytes> items;
     items.reserve(receipts.size() + 1);  // hide_logs adds one
-    for (const Receipt& receipt : receipts) items.push_back(encode_receipt(receipt));
+    items.resize(receipts.size());
+    for_each_range(workers, receipts.size(), receipts_per_part, [&](size_t first, size_t count) {
+        for (size_t i = first; i < first + count; ++i) items[i] = encode_receipt(receipts[i]);
+    });
     return items;
 }
 
-Hash32 receipts_root(const std::vector<Receipt>& receipts) {
-    return ordered_root(encoded_receipts(receipts));
+Hash32 receipts_root(const std::vector<Receipt>& receipts, Workers& workers) {
+    return ordered_root(encoded_receipts(receipts, workers), workers);
 }
 
-Hash32 ordered_root(const std::vector<Bytes>& items) {
-    return ordered_trie_root(std::vector<ByteView>(items.begin(), items.end()));
+Hash32 ordered_root(const std::vector<Bytes>& items, Workers& workers) {
+    return ordered_trie_root(std::vector<ByteView>(items.begin(), items.end()), workers);
 }
 
 }  // namespace holdfast::chain

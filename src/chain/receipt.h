@@ -3,6 +3,7 @@
 
 #include <vector>
 
+#include "base/workers.h"
 #include "chain/block.h"
 
 namespace holdfast::chain {
@@ -26,18 +27,25 @@ struct Receipt {
 };
 
 Bytes encode_receipt(const Receipt& receipt);  ///< [EIP-2718]
-std::vector<Bytes> encoded_receipts(const std::vector<Receipt>& receipts);
+std::vector<Bytes> encoded_receipts(const std::vector<Receipt>& receipts,
+                                    Workers& workers = no_workers());
 Result<Receipt> decode_receipt(ByteView bytes);
-/// [YP §4.4.3]
+
+/// The three bits of 2048 that an address or a topic sets in a bloom. [YP §4.4.3]
+using BloomBits = std::array<uint16_t, 3>;
+BloomBits bloom_bits(ByteView item);
+void set_bits(Bloom& bloom, const BloomBits& bits);
+bool has_bits(const Bloom& bloom, const BloomBits& bits);
 Bloom bloom_of(const std::vector<Log>& logs);
 /// Computes the blooms of receipts that have none yet, and returns their union.
-Bloom set_blooms(std::span<Receipt> receipts);
+Bloom set_blooms(std::span<Receipt> receipts, Workers& workers = no_workers());
 void add_to(Bloom& bloom, const Bloom& more);
 
 /// Roots of the tries that map RLP(index) to the encoded item. [YP §4.4.2]
 Hash32 transactions_root(
-    const std::vector<std::shared_ptr<const RecoveredTransaction>>& transactions);
-Hash32 receipts_root(const std::vector<Receipt>& receipts);
-Hash32 ordered_root(const std::vector<Bytes>& items);
+    const std::vector<std::shared_ptr<const RecoveredTransaction>>& transactions,
+    Workers& workers = no_workers());
+Hash32 receipts_root(const std::vector<Receipt>& receipts, Workers& workers = no_workers());
+Hash32 ordered_root(const std::vector<Bytes>& items, Workers& workers = no_workers());
 
 }  // namespace holdfast::chain

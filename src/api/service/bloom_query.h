@@ -1,9 +1,8 @@
 // The bits that a block's bloom must have if its logs may match a filter.
 #pragma once
 
-#include <array>
-
 #include "api/wire/log_filter.h"
+#include "chain/receipt.h"
 
 namespace holdfast::api {
 
@@ -15,12 +14,10 @@ class BloomQuery {
     [[nodiscard]] bool may_match(const chain::Bloom& bloom) const;
 
   private:
-    using Bits = std::array<uint16_t, 3>;
     template <class Item>
     void add(const std::vector<Item>& choices);
-    static Bits bits_of(ByteView item);
 
-    std::vector<std::vector<Bits>> wanted_;
+    std::vector<std::vector<chain::BloomBits>> wanted_;
 };
 
 }  // namespace holdfast::api

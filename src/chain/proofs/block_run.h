@@ -28,8 +28,6 @@ struct RunQuery {
     /// Whether the block is in the range, and its bloom has all wanted bits.
     [[nodiscard]] bool needs_content_of(const Header& header) const;
 };
-/// The bits that an address or a topic sets. [YP §4.4.3]
-Bloom bloom_of_item(ByteView item);
 
 struct RunBlock {
     Header header;

@@ -17,9 +17,10 @@ std::unexpected<Error> wrong_block(uint64_t number, std::string_view what) {
 
 std::optional<chain::Bloom> bloom_of(const PostFilter& filter) {
     if (filter.topics.empty()) return std::nullopt;
-    chain::Bloom bloom = filter.inbox ? chain::bloom_of_item(filter.inbox->view()) : chain::Bloom{};
+    chain::Bloom bloom;
+    if (filter.inbox) chain::set_bits(bloom, chain::bloom_bits(filter.inbox->view()));
     for (const Hash32& topic : filter.topics)
-        chain::add_to(bloom, chain::bloom_of_item(topic.view()));
+        chain::set_bits(bloom, chain::bloom_bits(topic.view()));
     return bloom;
 }
 
