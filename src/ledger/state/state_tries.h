@@ -20,7 +20,7 @@ class StateTries {
         std::vector<std::pair<Address, Hash32>> storage_roots;  ///< those that changed
     };
 
-    /// All tries share `cache_bytes` of memory. `seed` must be unpredictable, see AccountCache.
+    /// All tries share `cache_bytes` of memory. `seed` must be unpredictable, see SeededHasher.
     StateTries(const env::StateView& store, uint64_t seed, size_t cache_bytes = 16 << 20);
     ~StateTries();
 

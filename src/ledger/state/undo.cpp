@@ -21,13 +21,10 @@ bool has_nodes(env::Column column) {
     return column == env::Column::account_trie || column == env::Column::slot_trie;
 }
 
-/// An account and the trie nodes above it are in one shard, and so are a slot and its nodes. Keys
-/// are hashes, so they spread evenly.
 size_t shard_of(env::Column column, ByteView key) {
     const bool in_account = column == env::Column::slots || column == env::Column::slot_trie;
     const ByteView way = in_account ? key.subspan(Hash32::size_bytes) : key;
-    if (way.empty()) return 0;
-    return has_nodes(column) ? way[0] : way[0] >> 4;
+    return has_nodes(column) ? undo_shard_of_path(way) : undo_shard_of_key(way);
 }
 
 Bytes record_key(Height height, uint8_t shard) {
@@ -177,7 +174,7 @@ std::optional<Old> find_in(ByteView record, env::Column column, ByteView key) {
 ByteWriter& UndoRecorder::begin(env::Column column, ByteView key) {
     CHECK(key.size() <= 0xff, "keys of state are short");
     constexpr size_t first_bytes = 256;
-    ByteWriter& out = shards_[shard_of(column, key)];
+    ByteWriter& out = shards_[shard_of(column, key)].out;
     if (out.size() == 0) out = ByteWriter(first_bytes);
     out.u8(static_cast<uint8_t>(column));
     out.u8(static_cast<uint8_t>(key.size()));
@@ -206,10 +203,10 @@ void UndoRecorder::finish(Height height, env::Batch& batch) {
     put_past(past_, height, batch);
     uint64_t present = 0;
     for (size_t shard = 0; shard < undo_shards; ++shard) {
-        if (shards_[shard].size() == 0) continue;
+        if (shards_[shard].out.size() == 0) continue;
         present |= uint64_t{1} << shard;
         batch.push_back({env::Column::undo, record_key(height, static_cast<uint8_t>(shard)),
-                         shards_[shard].take()});
+                         shards_[shard].out.take()});
     }
     if (present == 0) return;
     ByteWriter index;

@@ -22,6 +22,14 @@
 namespace holdfast::ledger {
 
 inline constexpr size_t undo_shards = 16;
+/// An account and the trie nodes above it are in one shard, and so are a slot and its nodes. Keys
+/// are hashes, so they spread evenly.
+inline size_t undo_shard_of_key(ByteView key) {
+    return key.empty() ? 0 : key[0] >> 4;
+}
+inline size_t undo_shard_of_path(ByteView path) {
+    return path.empty() ? 0 : path[0];
+}
 
 class UndoRecorder {
   public:
@@ -29,6 +37,8 @@ class UndoRecorder {
     explicit UndoRecorder(bool keeps_past = false) : keeps_past_(keeps_past) {}
     /// Keeps old tries too. `before` has the state before the block at `height`.
     void keep_tries(const env::StateView& before, Height height) { tries_.emplace(before, height); }
+    /// Whether threads may add to different shards at the same time.
+    [[nodiscard]] bool has_independent_shards() const { return !keeps_past_ && !tries_; }
     /// `old` is null if the key did not exist.
     void add(env::Column column, ByteView key, const std::optional<Bytes>& old);
     void add_node(env::Column column, ByteView key, const chain::NodeChange& node);
@@ -36,9 +46,14 @@ class UndoRecorder {
     void finish(Height height, env::Batch& batch);
 
   private:
+    /// Each in its own line of the processor's cache.
+    struct alignas(64) Shard {
+        ByteWriter out;
+    };
+
     ByteWriter& begin(env::Column column, ByteView key);
 
-    std::array<ByteWriter, undo_shards> shards_;
+    std::array<Shard, undo_shards> shards_;
     bool keeps_past_;
     std::vector<PreviousValue> past_;
     std::optional<PastTrieRecorder> tries_;
