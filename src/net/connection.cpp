@@ -1,14 +1,14 @@
 // TLS between two buffers in memory, which the socket fills and empties. Asio's own TLS stream
-// would need several system calls for each message, and work only on the network's thread.
+// would need several system calls for each message, and work only on the loop's thread.
 #include "net/connection.h"
 
 #include <tuple>
 
 #include <boost/asio/post.hpp>
-#include <boost/asio/write.hpp>
 #include <fmt/format.h>
 #include <netinet/tcp.h>
 #include <openssl/err.h>
+#include <unistd.h>
 
 #include "base/check.h"
 
@@ -35,10 +35,11 @@ std::string remote_of(const tcp::socket& socket) {
     return fmt::format("{}:{}", endpoint.address().to_string(), endpoint.port());
 }
 
-Connection::Connection(tcp::socket socket, Tls& tls, TlsSession session, Side side,
+Connection::Connection(tcp::socket socket, Tls& tls, Turn& turn, TlsSession session, Side side,
                        Handler& handler)
     : socket_(std::move(socket)),
       tls_(tls),
+      turn_(turn),
       session_(std::move(session)),
       timeout_(socket_.get_executor()),
       side_(side),
@@ -52,7 +53,7 @@ void Connection::start_handshake(Duration timeout) {
     timeout_.async_wait([weak = weak_from_this()](error_code error) {
         const auto self = weak.lock();
         if (error || !self) return;
-        const auto turn = self->tls_.take_turn();
+        const auto turn = self->turn_.take();
         self->end("no answer in time");
     });
     prepare_socket();
@@ -70,6 +71,7 @@ void Connection::prepare_socket() {
 }
 
 void Connection::do_handshake() {
+    const auto first_turn = turn_.take_first_too();
     ERR_clear_error();
     const int result = SSL_do_handshake(session_.get());
     const int state = SSL_get_error(session_.get(), result);
@@ -83,14 +85,31 @@ void Connection::do_handshake() {
     read();
 }
 
+std::shared_ptr<Connection> Connection::move_to(asio::io_context& io, Turn& turn) {
+    auto moved = std::make_shared<Connection>(tcp::socket(io), tls_, turn, std::move(session_),
+                                              side_, *handler_);
+    error_code error;
+    const tcp protocol = socket_.local_endpoint(error).protocol();
+    const int descriptor = error || writing() ? -1 : socket_.release(error);
+    close();
+    if (descriptor < 0) return nullptr;
+    if (moved->socket_.assign(protocol, descriptor, error)) {
+        ::close(descriptor);
+        return nullptr;
+    }
+    moved->prepare_socket();
+    return moved;
+}
+
 void Connection::start_reading(Handler& handler) {
+    is_established_ = true;
     handler_ = &handler;
     timeout_.cancel();
     incoming_.resize(read_bytes);
     plain_.resize(read_bytes + record_bytes_max);
     // The end of the handshake may have brought the first bytes.
     asio::post(socket_.get_executor(), [self = shared_from_this()] {
-        const auto turn = self->tls_.take_turn();
+        const auto turn = self->turn_.take();
         if (self->handler_ != nullptr) self->take_in();
     });
 }
@@ -98,7 +117,7 @@ void Connection::start_reading(Handler& handler) {
 void Connection::read() {
     socket_.async_read_some(asio::buffer(incoming_),
                             [self = shared_from_this()](error_code error, size_t size) {
-                                const auto turn = self->tls_.take_turn();
+                                const auto turn = self->turn_.take();
                                 if (self->handler_ == nullptr) return;
                                 if (error) return self->end(error.message());
                                 self->on_read(size);
@@ -107,7 +126,7 @@ void Connection::read() {
 
 void Connection::on_read(size_t size) {
     BIO_write(SSL_get_rbio(session_.get()), incoming_.data(), static_cast<int>(size));
-    if (SSL_is_init_finished(session_.get()) == 0) return do_handshake();
+    if (!is_established_) return do_handshake();
     records_ += size / record_bytes_max + 1;
     take_in();
 }
@@ -127,7 +146,7 @@ void Connection::take_in() {
     if (pause_ <= Duration{}) return read();
     timeout_.expires_after(std::exchange(pause_, {}));
     timeout_.async_wait([self = shared_from_this()](error_code /*cancelled*/) {
-        const auto turn = self->tls_.take_turn();
+        const auto turn = self->turn_.take();
         if (self->handler_ != nullptr) self->read();
     });
 }
@@ -156,16 +175,21 @@ void Connection::send_out() {
     error_code error;
     const size_t sent = socket_.write_some(asio::buffer(leaving_), error);
     if (sent == size) return leaving_.clear();
-    // If the write has failed, it fails again here, and the network's thread reports it.
-    asio::async_write(socket_, asio::buffer(leaving_) + sent,
-                      [self = shared_from_this()](error_code failed, size_t) {
-                          const auto turn = self->tls_.take_turn();
-                          self->leaving_.clear();
-                          if (self->handler_ == nullptr) return;
-                          if (failed) return self->end(failed.message());
-                          self->send_out();
-                          if (!self->writing()) self->handler_->on_written(*self);
-                      });
+    send_rest(sent);  // if the write has failed, it fails again, and the loop's thread reports it
+}
+
+// Not by `async_write`, whose steps would use the socket without the turn.
+void Connection::send_rest(size_t sent) {
+    const auto on_sent = [self = shared_from_this(), sent](error_code error, size_t more) {
+        const auto turn = self->turn_.take();
+        if (self->handler_ == nullptr) return;
+        if (error) return self->end(error.message());
+        if (sent + more < self->leaving_.size()) return self->send_rest(sent + more);
+        self->leaving_.clear();
+        self->send_out();
+        if (!self->writing()) self->handler_->on_written(*self);
+    };
+    socket_.async_write_some(asio::buffer(leaving_) + sent, on_sent);
 }
 // NOLINTEND(misc-no-recursion)
 

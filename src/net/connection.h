@@ -1,6 +1,6 @@
 // One socket with TLS, dialed or accepted: a handshake with a time limit, reading, and one write at
-// a time. It knows nothing of sessions or peers. Events come on the network's thread. Any thread
-// that holds the lock of `Tls::take_turn` may write.
+// a time. It knows nothing of sessions or peers. Events come on its loop's thread. Any thread that
+// has the loop's turn may write.
 #pragma once
 
 #include <memory>
@@ -12,6 +12,7 @@
 #include "base/bytes.h"
 #include "base/time.h"
 #include "net/tls.h"
+#include "net/turn.h"
 
 namespace holdfast::net {
 
@@ -34,12 +35,16 @@ class Connection : public std::enable_shared_from_this<Connection> {
         ~Handler() = default;
     };
 
-    Connection(tcp::socket socket, Tls& tls, TlsSession session, Side side, Handler& handler);
+    Connection(tcp::socket socket, Tls& tls, Turn& turn, TlsSession session, Side side,
+               Handler& handler);
     ~Connection();
     Connection(const Connection&) = delete;
     Connection& operator=(const Connection&) = delete;
 
     void start_handshake(Duration timeout);
+    /// For `on_established`: this object closes, and the result continues on another loop. Null if
+    /// that fails.
+    std::shared_ptr<Connection> move_to(boost::asio::io_context& io, Turn& turn);
     /// Call it once established: sets the final handler, and starts reading.
     void start_reading(Handler& handler);
     /// For `on_bytes`: the next bytes are read only after this time.
@@ -65,15 +70,18 @@ class Connection : public std::enable_shared_from_this<Connection> {
     void on_read(size_t size);
     void take_in();
     void send_out();
+    void send_rest(size_t sent);
     void change_old_keys(size_t bytes);
     void end(const std::string& why);
 
     tcp::socket socket_;
     Tls& tls_;
+    Turn& turn_;
     TlsSession session_;
     boost::asio::steady_timer timeout_;
     Duration pause_{};
     Side side_;
+    bool is_established_ = false;
     Handler* handler_;
     std::string remote_;
     Bytes incoming_;        ///< encrypted, as received; large once the peer is known

@@ -1,9 +1,8 @@
-// The lines that name detours, and how the network's thread follows them.
+// The lines that name detours, and how the loops follow them.
 #include "net/detours.h"
 
 #include <charconv>
 
-#include <boost/asio/post.hpp>
 #include <boost/asio/read_until.hpp>
 #include <fcntl.h>
 
@@ -44,9 +43,7 @@ void follow_detours(Network& network, int input) {
 }
 
 void Hub::follow_detours(int input) {
-    boost::asio::post(shared_.io, [this, input] {
-        const auto turn = shared_.take_turn();
-        if (is_closed_) return;
+    first().post([this, input] {
         boost::system::error_code error;
         // A copy, since the node that follows a recovery in this process needs the input too.
         if (!detour_input_.assign(::fcntl(input, F_DUPFD_CLOEXEC, 0), error)) read_detours();
@@ -55,8 +52,8 @@ void Hub::follow_detours(int input) {
 
 void Hub::read_detours() {
     const auto on_line = [this](boost::system::error_code error, size_t bytes) {
-        const auto turn = shared_.take_turn();
-        if (is_closed_) return;
+        const auto turn = shared_.turn.take();
+        if (!detour_input_.is_open()) return;
         if (error) return take_detours({});
         if (const auto detours = parse_detours(std::string_view(detour_text_).substr(0, bytes)))
             take_detours(*detours);
@@ -71,6 +68,10 @@ void Hub::read_detours() {
 }
 
 void Hub::take_detours(const DialOverrides& detours) {
+    for (const auto& loop : loops_) loop->post([&loop, detours] { loop->take_detours(detours); });
+}
+
+void Loop::take_detours(const DialOverrides& detours) {
     const DialOverrides before = std::exchange(shared_.detours, detours);
     const auto port_in = [](const DialOverrides& table, NodeId peer) {
         return table.contains(peer) ? table.at(peer) : uint16_t{0};

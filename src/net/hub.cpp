@@ -1,13 +1,28 @@
-// The network's thread, and the queues to and from it.
+// Spreads the peers over the loops, and gives each accepted connection to its link.
 #include "net/hub.h"
 
 #include <boost/asio/post.hpp>
-#include <pthread.h>
 
 #include "base/check.h"
 #include "crypto/hash.h"
 
 namespace holdfast::net {
+namespace {
+
+std::vector<std::unique_ptr<Loop>> make_loops(NetworkConfig config,
+                                              const Network::Callbacks& callbacks,
+                                              const Logger& logger) {
+    CHECK(config.loops > 0, "a network has a thread");
+    // The admission of a stranger looks at all links.
+    if (config.strangers_max > 0) config.loops = 1;
+    std::vector<std::unique_ptr<Loop>> loops;
+    while (loops.size() < config.loops)
+        loops.push_back(std::make_unique<Loop>(config, callbacks, logger,
+                                               loops.empty() ? nullptr : loops.front().get()));
+    return loops;
+}
+
+}  // namespace
 
 Result<std::unique_ptr<Network>> Network::start(NetworkConfig config, std::vector<Peer> peers,
                                                 Callbacks callbacks, Logger logger) {
@@ -24,17 +39,18 @@ NodeId number_of(const crypto::NodePublicKey& transport_key) {
     return NodeId(lowest | number % lowest);
 }
 
-Hub::Hub(NetworkConfig config, Callbacks callbacks, Logger logger)
-    : shared_(std::move(config), std::move(callbacks), std::move(logger)),
-      listener_(shared_, [this](const auto& connection) { admit(connection); }),
-      work_(boost::asio::make_work_guard(shared_.io)) {
-    shared_.own_key_responded = [this](Connection& connection, const Peer& called) {
-        own_key_seen(connection, &called);
-    };
+Hub::Hub(NetworkConfig config, const Callbacks& callbacks, const Logger& logger)
+    : loops_(make_loops(std::move(config), callbacks, logger)),
+      shared_(first().context()),
+      listener_(shared_, [this](const auto& connection) { admit(connection); }) {
+    for (const auto& loop : loops_)
+        loop->context().own_key_responded = [this](Connection& connection, const Peer& called) {
+            own_key_seen(connection, &called);
+        };
     shared_.stranger_responded = [this](const auto& connection) { admit(connection); };
     shared_.is_connected = [this](const auto& key) {
         const auto id = keys_.find(key);
-        return id != keys_.end() && links_.at(id->second)->has_connection();
+        return id != keys_.end() && first().links().at(id->second)->has_connection();
     };
 }
 
@@ -47,50 +63,32 @@ Status Hub::open(std::vector<Peer> peers) {
     const auto is_known = [this](const auto& key) {
         return keys_.contains(key) || key == shared_.own_key || shared_.config.strangers_max > 0;
     };
-    shared_.tls = TRY(
+    const std::shared_ptr<Tls> tls = TRY(
         Tls::create(shared_.config.transport_seed, is_known,
                     {.records = shared_.config.key_records_max, .age = shared_.config.key_age_max},
                     shared_.config.other_seeds));
+    for (const auto& loop : loops_) loop->context().tls = tls;
     TRY(listener_.listen(shared_.config.listen));
     port_ = listener_.port();
-    apply_peers(std::move(peers));
+    set_peers(std::move(peers));
     dial_addresses();
-    thread_ = std::thread([this] { shared_.io.run(); });
-    ::pthread_setname_np(thread_.native_handle(), "net");
+    for (const auto& loop : loops_) loop->start();
     return {};
 }
 
 void Hub::stop() {
-    CHECK(std::this_thread::get_id() != thread_.get_id(), "a callback cannot stop the network");
     {
-        const MutexLock lock(stop_mutex_);
-        if (stopped_) return;
-        stopped_ = true;
+        const MutexLock lock(change_mutex_);
+        if (std::exchange(stopped_, true)) return;
     }
-    if (thread_.joinable()) {
-        boost::asio::post(shared_.io, [this] {
-            const auto turn = shared_.take_turn();
-            close_all();
-        });
-        thread_.join();
-    } else {
-        close_all();
-        shared_.io.poll();
-    }
-}
-
-void Hub::close_all() {
-    is_closed_ = true;
-    auto infos = collect();
-    for (PeerInfo& info : infos) info.connected = false;
-    last_infos_.set_value(std::move(infos));
-    listener_.stop();
-    if (detour_input_.is_open()) detour_input_.close();
-    for (const auto& [id, link] : links_) link->stop();
-    if (own_link_) own_link_->stop();
-    for (const auto& link : address_links_) link->stop();
-    // `run` returns once every pending handler has returned with an error.
-    work_.reset();
+    first().post([this] {
+        listener_.stop();
+        if (detour_input_.is_open()) detour_input_.close();
+        if (own_link_) own_link_->stop();
+        for (const auto& link : address_links_) link->stop();
+    });
+    // The first one first, since it gives connections to the others.
+    for (const auto& loop : loops_) loop->stop();
 }
 
 void Hub::send(NodeId to, env::Priority priority, Buffer message) {
@@ -100,104 +98,46 @@ void Hub::send(NodeId to, env::Priority priority, Buffer message) {
                              message ? message->size() : 0, to, session::message_bytes_max);
         return;
     }
-    const MutexLock lock(inbox_mutex_);
-    const size_t cost = message->size() + session::message_cost_bytes;
-    // One large block for all observers must leave space for votes.
-    const size_t limit = priority == env::Priority::bulk ? inbox_bytes_max / 2 : inbox_bytes_max;
-    if (inbox_bytes_ + cost > limit) {
-        ++inbox_dropped_[to];
-        return;
-    }
-    inbox_bytes_ += cost;
-    inbox_.push_back({.to = to, .priority = priority, .message = std::move(message)});
+    loops_[loop_of(to)]->send(to, priority, std::move(message));
 }
 
-// Optimization: waking the network's thread costs more than a small write, and the peer waits for
-// both.
 void Hub::flush() {
-    UniqueLock lock(inbox_mutex_);
-    if (inbox_.empty()) return;
-    const bool is_small = inbox_bytes_ <= written_at_once_max && !peers_wanted_;
-    if (is_small && !drain_posted_ && std::this_thread::get_id() != thread_.get_id()) {
-        lock.unlock();
-        if (const auto turn = shared_.tls->try_turn()) return drain();
-        lock.lock();
-    }
-    if (std::exchange(drain_posted_, true)) return;
-    lock.unlock();  // or the woken thread would have to wait for it at once
-    post_drain();
+    for (const auto& loop : loops_) loop->flush();
 }
 
 void Hub::set_peers(std::vector<Peer> peers) {
-    UniqueLock lock(inbox_mutex_);
-    peers_wanted_ = std::move(peers);
-    if (std::exchange(drain_posted_, true)) return;
-    lock.unlock();  // or the woken thread would have to wait for it at once
-    post_drain();
-}
-
-/// One pending drain serves all messages that are sent before it runs. So a burst of small messages
-/// becomes one write.
-void Hub::post_drain() {
-    boost::asio::post(shared_.io, [this] {
-        const auto turn = shared_.take_turn();
-        drain();
-    });
-}
-
-void Hub::drain() {
-    std::vector<Outgoing> batch;
-    std::optional<std::vector<Peer>> peers;
+    const MutexLock lock(change_mutex_);
+    if (stopped_) return;  // a link created now would never end
+    std::vector<std::vector<Peer>> shares(loops_.size());
     {
-        const MutexLock lock(inbox_mutex_);
-        batch.swap(inbox_);
-        peers.swap(peers_wanted_);
-        inbox_bytes_ = 0;
-        drain_posted_ = false;
+        const auto turn = shared_.turn.take();
+        // A stranger stays one until the ledger lists it.
+        for (const Peer& peer : peers) strangers_.erase(peer.id);
+        for (const auto& [id, stranger] : strangers_) peers.push_back(stranger);
+        keys_.clear();
+        for (Peer& peer : peers) {
+            if (shared_.is_own(peer)) {
+                watch_own_endpoint(std::move(peer));
+                continue;
+            }
+            keys_.insert_or_assign(peer.transport_key, peer.id);
+            shares[loop_of(peer.id)].push_back(peer);
+        }
+        first().set_peers(std::move(shares.front()));
     }
-    // This may run after the end. A link created now would never end.
-    if (is_closed_) return;
-    if (peers) apply_peers(std::move(*peers));
-    for (Outgoing& outgoing : batch)
-        if (const auto link = links_.find(outgoing.to); link != links_.end())
-            link->second->send(outgoing.priority, std::move(outgoing.message));
-    for (const auto& [id, link] : links_) link->pump();
+    for (size_t i = 1; i < loops_.size(); ++i) {
+        const auto turn = loops_[i]->context().turn.take();
+        loops_[i]->set_peers(std::move(shares[i]));
+    }
 }
 
-void Hub::apply_peers(std::vector<Peer> peers) {
-    // A stranger stays one until the ledger lists it.
-    for (const Peer& peer : peers) strangers_.erase(peer.id);
-    for (const auto& [id, stranger] : strangers_) peers.push_back(stranger);
-    keys_.clear();
-    std::map<NodeId, std::shared_ptr<Link>> links;
-    std::vector<std::shared_ptr<Link>> fresh;
-    for (Peer& peer : peers) {
-        if (shared_.is_own(peer)) {
-            // The member list includes this node, with the endpoint where its peers expect it. If
-            // another process answers there, this node runs twice.
-            if (own_link_ && own_link_->peer() == peer) continue;
-            if (own_link_) own_link_->stop();
-            own_link_ = std::make_shared<Link>(shared_, std::move(peer));
-            fresh.push_back(own_link_);
-            continue;
-        }
-        keys_.insert_or_assign(peer.transport_key, peer.id);
-        const auto old = links_.find(peer.id);
-        if (old != links_.end() && old->second->peer().transport_key == peer.transport_key) {
-            links.insert_or_assign(peer.id, old->second);
-            old->second->move_to(peer.endpoint);
-            continue;
-        }
-        auto link = std::make_shared<Link>(shared_, std::move(peer));
-        fresh.push_back(link);
-        links.insert_or_assign(link->peer().id, link);
-    }
-    links_.swap(links);
-    for (const auto& [id, link] : links) {
-        const auto kept = links_.find(id);
-        if (kept == links_.end() || kept->second != link) link->stop();
-    }
-    for (const auto& link : fresh) link->start();
+/// The member list includes this node, with the endpoint where its peers expect it. If another
+/// process answers there, this node runs twice.
+void Hub::watch_own_endpoint(Peer self) {
+    if (own_link_ && own_link_->peer() == self) return;
+    if (own_link_) own_link_->stop();
+    own_link_ = std::make_shared<Link>(shared_, std::move(self));
+    own_link_->start();
 }
 
 void Hub::admit(const std::shared_ptr<Connection>& connection) {
@@ -211,22 +151,30 @@ void Hub::admit(const std::shared_ptr<Connection>& connection) {
     if (id == keys_.end()) {
         if (!key || !make_space_for_stranger()) return connection->close();
         const Peer stranger{.id = number_of(*key), .transport_key = *key, .endpoint = {}};
-        if (!links_.try_emplace(stranger.id, std::make_shared<Link>(shared_, stranger)).second)
+        if (!first()
+                 .links()
+                 .try_emplace(stranger.id, std::make_shared<Link>(shared_, stranger))
+                 .second)
             return connection->close();
         strangers_.emplace(stranger.id, stranger);
         id = keys_.emplace(*key, stranger.id).first;
     }
-    links_.at(id->second)->adopt(connection);
+    Loop& loop = *loops_[loop_of(id->second)];
+    if (&loop == &first()) return loop.adopt(id->second, connection);
+    if (auto moved = connection->move_to(loop.context().io, loop.context().turn))
+        loop.post(
+            [&loop, peer = id->second, moved = std::move(moved)] { loop.adopt(peer, moved); });
 }
 
 /// A stranger without a connection makes room; a connected one stays.
 bool Hub::make_space_for_stranger() {
     if (strangers_.size() < shared_.config.strangers_max) return true;
-    const auto gone = std::ranges::find_if(
-        strangers_, [&](const auto& one) { return !links_.at(one.first)->has_connection(); });
+    const auto gone = std::ranges::find_if(strangers_, [&](const auto& one) {
+        return !first().links().at(one.first)->has_connection();
+    });
     if (gone == strangers_.end()) return false;
-    links_.at(gone->first)->stop();
-    links_.erase(gone->first);
+    first().links().at(gone->first)->stop();
+    first().links().erase(gone->first);
     keys_.erase(gone->second.transport_key);
     strangers_.erase(gone);
     return true;
@@ -259,40 +207,19 @@ void Hub::own_key_seen(Connection& connection, const Peer* called) {
                          "{} holds this node's own transport key: a second copy of this node runs "
                          "there; stop one of them",
                          connection.remote());
-    if (shared_.callbacks.own_key_seen) shared_.callbacks.own_key_seen(connection.remote());
-    if (called != nullptr && shared_.is_own(*called) && shared_.callbacks.own_endpoint_taken)
-        shared_.callbacks.own_endpoint_taken(connection.remote());
-}
-
-std::vector<PeerInfo> Hub::collect() const {
-    std::vector<PeerInfo> infos;
-    const MutexLock lock(inbox_mutex_);
-    for (const auto& [id, link] : links_) {
-        infos.push_back(link->info());
-        const auto dropped = inbox_dropped_.find(id);
-        if (dropped != inbox_dropped_.end()) infos.back().counters.dropped += dropped->second;
-    }
-    return infos;
+    const bool is_taken = called != nullptr && shared_.is_own(*called);
+    boost::asio::post(shared_.io, [this, is_taken, where = connection.remote()] {
+        const Callbacks& callbacks = shared_.callbacks;
+        if (callbacks.own_key_seen) callbacks.own_key_seen(where);
+        if (is_taken && callbacks.own_endpoint_taken) callbacks.own_endpoint_taken(where);
+    });
 }
 
 std::vector<PeerInfo> Hub::peers() const {
-    if (std::this_thread::get_id() == thread_.get_id()) return collect();
-    // Shared: this function may return before `set_value` has returned.
-    const auto promise = std::make_shared<std::promise<std::vector<PeerInfo>>>();
-    auto response = promise->get_future();
-    {
-        // Tasks posted before the last task of `stop` always run. Later ones may not.
-        UniqueLock lock(stop_mutex_);
-        if (stopped_) {
-            lock.unlock();  // or `stop` could not return to a second caller
-            return last_result_.get();
-        }
-        boost::asio::post(shared_.io, [this, promise] {
-            const auto turn = shared_.take_turn();
-            promise->set_value(collect());
-        });
-    }
-    return response.get();
+    std::vector<PeerInfo> infos;
+    for (const auto& loop : loops_) loop->collect(infos);
+    std::ranges::sort(infos, {}, &PeerInfo::id);
+    return infos;
 }
 
 }  // namespace holdfast::net

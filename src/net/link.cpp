@@ -11,7 +11,7 @@ namespace {
 using boost::system::error_code;
 
 /// The most bytes given to the socket at once. A consensus message may have to wait for them.
-constexpr size_t write_bytes_max = size_t{64} * 1024;
+constexpr size_t write_bytes_max = 2 * session::frame_bytes_max;
 
 /// After this time, the status names the lookup as the cause. A later answer is still used.
 constexpr Duration lookup_timeout = 5s;
@@ -40,11 +40,13 @@ std::string suppressed_text(uint64_t silent) {
 
 }  // namespace
 
-LinkContext::LinkContext(NetworkConfig config_in, Network::Callbacks callbacks_in, Logger logger_in)
+LinkContext::LinkContext(NetworkConfig config_in, Network::Callbacks callbacks_in, Logger logger_in,
+                         Turn* first_turn)
     : config(std::move(config_in)),
       callbacks(std::move(callbacks_in)),
       logger(std::move(logger_in)),
-      own_key(crypto::NodeKey(config.transport_seed).public_key()) {}
+      own_key(crypto::NodeKey(config.transport_seed).public_key()),
+      turn(first_turn) {}
 
 Instant LinkContext::now() {
     const auto since = std::chrono::steady_clock::now().time_since_epoch();
@@ -133,7 +135,7 @@ void Link::dial_after(Duration delay) {
     dial_timer_.async_wait([weak = weak_from_this(), number = dial_number_](error_code error) {
         const auto self = weak.lock();
         if (error || !self) return;
-        const auto turn = self->shared_.take_turn();
+        const auto turn = self->shared_.turn.take();
         if (self->dial_number_ == number) self->dial();
     });
 }
@@ -167,7 +169,7 @@ void Link::dial() {
                  [weak = weak_from_this(), number = dial_number_](Result<tcp::socket> socket) {
                      const auto self = weak.lock();
                      if (!self) return;
-                     const auto turn = self->shared_.take_turn();
+                     const auto turn = self->shared_.turn.take();
                      if (self->dial_number_ == number) self->on_dialed(std::move(socket));
                  });
 }
@@ -179,7 +181,7 @@ void Link::on_dialed(Result<tcp::socket> socket) {
         return dial_failed(socket.error().detail,
                            socket.error().code == sockets::errc::no_listener);
     dialing_ = std::make_shared<Connection>(
-        std::move(*socket), *shared_.tls,
+        std::move(*socket), *shared_.tls, shared_.turn,
         shared_.tls->call(peer_.transport_key, refusals_, channel_), Side::dialed, *this);
     // The handshake may fail at once, and then `dialing_` lets go of the connection.
     std::shared_ptr(dialing_)->start_handshake(shared_.config.handshake_timeout);
@@ -312,7 +314,9 @@ void Link::report_link(bool up) {
         else
             shared_.logger.info("net", "peer {} disconnected: {}{}", peer_.id, last_error_, more);
     }
-    if (changed && shared_.callbacks.link_changed) shared_.callbacks.link_changed(peer_.id, up);
+    if (changed && shared_.callbacks.link_changed)
+        shared_.reports.emplace_back(
+            [&to = shared_.callbacks, id = peer_.id, up] { to.link_changed(id, up); });
 }
 
 // Moving bytes.
@@ -369,7 +373,7 @@ void Link::write_due() {
     boost::asio::post(shared_.io, [weak = weak_from_this()] {
         const auto self = weak.lock();
         if (!self) return;
-        const auto turn = self->shared_.take_turn();
+        const auto turn = self->shared_.turn.take();
         self->write_due();
     });
 }
@@ -381,11 +385,16 @@ void Link::apply(session::Output output) {
         has_no_listener_ = false;
         report_link(true);
     }
-    if (shared_.callbacks.received)
-        for (Buffer& message : output.messages)
-            shared_.callbacks.received(peer_.id, std::move(message));
+    if (!output.messages.empty() && shared_.callbacks.received)
+        shared_.reports.emplace_back([&to = shared_.callbacks, id = peer_.id,
+                                      messages = std::move(output.messages)]() mutable {
+            for (Buffer& message : messages) to.received(id, std::move(message));
+        });
     if (output.recovery_notice && shared_.callbacks.recovery_notice)
-        shared_.callbacks.recovery_notice(peer_.id, std::move(output.recovery_notice));
+        shared_.reports.emplace_back(
+            [&to = shared_.callbacks, id = peer_.id, notice = output.recovery_notice] {
+                to.recovery_notice(id, notice);
+            });
     if (!output.close || !current_) return;
     const std::string remote = current_->remote();
     current_->close();
@@ -411,7 +420,7 @@ void Link::arm() {
     session_timer_.async_wait([weak = weak_from_this()](error_code error) {
         const auto self = weak.lock();
         if (error || !self) return;
-        const auto turn = self->shared_.take_turn();
+        const auto turn = self->shared_.turn.take();
         if (!self->stopped_) self->on_timer();
     });
 }

@@ -14,7 +14,6 @@
 #include <boost/asio/io_context.hpp>
 
 #include "base/log_gate.h"
-#include "base/mutex.h"
 #include "base/retry.h"
 #include "net/connection.h"
 #include "net/detours.h"
@@ -24,17 +23,20 @@
 
 namespace holdfast::net {
 
-/// What all links of a network share. Only the thread that holds the lock of `take_turn` may use
-/// it, which is nearly always the network's thread.
+/// What the links of one loop share. Only the thread that has the turn may use it.
 struct LinkContext {
-    LinkContext(NetworkConfig config_in, Network::Callbacks callbacks_in, Logger logger_in);
+    LinkContext(NetworkConfig config_in, Network::Callbacks callbacks_in, Logger logger_in,
+                Turn* first_turn);
 
     NetworkConfig config;
     Network::Callbacks callbacks;
     Logger logger;
     crypto::NodePublicKey own_key;
     boost::asio::io_context io{1};
-    std::unique_ptr<Tls> tls;
+    Turn turn;
+    /// Calls of `callbacks` that follow the present handler. Only the loop's thread uses them.
+    std::vector<std::move_only_function<void()>> reports;
+    std::shared_ptr<Tls> tls;
     DialOverrides detours;
     /// A dialed endpoint has this node's own key: it is a copy of this node, or this process.
     std::function<void(Connection&, const Peer& called)> own_key_responded;
@@ -50,7 +52,6 @@ struct LinkContext {
     /// The link that dials this node's own registered endpoint, to check which node answers there.
     [[nodiscard]] bool is_own(const Peer& peer) const { return peer.id == config.identity.self; }
 
-    [[nodiscard]] std::unique_lock<Mutex> take_turn() const { return tls->take_turn(); }
     [[nodiscard]] static Instant now();
 };
 

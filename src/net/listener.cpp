@@ -45,6 +45,7 @@ void Listener::stop() {
 
 void Listener::accept(Port& bound) {
     bound.acceptor.async_accept([this, &bound](error_code error, tcp::socket socket) {
+        const auto turn = shared_.turn.take();
         if (!bound.acceptor.is_open()) return;
         if (!error) {
             start_handshake(std::move(socket));
@@ -66,8 +67,9 @@ void Listener::start_handshake(tcp::socket socket) {
     if (!within_rate(remote.address()))
         return log_refusal(remote_of(socket), "too many connections in a second");
     make_space(remote.address());
-    auto connection = std::make_shared<Connection>(
-        std::move(socket), *shared_.tls, shared_.tls->server_session(), Side::accepted, *this);
+    auto connection =
+        std::make_shared<Connection>(std::move(socket), *shared_.tls, shared_.turn,
+                                     shared_.tls->server_session(), Side::accepted, *this);
     pending_.push_back({.connection = connection, .address = remote.address()});
     connection->start_handshake(shared_.config.handshake_timeout);
 }

@@ -61,6 +61,33 @@ TEST(Network, a_caller_that_floods_is_held_back_and_others_are_not) {
     EXPECT_EQ(listener.out_of_order(), 0U);
 }
 
+// Each callback waits for the others, so they must be on different threads, and hold no lock.
+TEST(Network, loops_work_at_the_same_time_and_their_callbacks_may_use_the_network) {
+    TestNode hub(4);
+    std::array<TestNode, 3> callers{TestNode(1), TestNode(2), TestNode(3)};
+    std::vector<Peer> peers;
+    for (const TestNode& caller : callers) peers.push_back(caller.as_peer(""));
+    std::latch arrived(callers.size() + 1);
+    Network::Callbacks callbacks;
+    callbacks.received = [&](NodeId from, Buffer message) {
+        arrived.arrive_and_wait();
+        hub.set_peers(peers);
+        EXPECT_EQ(hub.network->peers().size(), peers.size());
+        hub.network->send(NodeId(from.value % 3 + 1), Priority::consensus, std::move(message));
+        hub.network->flush();
+    };
+    hub.config.loops = callers.size();
+    hub.network = Network::start(hub.config, peers, callbacks, {}).value();
+    arrived.count_down();
+    for (TestNode& caller : callers) {
+        caller.start({hub.as_peer()});
+        caller.send(hub, 1);
+    }
+    for (TestNode& caller : callers)
+        EXPECT_TRUE(caller.wait([&] { return caller.last_from(hub) == 1; }));
+    hub.stop();
+}
+
 TEST(Network, a_host_name_is_looked_up) {
     TestNode a(1), b(2);
     a.start({b.as_peer("")});

@@ -34,6 +34,8 @@ struct NetworkConfig {
     std::function<std::vector<crypto::NodeSeed>()> other_seeds;
     std::string listen;  ///< "host:port"
     session::Limits limits;
+    /// Threads, over which the peers are spread. Always one, if unknown nodes are allowed.
+    size_t loops = 1;
     size_t connections_pending_max = 64;  ///< connections in their handshake
     Duration handshake_timeout{5'000'000};
     /// A machine that is off or cut off does not answer at all. The system repeats its attempt
@@ -62,7 +64,8 @@ struct PeerInfo {
     session::Counters counters;
 };
 
-/// Has one thread. Callbacks come one at a time, on that thread or in `flush`, and must not block.
+/// Callbacks come on the threads of its loops, and must not block. Those about one peer come one at
+/// a time, in order.
 class Network : public env::Transport {
   public:
     struct Callbacks {
@@ -91,7 +94,7 @@ class Network : public env::Transport {
     /// Thread-safe.
     [[nodiscard]] virtual std::vector<PeerInfo> peers() const = 0;
     [[nodiscard]] virtual uint16_t port() const = 0;
-    /// Stops the thread. No callback follows.
+    /// Stops the threads. No callback follows.
     virtual void stop() = 0;
 };
 

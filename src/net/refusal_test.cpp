@@ -325,7 +325,7 @@ TEST(OwnKey, a_copy_at_our_registered_endpoint_is_noticed_by_the_one_that_is_not
 }
 
 TEST(OwnKey, an_endpoint_that_leads_back_to_us_is_no_copy) {
-    TestNode a(1), b(2);
+    TestNode a(1), b(3);  // the two ends are on different loops
     a.start({});
     a.set_peers({b.as_peer(a.endpoint())});
     EXPECT_TRUE(a.wait([&] { return a.logged("leads back to this node"); }));

@@ -14,7 +14,6 @@
 
 #include <boost/asio/ssl/context.hpp>
 
-#include "base/mutex.h"
 #include "base/result.h"
 #include "base/time.h"
 #include "crypto/ed25519.h"
@@ -66,14 +65,6 @@ class Tls {
     [[nodiscard]] TlsSession call(const crypto::NodePublicKey& to, uint64_t refusals,
                                   Channel channel);
     [[nodiscard]] const KeyLimits& key_limits() const { return key_limits_; }
-    /// A thread holds this lock while it uses connections, or anything that depends on them.
-    /// Clang does not check that: they reach the mutex by different pointers, which it takes for
-    /// different mutexes.
-    [[nodiscard]] std::unique_lock<Mutex> take_turn() { return std::unique_lock(turn_); }
-    /// Does not wait: the lock may not be held.
-    [[nodiscard]] std::unique_lock<Mutex> try_turn() {
-        return std::unique_lock(turn_, std::try_to_lock);
-    }
 
   private:
     Tls(IsKnown is_known, KeyLimits key_limits, OtherSeeds others);
@@ -86,7 +77,6 @@ class Tls {
     KeyLimits key_limits_;
     OtherSeeds others_;
     std::string own_name_;  ///< in the greeting of a caller that expects the present key
-    Mutex turn_;
 };
 
 /// Returns and clears the error of the last OpenSSL call on this thread.

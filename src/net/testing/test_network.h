@@ -31,6 +31,7 @@ class TestNode {
         config.identity.incarnation = 100 + id;
         config.transport_seed = test_seed(id);
         config.listen = "127.0.0.1:0";
+        config.loops = 2;  // so odd peers are on another loop than the listener
         config.backoff_first = Duration{1'000};
         config.backoff_cap = Duration{50'000};
     }
