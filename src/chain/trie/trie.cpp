@@ -61,30 +61,30 @@ void add_inner_nodes(const Node& node, size_t level, LevelBytes& levels) {
     for (const Node& child : node.children()) add_inner_nodes(child, level + 1, levels);
 }
 
-/// Keeps inner nodes while their level has room. Returns the memory that they take.
+/// Keeps inner nodes while their level has space. Returns the memory that they take.
 // NOLINTNEXTLINE(misc-no-recursion): as deep as a key
-size_t keep_inner_nodes(Node& node, size_t level, LevelBytes& room) {
-    if (node.places() == 0 || node.bytes() > room.at(level)) {
+size_t keep_inner_nodes(Node& node, size_t level, LevelBytes& space) {
+    if (node.places() == 0 || node.bytes() > space.at(level)) {
         node.unload();
         return 0;
     }
     size_t kept = node.bytes();
-    room.at(level) -= kept;
+    space.at(level) -= kept;
     for (const Node& child : node.children()) child.prefetch();
-    for (Node& child : node.children()) kept += keep_inner_nodes(child, level + 1, room);
+    for (Node& child : node.children()) kept += keep_inner_nodes(child, level + 1, space);
     return kept;
 }
 
 /// All leaves go, since most changes come with the old value. Then the nodes furthest from the
 /// root: since keys are hashes, fewer paths lead through them.
 size_t shrink_subtrie(Node& top, size_t bytes_max) {
-    LevelBytes room{};
-    add_inner_nodes(top, 0, room);
-    for (size_t& bytes : room) {
+    LevelBytes space{};
+    add_inner_nodes(top, 0, space);
+    for (size_t& bytes : space) {
         bytes = std::min(bytes, bytes_max);
         bytes_max -= bytes;
     }
-    return keep_inner_nodes(top, 0, room);
+    return keep_inner_nodes(top, 0, space);
 }
 
 /// Drops what is not on the path to `key`.
@@ -143,10 +143,10 @@ void Trie::shrink(size_t bytes_max, Workers& workers) {
     constexpr size_t shared_bytes_min = 1 << 20;
     if (bytes_ <= bytes_max) return;
     const std::span<Node> children = root_->children();
-    const size_t room = bytes_max - std::min(bytes_max, root_->bytes());
+    const size_t space = bytes_max - std::min(bytes_max, root_->bytes());
     std::array<size_t, branch_width> kept{};
     (bytes_ < shared_bytes_min ? no_workers() : workers).for_each(children.size(), [&](size_t i) {
-        kept.at(i) = shrink_subtrie(children[i], room / children.size());
+        kept.at(i) = shrink_subtrie(children[i], space / children.size());
     });
     bytes_ = std::accumulate(kept.begin(), kept.end(), root_->bytes());
     if (bytes_ > bytes_max) forget();

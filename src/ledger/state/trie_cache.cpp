@@ -79,9 +79,9 @@ void TrieCache::trim(Workers& workers) {
 }
 
 void TrieCache::free_memory(Workers& workers) {
-    std::vector<Entry*> entries;  // in any order
+    std::vector<Entry*> entries;
     std::vector<size_t> sizes{bare_trie_bytes + accounts_.bytes()};
-    for (auto& [key, entry] : storage_) {
+    for (auto& [key, entry] : storage_) {  // Any order: all get the same limit.
         entries.push_back(&entry);
         if (entry.is_active) sizes.push_back(entry.counted_bytes);
     }
