@@ -79,6 +79,7 @@ Node::Node(Config config, const Ports& ports, std::unique_ptr<ledger::Ledger> le
               [this] {
                   if (!is_gathering_) proposer_.poke();
               }),
+      short_proposals_(context_, intake_, std::bind_front(&Node::on_engine_message, this)),
       pipeline_(
           context_, *ledger_, payloads_,
           [this](const Hash32& hash) { return intake_.pool().find(hash); },
@@ -86,9 +87,11 @@ Node::Node(Config config, const Ports& ports, std::unique_ptr<ledger::Ledger> le
               finality_->on_executed(item);
               observer_reads_.advance();
           }),
-      proposer_(context_, payloads_, host_, intake_, pipeline_,
-                {.busy = [this] { return finality_->is_busy(); },
-                 .hold = [this] { return finality_->hold(); }}),
+      proposer_(
+          context_, payloads_, host_, intake_, pipeline_,
+          {.busy = [this] { return finality_->is_busy(); },
+           .hold = [this] { return finality_->hold(); },
+           .proposed = [this](auto& it) { short_proposals_.on_proposed(it.bytes, it.hashes); }}),
       sync_server_(context_),
       reads_(context_),
       observer_reads_(context_, reads_),
@@ -227,13 +230,14 @@ void Node::on_message(NodeId from, const Buffer& bytes) {
     dispatch(from, *message);
 }
 
+void Node::on_engine_message(NodeId from, Buffer bytes) {
+    if (stale_copy_detector_.has_forgotten(from)) return;
+    host_.step(consensus::Received{.from = from, .bytes = std::move(bytes)});
+}
+
 void Node::dispatch(NodeId from, Message& message) {
+    if (short_proposals_.take(from, message)) return;
     std::visit(Overload{
-                   [&](EngineMessage& it) {
-                       if (stale_copy_detector_.has_forgotten(from)) return;
-                       host_.step(consensus::Received{.from = from,
-                                                      .bytes = make_buffer(to_bytes(it.bytes))});
-                   },
                    [&](Transactions& it) { intake_.on_gossip(it); },
                    [&](BlocksRequest& it) { sync_server_.on_blocks_request(from, it); },
                    [&](SnapshotRequest&) { sync_server_.on_snapshot_request(from); },
@@ -267,7 +271,7 @@ void Node::on_effect(const consensus::Effect& effect) {
     std::visit(Overload{
                    [&](const consensus::Send& it) {
                        stale_copy_detector_.before_engine_send();
-                       context_.send(it.to, env::Priority::consensus, EngineMessage{*it.bytes});
+                       short_proposals_.send(it.to, it.bytes);
                    },
                    [&](const consensus::NeedPayload& it) { proposer_.on_need_payload(it); },
                    [&](const consensus::Check& it) { check(it); },
@@ -393,6 +397,7 @@ void Node::on_neighbours(std::vector<NodeId> reachable) {
     context_.neighbours = reachable;
     readiness_.on_neighbours(std::move(reachable));
     finality_->on_neighbours();
+    short_proposals_.on_neighbours();
 }
 
 Status Node::set_mining(bool on) {
@@ -409,6 +414,7 @@ void Node::on_idle() {
 
 void Node::on_tick() {
     if (context_.stopped()) return;
+    short_proposals_.on_tick();
     host_.on_tick();
     context_.signing->on_tick();
     proposer_.poke();
@@ -431,12 +437,13 @@ void Node::on_tick() {
 
 std::optional<Instant> Node::deadline() const {
     if (context_.stopped()) return std::nullopt;
-    return earliest_of(
-        {host_.deadline(), context_.signing->deadline(), proposer_.deadline(), intake_.deadline(),
-         finality_->deadline(), sync_server_.deadline(), reads_.deadline(), reporter_.deadline(),
-         known_rules_.deadline(), latencies_.deadline(), stale_copy_detector_.deadline(),
-         readiness_.deadline(), fault_reports_.deadline(), arrivals_.deadline(),
-         archive_.deadline(), observer_reads_.deadline(), observer_service_.deadline()});
+    return earliest_of({host_.deadline(), context_.signing->deadline(), proposer_.deadline(),
+                        intake_.deadline(), finality_->deadline(), sync_server_.deadline(),
+                        reads_.deadline(), reporter_.deadline(), known_rules_.deadline(),
+                        latencies_.deadline(), stale_copy_detector_.deadline(),
+                        readiness_.deadline(), fault_reports_.deadline(), arrivals_.deadline(),
+                        archive_.deadline(), observer_reads_.deadline(),
+                        observer_service_.deadline(), short_proposals_.deadline()});
 }
 
 NodeState Node::state() const {

@@ -19,6 +19,7 @@
 #include "node/members/stale_copy.h"
 #include "node/observers/observer_reads.h"
 #include "node/observers/observer_service.h"
+#include "node/short_proposals.h"
 
 namespace holdfast::node {
 
@@ -36,9 +37,11 @@ class Node final : private EngineClient {
     void on_idle();
     [[nodiscard]] std::optional<Instant> deadline() const;
 
-    /// Admission only. A transaction is acknowledged when it has a receipt.
-    Status submit(const TransactionPtr& transaction, mempool::Admit admit = mempool::Admit::any) {
-        return intake_.submit(transaction, admit);
+    /// Admission only. A transaction is acknowledged when it has a receipt. `sender` saves this
+    /// thread a read of the store.
+    Status submit(const TransactionPtr& transaction, mempool::Admit admit = mempool::Admit::any,
+                  const SenderRead* sender = nullptr) {
+        return intake_.submit(transaction, admit, sender);
     }
     /// Transactions that `calls` submit are proposed together.
     void together(const std::function<void()>& calls);
@@ -71,6 +74,7 @@ class Node final : private EngineClient {
     /// The same as for Events::on_peers.
     [[nodiscard]] PeerSet peers() const { return peers_.all(); }
     [[nodiscard]] const EngineHost& engine() const { return host_; }
+    [[nodiscard]] const ShortProposals& short_proposals() const { return short_proposals_; }
     /// For record_sync_point, when the node has ended.
     [[nodiscard]] journal::SyncPoint journal_ending() const { return context_.journal_ending(); }
 
@@ -81,6 +85,7 @@ class Node final : private EngineClient {
     void on_effect(const consensus::Effect& effect) override;
     void check(const consensus::Check& request);
     void verify(const consensus::Verify& request);
+    void on_engine_message(NodeId from, Buffer bytes);
     void dispatch(NodeId from, Message& message);
     [[nodiscard]] ObserverService::Hooks observer_hooks();
     [[nodiscard]] Readiness::Facts readiness_facts() const;
@@ -94,6 +99,7 @@ class Node final : private EngineClient {
     EngineHost host_;
     StaleCopyDetector stale_copy_detector_;
     Intake intake_;
+    ShortProposals short_proposals_;
     Pipeline pipeline_;
     Proposer proposer_;
     SyncServer sync_server_;

@@ -74,9 +74,9 @@ std::vector<std::shared_ptr<KnownPayload>> Proposer::on_their_way() {
     for (const Buffer& bytes : payload_request_->ancestors)
         if (std::ranges::find(all, bytes) == all.end()) all.push_back(bytes);
     std::vector<std::shared_ptr<KnownPayload>> payloads;
-    for (const Buffer& bytes : all)
-        payloads.push_back(payloads_.know(
-            bytes, [this](const Hash32& hash) { return intake_.pool().find(hash); }));
+    const auto find = [this](const Hash32& hash) { return intake_.pool().find(hash); };
+    for (const Buffer& bytes : all) payloads.push_back(payloads_.know(bytes, find));
+    for (const auto& payload : payloads) Payloads::hash_now(*payload, find);
     return payloads;
 }
 
@@ -84,9 +84,9 @@ std::vector<std::shared_ptr<KnownPayload>> Proposer::on_their_way() {
 // So a payload that follows others closely has as many transactions as they have together, or
 // waits a little. It also waits for half of the usual number: the clients of a block send their
 // next transactions at about the same time, and the first would get a block for itself.
-bool Proposer::is_worth_it(size_t under_way) const {
+bool Proposer::is_worth_it(size_t fresh, size_t under_way) const {
     const size_t wanted = std::max(under_way, usual_ / 2);
-    return intake_.pool().ready() >= under_way + std::min(wanted, worth_a_payload);
+    return fresh >= std::min(wanted, worth_a_payload);
 }
 
 Instant Proposer::gathering_end(size_t under_way) const {
@@ -107,22 +107,31 @@ void Proposer::poke() {
     }
     if (!holding_.empty()) return;
     const auto payloads = on_their_way();
-    size_t under_way = 0;
-    for (const auto& payload : payloads) under_way += payload->hashes.size();
+    // Other leaders' payloads have transactions that were never gossiped, and so are not pooled.
+    const mempool::Mempool& pool = intake_.pool();
+    size_t under_way = 0, fresh = pool.ready();
+    for (const auto& payload : payloads) {
+        under_way += payload->hashes.size();
+        fresh -= std::min(fresh, payload->pooled);
+    }
     const bool is_due = context_.now() >= due();
-    if (!is_due && !is_worth_it(under_way)) {
-        if (intake_.pool().ready() <= under_way || pipeline_.depth() > 0) return;
+    if (!is_due && !is_worth_it(fresh, under_way)) {
+        if (fresh == 0 || pipeline_.depth() > 0) return;
         const Instant until = gathering_end(under_way);
         if (context_.now() < until) {
             gathering_until_ = until;
             return;
         }
     }
-    std::unordered_set<Hash32> excluded;
+    std::vector<Hash32> excluded;
     excluded.reserve(under_way);
     for (const auto& payload : payloads)
-        excluded.insert(payload->hashes.begin(), payload->hashes.end());
-    if (is_due || intake_.pool().has_ready(excluded)) respond(excluded);
+        excluded.insert(excluded.end(), payload->hashes.begin(), payload->hashes.end());
+    auto selection =
+        pool.select(excluded, transaction_bytes_max(),
+                    chain::usable_gas(context_.genesis.gas_limit), context_.next_base_fee);
+    if (is_due || !selection.transactions.empty() || pool.has_ready(excluded))
+        respond(std::move(selection.transactions));
 }
 
 std::optional<Instant> Proposer::deadline() const {
@@ -146,17 +155,19 @@ Duration Proposer::notice_delay(const KnownPayload& payload) const {
     return may_wait ? brisk : Duration{};
 }
 
-void Proposer::respond(const std::unordered_set<Hash32>& excluded) {
+size_t Proposer::transaction_bytes_max() const {
     const size_t bytes_max =
         std::min<size_t>({payload_request_->bytes_max,
                           context_.genesis.parameters.payload_bytes_max, chain::payload_bytes_max});
-    const bool is_mined = !context_.genesis.traits().members_sign;
     const bool names_parent = context_.genesis.traits().payload_names_parent;
     const size_t overhead = chain::payload_overhead_bytes + (names_parent ? Hash32::size_bytes : 0);
     CHECK(bytes_max > overhead, "engine: asked for a payload without room");
-    auto selection = intake_.pool().select(excluded, bytes_max - overhead,
-                                           chain::usable_gas(context_.genesis.gas_limit),
-                                           context_.next_base_fee);
+    return bytes_max - overhead;
+}
+
+void Proposer::respond(std::vector<TransactionPtr> transactions) {
+    const bool is_mined = !context_.genesis.traits().members_sign;
+    const bool names_parent = context_.genesis.traits().payload_names_parent;
     const WallMillis time_ms = std::max(context_.common_time(), payload_request_->time_min_ms);
     // Rules on trial get no votes.
     const auto signalled = ledger::next_to_signal(
@@ -165,7 +176,7 @@ void Proposer::respond(const std::unordered_set<Hash32>& excluded) {
     chain::Payload payload{
         .time_ms = signals ? ledger::signalling_time(time_ms, signalled) : time_ms,
         .fee_recipient = context_.config.fee_recipient,
-        .transactions = std::move(selection.transactions)};
+        .transactions = std::move(transactions)};
     auto known = std::make_shared<KnownPayload>();
     Bytes bytes = chain::encode_payload(payload);
     if (names_parent) {
@@ -177,6 +188,7 @@ void Proposer::respond(const std::unordered_set<Hash32>& excluded) {
     known->fee_recipient = payload.fee_recipient;
     for (const TransactionPtr& transaction : payload.transactions)
         known->hashes.push_back(transaction->hash);
+    known->pooled = payload.transactions.size();
     known->transactions = std::move(payload.transactions);
     // Miners work on the newest payload alone. The engine never asks about the one before.
     if (is_mined) payloads_.forget(std::exchange(worked_on_, known->bytes));
@@ -191,6 +203,7 @@ void Proposer::respond(const std::unordered_set<Hash32>& excluded) {
     ++context_.counters.payloads_proposed;
     // The other nodes do not get a block before a miner has found it.
     if (!is_mined) intake_.on_proposed(known->hashes);
+    hooks_.proposed(*known);
     host_.step(std::move(ready));
 }
 

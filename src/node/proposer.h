@@ -19,6 +19,8 @@ class Proposer {
         std::function<bool()> busy;
         /// Finality::hold.
         std::function<std::string()> hold;
+        /// Before the engine gets a new payload.
+        std::function<void(const KnownPayload&)> proposed;
     };
 
     Proposer(const Context& context, Payloads& payloads, EngineHost& host, Intake& intake,
@@ -40,10 +42,11 @@ class Proposer {
     /// When the request is answered, even with an empty payload.
     [[nodiscard]] Instant due() const;
     [[nodiscard]] std::vector<std::shared_ptr<KnownPayload>> on_their_way();
-    [[nodiscard]] bool is_worth_it(size_t under_way) const;
+    [[nodiscard]] bool is_worth_it(size_t fresh, size_t under_way) const;
     [[nodiscard]] Instant gathering_end(size_t under_way) const;
     [[nodiscard]] Duration notice_delay(const KnownPayload& payload) const;
-    void respond(const std::unordered_set<Hash32>& excluded);
+    [[nodiscard]] size_t transaction_bytes_max() const;
+    void respond(std::vector<TransactionPtr> transactions);
 
     const Context& context_;
     Payloads& payloads_;

@@ -282,7 +282,12 @@ def node_message_seeds():
         ("piece_request", piece + numbers[1]), ("piece_reply", piece + numbers[2] + blob(b"piece")),
         ("piece_question", piece + word), ("piece_answer", piece + word),
         ("earlier_request", numbers[2]), ("earlier_reply", numbers[3] + blob(b"blocks")),
-        ("journal_word", numbers[8]),
+        ("journal_word", numbers[8]), ("echo", numbers[1] + b"\1"), ("feed_request", numbers[1]),
+        ("feed_reply", numbers[1] + counted(block)), ("read_request", numbers[1]),
+        ("read_reply", numbers[2]), ("short_welcome", b""),
+        ("short_proposal", numbers[1] + blob(b"before") + blob(b"after")
+         + counted(numbers[1], bytes(8)) + counted(blob(b"\xc0")) + word),
+        ("missing_request", numbers[1] + counted(bytes(4), b"\7\0\0\0")),
     ]
     seeds = {name: bytes([tag]) + body for tag, (name, body) in enumerate(bodies)}
     many = numbers[2] + struct.pack("<I", 1) + head + struct.pack("<I", 65536)

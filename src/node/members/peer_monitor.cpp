@@ -10,6 +10,7 @@ namespace {
 /// Only a node that takes part sends these. One that has stopped still answers requests for blocks.
 bool shows_participation(const Message& message) {
     return std::holds_alternative<EngineMessage>(message) ||
+           std::holds_alternative<ShortProposal>(message) ||
            std::holds_alternative<Attestations>(message) ||
            std::holds_alternative<AttestationRetry>(message);
 }

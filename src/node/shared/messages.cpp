@@ -122,6 +122,20 @@ void fields(auto& codec, Like<ReadRequest> auto& it) {
 void fields(auto& codec, Like<ReadReply> auto& it) {
     codec(it.round, it.height);
 }
+void fields(auto& codec, Like<ShortProposal> auto& it) {
+    codec(it.number);
+    codec.bytes(it.before, around_payload_bytes_max);
+    codec.bytes(it.after, around_payload_bytes_max);
+    codec.list(it.prefixes, chain::payload_transactions_max);
+    codec.list(it.included, chain::payload_transactions_max,
+               [&](auto& raw) { codec.bytes(raw, chain::transaction_bytes_max); });
+    codec(it.checksum);
+    codec.expect([&] { return std::ranges::count(it.prefixes, 0U) == std::ssize(it.included); });
+}
+void fields(auto& codec, Like<MissingRequest> auto& it) {
+    codec(it.number);
+    codec.list(it.indexes, chain::payload_transactions_max);
+}
 
 Result<Message> decode_message(ByteView bytes) {
     ByteReader in(bytes);

@@ -28,6 +28,7 @@ inline constexpr size_t history_changes_max = 64;
 inline constexpr size_t history_bytes_max = 4 << 20;
 inline constexpr size_t piece_bytes_max = 256 << 20;
 inline constexpr size_t kept_bytes_max = 1 << 20;
+inline constexpr size_t around_payload_bytes_max = 64 * 1024;
 
 struct EngineMessage {
     ByteView bytes;  ///< aliases the message it was decoded from
@@ -136,13 +137,31 @@ struct ReadReply {
     Height height;  ///< it has all that was acknowledged before the request
 };
 
+/// The sender can rebuild short proposals: see node/short_proposals.h.
+struct ShortWelcome {};
+/// An engine's message, in which the transactions of a payload are replaced by parts of hashes.
+struct ShortProposal {
+    uint64_t number = 0;
+    ByteView before, after;  ///< the message around the transactions
+    /// For each transaction, the first 8 bytes of its hash; 0: it is the next of `included`.
+    std::vector<uint64_t> prefixes;
+    std::vector<ByteView> included;
+    Hash32 checksum;  ///< SHA-256 of the whole hashes of those that are not included
+};
+/// Asks for a short proposal again, with these transactions included too.
+struct MissingRequest {
+    uint64_t number = 0;
+    std::vector<uint32_t> indexes;  ///< empty: all
+};
+
 using Message =
     std::variant<EngineMessage, Transactions, Attestations, chain::Certificate, BlocksRequest,
                  BlocksReply, SnapshotRequest, SnapshotOffer, ChunkRequest, ChunkReply,
                  AttestationRetry, CertificatesRequest, Certificates, HistoryRequest, HistoryReply,
                  RulesKnown, health::Heartbeat, FaultVote, ArrivalNotice, SealVote, PieceInventory,
                  PieceRequest, PieceReply, PieceChallenge, ChallengeReply, EarlierRequest,
-                 EarlierReply, JournalNotice, Echo, FeedRequest, FeedReply, ReadRequest, ReadReply>;
+                 EarlierReply, JournalNotice, Echo, FeedRequest, FeedReply, ReadRequest, ReadReply,
+                 ShortWelcome, ShortProposal, MissingRequest>;
 
 /// The sender repeats this message, or asks another peer. So it is dropped first under load.
 bool can_be_missed(ByteView message);

@@ -129,6 +129,7 @@ bool ByzantineNode::forge_node_message(node::Message& message) {
                        if (it.bytes.empty() || random_.chance(1, 3)) return it.bytes.clear();
                        it.bytes[random_.below(it.bytes.size())] ^= 1;
                    },
+                   [&](node::ShortProposal& it) { it.checksum.bytes[0] ^= 1; },
                    [&](node::Echo& it) { it.number += random_.below(3); },
                    [&](node::RulesKnown& it) { it.newest.number = random_.between(1, 4); },
                    // Claims that the other node has forgotten what it said.

@@ -22,6 +22,11 @@ size_t some_recent(size_t count, Random& random) {
     return count - 1 - random.below(among);
 }
 
+bool is_welcome(ByteView message) {
+    static const Buffer welcome = node::encode_message(node::ShortWelcome{});
+    return equal(message, *welcome);
+}
+
 }  // namespace
 
 ByzantineNode::ByzantineNode(const Plan& plan, const Hash32& genesis, NodeId self, uint64_t which,
@@ -43,6 +48,7 @@ ByzantineNode::ByzantineNode(const Plan& plan, const Hash32& genesis, NodeId sel
 std::vector<Buffer> ByzantineNode::instead_of(NodeId to, const Buffer& message) {
     std::vector<Buffer> out;
     if (message->empty()) return {message};
+    if (is_welcome(*message)) return {};  // `on_incoming` needs whole proposals
     if (message->front() != tag_) {
         auto other = forges_ > 0 ? node::decode_message(*message) : Result<node::Message>();
         const bool is_forged = forges_ != 0 && other && forge(*other, to);
@@ -195,6 +201,8 @@ void ByzantineNode::remember(const bft::Certificate& certificate) {
 }
 
 Buffer ByzantineNode::on_incoming(Buffer message) {
+    // It can contradict only whole proposals, so only some liars send short ones.
+    if (forges_ <= contradicts_ && is_welcome(*message)) return nullptr;
     if (message->empty() || message->front() != tag_) return message;
     auto body = bft::decode(ByteView(*message).subspan(1));
     if (!body) return message;
