@@ -5,5 +5,5 @@ set(rocksdb RocksDB::rocksdb-shared)
 if(NOT TARGET ${rocksdb})
     set(rocksdb RocksDB::rocksdb)
 endif()
-holdfast_module(storage DEPS base crypto env LIBRARIES ${rocksdb} CURL::libcurl
+holdfast_module(storage DEPS base crypto env stages LIBRARIES ${rocksdb} CURL::libcurl
                 OpenSSL::Crypto Threads::Threads EXCEPTIONS)

@@ -1,7 +1,9 @@
 // The buffered store over one that is slow. What it has passed on, or is still passing on, is there
 // before a flush or an erasure reaches the store below, and readers see it all the while.
 #include <condition_variable>
+#include <latch>
 #include <mutex>
+#include <thread>
 
 #include <gtest/gtest.h>
 
@@ -25,6 +27,7 @@ class SlowStore final : public env::StateStore {
         snapshot()->scan(column, from, visit);
     }
     void write(env::Batch batch) override {
+        if (before_write) before_write();
         std::unique_lock lock(mutex_);
         called_.wait_for(lock, std::chrono::milliseconds(3));
         inner_.write(std::move(batch));
@@ -45,6 +48,7 @@ class SlowStore final : public env::StateStore {
     }
 
     std::shared_ptr<env::MemoryStore> flushed;
+    std::function<void()> before_write;
 
   private:
     mutable std::mutex mutex_;
@@ -79,6 +83,29 @@ TEST(BufferedFlush, ReturnsOnlyWhenEveryEarlierWriteIsDurable) {
             expect_as_model(*below.flushed);
         }
     }
+}
+
+TEST(BufferedFlush, AWaitingFlushDelaysNoWrite) {
+    constexpr size_t bytes_max = 1 << 20;
+    std::latch may_write(1), is_flushing(1);
+    auto owned = std::make_unique<SlowStore>();
+    SlowStore& below = *owned;
+    below.before_write = [&] { may_write.wait(); };
+    const auto store = buffer_store(std::move(owned), bytes_max);
+    store->write({{Column::code, {0}, Bytes(bytes_max)}});
+    store->write({{Column::code, {1}, Bytes{1}}});
+    std::thread flushing([&] {
+        is_flushing.count_down();
+        store->flush();
+    });
+    is_flushing.wait();
+    for (uint8_t step = 0; step < 100; ++step) {
+        std::this_thread::yield();
+        store->write({{Column::meta, {0}, Bytes{step}}});
+    }
+    may_write.count_down();
+    flushing.join();
+    EXPECT_EQ(below.flushed->get(Column::code, Bytes{1}), Bytes{1});
 }
 
 }  // namespace

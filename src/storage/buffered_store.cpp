@@ -4,10 +4,10 @@
 #include <condition_variable>
 #include <random>
 #include <thread>
-
-#include <pthread.h>
+#include <utility>
 
 #include "base/mutex.h"
+#include "stages/stages.h"
 #include "storage/remembering_view.h"
 #include "storage/write_layer.h"
 
@@ -18,62 +18,105 @@ using env::Batch;
 using env::Column;
 using Visit = std::function<bool(ByteView, ByteView)>;
 
-/// A snapshot: the layers at one moment, over the store below.
-struct Moment final : env::StateView {
-    std::shared_ptr<const WriteLayer> growing, leaving;  ///< the latter may be null
+constexpr size_t cache_line_bytes = 64;
+
+struct Layers {
+    std::shared_ptr<WriteLayer> growing;
+    std::shared_ptr<const WriteLayer> leaving;  ///< may be null
     std::shared_ptr<const env::StateView> below;
-    uint64_t at = 0;
+};
+
+/// A snapshot: the layers at one moment, over the store below.
+class Moment final : public env::StateView {
+  public:
+    explicit Moment(std::shared_ptr<const Layers> layers)
+        : layers_(std::move(layers)), at_(layers_->growing->batches()) {}
 
     [[nodiscard]] std::optional<Bytes> get(Column column, ByteView key) const override {
-        for (const WriteLayer* layer : {growing.get(), leaving.get()})
-            if (layer != nullptr)
-                if (auto found = layer->find(column, key, at)) return std::move(*found);
+        const auto& [growing, leaving, below] = *layers_;
+        const WriteLayer::Value* found = growing->find(column, key, at_);
+        if (found == nullptr && leaving) found = leaving->find(column, key, leaving->batches());
+        if (found != nullptr) return *found;
         return below->get(column, key);
     }
 
     void scan(Column column, ByteView from, const Visit& visit) const override {
-        auto ahead = next(column, from, false);
+        const auto& [growing, leaving, below] = *layers_;
+        WriteLayer::Cursor newer(*growing, column, from, at_), older;
+        if (leaving) older = {*leaving, column, from, leaving->batches()};
+        WriteLayer::Cursor* ahead = first_of(newer, older);
         bool wanted = true;
         // Visits the layers' entries before this key, or all if there is no key.
         const auto catch_up = [&](const ByteView* key) {
-            while (wanted && ahead && (key == nullptr || ByteOrder()(ahead->key, *key))) {
-                if (ahead->value) wanted = visit(ahead->key, *ahead->value);
-                ahead = next(column, ahead->key, true);
+            while (wanted && ahead != nullptr &&
+                   (key == nullptr || ByteOrder()(ahead->key(), *key))) {
+                if (const auto& value = ahead->value()) wanted = visit(ahead->key(), *value);
+                ahead->advance();
+                ahead = first_of(newer, older);
             }
             return wanted;
         };
         below->scan(column, from, [&](ByteView key, ByteView value) {
             if (!catch_up(&key)) return false;
             // The layers have a newer version of this key.
-            if (ahead && equal(ahead->key, key)) return true;
+            if (ahead != nullptr && equal(ahead->key(), key)) return true;
             return wanted = visit(key, value);
         });
         catch_up(nullptr);
     }
 
   private:
-    [[nodiscard]] std::optional<WriteLayer::Found> next(Column column, ByteView key,
-                                                        bool after) const {
-        auto found = growing->next(column, key, after, at);
-        auto older = leaving ? leaving->next(column, key, after, at) : std::nullopt;
-        if (older && (!found || ByteOrder()(older->key, found->key))) return older;
-        return found;
+    /// The one with the lower key; null if both have ended. `older` skips a key that both have.
+    static WriteLayer::Cursor* first_of(WriteLayer::Cursor& newer, WriteLayer::Cursor& older) {
+        if (!newer.has_entry()) return older.has_entry() ? &older : nullptr;
+        if (older.has_entry() && equal(older.key(), newer.key())) older.advance();
+        return older.has_entry() && ByteOrder()(older.key(), newer.key()) ? &older : &newer;
     }
+
+    std::shared_ptr<const Layers> layers_;
+    uint64_t at_;
+};
+
+/// The layers for readers. Optimization: threads use different copies, so that a read changes no
+/// lock or reference count that other cores need.
+class PublishedLayers {
+  public:
+    void set(const Layers& layers) {
+        for (Copy& copy : copies_) {
+            auto own = std::make_shared<const Layers>(layers);
+            const MutexLock lock(copy.mutex);
+            copy.layers.swap(own);
+        }
+    }
+    [[nodiscard]] Moment now() const {
+        static std::atomic<size_t> threads = 0;
+        thread_local const size_t thread = threads++;
+        const Copy& copy = copies_[thread % copies_.size()];
+        const MutexLock lock(copy.mutex);
+        return Moment(copy.layers);
+    }
+
+  private:
+    struct alignas(cache_line_bytes) Copy {
+        mutable Mutex mutex;
+        std::shared_ptr<const Layers> layers GUARDED_BY(mutex);
+    };
+    std::array<Copy, 64> copies_;
 };
 
 class BufferedStore final : public env::StateStore {
   public:
     BufferedStore(std::unique_ptr<env::StateStore> below, size_t bytes_max)
-        : below_(std::move(below)), bytes_max_(bytes_max), thread_([this] { write_through(); }) {
-        now_.growing = growing_ = std::make_shared<WriteLayer>(std::random_device()());
-        now_.below = remember_reads(below_->snapshot());
-        ::pthread_setname_np(thread_.native_handle(), "store");
+        : below_(std::move(below)),
+          bytes_max_(bytes_max),
+          layers_{.growing = new_layer(), .leaving = nullptr, .below = view_below()} {
+        published_.set(layers_);
+        thread_ = std::thread([this] { write_through(); });
     }
     ~BufferedStore() override {
-        hand_over();
+        drain();
         {
-            UniqueLock lock(mutex_);
-            wait_until_written(lock);
+            const MutexLock lock(mutex_);
             stopping_ = true;
         }
         changed_.notify_all();
@@ -83,97 +126,100 @@ class BufferedStore final : public env::StateStore {
     BufferedStore& operator=(const BufferedStore&) = delete;
 
     [[nodiscard]] std::optional<Bytes> get(Column column, ByteView key) const override {
-        return moment()->get(column, key);
+        return published_.now().get(column, key);
     }
     void scan(Column column, ByteView from, const Visit& visit) const override {
-        moment()->scan(column, from, visit);
+        published_.now().scan(column, from, visit);
     }
     [[nodiscard]] std::shared_ptr<const env::StateView> snapshot() const override {
-        return moment();
+        return std::make_shared<const Moment>(published_.now());
     }
 
     void write(Batch batch) override {
         const MutexLock writer(write_mutex_);
-        growing_->put(writes_ + 1, std::move(batch));
         UniqueLock lock(mutex_);
-        now_.at = ++writes_;
-        if (growing_->bytes() >= bytes_max_) hand_over(lock);
+        layers_.growing->put(std::move(batch));
+        if (layers_.growing->bytes() >= bytes_max_) hand_over(lock);
     }
 
     void flush() override {
-        hand_over();
-        {
-            UniqueLock lock(mutex_);
-            wait_until_written(lock);
-        }
+        drain();
         below_->flush();
     }
 
     void erase_range(Column column, ByteView from, ByteView to) override {
         const MutexLock writer(write_mutex_);
-        UniqueLock lock(mutex_);
-        hand_over(lock);
-        wait_until_written(lock);
-        lock.unlock();
+        drain();
         below_->erase_range(column, from, to);
-        lock.lock();
-        now_.below = remember_reads(below_->snapshot());
+        const MutexLock lock(mutex_);
+        layers_.below = view_below();
+        published_.set(layers_);
     }
 
   private:
-    [[nodiscard]] std::shared_ptr<const Moment> moment() const {
-        const MutexLock lock(mutex_);
-        return std::make_shared<const Moment>(now_);
+    [[nodiscard]] std::shared_ptr<WriteLayer> new_layer() const {
+        return std::make_shared<WriteLayer>(bytes_max_, seed_);
+    }
+    [[nodiscard]] std::shared_ptr<const env::StateView> view_below() const {
+        return remember_reads(below_->snapshot());
     }
 
-    void hand_over() {
-        const MutexLock writer(write_mutex_);
+    /// Returns when the store below has all earlier writes. Later ones do not wait for it.
+    void drain() {
         UniqueLock lock(mutex_);
-        hand_over(lock);
+        if (layers_.growing->bytes() > 0) hand_over(lock);
+        wait_until_written(lock, layers_handed_over_);
     }
-    /// Gives the full layer to the other thread, and starts a new one.
-    void hand_over(UniqueLock& lock) REQUIRES(write_mutex_, mutex_) {
-        wait_until_written(lock);
-        if (growing_->bytes() == 0) return;
-        now_.leaving = std::move(now_.growing);
-        now_.growing = growing_ = growing_->make_next();
-        lock.unlock(mutex_);
+    /// Gives the growing layer to the other thread, and starts a new one.
+    void hand_over(UniqueLock& lock) REQUIRES(mutex_) {
+        const uint64_t earlier = layers_handed_over_;
+        wait_until_written(lock, earlier);
+        if (layers_handed_over_ > earlier) return;  // another caller did it meanwhile
+        layers_.leaving = std::exchange(layers_.growing, new_layer());
+        published_.set(layers_);
+        ++layers_handed_over_;
         changed_.notify_all();
-        lock.lock(mutex_);
     }
-    void wait_until_written(UniqueLock& lock) REQUIRES(mutex_) {
-        changed_.wait(lock.native(), [this]() REQUIRES(mutex_) { return now_.leaving == nullptr; });
+    void wait_until_written(UniqueLock& lock, uint64_t layers) REQUIRES(mutex_) {
+        changed_.wait(lock.native(), [&]() REQUIRES(mutex_) { return layers_written_ >= layers; });
     }
 
     void write_through() {
-        UniqueLock lock(mutex_);
-        for (;;) {
-            changed_.wait(lock.native(), [this]() REQUIRES(mutex_) {
-                return stopping_ || now_.leaving != nullptr;
-            });
-            if (now_.leaving == nullptr) return;
-            const auto layer = now_.leaving;
-            lock.unlock();
-            below_->write(layer->newest());
-            auto below = remember_reads(below_->snapshot());
-            lock.lock();
-            now_.below = std::move(below);
-            now_.leaving.reset();
+        stages::begin_thread("store", stages::Stage::store);
+        // `before` keeps the written layer until the lock is released: freeing it takes long.
+        while (const auto before = wait_for_layer()) {
+            const stages::Job job(stages::Stage::store);
+            below_->write(before->leaving->newest());
+            auto below = view_below();
+            const MutexLock lock(mutex_);
+            layers_.below = std::move(below);
+            layers_.leaving.reset();
+            published_.set(layers_);
+            ++layers_written_;
             changed_.notify_all();
         }
+    }
+    /// Null: the store is closing.
+    std::optional<Layers> wait_for_layer() {
+        UniqueLock lock(mutex_);
+        changed_.wait(lock.native(), [this]() REQUIRES(mutex_) {
+            return stopping_ || layers_.leaving != nullptr;
+        });
+        return stopping_ ? std::nullopt : std::optional(layers_);
     }
 
     const std::unique_ptr<env::StateStore> below_;
     const size_t bytes_max_;
-    Mutex write_mutex_;  ///< one writer at a time; locked before `mutex_`
-    std::shared_ptr<WriteLayer> growing_
-        GUARDED_BY(write_mutex_);                   ///< the writer's own pointer to it
-    uint64_t writes_ GUARDED_BY(write_mutex_) = 0;  ///< the writer's own copy of `now_.at`
-    mutable Mutex mutex_;
+    const uint64_t seed_ = std::random_device()();
+    Mutex write_mutex_;  ///< one write or erasure at a time; locked before `mutex_`
+    Mutex mutex_;        ///< no reader takes it
     std::condition_variable changed_;
-    Moment now_ GUARDED_BY(mutex_);
+    Layers layers_ GUARDED_BY(mutex_);
+    uint64_t layers_handed_over_ GUARDED_BY(mutex_) = 0;
+    uint64_t layers_written_ GUARDED_BY(mutex_) = 0;
     bool stopping_ GUARDED_BY(mutex_) = false;
     std::thread thread_;
+    PublishedLayers published_;
 };
 
 }  // namespace

@@ -128,6 +128,29 @@ TEST(BufferedStore, ThreadsSeeWholeBatchesWhileOneWrites) {
     }
 }
 
+TEST(BufferedStore, ThreadsFindEveryKeyOfTheBatchesThatTheyHaveSeen) {
+    const TemporaryFolder folder;
+    const auto store = open(folder, 20'000);
+    const auto write = [&](uint64_t number) {
+        const Bytes key = key_of(number);
+        store->write({{Column::meta, {}, key}, {Column::slots, key, key}});
+    };
+    write(0);
+    std::vector<std::jthread> readers;
+    for (int i = 0; i < 3; ++i)
+        readers.emplace_back([&](const std::stop_token& stop) {
+            while (!stop.stop_requested() && !HasFailure()) {
+                const Bytes seen = store->get(Column::meta, {}).value();
+                EXPECT_EQ(store->get(Column::slots, seen), seen);
+                const auto view = store->snapshot();
+                const Bytes last = view->get(Column::meta, {}).value();
+                EXPECT_GE(last, seen);
+                EXPECT_EQ(content(*view, Column::slots, last), (Content{{last, last}}));
+            }
+        });
+    for (uint64_t i = 1; i <= 5000; ++i) write(i);
+}
+
 TEST(RememberingView, AsksOnceForASmallOrMissingValue) {
     struct Counting final : env::StateView {
         [[nodiscard]] std::optional<Bytes> get(Column column, ByteView key) const override {

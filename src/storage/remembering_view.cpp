@@ -16,16 +16,16 @@ class RememberingView final : public env::StateView {
 
     [[nodiscard]] std::optional<Bytes> get(Column column, ByteView key) const override {
         if (column != Column::meta && column != Column::slots) return view_->get(column, key);
-        const size_t index = std::hash<std::string_view>()(text_of(key)) % reads_max;
+        Place& place = places_[std::hash<std::string_view>()(text_of(key)) % reads_max];
         {
-            const MutexLock lock(mutex_);
-            const auto& place = reads_[index];
-            if (place && place->column == column && equal(place->key, key)) return place->value;
+            const MutexLock lock(place.mutex);
+            const auto& read = place.read;
+            if (read && read->column == column && equal(read->key, key)) return read->value;
         }
         std::optional<Bytes> value = view_->get(column, key);
         if (value && value->size() > value_bytes_max) return value;
-        const MutexLock lock(mutex_);
-        reads_[index] = {column, to_bytes(key), value};
+        const MutexLock lock(place.mutex);
+        place.read = {column, to_bytes(key), value};
         return value;
     }
     void scan(Column column, ByteView from,
@@ -36,9 +36,13 @@ class RememberingView final : public env::StateView {
   private:
     static constexpr size_t reads_max = 512, value_bytes_max = 128;
 
+    struct Place {
+        Mutex mutex;  ///< never held while the view is read
+        std::optional<env::BatchItem> read GUARDED_BY(mutex);
+    };
+
     std::shared_ptr<const env::StateView> view_;
-    mutable Mutex mutex_;  ///< never held while the view is read
-    mutable std::array<std::optional<env::BatchItem>, reads_max> reads_ GUARDED_BY(mutex_);
+    mutable std::array<Place, reads_max> places_;
 };
 
 }  // namespace

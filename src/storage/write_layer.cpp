@@ -1,8 +1,12 @@
-// Hash tables, sorted on demand.
+// A hash table of lists that grow only at their heads. The writer completes an entry or a version,
+// and then publishes it with one store.
 #include "storage/write_layer.h"
 
 #include <algorithm>
+#include <bit>
 #include <cstring>
+
+#include <boost/container_hash/hash.hpp>
 
 namespace holdfast::storage {
 namespace {
@@ -12,6 +16,9 @@ using env::Column;
 
 /// The approximate memory that the containers need for an entry.
 constexpr size_t entry_cost_bytes = 128;
+constexpr size_t bytes_per_bucket = 256;
+/// One batch can be much larger than a small layer.
+constexpr size_t buckets_min = 4096;
 
 uint64_t first_bytes_of(ByteView key) {
     uint64_t number = 0;
@@ -21,109 +28,105 @@ uint64_t first_bytes_of(ByteView key) {
 
 }  // namespace
 
-WriteLayer::Version::Version(uint64_t at, std::optional<Bytes> written)
-    : sequence(at), value(std::move(written)) {}
+WriteLayer::WriteLayer(size_t bytes_expected, uint64_t seed)
+    : seed_(seed),
+      buckets_(std::bit_ceil(std::max(bytes_expected / bytes_per_bucket, buckets_min))) {}
 
-WriteLayer::Version::~Version() {
-    // One by one, without recursion: a key that every block writes has thousands of versions.
-    while (older) older = std::move(older->older);
-}
-
-WriteLayer::WriteLayer(uint64_t seed) {
-    for (Table& table : tables_)
-        table.by_key = decltype(table.by_key)(0, Hasher{.seed = seed}, Equal{});
-}
-
-// Needs no lock: only the writer calls this and changes `by_key`, and no other thread has `next`.
-std::shared_ptr<WriteLayer> WriteLayer::make_next() const NO_THREAD_SAFETY_ANALYSIS {
-    auto next = std::make_shared<WriteLayer>(tables_[0].by_key.hash_function().seed);
-    for (size_t column = 0; column < tables_.size(); ++column)
-        next->tables_[column].by_key.reserve(tables_[column].by_key.size());
-    return next;
-}
-
-void WriteLayer::put(uint64_t sequence, Batch batch) {
-    const WriteLock lock(mutex_);
-    for (env::BatchItem& item : batch) {
-        Table& table = tables_[static_cast<size_t>(item.column)];
-        bytes_ += entry_cost_bytes + item.key.size() + (item.value ? item.value->size() : 0);
-        Version version(sequence, std::move(item.value));
-        if (const auto at = table.by_key.find(item.key); at != table.by_key.end()) {
-            Version& newest = at->second->newest;
-            version.older = std::make_unique<Version>(std::move(newest));
-            newest = std::move(version);
-        } else {
-            Entry& entry = table.entries.emplace_back(std::move(item.key), std::move(version));
-            table.by_key.emplace(entry.key, &entry);
+void WriteLayer::put(Batch batch) {
+    const uint64_t number = batches() + 1;
+    for (auto& [column, key, value] : batch) {
+        bytes_ += entry_cost_bytes + key.size() + (value ? value->size() : 0);
+        const size_t hash = hash_of(key);
+        Version& version = versions_.emplace_back(number, std::move(value), nullptr);
+        if (Entry* known = entry_of(column, key, hash)) {
+            version.older = known->newest.load();
+            known->newest.store(&version, std::memory_order_release);
+            continue;
         }
+        auto& bucket = buckets_[bucket_of(hash)];
+        auto& last = orders_[static_cast<size_t>(column)].last_added;
+        Entry& entry = entries_.emplace_back(hash, column, std::move(key), bucket.load(),
+                                             last.load(), &version);
+        bucket.store(&entry, std::memory_order_release);
+        last.store(&entry, std::memory_order_release);
     }
+    batches_.store(number, std::memory_order_release);
 }
 
-std::optional<std::optional<Bytes>> WriteLayer::find(Column column, ByteView key,
-                                                     uint64_t at) const {
-    const ReadLock lock(mutex_);
-    const auto& by_key = table(column).by_key;
-    const auto place = by_key.find(key);
-    const Version* version = place == by_key.end() ? nullptr : upto(place->second->newest, at);
-    if (version == nullptr) return std::nullopt;
-    return version->value;
-}
-
-std::optional<WriteLayer::Found> WriteLayer::next(Column column, ByteView key, bool after,
-                                                  uint64_t at) const {
-    ReadLock lock(mutex_);
-    Table& entries = table(column);
-    put_in_order(entries, lock);
-    const auto key_of = [](const SortedEntry& place) { return ByteView(place.entry->key); };
-    auto place = after ? std::ranges::upper_bound(entries.in_order, key, ByteOrder(), key_of)
-                       : std::ranges::lower_bound(entries.in_order, key, ByteOrder(), key_of);
-    for (; place != entries.in_order.end(); ++place)
-        if (const Version* version = upto(place->entry->newest, at))
-            return Found{place->entry->key, version->value};
-    return std::nullopt;
+const WriteLayer::Value* WriteLayer::find(Column column, ByteView key, uint64_t at) const {
+    const Entry* entry = entry_of(column, key, hash_of(key));
+    return entry == nullptr ? nullptr : entry->value_at(at);
 }
 
 Batch WriteLayer::newest() const {
+    size_t count = 0;
+    for (size_t column = 0; column < env::column_count; ++column)
+        count += sorted(static_cast<Column>(column))->size();
     Batch batch;
-    for (size_t column = 0; column < env::column_count; ++column) {
-        ReadLock lock(mutex_);
-        put_in_order(tables_[column], lock);
-        batch.reserve(batch.size() + tables_[column].in_order.size());
-        for (const auto& [first_bytes, entry] : tables_[column].in_order)
-            batch.push_back({static_cast<Column>(column), entry->key, entry->newest.value});
+    batch.reserve(count);
+    for (size_t index = 0; index < env::column_count; ++index) {
+        const auto column = static_cast<Column>(index);
+        for (Cursor cursor(*this, column, {}, batches()); cursor.has_entry(); cursor.advance())
+            batch.push_back({column, to_bytes(cursor.key()), cursor.value()});
     }
     return batch;
 }
 
-const WriteLayer::Version* WriteLayer::upto(const Version& newest, uint64_t at) {
-    const Version* version = &newest;
-    while (version != nullptr && version->sequence > at) version = version->older.get();
-    return version;
+const WriteLayer::Value* WriteLayer::Entry::value_at(uint64_t at) const {
+    const Version* version = newest.load(std::memory_order_acquire);
+    while (version != nullptr && version->batch > at) version = version->older;
+    return version == nullptr ? nullptr : &version->value;
 }
 
-bool WriteLayer::SortedEntry::operator<(const SortedEntry& other) const {
-    if (first_bytes != other.first_bytes) return first_bytes < other.first_bytes;
-    return ByteOrder()(entry->key, other.entry->key);
+size_t WriteLayer::hash_of(ByteView key) const {
+    size_t hash = seed_;
+    boost::hash_range(hash, key.data(), key.data() + key.size());
+    return hash;
 }
 
-void WriteLayer::put_in_order(Table& table, ReadLock& lock) const {
-    while (table.in_order.size() < table.entries.size()) {
-        lock.unlock(mutex_);
-        {
-            const WriteLock alone(mutex_);
-            sort(table);
-        }
-        lock.lock(mutex_);
-    }
+WriteLayer::Entry* WriteLayer::entry_of(Column column, ByteView key, size_t hash) const {
+    Entry* entry = buckets_[bucket_of(hash)].load(std::memory_order_acquire);
+    for (; entry != nullptr; entry = entry->next_in_bucket)
+        if (entry->hash == hash && entry->column == column && equal(entry->key, key)) break;
+    return entry;
 }
 
-void WriteLayer::sort(Table& table) {
-    const auto known = static_cast<std::ptrdiff_t>(table.in_order.size());
-    for (auto entry = table.entries.begin() + known; entry != table.entries.end(); ++entry)
-        table.in_order.push_back({first_bytes_of(entry->key), &*entry});
-    const auto fresh = table.in_order.begin() + known;
-    std::sort(fresh, table.in_order.end());
-    std::inplace_merge(table.in_order.begin(), fresh, table.in_order.end());
+std::shared_ptr<const WriteLayer::Sorted> WriteLayer::sorted(Column column) const {
+    Order& order = orders_[static_cast<size_t>(column)];
+    const MutexLock lock(order.mutex);
+    const Entry* last = order.last_added.load(std::memory_order_acquire);
+    if (last == order.last_sorted) return order.sorted;
+    Sorted added;
+    for (const Entry* entry = last; entry != order.last_sorted; entry = entry->previous_in_column)
+        added.push_back({first_bytes_of(entry->key), entry});
+    const auto is_before = [](const SortedEntry& a, const SortedEntry& b) {
+        if (a.first_bytes != b.first_bytes) return a.first_bytes < b.first_bytes;
+        return ByteOrder()(a.entry->key, b.entry->key);
+    };
+    // Optimization: most keys of a batch ascend, which suits a merge sort.
+    std::ranges::reverse(added);
+    std::ranges::stable_sort(added, is_before);
+    // A copy, because cursors may still read the old one.
+    auto all = std::make_shared<Sorted>(order.sorted->size() + added.size());
+    std::ranges::merge(*order.sorted, added, all->begin(), is_before);
+    order.last_sorted = last;
+    return order.sorted = std::move(all);
+}
+
+WriteLayer::Cursor::Cursor(const WriteLayer& layer, Column column, ByteView from, uint64_t at)
+    : sorted_(layer.sorted(column)), at_(at) {
+    const auto key_of = [](const SortedEntry& place) { return ByteView(place.entry->key); };
+    rest_ = {std::ranges::lower_bound(*sorted_, from, ByteOrder(), key_of), sorted_->end()};
+    skip_newer();
+}
+
+void WriteLayer::Cursor::advance() {
+    rest_ = rest_.subspan(1);
+    skip_newer();
+}
+
+void WriteLayer::Cursor::skip_newer() {
+    while (has_entry() && rest_.front().entry->value_at(at_) == nullptr) rest_ = rest_.subspan(1);
 }
 
 }  // namespace holdfast::storage

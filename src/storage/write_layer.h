@@ -1,15 +1,14 @@
 // Recent writes in memory, with all their versions: a view reads those up to its own moment. For
-// many readers and one writer.
+// many readers and one writer. Nothing is removed or moved, so readers and writer never wait for
+// each other.
 #pragma once
 
 #include <array>
+#include <atomic>
 #include <deque>
 #include <memory>
 #include <optional>
 #include <vector>
-
-#include <boost/container_hash/hash.hpp>
-#include <boost/unordered/unordered_flat_map.hpp>
 
 #include "base/mutex.h"
 #include "env/state_store.h"
@@ -18,78 +17,84 @@ namespace holdfast::storage {
 
 class WriteLayer {
   public:
-    struct Found {
-        Bytes key;
-        std::optional<Bytes> value;  ///< null: deleted
-    };
+    using Value = std::optional<Bytes>;  ///< null: deleted
+    class Cursor;
 
-    /// Clients can influence keys. Without the seed, they could choose keys that collide.
-    explicit WriteLayer(uint64_t seed);
+    /// With more than `bytes_expected`, reads get slower. Clients can influence keys: without the
+    /// seed, they could choose keys that collide.
+    WriteLayer(size_t bytes_expected, uint64_t seed);
 
-    /// The next layer will have about as many keys, and saves the time to grow its tables.
-    [[nodiscard]] std::shared_ptr<WriteLayer> make_next() const;
-
-    void put(uint64_t sequence, env::Batch batch);
-    /// Null if the key was not written up to `at`.
-    [[nodiscard]] std::optional<std::optional<Bytes>> find(env::Column column, ByteView key,
-                                                           uint64_t at) const;
-    /// The first entry at `key` or later; with `after`, the first one later.
-    [[nodiscard]] std::optional<Found> next(env::Column column, ByteView key, bool after,
-                                            uint64_t at) const;
+    void put(env::Batch batch);
+    /// The number of batches that are complete. It names the present moment.
+    [[nodiscard]] uint64_t batches() const { return batches_.load(std::memory_order_acquire); }
+    /// Null if the first `at` batches did not write the key.
+    [[nodiscard]] const Value* find(env::Column column, ByteView key, uint64_t at) const;
     /// The last version of each entry, in order.
     [[nodiscard]] env::Batch newest() const;
-    /// The approximate memory use.
+    /// The approximate memory use. Only for the writer.
     [[nodiscard]] size_t bytes() const { return bytes_; }
 
   private:
     struct Version {
-        uint64_t sequence = 0;
-        std::optional<Bytes> value;
-        std::unique_ptr<Version> older;
-
-        Version(uint64_t at, std::optional<Bytes> written);
-        Version(Version&&) = default;
-        Version& operator=(Version&&) = default;
-        ~Version();
+        uint64_t batch;  ///< from 1 on
+        Value value;
+        const Version* older;
     };
     struct Entry {
+        size_t hash;
+        env::Column column;
         Bytes key;
-        Version newest;
-    };
-    struct Hasher {
-        uint64_t seed;
-        size_t operator()(ByteView key) const {
-            size_t hash = seed;
-            boost::hash_range(hash, key.begin(), key.end());
-            return hash;
-        }
-    };
-    struct Equal {
-        bool operator()(ByteView a, ByteView b) const { return equal(a, b); }
+        Entry* next_in_bucket;
+        const Entry* previous_in_column;
+        std::atomic<const Version*> newest;
+
+        [[nodiscard]] const Value* value_at(uint64_t at) const;
     };
     struct SortedEntry {
         uint64_t first_bytes;  ///< of the key: enough to distinguish most keys
         const Entry* entry;
-        bool operator<(const SortedEntry& other) const;
     };
-    /// Nearly all reads are for one key, so entries are sorted only when a caller needs the next.
-    struct Table {
-        std::deque<Entry> entries;  ///< never moved
-        boost::unordered_flat_map<ByteView, Entry*, Hasher, Equal> by_key;
-        std::vector<SortedEntry> in_order;  ///< complete if it has as many, since none is removed
+    using Sorted = std::vector<SortedEntry>;
+    /// Nearly all reads are for one key, so entries are sorted only when a reader needs the order.
+    struct Order {
+        std::atomic<const Entry*> last_added = nullptr;
+        Mutex mutex;  ///< among readers
+        const Entry* last_sorted GUARDED_BY(mutex) = nullptr;
+        std::shared_ptr<const Sorted> sorted GUARDED_BY(mutex) = std::make_shared<Sorted>();
     };
 
-    static const Version* upto(const Version& newest, uint64_t at);
-    static void sort(Table& table);
-    /// May release the lock meanwhile. Afterwards the table is sorted while the lock is held.
-    void put_in_order(Table& table, ReadLock& lock) const REQUIRES_SHARED(mutex_);
-    [[nodiscard]] Table& table(env::Column column) const REQUIRES_SHARED(mutex_) {
-        return tables_[static_cast<size_t>(column)];
-    }
+    [[nodiscard]] size_t hash_of(ByteView key) const;
+    [[nodiscard]] size_t bucket_of(size_t hash) const { return hash & (buckets_.size() - 1); }
+    [[nodiscard]] Entry* entry_of(env::Column column, ByteView key, size_t hash) const;
+    [[nodiscard]] std::shared_ptr<const Sorted> sorted(env::Column column) const;
 
-    mutable SharedMutex mutex_;
-    mutable std::array<Table, env::column_count> tables_ GUARDED_BY(mutex_);
-    size_t bytes_ = 0;  ///< used only by the writer
+    const uint64_t seed_;
+    std::vector<std::atomic<Entry*>> buckets_;  ///< a power of two
+    std::atomic<uint64_t> batches_ = 0;
+    mutable std::array<Order, env::column_count> orders_;
+    std::deque<Entry> entries_;  ///< this and the next two: used only by the writer
+    std::deque<Version> versions_;
+    size_t bytes_ = 0;
+};
+
+/// What the first `at` batches wrote to a column, ascending from a key. The layer outlives it.
+class WriteLayer::Cursor {
+  public:
+    /// Has no entries.
+    Cursor() = default;
+    Cursor(const WriteLayer& layer, env::Column column, ByteView from, uint64_t at);
+
+    [[nodiscard]] bool has_entry() const { return !rest_.empty(); }
+    [[nodiscard]] ByteView key() const { return rest_.front().entry->key; }
+    [[nodiscard]] const Value& value() const { return *rest_.front().entry->value_at(at_); }
+    void advance();
+
+  private:
+    void skip_newer();
+
+    std::shared_ptr<const Sorted> sorted_;
+    std::span<const SortedEntry> rest_;
+    uint64_t at_ = 0;
 };
 
 }  // namespace holdfast::storage
