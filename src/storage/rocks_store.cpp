@@ -25,6 +25,7 @@
 #include "base/mutex.h"
 #include "storage/disk_space.h"
 #include "storage/log_continuity.h"
+#include "storage/memtable.h"
 #include "storage/placed_folder.h"
 #include "storage/rocks_open.h"
 #include "storage/rocks_reclaim.h"
@@ -52,6 +53,9 @@ constexpr std::string_view flushed_name = "FLUSHED";
 constexpr size_t flushed_bytes_max = 64;
 /// In addition to the size of the logs.
 constexpr uint64_t space_to_open_bytes = 8 << 20;
+constexpr uint64_t write_back_bytes = 1 << 20;
+/// Of the memory for writes: five bits for a slot, even if slots alone fill it.
+constexpr double memtable_filter_share = 1.0 / 160;
 
 ByteView view(const rocksdb::Slice& bytes) {
     return view_of(std::string_view(bytes.data(), bytes.size()));
@@ -330,11 +334,14 @@ rocksdb::Options options_for(const std::filesystem::path& folder, const RocksOpt
     options.write_buffer_size = wanted.write_buffer_bytes;
     // A column that is seldom written must not keep old logs permanently.
     options.max_total_wal_size = 4 * wanted.write_buffer_bytes;
-    options.max_background_jobs = 2;
+    options.max_background_jobs = static_cast<int>(wanted.background_threads);
     // Keys are hashes: each merge of new tables with the old ones rewrites nearly all of them.
     options.level0_file_num_compaction_trigger = 8;
-    // No memtable_insert_with_hint_prefix_extractor: a memtable's keys and range deletions share
-    // its hints, so the second erase_range would corrupt the list of the deletions.
+    // Files go to the disk while they are written. Otherwise their sync sends all at once, and the
+    // journal's next sync, and so the node's next vote, waits behind that.
+    options.bytes_per_sync = options.wal_bytes_per_sync = write_back_bytes;
+    // Otherwise the last reader of a merged table deletes its file, and that may be execution.
+    options.avoid_unnecessary_blocking_io = true;
     options.max_open_files = static_cast<int>(wanted.open_files_max);
     // By default, each opening starts 15 threads for each column, which takes longer than it saves.
     options.max_file_opening_threads = 1;
@@ -350,7 +357,19 @@ rocksdb::Options options_for(const std::filesystem::path& folder, const RocksOpt
     options.keep_log_file_num = 2;
     options.stats_dump_period_sec = 0;
     options.stats_persist_period_sec = 0;
+    set_memtable(options);
     set_table_layout(options, make_table_cache(wanted.cache_bytes));
+    return options;
+}
+
+rocksdb::ColumnFamilyOptions options_of(Column column, const rocksdb::Options& common) {
+    rocksdb::ColumnFamilyOptions options(common);
+    if (is_of_hashes(column)) options.compression = rocksdb::kNoCompression;
+    // Execution has cached what it wrote last, so its reads seldom find their key in the memtable.
+    if (column == Column::accounts || column == Column::slots) {
+        options.memtable_whole_key_filtering = true;
+        options.memtable_prefix_bloom_size_ratio = memtable_filter_share;
+    }
     return options;
 }
 
@@ -409,11 +428,8 @@ Result<std::unique_ptr<env::StateStore>> open_rocks_store(const std::filesystem:
     for (const auto name : column_names) {
         // RocksDB requires a column called "default": it is used as `meta`.
         const bool first = columns.empty();
-        rocksdb::Options its_options = options;
-        if (is_of_hashes(static_cast<Column>(columns.size())))
-            its_options.compression = rocksdb::kNoCompression;
         columns.emplace_back(first ? rocksdb::kDefaultColumnFamilyName : std::string(name),
-                             its_options);
+                             options_of(static_cast<Column>(columns.size()), options));
     }
     auto logs = std::make_unique<LogContinuity>(last_write_in_tables(folder, options, columns));
     options.wal_filter = logs.get();

@@ -26,9 +26,10 @@ struct RocksOptions {
     size_t cache_bytes = 64 << 20;
     size_t write_buffer_bytes = 32 << 20;
     size_t open_files_max = 512;
-    bool read_only = false;     ///< for `verify` and other checks
-    bool check_tables = false;  ///< reads every byte, and compares it with its checksum
-    bool create = false;        ///< only for `init`; otherwise a missing store is an error
+    size_t background_threads = 2;  ///< that write and merge tables
+    bool read_only = false;         ///< for `verify` and other checks
+    bool check_tables = false;      ///< reads every byte, and compares it with its checksum
+    bool create = false;            ///< only for `init`; otherwise a missing store is an error
     ReclaimPace reclaim = {};
 };
 
