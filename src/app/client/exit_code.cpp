@@ -361,6 +361,7 @@ struct Exit {
 };
 constexpr std::array exits{
     Exit{"init.exists", ExitCode::bad_data},
+    Exit{"init.rate_too_high", ExitCode::usage},
     Exit{"founder.unreadable", ExitCode::bad_config},
     Exit{"founder.edited", ExitCode::bad_config},
     Exit{"founder.repeated", ExitCode::bad_config},

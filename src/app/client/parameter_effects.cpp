@@ -48,7 +48,6 @@ struct ParameterEffect {
 std::vector<ParameterEffect> parameter_effects(const chain::ChainParams& terms,
                                                chain::EngineKind engine, chain::RuleSet rules) {
     constexpr uint64_t transfer_gas = 21'000;
-    constexpr uint64_t slow_gas_per_ms = 10'000;
     const chain::FeeRules& fees = terms.fees;
     const chain::Parameters& parameters = terms.parameters;
     const uint64_t rise_percent =
@@ -64,7 +63,7 @@ std::vector<ParameterEffect> parameter_effects(const chain::ChainParams& terms,
         {"a transfer burns at least", amount_text(chain::idle_base_fee(fees) * U256(transfer_gas))},
         {"a full block raises the fee by", fmt::format("{}%", rise_percent)},
         {"at 10 million gas a second, a full block takes",
-         seconds_of_ms(chain::usable_gas(terms.gas_limit) / slow_gas_per_ms)},
+         seconds_of_ms(worst_block_ms(terms.gas_limit))},
         {"a leader that fails is replaced after up to", seconds_of_ms(pause_ms)},
         {"an idle ledger adds a block every", seconds_of_ms(parameters.empty_interval_ms)},
         {"on an idle ledger, an approval of a member lasts", fmt::format("{} s", approval_s)}};
@@ -87,6 +86,11 @@ Result<LedgerTerms> read_ledger_terms(const boost::json::value& response,
         terms.later.push_back({.from = Height(from->low64()), .changes = std::move(changes)});
     }
     return terms;
+}
+
+uint64_t worst_block_ms(uint64_t gas_limit) {
+    constexpr uint64_t slow_gas_per_ms = 10'000;
+    return chain::usable_gas(gas_limit) / slow_gas_per_ms;
 }
 
 std::string effects_text(const chain::ChainParams& before, const chain::ChainParams& after,

@@ -19,6 +19,9 @@ struct LedgerTerms {
 /// Errors: errc::rpc_malformed.
 Result<LedgerTerms> read_ledger_terms(const boost::json::value& response, chain::EngineKind engine);
 
+/// The time to execute a block that is full of the slowest calls, on a slow processor.
+uint64_t worst_block_ms(uint64_t gas_limit);
+
 /// One line for each effect that differs.
 std::string effects_text(const chain::ChainParams& before, const chain::ChainParams& after,
                          chain::EngineKind engine, chain::RuleSet rules);

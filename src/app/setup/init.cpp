@@ -36,6 +36,7 @@ struct Start {
     Config::Mining mining;
     std::string fee_recipient;
     std::vector<std::string> links;
+    Config::Mempool pool = {};
 };
 
 Status write_node(const fs::path& folder, const std::string& genesis_path, const NewNode& node,
@@ -48,6 +49,7 @@ Status write_node(const fs::path& folder, const std::string& genesis_path, const
     config.bootstrap = std::move(start.bootstrap);
     config.observer = start.observer;
     config.mining = start.mining;
+    config.mempool = start.pool;
     config.fee_recipient = std::move(start.fee_recipient);
     if (!start.links.empty()) config.listen.gateway = node.endpoint(3);
     config.links.ledgers = std::move(start.links);
@@ -111,6 +113,7 @@ Status init_ledger(const InitOptions& options, ImportedState* imported) {
         genesis = TRY(make_genesis(options, std::move(members), found.in_genesis));
         if (imported != nullptr) *imported = found;
     }
+    if (options.demand) start.pool = TRY(capacity_for(*options.demand, genesis)).pool;
     uint64_t hashes_per_second = options.hashes_per_second;
     if (options.dev && hashes_per_second == 0) hashes_per_second = development_hashes_per_second;
     if (genesis.traits().is_mined)

@@ -10,6 +10,7 @@
 #include "app/config/config.h"
 #include "app/config/genesis_file.h"
 #include "app/config/imported_state.h"
+#include "app/setup/capacity.h"
 
 namespace holdfast::app {
 
@@ -43,7 +44,8 @@ struct InitOptions {
     std::vector<std::string> alloc;  ///< "ADDRESS=ETHER"
     /// "create2", or "ADDRESS=FILE" with its code in hex: there from block 0
     std::vector<std::string> contracts;
-    std::filesystem::path state;  ///< accounts of another network: app/config/state_file.h
+    std::filesystem::path state;        ///< accounts of another network: app/config/state_file.h
+    std::optional<Demand> demand = {};  ///< null: the default limits of blocks and pools
 
     [[nodiscard]] size_t node_count() const { return nodes.value_or(engine == "bft" ? 4 : 3); }
 };

@@ -96,6 +96,11 @@ Status join_family(chain::Genesis& genesis, const InitOptions& options) {
     return {};
 }
 
+/// A ledger must not start with a genesis that its own nodes refuse.
+Result<chain::Genesis> as_nodes_read(const chain::Genesis& genesis) {
+    return chain::parse_genesis(chain::genesis_to_json(genesis));
+}
+
 }  // namespace
 
 Result<chain::Genesis> make_genesis(const InitOptions& options, std::vector<chain::Member> members,
@@ -129,9 +134,12 @@ Result<chain::Genesis> make_genesis(const InitOptions& options, std::vector<chai
         genesis.alloc[address].code = std::move(code);
     }
     TRY(check_no_well_known(genesis));
-    // Parses the file as every node will: a ledger must not start with a genesis that its own nodes
-    // refuse.
-    return chain::parse_genesis(chain::genesis_to_json(genesis));
+    genesis = TRY(as_nodes_read(genesis));
+    if (!options.demand) return genesis;
+    const Capacity capacity = TRY(capacity_for(*options.demand, genesis));
+    genesis.gas_limit = capacity.gas_limit;
+    genesis.parameters.payload_bytes_max = capacity.payload_bytes_max;
+    return as_nodes_read(genesis);
 }
 
 }  // namespace holdfast::app

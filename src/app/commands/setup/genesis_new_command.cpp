@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "app/commands/develop/import_report.h"
+#include "app/commands/setup/capacity_options.h"
 #include "app/commands/verbs.h"
 #include "app/config/chain_ids.h"
 #include "app/config/first_store.h"
@@ -55,7 +56,7 @@ Result<chain::Genesis> new_genesis(const NewGenesisArguments& options, ImportedS
 }
 
 void print_genesis(const chain::Genesis& genesis, const ImportedState& imported,
-                   const NewGenesisArguments& options) {
+                   const CapacityReport& capacity, const NewGenesisArguments& options) {
     const std::string hash = to_hex0x(chain::genesis_hash(genesis).view());
     const auto& members = genesis.members.members;
     if (options.json) {
@@ -65,10 +66,12 @@ void print_genesis(const chain::Genesis& genesis, const ImportedState& imported,
                                  {"engine", chain::to_string(genesis.engine)},
                                  {"members", members.size()}};
         add_imported(made, imported);
+        capacity.add_to(made);
         print_json(made);
         return;
     }
     print_imported(imported);
+    fmt::print("{}", capacity.text());
     fmt::print("Created {}: chain id {}, engine {}, {} members\n", options.out, genesis.chain_id,
                chain::to_string(genesis.engine), members.size());
     for (const chain::Member& member : members)
@@ -106,8 +109,10 @@ Result<ExitCode> run_new(NewGenesisArguments options) {
     auto warnings = warnings_about(options.ledger, options.files.size());
     for (std::string& warning : warnings_about(genesis.members))
         warnings.push_back(std::move(warning));
+    const CapacityReport capacity(options.ledger.demand, genesis);
+    capacity.add_warnings(warnings);
     print_warnings(warnings);
-    print_genesis(genesis, imported, options);
+    print_genesis(genesis, imported, capacity, options);
     return ExitCode::ok;
 }
 
@@ -122,6 +127,7 @@ void add_genesis_new_command(CLI::App& app, Run& chosen) {
                      "memberN.json of each founder, from `holdfast init --founder`")
         ->required();
     add_ledger_options(*command, options->ledger);
+    add_demand_options(*command, options->ledger.demand);
     command->add_option("--chain-id", options->ledger.chain_id,
                         "Chain id, for wallets and signatures (default: a random unused one)");
     command->add_option(

@@ -11,6 +11,7 @@
 #include "app/client/operators_line.h"
 #include "app/commands/develop/import_report.h"
 #include "app/commands/other_process.h"
+#include "app/commands/setup/capacity_options.h"
 #include "app/commands/verbs.h"
 #include "app/config/cluster_folder.h"
 #include "app/config/development.h"
@@ -46,9 +47,9 @@ json::object member_json(const chain::Member& member, const std::filesystem::pat
             {"config", config.string()}};
 }
 
-Result<ExitCode> print_ledger(const InitOptions& ledger, const ImportedState& imported) {
+ExitCode print_ledger(const InitOptions& ledger, const chain::Genesis& genesis,
+                      const ImportedState& imported, const CapacityReport& capacity) {
     const auto file = ledger.out / "genesis.json";
-    const auto genesis = TRY(read_genesis(file));
     json::array nodes;
     for (const ClusterNode& node : cluster_nodes(ledger.out))
         nodes.push_back(json::object{{"id", node.id},
@@ -61,6 +62,7 @@ Result<ExitCode> print_ledger(const InitOptions& ledger, const ImportedState& im
                       {"engine", chain::to_string(genesis.engine)},
                       {"nodes", std::move(nodes)}};
     add_imported(made, imported);
+    capacity.add_to(made);
     return print_json(made);
 }
 
@@ -84,12 +86,16 @@ Result<ExitCode> create_ledger(const InitArguments& options) {
     if (options.prompts) ledger.engine = prompt_for_engine(std::cin, std::cout, ledger.nodes);
     ImportedState imported;
     TRY(init_ledger(ledger, &imported));
+    const auto genesis = TRY(read_genesis(ledger.out / "genesis.json"));
+    const CapacityReport capacity(ledger.demand, genesis);
     auto warnings = warnings_about(ledger, ledger.node_count());
     std::ranges::move(warnings_about_ports(ledger.port_base, ledger.node_count()),
                       std::back_inserter(warnings));
+    capacity.add_warnings(warnings);
     print_warnings(warnings);
-    if (options.json) return print_ledger(ledger, imported);
+    if (options.json) return print_ledger(ledger, genesis, imported, capacity);
     print_imported(imported);
+    fmt::print("{}", capacity.text());
     fmt::print(
         "Created {0}/genesis.json and a folder for each node. Start each node with its own file:\n"
         "  holdfast node --config {0}/node1/config.toml\n",
@@ -265,6 +271,7 @@ void add_beginning_options(CLI::App& command, InitArguments& options) {
     command.add_option("--nodes", options.ledger.nodes,
                        "Number of members of the new ledger (default: 4 with bft, otherwise 3)");
     add_ledger_options(command, options.ledger);
+    add_demand_options(command, options.ledger.demand);
     command
         .add_option("--chain-id", options.ledger.chain_id, "Chain id, for wallets and signatures")
         ->capture_default_str();
@@ -343,6 +350,11 @@ using InitAction = Result<ExitCode> (*)(const InitArguments&);
 
 /// Selects the function for the given options, and checks that it has all that it needs.
 InitAction choose(const CLI::App& command, const InitArguments& options) {
+    if (options.ledger.demand &&
+        (options.founder || options.found || options.join || options.rejoin || options.refound))
+        throw CLI::ValidationError("--rate",
+                                   "this command creates no genesis. Founders give it to `holdfast "
+                                   "genesis new`; a running ledger votes on gasLimit");
     if (options.rejoin) {
         if (options.config.empty() == options.data.empty())
             throw CLI::ValidationError("--rejoin", "give --config or --data");
