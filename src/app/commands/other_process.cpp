@@ -1,10 +1,14 @@
-// [proc(5)]: locks, net/tcp, and for each process its state and its open files.
+// [proc(5)]: locks, net/tcp, and for each process its state, threads and open files.
 #include "app/commands/other_process.h"
 
+#include <algorithm>
 #include <charconv>
+#include <chrono>
 #include <fstream>
+#include <map>
 #include <set>
 #include <sstream>
+#include <thread>
 
 #include <fmt/format.h>
 #include <sys/stat.h>
@@ -51,6 +55,19 @@ std::optional<int> pid_of(const std::string& name) {
     return pid;
 }
 
+/// For each thread: how long it has run or waited for a processor.
+std::map<fs::path, std::chrono::nanoseconds> runnable_times(int pid) {
+    std::map<fs::path, std::chrono::nanoseconds> times;
+    std::error_code error;
+    for (fs::directory_iterator thread(fmt::format("/proc/{}/task", pid), error), end;
+         !error && thread != end; thread.increment(error)) {
+        int64_t ran_ns = 0, waited_ns = 0;
+        std::ifstream(thread->path() / "schedstat") >> ran_ns >> waited_ns;
+        if (ran_ns > 0) times.emplace(thread->path(), ran_ns + waited_ns);
+    }
+    return times;
+}
+
 }  // namespace
 
 std::optional<OtherProcess> find_lock_holder(const fs::path& lock_file) {
@@ -88,6 +105,17 @@ std::optional<OtherProcess> find_port_owner(uint16_t port) {
         }
     }
     return std::nullopt;
+}
+
+std::optional<uint64_t> busiest_thread_percent(int pid) {
+    const auto start = std::chrono::steady_clock::now();
+    auto before = runnable_times(pid);
+    if (before.empty()) return std::nullopt;
+    std::this_thread::sleep_for(std::chrono::seconds(1));
+    std::chrono::nanoseconds longest{};
+    for (const auto& [thread, time] : runnable_times(pid))
+        longest = std::max(longest, time - before[thread]);
+    return static_cast<uint64_t>(100 * longest / (std::chrono::steady_clock::now() - start));
 }
 
 }  // namespace holdfast::app

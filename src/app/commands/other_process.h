@@ -1,4 +1,4 @@
-// Finds the process that holds a lock or a port, through /proc.
+// Finds the process that holds a lock or a port, and its load, through /proc.
 #pragma once
 
 #include <cstdint>
@@ -19,5 +19,9 @@ std::optional<OtherProcess> find_lock_holder(const std::filesystem::path& lock_f
 std::optional<OtherProcess> find_port_owner(uint16_t port);
 /// Also if the process belongs to another user.
 bool is_port_in_use(uint16_t port);
+
+/// The largest part of the next second that one thread runs or waits for a processor. So it is also
+/// high if other programs or a quota take the processors. Null: the kernel does not report it.
+std::optional<uint64_t> busiest_thread_percent(int pid);
 
 }  // namespace holdfast::app

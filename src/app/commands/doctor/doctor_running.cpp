@@ -12,6 +12,7 @@
 #include "app/client/operators_line.h"
 #include "app/client/rpc_client.h"
 #include "app/commands/doctor/doctor.h"
+#include "app/commands/doctor/doctor_blocks.h"
 #include "app/commands/doctor/status_texts.h"
 #include "app/commands/governance/rules.h"
 #include "app/config/node_address.h"
@@ -244,7 +245,7 @@ std::vector<Diagnosis> examine_duties(RpcClient& client, const Config& config) {
 
 /// All that only a reader can know.
 std::vector<Diagnosis> examine_details(RpcClient& client, const Config& config,
-                                       const json::value& status) {
+                                       const json::value& status, int pid) {
     std::vector<Diagnosis> all;
     const bool is_ready = is_true_at(status, "/ready");
     const json::value peers = client.call("holdfast_peers").value_or(json::value{});
@@ -269,6 +270,7 @@ std::vector<Diagnosis> examine_details(RpcClient& client, const Config& config,
              .health = Health::warning,
              .found = "overloaded: the node rejects " + refused,
              .repair = "send some clients to other nodes, or give this node more processors"});
+    if (auto full = examine_blocks(client, config, status, pid)) all.push_back(std::move(*full));
     if (auto risk = examine_rules(client, own_endpoint(config))) all.push_back(std::move(*risk));
     if (auto change = examine_unsigned_change(config)) all.push_back(std::move(*change));
     if (const auto links = client.call("holdfast_linkedLedgers"))
@@ -355,7 +357,8 @@ std::vector<Diagnosis> examine_running(const Config& config,
                                 "demands the role reader, and listen.operator cannot be used",
                        .repair = "add --key with the key of a reader"});
     else
-        std::ranges::move(examine_details(*client, config, *status), std::back_inserter(all));
+        std::ranges::move(examine_details(*client, config, *status, process.pid),
+                          std::back_inserter(all));
     return all;
 }
 
