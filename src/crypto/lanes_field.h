@@ -146,9 +146,10 @@ template <int size>
 /// The same, and clears the bits that only a multiplication ignores.
 template <int size>
 [[gnu::always_inline]] inline Element reduce(const Sum<size>& sum) {
-    Element x{factor(sum)};
-    for (int i = 0; i < 4; ++i) x.limb[i] &= limb_mask;
-    return x;
+    // Limb by limb: gcc would copy a whole one in halves of registers, which stalls the next load.
+    const Factor x = factor(sum);
+    return {{{x.limb[0] & limb_mask, x.limb[1] & limb_mask, x.limb[2] & limb_mask,
+              x.limb[3] & limb_mask, x.limb[4]}}};
 }
 template <int size>
 [[gnu::always_inline]] inline Element reduce(const Product<size>& product) {
