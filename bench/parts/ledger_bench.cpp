@@ -129,8 +129,8 @@ void select_thousand(benchmark::State& state) {
     const auto senders = static_cast<uint64_t>(state.range(0));
     const auto pool = full_pool(senders, 60'000 / senders);
     const auto first = pool.select({}, 1'000'000, 1000 * 21'000, gwei);
-    std::unordered_set<Hash32> excluded;
-    for (const auto& item : first.transactions) excluded.insert(item->hash);
+    std::vector<Hash32> excluded;
+    for (const auto& item : first.transactions) excluded.push_back(item->hash);
     for ([[maybe_unused]] const auto step : state) {
         const auto selection = pool.select(excluded, 1'000'000, 1000 * 21'000, gwei);
         CHECK(selection.transactions.size() == 1000, "the pool is deep enough");

@@ -251,7 +251,7 @@ std::shared_ptr<const ledger::Executed> Chain::add_block() {
     settings_.next_base_fee.reset();
     settings_.next_prev_randao.reset();
     settings_.given.clear();
-    pool_->executed(executed->block.transactions, next_base_fee(), executed->touched);
+    pool_->executed(executed->block.transactions, next_base_fee(), executed->changed);
     for (const ledger::SkippedTransaction& left_out : executed->left_out)
         if (!left_out.may_fit_later) pool_->drop(left_out.transaction->hash, left_out.reason);
     return executed;

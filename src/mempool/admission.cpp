@@ -41,7 +41,7 @@ bool covers(const U256& balance, const U256& cost, const U256& others) {
 }  // namespace
 
 Status Mempool::Impl::check(const chain::RecoveredTransaction& recovered,
-                            const chain::Account& account) const {
+                            const chain::AccountFunds& account) const {
     const chain::Transaction& transaction = recovered.transaction;
     if (transaction.max_priority_fee_per_gas > transaction.max_fee_per_gas)
         return fail(chain::errc::tx_fee_order);
@@ -86,7 +86,7 @@ Status Mempool::Impl::check_replacement(const Entry& old, const Entry& entry) co
 }
 
 // Evicts tails that are worth less than the new entry, until it fits. It counts `replaced` as gone.
-Status Mempool::Impl::make_space(const Entry& entry, const chain::Account& account,
+Status Mempool::Impl::make_space(const Entry& entry, const chain::AccountFunds& account,
                                  const Entry* replaced) {
     const Address& address = entry.transaction->sender;
     const uint64_t nonce = entry.transaction->transaction.nonce;
@@ -105,8 +105,8 @@ Status Mempool::Impl::make_space(const Entry& entry, const chain::Account& accou
                            .tip = entry.tip(),
                            .cap = entry.cap(),
                            .senders_count = 1};
-        if (const auto own = senders.find(address); own != senders.end()) {
-            const Sender& sender = own->second;
+        if (const Sender* const own = find_sender(address)) {
+            const Sender& sender = *own;
             worth.ready = nonce <= sender.nonce + sender.ready;
             worth.senders_count = sender.entries.size() + more;
             if (&victim == &sender && sender.entries.rbegin()->first <= nonce)
@@ -164,20 +164,9 @@ void Mempool::Impl::add_back(const TransactionPtr& transaction) {
     if (auto added = add(transaction); !added) remember(transaction->hash, added.error());
 }
 
-Sender* Mempool::Impl::find_sender(const Address& address, const chain::Account& account) {
-    auto place = senders.find(address);
-    if (place == senders.end()) return nullptr;
-    if (place->second.nonce == account.nonce && place->second.balance == account.balance)
-        return &place->second;
-    refresh(place->second, account.nonce, account.balance);
-    reindex(place->second);
-    place = senders.find(address);
-    return place == senders.end() ? nullptr : &place->second;
-}
-
 // Adds the entry to those of its sender, or replaces the one with its nonce.
 Status Mempool::Impl::replace_or_add(Sender& sender, const Entry& entry,
-                                     const chain::Account& account) {
+                                     const chain::AccountFunds& account) {
     const uint64_t nonce = entry.transaction->transaction.nonce;
     const auto old = sender.entries.find(nonce);
     if (old == sender.entries.end()) {
@@ -196,11 +185,19 @@ Status Mempool::Impl::replace_or_add(Sender& sender, const Entry& entry,
     return {};
 }
 
-Status Mempool::Impl::add(TransactionPtr transaction, Admit admit) {
+Status Mempool::Impl::add(TransactionPtr transaction, Admit admit,
+                          const chain::AccountFunds* known) {
     const bool must_be_ready = admit == Admit::ready;
     if (!must_be_ready && by_hash.contains(transaction->hash)) return fail(errc::already_known);
-    const chain::Account account = accounts(transaction->sender);
-    Sender* const sender = find_sender(transaction->sender, account);
+    const auto cost = cost_of(*transaction);
+    Sender* sender = find_sender(transaction->sender);
+    const auto account = funds_of(transaction->sender, sender, known, cost.value_or(U256{}));
+    if (sender != nullptr &&
+        (sender->nonce != account.nonce || sender->balance != account.balance)) {
+        refresh(*sender, account.nonce, account.balance);
+        reindex(*sender);
+        sender = find_sender(transaction->sender);
+    }
     // An executed one fails below as nonce_too_low, not here as underpriced.
     if (must_be_ready && transaction->transaction.nonce >= account.nonce) {
         const uint64_t next = sender == nullptr ? account.nonce : sender->nonce + sender->ready;
@@ -208,7 +205,6 @@ Status Mempool::Impl::add(TransactionPtr transaction, Admit admit) {
         if (by_hash.contains(transaction->hash)) return fail(errc::already_known);
     }
     TRY(check(*transaction, account));
-    const auto cost = cost_of(*transaction);
     if (!cost) return fail(errc::insufficient_funds, "costs more than any account can hold");
     const uint64_t counted_gas = gas_count ? gas_count(*transaction) : 0;
     const Entry entry{.transaction = std::move(transaction),
@@ -225,11 +221,13 @@ Status Mempool::Impl::add(TransactionPtr transaction, Admit admit) {
     return {};
 }
 
-void Mempool::Impl::insert(const Entry& entry, const chain::Account& account) {
+void Mempool::Impl::insert(const Entry& entry, const chain::AccountFunds& account) {
     ++next_sequence;
     const Address& address = entry.transaction->sender;
     const uint64_t nonce = entry.transaction->transaction.nonce;
-    Sender& sender = senders[address];
+    std::unique_ptr<Sender>& place = senders[address];
+    if (!place) place = std::make_unique<Sender>();
+    Sender& sender = *place;
     if (sender.entries.empty()) {
         sender.address = address;
         sender.nonce = account.nonce;
@@ -238,8 +236,8 @@ void Mempool::Impl::insert(const Entry& entry, const chain::Account& account) {
     bytes += entry.bytes();
     sender.total_cost += entry.cost;
     sender.counted_gas += entry.counted_gas;
-    by_hash.emplace(entry.transaction->hash, PoolPosition{&sender, nonce});
-    sender.entries.emplace(nonce, entry);
+    const auto added = sender.entries.emplace_hint(sender.entries.end(), nonce, entry);
+    by_hash.emplace(entry.transaction->hash, &added->second);
     if (nonce == sender.nonce + sender.ready) count_ready(sender, sender.ready);
     reindex(sender);
     forget(entry.transaction->hash);

@@ -1,6 +1,9 @@
 // The interface for the node.
 #include "mempool/mempool.h"
 
+#include <bit>
+#include <cstring>
+
 #include "mempool/pool.h"
 
 namespace holdfast::mempool {
@@ -14,15 +17,22 @@ constexpr size_t oversized_max = 128;
 
 }  // namespace
 
+uint64_t prefix_of(const Hash32& hash) {
+    uint64_t prefix = 0;
+    std::memcpy(&prefix, hash.bytes.data(), sizeof prefix);
+    return std::endian::native == std::endian::little ? prefix : std::byteswap(prefix);
+}
+
 Mempool::Mempool(const Limits& limits, uint64_t block_gas_limit, AccountSource accounts)
     : impl_(std::make_shared<Impl>(limits, block_gas_limit, std::move(accounts))) {}
 
-Status Mempool::add(TransactionPtr transaction, const U256& base_fee, Admit admit) {
+Status Mempool::add(TransactionPtr transaction, const U256& base_fee, Admit admit,
+                    const chain::AccountFunds* sender) {
     impl_->set_base_fee(base_fee);
-    return impl_->add(std::move(transaction), admit);
+    return impl_->add(std::move(transaction), admit, sender);
 }
 
-Mempool::Selection Mempool::select(const std::unordered_set<Hash32>& excluded, size_t bytes_max,
+Mempool::Selection Mempool::select(std::span<const Hash32> excluded, size_t bytes_max,
                                    uint64_t gas_max, const U256& base_fee) const {
     impl_->set_base_fee(base_fee);
     Selection selection;
@@ -43,7 +53,7 @@ Mempool::Selection Mempool::select(const std::unordered_set<Hash32>& excluded, s
     return selection;
 }
 
-bool Mempool::has_ready(const std::unordered_set<Hash32>& excluded) const {
+bool Mempool::has_ready(std::span<const Hash32> excluded) const {
     bool found = false;
     impl_->walk(excluded, [&](const Entry&) {
         found = true;
@@ -53,50 +63,54 @@ bool Mempool::has_ready(const std::unordered_set<Hash32>& excluded) const {
 }
 
 void Mempool::executed(const std::vector<TransactionPtr>& transactions, const U256& base_fee,
-                       const std::vector<Address>& touched) {
+                       std::span<const chain::AccountFunds> changed) {
     impl_->set_base_fee(base_fee);
+    std::vector<const chain::RecoveredTransaction*> followed;  // by others of their senders
     for (const TransactionPtr& transaction : transactions) {
-        const auto place = impl_->senders.find(transaction->sender);
+        impl_->forget(transaction->hash);
+        Sender* const sender = impl_->find_sender(transaction->sender);
+        if (sender == nullptr) continue;
         const uint64_t nonce = transaction->transaction.nonce;
-        if (place != impl_->senders.end() && place->second.entries.contains(nonce)) {
+        if (const auto pooled = sender->entries.find(nonce); pooled != sender->entries.end()) {
             // The pooled transaction itself succeeded, so it must not be reported as dropped. Or
             // another one with its nonce was executed.
-            const bool is_it = impl_->by_hash.contains(transaction->hash);
-            impl_->remove(place->second, nonce,
+            const bool is_it = pooled->second.transaction->hash == transaction->hash;
+            impl_->remove(*sender, nonce,
                           is_it ? std::nullopt : std::optional(replaced_by(transaction)));
-            impl_->reindex(place->second);
         }
-        impl_->forget(transaction->hash);
+        if (!sender->entries.empty()) followed.push_back(transaction.get());
+        impl_->reindex(*sender);
     }
-    std::map<Address, uint64_t> next_nonces;  // of the accounts touched that still have entries
-    const auto touch = [&](const Address& address, uint64_t next_nonce) {
-        if (!impl_->senders.contains(address)) return;
-        uint64_t& next = next_nonces[address];
-        next = std::max(next, next_nonce);
-    };
-    for (const TransactionPtr& transaction : transactions) {
-        touch(transaction->sender, transaction->transaction.nonce + 1);
-        if (transaction->transaction.to) touch(*transaction->transaction.to, 0);
+    for (const chain::AccountFunds& known : changed) {
+        Sender* const sender = impl_->find_sender(known.address);
+        if (sender == nullptr) continue;
+        const chain::AccountFunds account = impl_->funds_of(known.address, sender, &known);
+        impl_->refresh(*sender, account.nonce, account.balance);
+        impl_->reindex(*sender);
     }
-    for (const Address& address : touched) touch(address, 0);
-    for (const auto& [address, next_nonce] : next_nonces) {
-        Sender& sender = impl_->senders.at(address);
-        const chain::Account account = impl_->accounts(address);
-        impl_->refresh(sender, std::max(account.nonce, next_nonce), account.balance);
-        impl_->reindex(sender);
+    for (const chain::RecoveredTransaction* one : followed) {
+        Sender* const sender = impl_->find_sender(one->sender);
+        const uint64_t next_nonce = one->transaction.nonce + 1;
+        if (sender == nullptr || sender->nonce >= next_nonce) continue;
+        const chain::Account account = impl_->accounts(one->sender);
+        impl_->refresh(*sender, std::max(account.nonce, next_nonce), account.balance);
+        impl_->reindex(*sender);
     }
+}
+
+void Mempool::read_again(const Address& address) {
+    Sender* const sender = impl_->find_sender(address);
+    if (sender == nullptr) return;
+    const chain::Account account = impl_->accounts(address);
+    impl_->refresh(*sender, account.nonce, account.balance);
+    impl_->reindex(*sender);
 }
 
 void Mempool::rolled_back(const std::vector<chain::Block>& blocks, const U256& base_fee) {
     impl_->set_base_fee(base_fee);
     // First all senders get their earlier state, then their transactions return in nonce order.
     // All, since blocks do not list which accounts contracts have paid or charged.
-    for (const Address& address : impl_->all_senders()) {
-        Sender& sender = impl_->senders.at(address);
-        const chain::Account account = impl_->accounts(address);
-        impl_->refresh(sender, account.nonce, account.balance);
-        impl_->reindex(sender);
-    }
+    for (const Address& address : impl_->all_senders()) read_again(address);
     for (const chain::Block& block : blocks)
         for (const TransactionPtr& transaction : block.transactions) impl_->add_back(transaction);
 }
@@ -106,7 +120,7 @@ void Mempool::rolled_back(const std::vector<chain::Block>& blocks, const U256& b
 void Mempool::jumped(const U256& base_fee) {
     impl_->set_base_fee(base_fee);
     for (const Address& address : impl_->all_senders()) {
-        Sender& sender = impl_->senders.at(address);
+        Sender& sender = *impl_->senders.at(address);
         const chain::Account account = impl_->accounts(address);
         impl_->refresh(sender, account.nonce, account.balance,
                        "this one or another with its nonce was executed in a block that this "
@@ -132,22 +146,32 @@ void Mempool::drop(const Hash32& hash, const Error& reason) {
         impl_->remember(hash, reason);
         return;
     }
-    Sender& sender = *place->second.sender;
-    impl_->remove(sender, place->second.nonce, reason);
+    const TransactionPtr pooled = place->second->transaction;
+    Sender& sender = *impl_->senders.at(pooled->sender);
+    impl_->remove(sender, pooled->transaction.nonce, reason);
     impl_->reindex(sender);
 }
 
 TransactionPtr Mempool::find(const Hash32& hash) const {
     const auto place = impl_->by_hash.find(hash);
     if (place == impl_->by_hash.end()) return nullptr;
-    return place->second.sender->entries.at(place->second.nonce).transaction;
+    return place->second->transaction;
+}
+
+TransactionPtr Mempool::find_by_prefix(uint64_t prefix) const {
+    const auto place = impl_->by_hash.find(prefix);
+    return place == impl_->by_hash.end() ? nullptr : place->second->transaction;
+}
+
+bool Mempool::contains(const Hash32& hash) const {
+    return impl_->by_hash.contains(hash);
 }
 
 Mempool::SenderQueue Mempool::of(const Address& sender) const {
     const auto place = impl_->senders.find(sender);
     if (place == impl_->senders.end()) return {};
-    SenderQueue result{.transactions = {}, .ready = place->second.ready};
-    for (const auto& [nonce, entry] : place->second.entries)
+    SenderQueue result{.transactions = {}, .ready = place->second->ready};
+    for (const auto& [nonce, entry] : place->second->entries)
         result.transactions.push_back(entry.transaction);
     return result;
 }
@@ -156,10 +180,10 @@ void Mempool::count_gas(GasCount count) {
     impl_->gas_count = std::move(count);
     // Any order: each sender is counted alone.
     for (auto& [address, sender] : impl_->senders) {
-        sender.counted_gas = 0;
-        for (auto& [nonce, entry] : sender.entries) {
+        sender->counted_gas = 0;
+        for (auto& [nonce, entry] : sender->entries) {
             entry.counted_gas = impl_->gas_count ? impl_->gas_count(*entry.transaction) : 0;
-            sender.counted_gas += entry.counted_gas;
+            sender->counted_gas += entry.counted_gas;
         }
     }
 }
@@ -167,15 +191,15 @@ void Mempool::count_gas(GasCount count) {
 uint64_t Mempool::gas_waiting(const Address& sender, uint64_t except_nonce) const {
     const auto found = impl_->senders.find(sender);
     if (found == impl_->senders.end()) return 0;
-    const auto same = found->second.entries.find(except_nonce);
-    return found->second.counted_gas -
-           (same == found->second.entries.end() ? 0 : same->second.counted_gas);
+    const auto same = found->second->entries.find(except_nonce);
+    return found->second->counted_gas -
+           (same == found->second->entries.end() ? 0 : same->second.counted_gas);
 }
 
 std::vector<TransactionPtr> Mempool::all() const {
     std::vector<TransactionPtr> result;
     for (const Address& address : impl_->all_senders())
-        for (const auto& [nonce, entry] : impl_->senders.at(address).entries)
+        for (const auto& [nonce, entry] : impl_->senders.at(address)->entries)
             result.push_back(entry.transaction);
     return result;
 }
@@ -183,7 +207,7 @@ std::vector<TransactionPtr> Mempool::all() const {
 uint64_t Mempool::next_nonce(const Address& sender) const {
     const auto place = impl_->senders.find(sender);
     if (place == impl_->senders.end()) return impl_->accounts(sender).nonce;
-    return place->second.nonce + place->second.ready;
+    return place->second->nonce + place->second->ready;
 }
 
 std::optional<Error> Mempool::dropped_because(const Hash32& hash) const {

@@ -7,11 +7,13 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <unordered_map>
 #include <unordered_set>
 #include <vector>
 
 #include "chain/account.h"
+#include "chain/account_funds.h"
 #include "chain/block.h"
 
 namespace holdfast::mempool {
@@ -52,13 +54,18 @@ using AccountSource = std::function<chain::Account(const Address&)>;
 /// How much of its sender's quota a transaction uses.
 using GasCount = std::function<uint64_t(const chain::RecoveredTransaction&)>;
 
+/// The first eight bytes, as a little-endian number.
+uint64_t prefix_of(const Hash32& hash);
+
 class Mempool {
   public:
     Mempool(const Limits& limits, uint64_t block_gas_limit, AccountSource accounts);
 
     /// Errors: errc above. `base_fee` is that of the next block. If the sender's later transactions
     /// leave it no room or funds, those with the highest nonces are removed: they wait for it.
-    Status add(TransactionPtr transaction, const U256& base_fee, Admit admit = Admit::any);
+    /// `sender` saves a read of the account. It must not be older than the last `executed`.
+    Status add(TransactionPtr transaction, const U256& base_fee, Admit admit = Admit::any,
+               const chain::AccountFunds* sender = nullptr);
 
     struct Selection {
         std::vector<TransactionPtr> transactions;
@@ -67,15 +74,17 @@ class Mempool {
     /// The best executable transactions, in nonce order for each sender and by tip between senders.
     /// Leaves out `excluded`, which are in pending payloads; later nonces of their senders may
     /// follow. The result depends only on the order of calls.
-    [[nodiscard]] Selection select(const std::unordered_set<Hash32>& excluded, size_t bytes_max,
+    [[nodiscard]] Selection select(std::span<const Hash32> excluded, size_t bytes_max,
                                    uint64_t gas_max, const U256& base_fee) const;
     /// Whether `select` would return anything besides `excluded`. Cheap.
-    [[nodiscard]] bool has_ready(const std::unordered_set<Hash32>& excluded) const;
+    [[nodiscard]] bool has_ready(std::span<const Hash32> excluded) const;
 
-    /// A block was executed: removes its transactions and all with lower nonces. Reads the accounts
-    /// of senders and receivers again, and others that contracts have `touched`.
+    /// A block was executed: removes its transactions and all with lower nonces. `changed` has
+    /// accounts after this block. Senders that it lacks are read.
     void executed(const std::vector<TransactionPtr>& transactions, const U256& base_fee,
-                  const std::vector<Address>& touched = {});
+                  std::span<const chain::AccountFunds> changed = {});
+    /// Reads the account again if it has transactions here, and removes those that no longer fit.
+    void read_again(const Address& address);
     /// Blocks were rolled back, the lowest first, and the state is that before them. Call it before
     /// another block is executed. Their transactions are pending again, as if newly sent [geth].
     /// One that is not admitted again is remembered as dropped.
@@ -88,6 +97,9 @@ class Mempool {
     void drop(const Hash32& hash, const Error& reason);
 
     [[nodiscard]] TransactionPtr find(const Hash32& hash) const;
+    /// Any transaction with this `prefix_of`: a sender can make two that share it.
+    [[nodiscard]] TransactionPtr find_by_prefix(uint64_t prefix) const;
+    [[nodiscard]] bool contains(const Hash32& hash) const;
     /// In nonce order; the first `ready` of them have no gap before them.
     struct SenderQueue {
         std::vector<TransactionPtr> transactions;

@@ -97,7 +97,7 @@ class Table {
             EXPECT_EQ(std::to_string(pool().next_nonce(address_of(name))), want) << text;
         } else if (command == "exclude") {
             excluded_.clear();
-            for (const auto& transaction : pooled(in)) excluded_.insert(transaction->hash);
+            for (const auto& transaction : pooled(in)) excluded_.push_back(transaction->hash);
         } else if (command == "executed") {
             const auto transactions = pooled(in);
             for (const auto& transaction : transactions) {
@@ -191,7 +191,7 @@ class Table {
     std::optional<Mempool> pool_;
     std::map<Hash32, std::string> names_;
     std::map<std::string, TransactionPtr> executed_;
-    std::unordered_set<Hash32> excluded_;
+    std::vector<Hash32> excluded_;
     std::deque<std::string> codes_;
 };
 
@@ -273,9 +273,9 @@ TEST(Mempool, StaysConsistentUnderRandomTraffic) {
             const auto transaction = make(fields);
             if (pool.add(transaction, fee)) alive[transaction->hash] = transaction;
 
-            std::unordered_set<Hash32> excluded;
+            std::vector<Hash32> excluded;
             for (const auto& [hash, item] : alive) {
-                if (random.chance(1, 4)) excluded.insert(hash);
+                if (random.chance(1, 4)) excluded.push_back(hash);
             }
             const uint64_t gas_max = 21'000 * random.between(1, 20);
             const auto selection = pool.select(excluded, 2000, gas_max, fee);
@@ -284,7 +284,7 @@ TEST(Mempool, StaysConsistentUnderRandomTraffic) {
             uint64_t gas = 0;
             std::map<Address, uint64_t> last;
             for (const auto& item : selection.transactions) {
-                EXPECT_FALSE(excluded.contains(item->hash));
+                EXPECT_EQ(std::ranges::count(excluded, item->hash), 0);
                 EXPECT_GE(item->transaction.max_fee_per_gas, fee);
                 gas += item->transaction.gas_limit;
                 uint64_t next = accounts[item->sender].nonce;

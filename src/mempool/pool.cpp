@@ -18,6 +18,22 @@ Error replaced_by(const TransactionPtr& successor) {
     return {errc::replaced, to_hex0x(successor->hash.view())};
 }
 
+Sender* Mempool::Impl::find_sender(const Address& address) const {
+    const auto place = senders.find(address);
+    return place == senders.end() ? nullptr : place->second.get();
+}
+
+chain::AccountFunds Mempool::Impl::funds_of(const Address& address, const Sender* sender,
+                                            const chain::AccountFunds* known,
+                                            const U256& cost) const {
+    const auto needed = sender == nullptr ? cost : checked_add(sender->total_cost, cost);
+    if (known != nullptr && needed && known->balance >= *needed &&
+        (sender == nullptr || known->nonce >= sender->nonce))
+        return *known;
+    const chain::Account account = accounts(address);
+    return {.address = address, .nonce = account.nonce, .balance = account.balance};
+}
+
 void Mempool::Impl::remember(const Hash32& hash, const Error& reason) {
     forget(hash);
     dropped.emplace(hash, Dropped{.reason = reason, .sequence = next_dropped});
@@ -82,8 +98,9 @@ std::set<Address> Mempool::Impl::all_senders() const {
 }
 
 void Mempool::Impl::reindex(Sender& sender) {
-    unindex_head(sender);
     index_tail(sender);
+    if (sender.ready > 0 && sender.head == sender.entries.begin()->second.sequence) return;
+    unindex_head(sender);
     if (sender.entries.empty()) {
         ready -= sender.ready;
         senders.erase(Address(sender.address));
@@ -95,12 +112,8 @@ void Mempool::Impl::reindex(Sender& sender) {
 
 void Mempool::Impl::unindex_head(Sender& sender) {
     if (!sender.head) return;
-    thresholds.erase({sender.head_cap - sender.head_tip, *sender.head, &sender});
-    if (sender.head_limited) {
-        limited_heads.erase({sender.head_cap, *sender.head, &sender});
-    } else {
-        full_tip_heads.erase({sender.head_tip, *sender.head, &sender});
-    }
+    thresholds.erase(sender.threshold_place);
+    erase_head(sender);
     sender.head.reset();
 }
 
@@ -108,24 +121,27 @@ void Mempool::Impl::index_head(Sender& sender) {
     if (sender.ready == 0) return;
     const Entry& entry = sender.entries.begin()->second;
     sender.head = entry.sequence;
-    sender.head_tip = entry.tip();
-    sender.head_cap = entry.cap();
-    thresholds.insert({sender.head_cap - sender.head_tip, *sender.head, &sender});
+    sender.threshold_place =
+        thresholds.insert(thresholds.end(), {entry.cap() - entry.tip(), entry.sequence, &sender});
     insert_head(sender);
 }
 
+// If all pay the same, the newest belongs at the end, and the hint saves the search.
 void Mempool::Impl::insert_head(Sender& sender) {
-    sender.head_limited = sender.head_cap - sender.head_tip < base_fee;
-    if (sender.head_limited) {
-        limited_heads.insert({sender.head_cap, *sender.head, &sender});
-    } else {
-        full_tip_heads.insert({sender.head_tip, *sender.head, &sender});
-    }
+    const Entry& entry = sender.entries.begin()->second;
+    sender.head_limited = sender.threshold_place->price < base_fee;
+    auto& heads = sender.head_limited ? limited_heads : full_tip_heads;
+    sender.head_place = heads.insert(
+        heads.end(), {sender.head_limited ? entry.cap() : entry.tip(), entry.sequence, &sender});
+}
+
+void Mempool::Impl::erase_head(const Sender& sender) {
+    (sender.head_limited ? limited_heads : full_tip_heads).erase(sender.head_place);
 }
 
 void Mempool::Impl::index_all_tails() {
     if (std::exchange(has_tails, true)) return;
-    for (auto& [address, sender] : senders) index_tail(sender);  // Any order: the sets sort them.
+    for (auto& [address, sender] : senders) index_tail(*sender);  // Any order: the sets sort them.
 }
 
 void Mempool::Impl::index_tail(Sender& sender) {
@@ -154,13 +170,8 @@ void Mempool::Impl::set_base_fee(const U256& fee) {
     base_fee = fee;
     for (auto next = thresholds.lower_bound({lower, 0, nullptr});
          next != thresholds.end() && next->price < higher; ++next) {
-        Sender& sender = *next->sender;
-        if (sender.head_limited) {
-            limited_heads.erase({sender.head_cap, *sender.head, &sender});
-        } else {
-            full_tip_heads.erase({sender.head_tip, *sender.head, &sender});
-        }
-        insert_head(sender);
+        erase_head(*next->sender);
+        insert_head(*next->sender);
     }
 }
 

@@ -15,6 +15,8 @@
 #include <set>
 #include <unordered_map>
 
+#include <boost/unordered/unordered_flat_map.hpp>
+
 #include "base/seeded_hasher.h"
 #include "mempool/mempool.h"
 
@@ -88,9 +90,21 @@ struct Sender {
 
     // What the indexes have for this sender now.
     std::optional<uint64_t> head;  ///< sequence of the indexed head
-    U256 head_tip, head_cap;
+    std::set<PriceKey, HighestFirst>::const_iterator head_place;
+    std::set<PriceKey, LowestFirst>::const_iterator threshold_place;
     bool head_limited = false;  ///< by its cap
     std::optional<EvictionRank> tail;
+};
+
+/// Hashes and compares the keys of a table, so that it finds a hash by its prefix too. Two hashes
+/// with one prefix take 2^32 tries, but enough of them to slow a table take nearly 2^64.
+struct ByPrefix {
+    using is_transparent = void;  // NOLINT(readability-identifier-naming)
+    uint64_t seed = 0;
+    size_t operator()(uint64_t prefix) const { return prefix ^ seed; }  // the table mixes the bits
+    size_t operator()(const Hash32& hash) const { return (*this)(prefix_of(hash)); }
+    bool operator()(uint64_t prefix, const Hash32& hash) const { return prefix == prefix_of(hash); }
+    bool operator()(const Hash32& a, const Hash32& b) const { return a == b; }
 };
 
 /// The reason for a transaction whose nonce `successor` has taken.
@@ -102,10 +116,18 @@ struct Mempool::Impl {
           block_gas_limit(gas),
           accounts(std::move(source)),
           senders(0, SeededHasher{given.table_seed}),
-          by_hash(0, SeededHasher{given.table_seed}),
+          by_hash(0, ByPrefix{given.table_seed}),
           dropped(0, SeededHasher{given.table_seed}) {}
 
-    Status add(TransactionPtr transaction, Admit admit = Admit::any);
+    Status add(TransactionPtr transaction, Admit admit = Admit::any,
+               const chain::AccountFunds* known = nullptr);
+    /// Null: the sender has no pooled transactions.
+    [[nodiscard]] Sender* find_sender(const Address& address) const;
+    /// `known`, if there is one and it costs `sender` no entry, even next to a new one of `cost`.
+    /// Otherwise reads the account: the entries may have been admitted in a newer state.
+    [[nodiscard]] chain::AccountFunds funds_of(const Address& address, const Sender* sender,
+                                               const chain::AccountFunds* known,
+                                               const U256& cost = {}) const;
     void set_base_fee(const U256& fee);
     /// Updates the account's nonce and balance, and removes the entries that no longer fit them.
     void refresh(
@@ -124,7 +146,7 @@ struct Mempool::Impl {
     enum class Step { take, skip_sender, stop };
     /// Visits executable entries, best first and in nonce order for each sender, without those in
     /// `excluded`.
-    void walk(const std::unordered_set<Hash32>& excluded,
+    void walk(std::span<const Hash32> excluded,
               const std::function<Step(const Entry&)>& visit) const;
 
     Limits limits;
@@ -136,12 +158,8 @@ struct Mempool::Impl {
     size_t bytes = 0;
     size_t ready = 0;
 
-    struct PoolPosition {
-        Sender* sender = nullptr;
-        uint64_t nonce = 0;
-    };
-    std::unordered_map<Address, Sender, SeededHasher> senders;
-    std::unordered_map<Hash32, PoolPosition, SeededHasher> by_hash;
+    boost::unordered_flat_map<Address, std::unique_ptr<Sender>, SeededHasher> senders;
+    boost::unordered_flat_map<Hash32, const Entry*, ByPrefix, ByPrefix> by_hash;
     std::set<PriceKey, HighestFirst> full_tip_heads, limited_heads;
     std::set<PriceKey, LowestFirst> thresholds;  ///< of all heads
     /// Only a full pool needs the next two. They are dropped again when it is empty.
@@ -157,25 +175,26 @@ struct Mempool::Impl {
     uint64_t next_dropped = 0;
 
   private:
-    Status check(const chain::RecoveredTransaction& recovered, const chain::Account& account) const;
+    Status check(const chain::RecoveredTransaction& recovered,
+                 const chain::AccountFunds& account) const;
     Status check_ready(const chain::Transaction& transaction, uint64_t next_nonce) const;
     Status check_replacement(const Entry& old, const Entry& entry) const;
-    /// Null: the sender has no pooled transactions.
-    Sender* find_sender(const Address& address, const chain::Account& account);
     /// How many of the sender's highest nonces to remove for this one. Errors: it would not fit.
     [[nodiscard]] Result<size_t> count_later_to_evict(const Sender& sender,
                                                       const Entry& entry) const;
     /// Removes the sender's `count` highest nonces for `entry`.
     void evict_later(Sender& sender, const Entry& entry, size_t count);
-    Status make_space(const Entry& entry, const chain::Account& account, const Entry* replaced);
-    Status replace_or_add(Sender& sender, const Entry& entry, const chain::Account& account);
-    void insert(const Entry& entry, const chain::Account& account);
+    Status make_space(const Entry& entry, const chain::AccountFunds& account,
+                      const Entry* replaced);
+    Status replace_or_add(Sender& sender, const Entry& entry, const chain::AccountFunds& account);
+    void insert(const Entry& entry, const chain::AccountFunds& account);
     void index_head(Sender& sender);
     void unindex_head(Sender& sender);
     void index_tail(Sender& sender);
     void index_all_tails();
     void count_ready(Sender& sender, uint64_t ready_at_least);
     void insert_head(Sender& sender);
+    void erase_head(const Sender& sender);
 };
 
 }  // namespace holdfast::mempool

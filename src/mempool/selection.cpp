@@ -1,6 +1,8 @@
 // Which transactions to propose next.
 #include <queue>
 
+#include <boost/unordered/unordered_flat_set.hpp>
+
 #include "mempool/pool.h"
 
 namespace holdfast::mempool {
@@ -40,8 +42,10 @@ std::optional<Candidate> candidate(const Sender& sender,
 
 }  // namespace
 
-void Mempool::Impl::walk(const std::unordered_set<Hash32>& excluded,
+void Mempool::Impl::walk(std::span<const Hash32> excluded,
                          const std::function<Step(const Entry&)>& visit) const {
+    const boost::unordered_flat_set<Hash32, SeededHasher> left_out(
+        excluded.begin(), excluded.end(), 2 * excluded.size(), SeededHasher{limits.table_seed});
     std::priority_queue<Candidate, std::vector<Candidate>, BestOnTop> queue;
     auto full = full_tip_heads.begin();
     auto limited = limited_heads.begin();
@@ -66,7 +70,7 @@ void Mempool::Impl::walk(const std::unordered_set<Hash32>& excluded,
             }
         }
         uint64_t taken = top.taken;
-        if (!excluded.contains(top.entry->second.transaction->hash)) {
+        if (!left_out.contains(top.entry->second.transaction->hash)) {
             const Step step = visit(top.entry->second);
             if (step == Step::stop) return;
             if (step == Step::skip_sender) continue;
