@@ -10,6 +10,7 @@
 #include "ledger/contracts/stamp.h"
 #include "ledger/senders.h"
 #include "ledger/validators_slots.h"
+#include "node/payloads.h"
 #include "node/shared/stopped.h"
 
 namespace holdfast::node {
@@ -29,6 +30,26 @@ constexpr size_t offer_part = 8;
 constexpr Duration company_wait = 3ms;
 /// Recovering a longer list of senders is no cheaper.
 constexpr size_t full_list = 64;
+/// Gossip that arrives faster is left to the workers, however small it is.
+constexpr Duration calm_interval = 500us;
+/// Of a long gossip message, one in so many transactions is looked up first.
+constexpr size_t sample_step = 8;
+
+// A message brings new transactions, or repeats old ones. If a sample of it is new, the rest need
+// not be hashed here: the workers do that anyway.
+bool seems_new(const std::vector<ByteView>& raw, const mempool::Mempool& pool) {
+    if (raw.size() < portion(2 * sample_step, 2)) return false;
+    std::vector<ByteView> sample{raw.back()};
+    for (size_t i = sample_step; i < raw.size(); i += sample_step)
+        sample.push_back(raw[i - sample_step]);
+    std::vector<Hash32> hashes(sample.size());
+    crypto::keccak256_each(sample, hashes);
+    return std::ranges::none_of(hashes, [&](const Hash32& hash) { return pool.contains(hash); });
+}
+
+void set_next_nonce(chain::AccountFunds& funds, const chain::Parameters& parameters) {
+    if (funds.nonce == 0) funds.nonce = parameters.first_nonce();
+}
 
 ledger::Rules rules_now(const Context& context, const ledger::LedgerView& head) {
     ledger::Rules rules = ledger::rules_of(context.genesis, head.genesis());
@@ -62,10 +83,29 @@ Status check_rights(const Context& context, const ledger::LedgerView& head,
 
 }  // namespace
 
+/// One job of the workers.
+struct Intake::GossipList {
+    std::vector<Bytes> raw;
+    std::vector<TransactionPtr> recovered = {};
+    std::vector<SenderRead> senders = {};  ///< one for each of them, or none
+    size_t refused = 0;
+
+    void recover(const chain::TxRules& rules) {
+        const std::vector<ByteView> views(raw.begin(), raw.end());
+        for (auto& one : chain::recover_transactions(views, rules))
+            if (one)
+                recovered.push_back(
+                    std::make_shared<const chain::RecoveredTransaction>(std::move(*one)));
+        refused = raw.size() - recovered.size();
+        raw.clear();
+    }
+};
+
 Intake::Intake(const Context& context, std::function<void()> admitted)
     : context_(context),
       admitted_(std::move(admitted)),
       head_reader_(context.reader()),
+      changes_(context.head.number),
       pool_(context.config.mempool, chain::usable_gas(context.genesis.gas_limit),
             [this](const Address& address) {
                 // The head's state is always there; a failure would mean that the store lost its
@@ -76,12 +116,14 @@ Intake::Intake(const Context& context, std::function<void()> admitted)
                                     ? ledger::next_nonce(account, parameters)
                                     : ledger::next_nonce(head_reader_, address, parameters);
                 return account;
-            }) {
+            }),
+      own_hashes_(0, SeededHasher{context.config.mempool.table_seed}) {
     see_head();
 }
 
 void Intake::see_head() {
     head_reader_ = context_.reader();
+    reader_height_ = head_reader_.head();
     decision_ = ledger::decision_on_parts(ledger::links_slots(head_reader_));
     const ledger::Quota before = rights_.quota;
     rights_ = ledger::read_rights_rules(ledger::rights_view(head_reader_).rights);
@@ -91,14 +133,15 @@ void Intake::see_head() {
         });
 }
 
-Status Intake::submit(const TransactionPtr& transaction, mempool::Admit admit) {
+Status Intake::submit(const TransactionPtr& transaction, mempool::Admit admit,
+                      const SenderRead* sender) {
     ++context_.counters.signatures_recovered;  // by the caller
     if (context_.stopped()) return std::unexpected(stopped_error());
     // On a private ledger, the others ignore the posts of any other node.
     const chain::Member* self = context_.members.find(context_.config.self);
     if (context_.genesis.traits().is_private && (self == nullptr || self->weight == 0))
         return fail(errc::reads_only, "it does not belong to a member with a vote");
-    auto status = add(transaction, admit);
+    auto status = add(transaction, admit, sender);
     if (!status) {
         ++context_.counters.transactions_refused;
         if (const TransactionPtr known = pool_.find(transaction->hash)) adopt_with_earlier(*known);
@@ -112,13 +155,27 @@ Status Intake::submit(const TransactionPtr& transaction, mempool::Admit admit) {
 }
 
 // Old programs would not even see such a transaction in a payload.
-Status Intake::add(const TransactionPtr& transaction, mempool::Admit admit) {
+Status Intake::add(const TransactionPtr& transaction, mempool::Admit admit,
+                   const SenderRead* sender) {
     if (transaction->transaction.type > chain::TxType::dynamic_fee &&
         !context_.rules.runs_contracts())
         return fail(chain::errc::tx_type_refused, "until the ledger's members vote for rules 3");
     if (decision_ != 0) TRY(check_home(*transaction));
     if (!rights_.are_off()) TRY(check_rights(context_, head_reader_, rights_, pool_, *transaction));
-    return pool_.add(transaction, context_.next_base_fee, admit);
+    const auto funds = funds_now(sender);
+    return pool_.add(transaction, context_.next_base_fee, admit, funds ? &*funds : nullptr);
+}
+
+// Null: the pool has to read the account. With rollbacks, a height names no state. The next nonce
+// of a spread account depends on more than the account. And the pool takes its own reads for the
+// newest.
+std::optional<chain::AccountFunds> Intake::funds_now(const SenderRead* sender) const {
+    if (sender == nullptr || context_.genesis.traits().may_roll_back || decision_ != 0 ||
+        sender->height > reader_height_)
+        return std::nullopt;
+    auto funds = changes_.update(*sender);
+    if (funds) set_next_nonce(*funds, context_.genesis.parameters);
+    return funds;
 }
 
 Status Intake::check_home(const chain::RecoveredTransaction& transaction) const {
@@ -135,7 +192,7 @@ Status Intake::check_home(const chain::RecoveredTransaction& transaction) const 
 // unable to reach the leader, while this one may reach it.
 void Intake::adopt(const TransactionPtr& transaction) {
     if (own_hashes_.insert(transaction->hash).second)
-        own_.push_back({transaction, context_.now() + offer_interval});
+        own_.push_back({transaction->hash, context_.now() + offer_interval});
 }
 
 // Without those before it, no leader can use it, and the node that admitted them may have lost
@@ -160,7 +217,8 @@ void Intake::flush(bool proposing) {
 
 void Intake::on_proposed(const std::vector<Hash32>& hashes) {
     if (unsent_.empty()) return;
-    const std::unordered_set<Hash32> taken(hashes.begin(), hashes.end());
+    const Hashes taken(hashes.begin(), hashes.end(), 2 * hashes.size(),
+                       own_hashes_.hash_function());
     std::erase_if(unsent_, [&](const TransactionPtr& one) { return taken.contains(one->hash); });
     if (unsent_.empty()) send_at_.reset();
 }
@@ -197,21 +255,29 @@ void Intake::on_gossip(const Transactions& transactions) {
         ++context_.counters.messages_refused;
         return;
     }
-    std::vector<Hash32> hashes(transactions.raw.size());
-    crypto::keccak256_each(transactions.raw, hashes);
-    for (size_t i = 0; i < hashes.size(); ++i) {
-        const TransactionPtr known = pool_.find(hashes[i]);
+    const bool is_new = seems_new(transactions.raw, pool_);
+    std::vector<Hash32> hashes(is_new ? 0 : transactions.raw.size());
+    if (!is_new) crypto::keccak256_each(transactions.raw, hashes);
+    for (size_t i = 0; i < transactions.raw.size(); ++i) {
+        const TransactionPtr known = is_new ? nullptr : pool_.find(hashes[i]);
         if (!known)
             gossiped_.push_back(to_bytes(transactions.raw[i]));
         else if (own_.size() < adopted_max)
             adopt(known);  // it comes again: its node may be unable to reach the leader
+        if (gossiped_.size() == full_list) start_list();
     }
-    recover_gossiped();
+    const bool is_calm =
+        std::exchange(gossip_at_, context_.now()) + calm_interval <= context_.now();
+    if (!is_calm || recovering_ > 0 || gossiped_.empty() || !is_lone_and_small(transactions.raw))
+        return recover_gossiped();
+    GossipList list{.raw = std::exchange(gossiped_, {})};
+    list.recover(context_.genesis.tx_rules());
+    admit_gossip(list);
 }
 
 // Transactions that arrive while others are on the workers follow them as one list.
 void Intake::recover_gossiped() {
-    if (!gossiped_.empty() && (recovering_ == 0 || gossiped_.size() >= full_list)) start_list();
+    if (!gossiped_.empty() && recovering_ == 0) start_list();
 }
 
 void Intake::after_gossip(std::function<void()> then) {
@@ -221,27 +287,20 @@ void Intake::after_gossip(std::function<void()> then) {
 }
 
 void Intake::start_list() {
-    struct Job {
-        std::vector<Bytes> raw;
-        std::vector<TransactionPtr> recovered;
-    };
-    auto job = std::make_shared<Job>(Job{std::exchange(gossiped_, {}), {}});
-    recovering_ += job->raw.size();
+    const size_t count = gossiped_.size();
+    const auto list = std::make_shared<GossipList>(GossipList{.raw = std::exchange(gossiped_, {})});
+    recovering_ += count;
     open_lists_.insert(++lists_);
     context_.ports.lanes.run(
         env::Lane::verify,
-        [job, rules = context_.genesis.tx_rules()] {
-            const std::vector<ByteView> raw(job->raw.begin(), job->raw.end());
-            for (auto& one : chain::recover_transactions(raw, rules))
-                if (one)
-                    job->recovered.push_back(
-                        std::make_shared<const chain::RecoveredTransaction>(std::move(*one)));
+        [list, &store = context_.ports.store, rules = context_.genesis.tx_rules()] {
+            list->recover(rules);
+            list->senders = read_senders(store, list->recovered);
         },
-        [this, job, number = lists_] {
-            recovering_ -= job->raw.size();
+        [this, list, count, number = lists_] {
+            recovering_ -= count;
             recover_gossiped();
-            context_.counters.signatures_recovered += job->recovered.size();
-            admit_gossip(job->recovered, job->raw.size() - job->recovered.size());
+            admit_gossip(*list);
             open_lists_.erase(number);
             while (!after_lists_.empty() &&
                    (open_lists_.empty() || after_lists_.front().first < *open_lists_.begin())) {
@@ -252,11 +311,18 @@ void Intake::start_list() {
         });
 }
 
-void Intake::admit_gossip(const std::vector<TransactionPtr>& transactions, size_t refused) {
-    context_.counters.messages_refused += refused;
+void Intake::admit_gossip(const GossipList& list) {
+    context_.counters.signatures_recovered += list.recovered.size();
+    context_.counters.messages_refused += list.refused;
     bool any = false;
-    for (const TransactionPtr& transaction : transactions) {
-        if (!add(transaction, mempool::Admit::any)) continue;
+    for (size_t i = 0; i < list.recovered.size(); ++i) {
+        const TransactionPtr& transaction = list.recovered[i];
+        const SenderRead* const sender = list.senders.empty() ? nullptr : &list.senders[i];
+        if (const Status added = add(transaction, mempool::Admit::any, sender); !added) {
+            if (added.error().code == mempool::errc::already_known && own_.size() < adopted_max)
+                adopt(transaction);
+            continue;
+        }
         any = true;
         // If any node may join, not all nodes are connected to each other.
         if (context_.genesis.traits().is_open) unsent_.push_back(transaction);
@@ -267,15 +333,27 @@ void Intake::admit_gossip(const std::vector<TransactionPtr>& transactions, size_
 void Intake::on_executed(const ledger::Executed& executed) {
     const uint64_t decision_before = decision_;
     see_head();
-    pool_.executed(executed.block.transactions, context_.next_base_fee, executed.touched);
-    if (decision_ != decision_before) {
-        // The decision changes the next nonces of accounts that no transaction names.
-        std::vector<Address> waiting;
-        for (const TransactionPtr& one : pool_.all()) waiting.push_back(one->sender);
-        pool_.executed({}, context_.next_base_fee, waiting);
+    std::vector<chain::AccountFunds> changed = executed.changed;
+    if (decision_ == 0) {
+        for (chain::AccountFunds& one : changed) set_next_nonce(one, context_.genesis.parameters);
+        pool_.executed(executed.block.transactions, context_.next_base_fee, changed);
+    } else {
+        pool_.executed(executed.block.transactions, context_.next_base_fee);
+        for (const chain::AccountFunds& one : changed) pool_.read_again(one.address);
     }
+    changes_.add(std::move(changed));
+    // The decision changes the next nonces of accounts that no transaction names.
+    if (decision_ != decision_before)
+        for (const TransactionPtr& one : pool_.all()) pool_.read_again(one->sender);
     for (const ledger::SkippedTransaction& left_out : executed.left_out)
         if (!left_out.may_fit_later) pool_.drop(left_out.transaction->hash, left_out.reason);
+    forget_own_that_left();
+}
+
+// Most leave the pool in the order of their arrival, and then cost no tick.
+void Intake::forget_own_that_left() {
+    for (; !own_.empty() && !pool_.contains(own_.front().hash); own_.pop_front())
+        own_hashes_.erase(own_.front().hash);
 }
 
 void Intake::on_rolled_back(const ledger::RolledBack& taken) {
@@ -288,6 +366,7 @@ void Intake::on_rolled_back(const ledger::RolledBack& taken) {
 
 void Intake::on_jumped() {
     see_head();
+    changes_ = RecentChanges(context_.head.number);
     pool_.jumped(context_.next_base_fee);
     std::erase_if(unsent_, [this](const TransactionPtr& one) { return !pool_.find(one->hash); });
     if (unsent_.empty()) send_at_.reset();
@@ -295,15 +374,13 @@ void Intake::on_jumped() {
 
 void Intake::on_tick() {
     std::vector<TransactionPtr> again;
+    forget_own_that_left();
     while (!own_.empty() && own_.front().due <= context_.now() && again.size() < offers_max) {
-        LocalTransaction own = std::move(own_.front());
+        const Hash32 hash = own_.front().hash;
         own_.pop_front();
-        if (!pool_.find(own.transaction->hash)) {
-            own_hashes_.erase(own.transaction->hash);
-            continue;
-        }
-        again.push_back(own.transaction);
-        own_.push_back({std::move(own.transaction), context_.now() + offer_interval});
+        again.push_back(pool_.find(hash));
+        own_.push_back({hash, context_.now() + offer_interval});
+        forget_own_that_left();
     }
     if (!again.empty()) offer(again, Attempt::repeated);
 }

@@ -5,9 +5,12 @@
 #include <deque>
 #include <functional>
 #include <set>
-#include <unordered_set>
 
+#include <boost/unordered/unordered_flat_set.hpp>
+
+#include "base/seeded_hasher.h"
 #include "ledger/contracts/governance/rights.h"
+#include "node/sender_reads.h"
 #include "node/shared/context.h"
 
 namespace holdfast::node {
@@ -18,7 +21,8 @@ class Intake {
     Intake(const Context& context, std::function<void()> admitted);
 
     /// From a client of this node. Errors: mempool::errc, errc::stopped, errc::reads_only.
-    Status submit(const TransactionPtr& transaction, mempool::Admit admit = mempool::Admit::any);
+    Status submit(const TransactionPtr& transaction, mempool::Admit admit,
+                  const SenderRead* sender);
     /// From a peer: senders are recovered on the workers. The node that admitted a transaction
     /// sends it to all members. So this node forwards it only if it arrives again, or if any node
     /// may join.
@@ -47,12 +51,17 @@ class Intake {
     [[nodiscard]] bool is_half_full() const { return recovering() >= recovering_max / 2; }
 
   private:
+    struct GossipList;
+    using Hashes = boost::unordered_flat_set<Hash32, SeededHasher>;
+
     void see_head();
-    Status add(const TransactionPtr& transaction, mempool::Admit admit);
+    Status add(const TransactionPtr& transaction, mempool::Admit admit, const SenderRead* sender);
+    [[nodiscard]] std::optional<chain::AccountFunds> funds_now(const SenderRead* sender) const;
+    void forget_own_that_left();
     [[nodiscard]] Status check_home(const chain::RecoveredTransaction& transaction) const;
     void adopt(const TransactionPtr& transaction);
     void adopt_with_earlier(const chain::RecoveredTransaction& last);
-    void admit_gossip(const std::vector<TransactionPtr>& transactions, size_t refused);
+    void admit_gossip(const GossipList& list);
     enum class Attempt : uint8_t { first, repeated };
     void offer(const std::vector<TransactionPtr>& transactions, Attempt attempt);
     void recover_gossiped();
@@ -61,6 +70,8 @@ class Intake {
     const Context& context_;
     std::function<void()> admitted_;
     ledger::LedgerView head_reader_;  ///< at the head, for admission
+    Height reader_height_;            ///< the store may be ahead of the node
+    RecentChanges changes_;
     // What the ledger requires of senders at the head; on most ledgers nothing.
     uint64_t decision_ = 0;  ///< the newest one about the ledgers over which accounts are spread
     ledger::RightsRules rights_;
@@ -70,14 +81,15 @@ class Intake {
     Instant unsent_since_;
     /// Admitted from clients here, by the time when each is due to be sent again.
     struct LocalTransaction {
-        TransactionPtr transaction;
+        Hash32 hash;
         Instant due;
     };
     std::deque<LocalTransaction> own_;
-    std::unordered_set<Hash32> own_hashes_;
+    Hashes own_hashes_;
     static constexpr size_t recovering_max = 32'768;
     std::vector<Bytes> gossiped_;  ///< gossiped transactions that wait for the workers
     size_t recovering_ = 0;        ///< those on the workers
+    Instant gossip_at_;            ///< of the last message
     uint64_t lists_ = 0;           ///< given to the workers so far
     std::set<uint64_t> open_lists_;
     /// Calls of `after_gossip`, each with the last list that it waits for.

@@ -37,6 +37,17 @@ class IntakeTest : public NodeTest {
         }
         return sizes;
     }
+    static std::vector<TransactionPtr> payments(uint64_t count, size_t data_bytes = 0) {
+        std::vector<TransactionPtr> all;
+        for (uint64_t nonce = 0; nonce < count; ++nonce)
+            all.push_back(make_transaction(1, nonce, account(9), 1, Bytes(data_bytes)));
+        return all;
+    }
+    void gossip_to_second(std::span<const TransactionPtr> transactions) {
+        Transactions message;
+        for (const TransactionPtr& one : transactions) message.raw.emplace_back(one->raw);
+        machine(2).node->on_message(NodeId(3), encode_message(message));
+    }
     using Sizes = std::vector<size_t>;
     uint64_t nonce_ = 0;
 };
@@ -89,11 +100,74 @@ TEST_F(IntakeTest, WhatIsHeardWhileTheWorkersAreBusyIsRecoveredInOneList) {
         const TransactionPtr one = make_transaction(1, nonce, account(9), 1);
         receiver.node->on_message(NodeId(2), encode_message(Transactions{{one->raw}}));
     }
-    for (const uint64_t known : {0U, 1U, 10U}) {
+    // The first comes to an idle node, and needs no worker.
+    for (const uint64_t known : {1U, 2U, 10U}) {
         EXPECT_EQ(receiver.status().pending_transactions, known);
         EXPECT_EQ(receiver.lanes.waiting(env::Lane::verify), known == 10 ? 0U : 1U);
         receiver.lanes.run_one(env::Lane::verify);
     }
+}
+
+TEST_F(IntakeTest, ALongMessageIsSharedByWorkersAndNotRecoveredAgain) {
+    const auto all = payments(130);
+    gossip_to_second(all);
+    EXPECT_EQ(machine(2).lanes.waiting(env::Lane::verify), 2U);
+    run_and_deliver();
+    gossip_to_second(all);
+    run_and_deliver();
+    EXPECT_EQ(machine(2).status().ready_transactions, all.size());
+    EXPECT_EQ(machine(2).status().counters.signatures_recovered, all.size());
+}
+
+TEST_F(IntakeTest, AKnownTransactionAmongNewOnesIsRepeated) {
+    const auto all = payments(32);
+    gossip_to_second({&all[1], 1});
+    gossip_to_second(all);
+    run_and_deliver();
+    pass_alone(10s);
+    EXPECT_EQ(offered(), Sizes{1});
+}
+
+TEST_F(IntakeTest, ASenderThatChangedAfterItWasReadIsSeenAsItIsNow) {
+    const auto first = payments(1);
+    const SenderRead read = read_senders(machine(2).store, first).front();
+    execute_each(0, 1);
+    for (uint64_t later = 0; later <= RecentChanges::blocks_max; ++later) {
+        const Status again = machine(2).node->submit(first[0], mempool::Admit::any, &read);
+        ASSERT_FALSE(again) << later;
+        EXPECT_EQ(again.error().code, mempool::errc::nonce_too_low);
+        ASSERT_TRUE(machine(1).node->submit(make_transaction(2, later, account(9), 1)));
+        run_until_idle();
+    }
+}
+
+TEST_F(IntakeTest, ALargePayloadUsesTheSendersInThePool) {
+    const auto all = payments(4, 40'000);
+    gossip_to_second(std::span(all).first(3));
+    run_and_deliver();
+    machine(1).engine->leader_known = true;
+    machine(1).node->together([&] {
+        for (const TransactionPtr& one : all) EXPECT_TRUE(machine(1).node->submit(one));
+    });
+    run_until_idle();
+    EXPECT_EQ(machine(2).balance(account(9)), U256(4));
+    EXPECT_EQ(machine(2).status().counters.signatures_recovered, 4U);
+}
+
+TEST_F(IntakeTest, AnAncestorThatWasNeverGossipedHidesNoPooledTransactions) {
+    const Buffer ancestor =
+        make_buffer(chain::encode_payload(chain::Payload{.transactions = payments(2)}));
+    Machine& leader = machine(2);
+    leader.crash();
+    leader.restore = [&](const RestoreArguments& arguments) {
+        arguments.effects.emplace_back(
+            consensus::NeedPayload{.ancestors = {ancestor}, .bytes_max = 4096});
+        return std::make_unique<ScriptedEngine>([](const auto&, const auto&) {});
+    };
+    leader.start();
+    for (uint64_t nonce = 0; nonce < 2; ++nonce)
+        ASSERT_TRUE(leader.node->submit(make_transaction(2, nonce, account(9), 1)));
+    EXPECT_EQ(leader.status().counters.payloads_proposed, 1U);
 }
 
 // The node that admitted them may have lost them, and no other node sends them.

@@ -2,6 +2,7 @@
 // node executes it as empty.
 #include "node/payloads.h"
 
+#include "base/portion.h"
 #include "chain/genesis/terms.h"
 #include "chain/transactions/recover_transactions.h"
 #include "crypto/batch.h"
@@ -13,13 +14,36 @@ namespace {
 constexpr size_t known_max = 512;
 /// Senders recovered by one job on the workers: small enough that all workers share one block.
 constexpr size_t recover_job_transactions = 64;
+/// To hash a payload of this size takes about as long as the wait for a busy worker.
+constexpr size_t large_payload_bytes = 128 << 10;
+
+std::vector<Hash32> hashes_of(const KnownPayload& payload) {
+    std::vector<Hash32> hashes(payload.encoded.size());
+    crypto::keccak256_each(payload.encoded, hashes);
+    return hashes;
+}
+
+bool look_up(KnownPayload& payload, size_t index, const Payloads::Find& find) {
+    TransactionPtr& transaction = payload.transactions[index];
+    if (transaction) return true;
+    transaction = find(payload.hashes[index]);
+    if (transaction) ++payload.pooled;
+    return transaction != nullptr;
+}
+
+void set_hashes(KnownPayload& payload, std::vector<Hash32> hashes, const Payloads::Find& find) {
+    payload.hashes = std::move(hashes);
+    for (size_t i = 0; i < payload.hashes.size(); ++i) look_up(payload, i, find);
+}
 
 }  // namespace
 
 void recover_senders(const std::vector<UnknownSender>& unknown, const chain::TxRules& rules) {
     std::vector<ByteView> raw;
     raw.reserve(unknown.size());
-    for (const auto& [payload, index] : unknown) raw.emplace_back(payload->raw[index]);
+    for (const auto& [payload, index] : unknown)
+        raw.push_back(payload->raw.empty() ? payload->encoded[index]
+                                           : ByteView(payload->raw[index]));
     auto recovered = chain::recover_transactions(raw, rules);
     for (size_t i = 0; i < unknown.size(); ++i)
         if (recovered[i])
@@ -33,40 +57,51 @@ std::shared_ptr<KnownPayload> Payloads::know(const Buffer& bytes, const Find& fi
 
     auto payload = std::make_shared<KnownPayload>();
     payload->bytes = bytes;
-    const auto raw = chain::decode_payload(body_of(*bytes));
+    auto raw = chain::decode_payload(body_of(*bytes));
     if (names_parent_ && bytes->size() >= Hash32::size_bytes)
         std::copy_n(bytes->begin(), Hash32::size_bytes, payload->parent.bytes.begin());
     payload->well_formed = raw.has_value();
     if (raw) {
         payload->time_ms = raw->time_ms;
         payload->fee_recipient = raw->fee_recipient;
-        payload->hashes.resize(raw->transactions.size());
-        crypto::keccak256_each(raw->transactions, payload->hashes);
-        payload->transactions.reserve(raw->transactions.size());
-        for (size_t i = 0; i < raw->transactions.size(); ++i) {
-            payload->transactions.push_back(find(payload->hashes[i]));
-            // Kept only if the sender is unknown: most are known from gossip.
-            payload->raw.push_back(payload->transactions[i] ? Bytes{}
-                                                            : to_bytes(raw->transactions[i]));
-        }
+        payload->encoded = std::move(raw->transactions);
+        payload->transactions.resize(payload->encoded.size());
+        if (bytes->size() < portion(large_payload_bytes, 256)) hash_now(*payload, find);
     }
     add(payload);
     return payload;
 }
 
+void Payloads::hash_now(KnownPayload& payload, const Find& find) {
+    if (!payload.is_hashed()) set_hashes(payload, hashes_of(payload), find);
+}
+
 void Payloads::recover(const Context& context, const std::shared_ptr<KnownPayload>& payload,
                        const Find& find, env::Lane lane, std::function<void()> done) {
+    if (!payload->is_hashed()) {
+        const auto hashes = std::make_shared<std::vector<Hash32>>();
+        return context.ports.lanes.run(
+            lane, [payload, hashes] { *hashes = hashes_of(*payload); },
+            [&context, payload, hashes, find, lane, done = std::move(done)] {
+                if (!payload->is_hashed()) set_hashes(*payload, std::move(*hashes), find);
+                recover(context, payload, find, lane, done);
+            });
+    }
     if (payload->jobs > 0) {
         payload->waiting.push_back(std::move(done));
         return;
     }
     std::vector<UnknownSender> unknown;
-    for (size_t i = 0; i < payload->transactions.size(); ++i) {
-        // A transaction may have become known since the payload was first seen.
-        if (!payload->transactions[i]) payload->transactions[i] = find(payload->hashes[i]);
-        if (!payload->transactions[i]) unknown.push_back({payload.get(), i});
-    }
+    // A transaction may have become known since the payload was first seen.
+    for (size_t i = 0; i < payload->transactions.size(); ++i)
+        if (!look_up(*payload, i, find)) unknown.push_back({payload.get(), i});
     if (unknown.empty() || payload->tried) return done();
+    if (is_lone_and_small(payload->encoded)) {
+        recover_senders(unknown, chain::loosest_rules(context.genesis));
+        ++context.counters.signatures_recovered;
+        payload->tried = true;
+        return done();
+    }
     payload->waiting.push_back(std::move(done));
     payload->jobs = (unknown.size() + recover_job_transactions - 1) / recover_job_transactions;
     const env::Lane where = payload->jobs == 1 ? lane : env::Lane::verify;

@@ -12,18 +12,29 @@ namespace holdfast::node {
 
 /// What is known of one payload.
 struct KnownPayload {
-    Buffer bytes;   ///< keeps the key of the cache alive
-    Hash32 parent;  ///< of the block before, if the payload names it
+    Buffer bytes;                   ///< keeps the key of the cache alive
+    std::vector<ByteView> encoded;  ///< the transactions in `bytes`, if they were decoded here
+    Hash32 parent;                  ///< of the block before, if the payload names it
     WallMillis time_ms = 0;
     Address fee_recipient;
     bool well_formed = true;
-    std::vector<Hash32> hashes;                ///< of every transaction, in order
+    std::vector<Hash32> hashes;                ///< in order; empty until `is_hashed`
     std::vector<TransactionPtr> transactions;  ///< null if the sender is not yet recovered
-    std::vector<Bytes> raw;                    ///< encoded, while senders may still be unknown
+    std::vector<Bytes> raw;                    ///< in place of `encoded`, for a block from a peer
     bool tried = false;  ///< senders that are still unknown cannot be recovered
     size_t jobs = 0;     ///< that recover senders now
     std::vector<std::function<void()>> waiting;  ///< for them
+    size_t pooled = 0;                           ///< transactions that were found in the pool
+
+    [[nodiscard]] bool is_hashed() const { return hashes.size() == transactions.size(); }
 };
+
+/// Whether the node's own thread should recover these senders: a change of threads and back takes
+/// longer than one small transaction.
+inline bool is_lone_and_small(std::span<const ByteView> transactions) {
+    constexpr size_t bytes_max = 1024;
+    return transactions.size() == 1 && transactions.front().size() <= bytes_max;
+}
 
 struct UnknownSender {
     KnownPayload* payload;
@@ -44,8 +55,10 @@ class Payloads {
     [[nodiscard]] ByteView body_of(ByteView bytes) const {
         return bytes.subspan(std::min(names_parent_ ? Hash32::size_bytes : 0, bytes.size()));
     }
-    /// Decodes and hashes a new payload; `find` returns known transactions.
+    /// Decodes a new payload, and hashes it if it is small. `find` returns known transactions.
     std::shared_ptr<KnownPayload> know(const Buffer& bytes, const Find& find);
+    /// For a caller that cannot wait for `recover`, which has a worker hash a large payload.
+    static void hash_now(KnownPayload& payload, const Find& find);
     /// Calls `done` when all senders are recovered; at once if none is missing. A transaction that
     /// is null then has no valid signature. A single job runs on `lane`, more jobs on the workers.
     static void recover(const Context& context, const std::shared_ptr<KnownPayload>& payload,

@@ -85,6 +85,12 @@ class Backend {  // NOLINTBEGIN(performance-unnecessary-value-param): others kee
     /// The transactions that `calls` submits on this thread may reach the node at once. Then they
     /// are proposed together, not the first one alone.
     virtual void together(const std::function<void()>& calls) { calls(); }
+    using Together = std::function<void(const std::function<void()>& calls)>;
+    /// Does the part of admission that needs no order, on the calling worker. The result replaces
+    /// `together` for calls that submit these transactions, or some of them, in this order.
+    virtual Together prepare(const std::vector<ledger::TransactionPtr>& /*transactions*/) {
+        return [this](const std::function<void()>& calls) { together(calls); };
+    }
     // From the pool. Errors: node.overloaded. It does not mean that the pool is empty: a sender
     // that thought so would use a nonce twice.
     /// eth_getTransactionCount(pending).

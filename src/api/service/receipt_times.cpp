@@ -18,7 +18,7 @@ SeededHasher ReceiptTimes::random_hasher() {
 void ReceiptTimes::on_admitted(const Hash32& hash, Instant now) {
     if (now >= forget_at_) {
         forget_at_ = now + 1min;
-        std::erase_if(admitted_, [now](const auto& one) { return one.second + wait_max < now; });
+        erase_if(admitted_, [now](const auto& one) { return one.second + wait_max < now; });
     }
     if (admitted_.size() < waiting_max) admitted_.insert_or_assign(hash, now);
 }

@@ -4,8 +4,9 @@
 #include <array>
 #include <atomic>
 #include <span>
-#include <unordered_map>
 #include <vector>
+
+#include <boost/unordered/unordered_flat_map.hpp>
 
 #include "api/service/counters.h"
 #include "base/bytes.h"
@@ -41,7 +42,7 @@ class ReceiptTimes {
     /// Senders choose their hashes, and could make them collide.
     static SeededHasher random_hasher();
 
-    std::unordered_map<Hash32, Instant, SeededHasher> admitted_{0, random_hasher()};
+    boost::unordered_flat_map<Hash32, Instant, SeededHasher> admitted_{0, random_hasher()};
     Instant forget_at_;
     Interval interval_;
     std::vector<uint64_t> kept_us_;

@@ -88,7 +88,8 @@ void NodeAdapter::submit_all(std::vector<Submission> submissions) {
         node_->together([&] {
             const Instant now = clock_.now();
             for (const Submission& one : *all) {
-                Status admitted = node_->submit(one.transaction, one.admit);
+                Status admitted =
+                    node_->submit(one.transaction, one.admit, one.sender ? &*one.sender : nullptr);
                 if (admitted) receipts_.on_admitted(one.transaction->hash, now);
                 one.done(std::move(admitted));
             }
@@ -113,6 +114,21 @@ void NodeAdapter::together(const std::function<void()>& calls) {
     calls();
     gathered = nullptr;
     if (!submissions.empty()) submit_all(std::move(submissions));
+}
+
+api::Backend::Together NodeAdapter::prepare(
+    const std::vector<ledger::TransactionPtr>& transactions) {
+    return [this, senders = node::read_senders(store_, transactions)](const auto& calls) {
+        together([&] {
+            calls();
+            auto read = senders.begin();
+            for (Submission& one : *gathered) {
+                while (read != senders.end() && read->funds.address != one.transaction->sender)
+                    ++read;
+                if (read != senders.end()) one.sender = *read;
+            }
+        });
+    };
 }
 
 void NodeAdapter::next_nonce(const Address& account, std::function<void(Result<uint64_t>)> done) {

@@ -35,6 +35,7 @@ class NodeAdapter final : public api::Backend, public node::Events {
     void submit_ready(ledger::TransactionPtr transaction,
                       std::function<void(Status)> done) override;
     void together(const std::function<void()>& calls) override;
+    Together prepare(const std::vector<ledger::TransactionPtr>& transactions) override;
     void next_nonce(const Address& account, std::function<void(Result<uint64_t>)> done) override;
     void find_pending(const Hash32& hash,
                       std::function<void(Result<api::PendingTransaction>)> done) override;
@@ -95,6 +96,7 @@ class NodeAdapter final : public api::Backend, public node::Events {
         ledger::TransactionPtr transaction;
         mempool::Admit admit;
         std::function<void(Status)> done;
+        std::optional<node::SenderRead> sender = {};
     };
     void submit_all(std::vector<Submission> submissions);
     static thread_local std::vector<Submission>* gathered;  ///< while this thread is in `together`
