@@ -142,7 +142,7 @@ bool BlockRunner::may_run_ahead(Height height, const RunBase& base) const {
 }
 
 void BlockRunner::follow(const RunBase& base, const env::StateView& store, Height next) {
-    const bool abandons_runs = next == base.head.height.next() && newest_.run != base.head.run;
+    const bool abandons_runs = next == base.head.height.next() && newest_ != base.head;
     if (base.rules != rules_ || abandons_runs) {
         rules_ = base.rules;
         state_.emplace(store, seed_from(base.head_hash), cache_bytes_);
@@ -225,11 +225,14 @@ void BlockRunner::run_transactions(const OrderedPayload& payload, BlockRun& run)
 void BlockRunner::advance(const OrderedPayload& payload, BlockRun& run) {
     state_->apply(run.state);
     if (changes_visible_root(run.state)) waits_upto_ = payload.height.next();
-    run.parent_number = newest_.run;
+    run.parent = newest_;
     run.number = newest_.run = ++runs_;
     newest_.height = payload.height;
     newest_.time_ms = run.state.block().time_ms;
     newest_.origin = payload.origin;
+    // The next fee depends on the rules that the header names. The seal writes the whole field.
+    chain::put_extra(run.executed.block.header, {.next_rules = rules_->rules.set},
+                     rules_->rules.set);
     newest_.next_base_fee = chain::next_base_fee(run.executed.block.header, rules_->genesis.fees);
     newest_.issued += run.issued;
     if (run.executed.members_changed) newest_.members = run.executed.members;

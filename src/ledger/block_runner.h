@@ -26,6 +26,7 @@ struct RunParent {
     U256 next_base_fee;
     U256 issued;
     chain::MemberSet members;
+    bool operator==(const RunParent&) const = default;
 };
 
 /// The values of a block's state that are known only when it is sealed.
@@ -63,7 +64,8 @@ struct BlockRun {
     U256 burnt, issued;    ///< by this block
     std::shared_ptr<const RunRules> rules;
     Height base;
-    uint64_t number = 0, parent_number = 0;  ///< each run has its own
+    RunParent parent;     ///< as it was assumed
+    uint64_t number = 0;  ///< each run has its own
 };
 
 class BlockRunner {

@@ -155,6 +155,18 @@ TEST_F(RunAhead, ALaterBlockReadsTheHashThatOnlyTheSealKnew) {
     EXPECT_EQ(differs(ahead), "");
 }
 
+TEST(RunAheadOfAFullBlock, KeepsFreeGasFree) {
+    chain::Genesis genesis = genesis_with_contracts();
+    genesis.fees.base_fee_initial = genesis.fees.base_fee_min = {};
+    genesis.gas_limit = 1'000'000;
+    TestChain chain(genesis);
+    OrderedPayload payload = chain.payload({send(0, 0, std::nullopt, assemble({0, jump}))});
+    const auto base = chain.ledger().base();
+    ASSERT_EQ(chain.ledger().run(payload, *base)->executed.block.header.gas_used, 1'000'000U);
+    ++payload.height;
+    EXPECT_EQ(chain.ledger().run(payload, *base)->executed.block.header.base_fee_per_gas, U256{});
+}
+
 TEST_F(RunAhead, IsLimited) {
     for (size_t i = 0; i < unsealed_blocks_max; ++i) EXPECT_NE(run(end_block()), nullptr);
     EXPECT_EQ(run(end_block()), nullptr);

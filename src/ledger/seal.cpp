@@ -82,7 +82,7 @@ Executed Ledger::execute(const OrderedPayload& payload, Workers& workers) {
 
 std::optional<Executed> Ledger::seal(const OrderedPayload& payload, BlockRun& run,
                                      Workers& workers) {
-    if (run.rules != run_rules_ || run.parent_number != head_run_) return std::nullopt;
+    if (run.rules != run_rules_ || run.parent != base_without_store().head) return std::nullopt;
     CHECK(payload.height == head().next(), "a run is sealed with its own payload");
     if (run.is_ahead()) join_parent(run);
     Executed& executed = run.executed;
