@@ -2,6 +2,8 @@
 #include "crypto/edwards.h"
 
 #include <algorithm>
+#include <bit>
+#include <tuple>
 
 #include "base/check.h"
 #include "base/wide.h"
@@ -72,12 +74,6 @@ Number power_of_ones(const Number& a) {
     return times(squared(ones_200, 50), ones_50);
 }
 
-/// a^(p - 2), where p - 2 = 32 (2^250 - 1) + 11.
-Number inverse(const Number& a) {
-    const Number a_11 = times(squared(a, 3), times(squared(a), a));
-    return times(squared(power_of_ones(a), 5), a_11);
-}
-
 /// Bits beyond the end are zero. `count` is 57 at most.
 uint64_t bits_of(const Encoded& bytes, size_t from, size_t count) {
     uint64_t word = 0;
@@ -87,7 +83,7 @@ uint64_t bits_of(const Encoded& bytes, size_t from, size_t count) {
 }
 
 /// The one form that is below p.
-Encoded encode(const Number& any) {
+Number canonical(const Number& any) {
     Number a = carried(any[0], any[1], any[2], any[3], any[4]);
     // It is below 2 p now. If adding 19 carries into bit 255, it is p or more.
     uint64_t carry = wrap;
@@ -98,6 +94,11 @@ Encoded encode(const Number& any) {
         carry = limb >> limb_bits;
         limb &= limb_mask;
     }
+    return a;
+}
+
+Encoded encode(const Number& any) {
+    const Number a = canonical(any);
     Encoded bytes{};
     for (size_t at = 0; at < bytes.size(); ++at) {
         const size_t limb = 8 * at / limb_bits;
@@ -105,6 +106,70 @@ Encoded encode(const Number& any) {
         bytes[at] = static_cast<uint8_t>((next << limb_bits | a[limb]) >> (8 * at % limb_bits));
     }
     return bytes;
+}
+
+/// An integer in limbs of 51 bits. The highest limb has the sign, and may be longer.
+using Integer = std::array<int64_t, 5>;
+/// Of a linear combination. Their sizes add up to 2^51 at most.
+struct Weights {
+    int64_t first, second;
+};
+
+/// The combination divided by 2^51, after adding the least multiple of p that makes this exact.
+Integer combined(Weights weights, const Integer& a, const Integer& b) {
+    constexpr uint64_t inverse_of_wrap = 0x4a1af286bca1b;
+    static_assert((wrap * inverse_of_wrap & limb_mask) == 1);
+    const auto term = [&](size_t limb) {
+        return Int128{weights.first} * a[limb] + Int128{weights.second} * b[limb];
+    };
+    const Int128 multiple = static_cast<uint64_t>(term(0)) * inverse_of_wrap & limb_mask;
+    Int128 sum = term(0) - multiple * wrap;
+    Integer result{};
+    for (size_t limb = 1; limb < result.size(); ++limb) {
+        sum = (sum >> limb_bits) + term(limb);
+        result[limb - 1] = static_cast<int64_t>(sum & limb_mask);
+    }
+    result.back() = static_cast<int64_t>((sum >> limb_bits) + multiple);
+    return result;
+}
+
+/// 51 division steps, which depend on the lowest limbs alone. Returns what they make of f and of g.
+/// A step adds f to an odd g, and halves g. If delta is positive, it subtracts f instead, and the
+/// old g becomes f. Masks replace the branches, which no processor could predict.
+std::pair<Weights, Weights> division_steps(int64_t& delta, int64_t f, int64_t g) {
+    Weights of_f{1, 0}, of_g{0, 1};
+    for (size_t count = 0; count < limb_bits; ++count) {
+        const int64_t is_odd = -(g & 1), is_positive = -delta >> 63, swaps = is_odd & is_positive;
+        const auto step = [&](int64_t& in_f, int64_t& in_g) {
+            in_g += ((in_f ^ is_positive) - is_positive) & is_odd;
+            in_f += in_g & swaps;
+        };
+        step(f, g);
+        step(of_f.first, of_g.first);
+        step(of_f.second, of_g.second);
+        delta = (delta ^ swaps) - swaps + 1;
+        g >>= 1;
+        of_f = {2 * of_f.first, 2 * of_f.second};
+    }
+    return {of_f, of_g};
+}
+
+/// Zero for zero. It takes a third of the time of the power a^(p - 2). Throughout, f = d a and
+/// g = e a modulo p. After 15 rounds at most, g is 0, and f is 1 or -1. [Bernstein & Yang 2019]
+Number inverse(const Number& a) {
+    constexpr auto all = static_cast<int64_t>(limb_mask);
+    Integer f{all + 1 - int64_t{wrap}, all, all, all, all}, d{}, e{1};
+    auto g = std::bit_cast<Integer>(canonical(a));
+    for (int64_t delta = 1; g != Integer{};) {
+        const auto [of_f, of_g] = division_steps(delta, f[0], g[0]);
+        std::tie(f, g) = std::pair(combined(of_f, f, g), combined(of_g, f, g));
+        std::tie(d, e) = std::pair(combined(of_f, d, e), combined(of_g, d, e));
+    }
+    // Each round has added less than p. The 4 p in `minus` make the lowest limb positive again.
+    d[0] += int64_t{wrap} * (d.back() >> limb_bits);
+    d.back() &= all;
+    const auto result = std::bit_cast<Number>(d);
+    return f.back() < 0 ? minus({}, result) : minus(result, {});
 }
 
 Number negated(const Number& a) {

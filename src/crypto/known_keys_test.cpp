@@ -68,6 +68,19 @@ TEST(Edwards, NumbersFromPOnAreEncodedAsTheirRest) {
               "ec" + std::string(60, 'f') + "7f");
 }
 
+TEST(Edwards, ANumberDividedByItselfIsOne) {
+    Random random(3);
+    for (size_t count = 0; count < 20'000; ++count) {
+        edwards::Number z{};
+        for (uint64_t& limb : z) {
+            const uint64_t power = uint64_t{1} << random.below(52);
+            limb = std::array{uint64_t{0}, power, power - 1, random.next() >> 12}[random.below(4)];
+        }
+        const Encoded expected = z == edwards::Number{} ? Encoded{} : edwards::neutral;
+        ASSERT_EQ(edwards::encode({.y = z, .z = z}), expected) << count;
+    }
+}
+
 TEST(KnownKeys, ConfirmEachSignatureAndNoneWithAChangedBit) {
     Random random(2);
     for (size_t keys = 0; keys < 64; ++keys) {
