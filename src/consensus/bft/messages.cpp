@@ -9,6 +9,15 @@ namespace {
 
 constexpr uint8_t version = 1;
 
+/// A buffer that grows would copy its payload a second time.
+size_t expected_bytes(const Body& body) {
+    const auto* propose = std::get_if<Propose>(&body);
+    if (propose == nullptr) return 2 * fixed_bytes_max;
+    size_t bytes = size_of(propose->candidate);
+    for (const Certificate& one : propose->justification) bytes += size_of(one);
+    return bytes;
+}
+
 }  // namespace
 
 void fields(auto& codec, Like<Propose> auto& it) {
@@ -60,7 +69,7 @@ void fields(auto& codec, Like<CheckpointHint> auto& it) {
 }
 
 Buffer encode(const Body& body) {
-    ByteWriter out;
+    ByteWriter out(expected_bytes(body));
     out.u8(version);
     out.tag(body);
     out(body);

@@ -16,15 +16,6 @@ constexpr uint8_t has_closed = 8;
 /// Enough for the largest candidate, and some more.
 constexpr size_t part_bytes_max = payload_bytes_max + (size_t{1} << 20);
 static_assert(part_bytes_max + (size_t{1} << 20) < record_bytes_max);
-/// Sizes: a candidate without its payload, a certificate without signatures; and one signature.
-constexpr size_t rest_bytes = 256, signature_bytes = 72;
-
-size_t size_of(const Candidate& candidate) {
-    return candidate.payload->size() + rest_bytes;
-}
-size_t size_of(const Certificate& certificate) {
-    return certificate.signatures.size() * signature_bytes + rest_bytes;
-}
 
 void contents(auto& codec, Like<Record> auto& it) {
     codec.list(it.statements, statements_max);
@@ -59,7 +50,7 @@ std::vector<Record> split(Record record) {
         part_for(size_of(one)).candidates.push_back(std::move(one));
     for (Certificate& one : record.certificates)
         part_for(size_of(one)).certificates.push_back(std::move(one));
-    Record& last = part_for(record.statements.size() * rest_bytes);
+    Record& last = part_for(record.statements.size() * fixed_bytes_max);
     last.incarnation = record.incarnation;
     last.forgetful = record.forgetful;
     last.floor = record.floor;
@@ -69,7 +60,10 @@ std::vector<Record> split(Record record) {
 }
 
 Buffer encode(const Record& record) {
-    ByteWriter out;
+    size_t bytes = (record.statements.size() + 1) * fixed_bytes_max;
+    for (const Candidate& one : record.candidates) bytes += size_of(one);
+    for (const Certificate& one : record.certificates) bytes += size_of(one);
+    ByteWriter out(bytes);
     out.u8(static_cast<uint8_t>((record.incarnation ? has_incarnation : 0) |
                                 (record.forgetful ? is_forgetful : 0) |
                                 (record.floor ? has_floor : 0) | (record.closed ? has_closed : 0)));

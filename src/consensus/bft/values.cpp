@@ -6,7 +6,7 @@
 namespace holdfast::bft {
 
 Hash32 Proposal::digest() const {
-    ByteWriter out;
+    ByteWriter out(fixed_bytes_max);
     out.text("holdfast/proposal/v1");
     out(*this);
     return crypto::sha256(out.take());
@@ -18,6 +18,15 @@ Hash32 root_digest(const Hash32& genesis, uint64_t epoch) {
     out.fixed(genesis);
     out.u64(epoch);
     return crypto::sha256(out.take());
+}
+
+size_t size_of(const Candidate& candidate) {
+    return candidate.payload->size() + fixed_bytes_max;
+}
+
+size_t size_of(const Certificate& certificate) {
+    constexpr size_t signer_bytes = sizeof(NodeId) + crypto::NodeSignature::size_bytes;
+    return certificate.signatures.size() * signer_bytes + fixed_bytes_max;
 }
 
 void fields(ByteWriter& out, const Candidate& candidate) {

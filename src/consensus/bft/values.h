@@ -98,6 +98,12 @@ struct Checkpoint {
     bool operator==(const Checkpoint&) const = default;
 };
 
+/// Enough to encode a vote, a candidate without its payload, or a certificate without signatures.
+inline constexpr size_t fixed_bytes_max = 256;
+/// A little more than the encoding takes.
+size_t size_of(const Candidate& candidate);
+size_t size_of(const Certificate& certificate);
+
 /// Refuses a payload that does not match the proposal.
 void fields(ByteReader& in, Candidate& candidate);
 void fields(ByteWriter& out, const Candidate& candidate);
