@@ -99,6 +99,20 @@ TEST_F(NodeTest, OnlyAttestationsOfSmallBlocksWaitForOthers) {
     EXPECT_EQ(machine(1).status().certified, Height(2));
 }
 
+TEST_F(NodeTest, TheLastAttestationOfAnEpochDoesNotWait) {
+    make(4, [](chain::Genesis& genesis) {
+        genesis.engine = chain::EngineKind::bft;
+        genesis.bft.epoch_blocks = 8;
+    });
+    start_all();
+    for (uint64_t nonce = 0; nonce < 8; ++nonce) {
+        EXPECT_EQ(machine(1).status().certified, Height(0));
+        EXPECT_TRUE(machine(1).node->submit(make_transaction(1, nonce, account(9), 1)));
+        run_and_deliver();
+    }
+    EXPECT_EQ(machine(1).status().certified, Height(8));
+}
+
 TEST_F(NodeTest, AnAttestationLostOnTheWayIsRepeatedUntilThereIsACertificate) {
     make(3);
     start_all();

@@ -1,6 +1,8 @@
 // Stores certificates, or an empty record in place of one that was never made.
 #include "ledger/history/certificates.h"
 
+#include <set>
+
 #include "base/codec.h"
 #include "ledger/ledger_view.h"
 #include "ledger/state/meta.h"
@@ -11,11 +13,18 @@ namespace {
 
 using env::Column;
 
-// Writes `batch`. After it, all blocks up to `certified` at least are certified without a gap.
-void write_certified(env::StateStore& store, env::Batch batch, uint64_t certified) {
-    while (store.get(Column::certificates, keys::of_height(Height(certified + 1)))) ++certified;
-    if (certified > certified_upto(store).value)
-        put_meta(batch, keys::certified, encode_number(certified));
+// Writes a batch of certificates, and how far all blocks have one then.
+void write_certified(env::StateStore& store, env::Batch batch) {
+    std::set<Bytes> added;
+    for (const auto& write : batch) added.insert(write.key);
+    const auto is_certified = [&](Height height) {
+        const Bytes key = keys::of_height(height);
+        return added.contains(key) || store.get(Column::certificates, key);
+    };
+    const Height before = certified_upto(store);
+    Height certified = before;
+    while (is_certified(certified.next())) ++certified;
+    if (certified > before) put_meta(batch, keys::certified, encode_number(certified.value));
     store.write(std::move(batch));
 }
 
@@ -27,11 +36,14 @@ Height certified_upto(const env::StateView& view) {
 }
 
 void put_certificate(env::StateStore& store, const chain::Certificate& certificate) {
-    const uint64_t height = certificate.height.value;
-    const uint64_t before = certified_upto(store).value;
-    write_certified(
-        store, {{Column::certificates, keys::of_height(certificate.height), encoded(certificate)}},
-        before + 1 == height ? height : before);
+    put_certificates(store, {&certificate, 1});
+}
+
+void put_certificates(env::StateStore& store, std::span<const chain::Certificate> certificates) {
+    env::Batch batch;
+    for (const chain::Certificate& one : certificates)
+        batch.push_back({Column::certificates, keys::of_height(one.height), encoded(one)});
+    write_certified(store, std::move(batch));
 }
 
 void vouch(env::StateStore& store, Height by) {
@@ -40,7 +52,7 @@ void vouch(env::StateStore& store, Height by) {
         if (const Bytes key = keys::of_height(Height(height));
             !store.get(Column::certificates, key))
             batch.push_back({Column::certificates, key, Bytes{}});
-    write_certified(store, std::move(batch), by.value);
+    write_certified(store, std::move(batch));
 }
 
 void put_final(env::StateStore& store, Height height) {

@@ -13,6 +13,8 @@ Height certified_upto(const env::StateView& view);
 
 /// Stores a certificate next to its block. Thread-safe with one executing Ledger.
 void put_certificate(env::StateStore& store, const chain::Certificate& certificate);
+/// The same for several, in any order, with one write.
+void put_certificates(env::StateStore& store, std::span<const chain::Certificate> certificates);
 /// Counts blocks without a certificate as certified up to `by`, because that block has a
 /// certificate or the operators' approval.
 void vouch(env::StateStore& store, Height by);

@@ -263,6 +263,17 @@ TEST(Blocks, TimeNeverGoesBack) {
     EXPECT_EQ(chain::extra_of(executed.block.header)->time_ms, 1'700'000'100'750u);
 }
 
+TEST(Certificates, OfOneBatchCountInAnyOrder) {
+    TestChain chain;
+    for (int i = 0; i < 5; ++i) chain.execute({});
+    certify(chain, 2, {1, 2});
+    const std::vector<chain::Certificate> batch{
+        {.height = Height(5)}, {.height = Height(3)}, {.height = Height(1)}};
+    put_certificates(*chain.store, batch);
+    EXPECT_EQ(chain.reader().certified(), Height(3));
+    EXPECT_TRUE(chain.reader().certificate(Height(5)));
+}
+
 TEST(Certificates, AdvanceWithoutGaps) {
     TestChain chain;
     for (int i = 0; i < 5; ++i) chain.execute({});

@@ -87,12 +87,8 @@ void Attestor::limit_slots() {
 }
 
 void Attestor::start() {
-    std::vector<Height> heights;
-    for (const auto& [height, slot] : slots_) heights.push_back(height);
-    for (const Height height : heights)
-        if (const auto slot = slots_.find(height); slot != slots_.end())
-            try_certify(height, slot->second);
-    verify_due();
+    for (auto& [height, slot] : slots_) try_certify(height, slot);
+    finish_batch();
     sign_next();
 }
 
@@ -103,8 +99,8 @@ void Attestor::on_executed(Height height, const Hash32& block, const chain::Memb
     slot.attesting = attesting;
     if (context_.can_sign_in(attesting) && is_signed(own)) broadcast_own(own);
     try_certify(own.height, slot);
+    finish_batch();
     limit_slots();
-    verify_due();
     if (!is_signed(own)) sign_next();
 }
 
@@ -112,15 +108,18 @@ void Attestor::on_executed_certified(const chain::Certificate& certificate,
                                      const chain::MemberSet& attesting) {
     Slot& slot = slots_[certificate.height];
     slot.attesting = attesting;
-    store(certificate.height, slot, certificate);
+    store(slot, certificate);
+    write_certificates();
 }
 
 void Attestor::broadcast_own(const chain::Attestation& own) {
     ++context_.counters.attestations_made;
     unsent_.push_back(own);
     if (!send_at_) send_at_ = context_.now() + send_delay;
+    // After the last block of an epoch, the whole ledger waits for its certificate.
     const bool is_urgent =
-        context_.genesis.traits().members_vote && context_.head.gas_used >= large_block_gas;
+        context_.genesis.traits().members_vote &&
+        (context_.head.gas_used >= large_block_gas || context_.genesis.is_boundary(own.height));
     if (is_urgent || unsent_.size() == portion(attestations_max, 2)) send_own();
 }
 
@@ -146,7 +145,7 @@ void Attestor::sign_next() {
                 slot->second.own = own;
                 broadcast_own(own);
                 try_certify(own.height, slot->second);
-                verify_due();
+                finish_batch();
             }
             sign_next();
         });
@@ -178,7 +177,7 @@ void Attestor::claim(NodeId from, const chain::Attestation& attestation) {
 
 void Attestor::on_attestations(NodeId from, const Attestations& message) {
     for (const chain::Attestation& one : message.attestations) claim(from, one);
-    verify_due();
+    finish_batch();
 }
 
 void Attestor::on_attestation_retry(NodeId from, const chain::Attestation& attestation) {
@@ -189,7 +188,7 @@ void Attestor::on_attestation_retry(NodeId from, const chain::Attestation& attes
         return;
     }
     claim(from, attestation);
-    verify_due();
+    finish_batch();
 }
 
 void Attestor::try_certify(Height height, Slot& slot) {
@@ -208,10 +207,8 @@ void Attestor::try_certify(Height height, Slot& slot) {
     if (context_.can_sign_in(set) && is_signed(*slot.own))
         slot.verified.insert_or_assign(context_.config.self, *slot.own);
     for (const auto& [signer, one] : slot.verified) count(one);
-    if (chain::is_quorum(weight, set.total_weight(), rule)) {
-        store(height, slot, certificate);
-        return;
-    }
+    if (chain::is_quorum(weight, set.total_weight(), rule))
+        return store(slot, std::move(certificate));
     // Are there enough claims to verify? Claims of another hash are verified at once: they mean
     // that a node is wrong, perhaps this one.
     std::vector<chain::Attestation> check;
@@ -232,8 +229,9 @@ void Attestor::try_certify(Height height, Slot& slot) {
     due_.push_back({.height = height, .claims = std::move(check), .members = set, .valid = {}});
 }
 
-// One job for all claims that arrived together.
-void Attestor::verify_due() {
+// One write and one job for all claims that arrived together.
+void Attestor::finish_batch() {
+    write_certificates();
     if (due_.empty()) return;
     auto job = std::make_shared<std::vector<VerifyBatch>>(std::exchange(due_, {}));
     context_.ports.lanes.run(
@@ -246,7 +244,7 @@ void Attestor::verify_due() {
         },
         [this, job] {
             for (const VerifyBatch& checked : *job) on_verified(checked);
-            verify_due();
+            finish_batch();
         });
 }
 
@@ -317,14 +315,20 @@ void Attestor::on_certificate(const chain::Certificate& certificate) {
                         to_hex0x(certificate.block_hash.view())));
         return;
     }
-    store(certificate.height, slot, certificate);
+    store(slot, certificate);
+    write_certificates();
 }
 
-void Attestor::store(Height height, Slot& slot, const chain::Certificate& certificate) {
+void Attestor::store(Slot& slot, chain::Certificate certificate) {
     slot.certified = true;
-    ledger::put_certificate(context_.ports.store, certificate);
+    unwritten_.push_back(std::move(certificate));
+}
+
+void Attestor::write_certificates() {
+    if (unwritten_.empty()) return;
+    ledger::put_certificates(context_.ports.store, std::exchange(unwritten_, {}));
     advance();
-    hooks_.certified(height);
+    hooks_.certified();
 }
 
 void Attestor::advance() {
@@ -356,7 +360,7 @@ void Attestor::pass_over() {
     ledger::vouch(context_.ports.store, certified_);
     slots_.erase(slots_.begin(), std::next(later));
     advance();
-    hooks_.certified(certified_);
+    hooks_.certified();
 }
 
 void Attestor::on_snapshot(Height height) {

@@ -12,8 +12,8 @@ namespace holdfast::node {
 class Attestor {
   public:
     struct Hooks {
-        /// A block has its certificate, written to the store.
-        std::function<void(Height)> certified;
+        /// More blocks have their certificates, written to the store.
+        std::function<void()> certified;
         /// A certificate contradicts what this node computed.
         std::function<void(std::string why)> diverged;
     };
@@ -73,7 +73,8 @@ class Attestor {
     [[nodiscard]] std::vector<Height> open_heights(const ledger::LedgerView& reader) const;
     void limit_slots();
     void try_certify(Height height, Slot& slot);
-    void verify_due();
+    /// Follows `try_certify`: writes the certificates that it made, and verifies what it chose.
+    void finish_batch();
     void on_verified(const VerifyBatch& checked);
     void broadcast_own(const chain::Attestation& own);
     void sign_next();
@@ -81,7 +82,8 @@ class Attestor {
     void repeat_own();
     void request_certificates();
     void note_conflict(Height height, Slot& slot);
-    void store(Height height, Slot& slot, const chain::Certificate& certificate);
+    void store(Slot& slot, chain::Certificate certificate);
+    void write_certificates();
     void advance();
     void pass_over();
 
@@ -89,7 +91,8 @@ class Attestor {
     Hooks hooks_;
     Height certified_;
     std::map<Height, Slot> slots_;
-    std::vector<VerifyBatch> due_;  ///< to be checked by the next job on the workers
+    std::vector<VerifyBatch> due_;               ///< to be checked by the next job on the workers
+    std::vector<chain::Certificate> unwritten_;  ///< empty between two events
     std::vector<chain::Attestation> unsent_;
     std::optional<Instant> send_at_;
     bool is_signing_ = false;  ///< a device

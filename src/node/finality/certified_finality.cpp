@@ -23,7 +23,7 @@ constexpr size_t pipeline_busy_depth_if_slow = 2;
 
 CertifiedFinality::CertifiedFinality(Parts parts)
     : Finality(std::move(parts)),
-      attestor_(context_, {.certified = [this](Height) { on_certified(); },
+      attestor_(context_, {.certified = [this] { on_certified(); },
                            .diverged =
                                [this](std::string why) {
                                    parts_.stop({.code = errc::diverged, .detail = std::move(why)});
