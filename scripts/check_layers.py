@@ -19,7 +19,7 @@ LEVELS = {
        "session journal health links archive ethereum/chain",
     4: "node console",
     5: "api rpc_client net sockets storage pkcs11 sim private/sim dev log_index ethereum/explore "
-       "solidity/folder oidc",
+       "solidity/folder oidc stages",
     6: "app gateway private/service",
 }
 IO_LEVEL = 5  # below it: no threads, clocks, files, sockets, global randomness

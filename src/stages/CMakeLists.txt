@@ -1,0 +1,1 @@
+holdfast_module(stages DEPS base LIBRARIES Threads::Threads EXCEPTIONS)
