@@ -1,9 +1,10 @@
 // Without the index, finding logs is only slower: so no failure here stops the node.
 #include "log_index/follower.h"
 
-#include <pthread.h>
 #include <sys/resource.h>
 #include <unistd.h>
+
+#include "stages/stages.h"
 
 namespace holdfast::log_index {
 namespace {
@@ -16,10 +17,10 @@ constexpr int modest = 10;
 Follower::Follower(LogIndex& index, std::function<ledger::LedgerView()> read, Logger logger)
     : index_(index), read_(std::move(read)), logger_(std::move(logger)) {
     thread_ = std::jthread([this](const std::stop_token& stop) { run(stop); });
-    ::pthread_setname_np(thread_.native_handle(), "log index");
 }
 
 void Follower::run(const std::stop_token& stop) {
+    stages::begin_thread("log index", stages::Stage::index);
     ::setpriority(PRIO_PROCESS, 0, modest);  // on Linux: of this thread
     const Status done = follow(stop);
     if (!done)

@@ -24,10 +24,11 @@ void sort_unique(std::vector<uint64_t>& entries) {
     entries.erase(std::ranges::unique(entries).begin(), entries.end());
 }
 
-/// Null: a block is missing.
-std::optional<IndexedRange> read(const ledger::LedgerView& reader, Height from, Height upto) {
+/// Ends early with the block that reaches `entries_max`. Null: a block is missing.
+std::optional<IndexedRange> read(const ledger::LedgerView& reader, Height from, Height upto,
+                                 size_t entries_max) {
     IndexedRange stretch{.from = from, .upto = upto, .last = {}, .entries = {}};
-    for (Height height = from; height <= upto; ++height) {
+    for (Height height = from; height <= stretch.upto; ++height) {
         const auto receipts = reader.receipts(height);
         if (!receipts) return std::nullopt;
         if (receipts->empty()) continue;
@@ -44,9 +45,10 @@ std::optional<IndexedRange> read(const ledger::LedgerView& reader, Height from, 
             for (const chain::Log& log : receipt.logs) add(block_entries, log, height - from);
         sort_unique(block_entries);
         stretch.entries.insert(stretch.entries.end(), block_entries.begin(), block_entries.end());
+        if (stretch.entries.size() >= entries_max) stretch.upto = height;
     }
     std::ranges::sort(stretch.entries);
-    stretch.last = reader.block_hash(upto).value_or(Hash32{});
+    stretch.last = reader.block_hash(stretch.upto).value_or(Hash32{});
     return stretch;
 }
 
@@ -98,13 +100,14 @@ Result<bool> LogIndex::index_next(const ledger::LedgerView& reader) {
     const Height from = std::max(next, reader.lowest_block());
     const Height upto(from.value + limits_.blocks_at_once - 1);
     if (reader.finalized() < upto) return false;
-    const auto stretch = read(reader, from, upto);
+    auto stretch = read(reader, from, upto, limits_.entries_max);
     if (!stretch) return false;
     const bool has_capacity =
         last != nullptr && last->has_accounts() && from == next &&
-        upto - last->from() < blocks_max &&
+        stretch->upto - last->from() < blocks_max &&
         last->entries().size() + stretch->entries.size() <= limits_.entries_max;
-    TRY(put(has_capacity ? join(*last, *stretch) : *stretch));
+    if (has_capacity) stretch = join(*last, *stretch);
+    TRY(put(*stretch));
     return true;
 }
 

@@ -13,7 +13,7 @@ namespace holdfast::log_index {
 
 struct Limits {
     uint64_t blocks_at_once = 1024;
-    size_t entries_max = 1 << 21;  ///< of a file, unless one step alone adds more
+    size_t entries_max = 1 << 21;  ///< of a file or a step, but for those of its last block
 };
 
 /// Any thread may search it; one thread opens and extends it.

@@ -117,6 +117,32 @@ TEST_F(LogIndexTest, FindsWhatLookingAtAllBlocksFinds) {
     expect_all_is_found(again, Height(56));
 }
 
+TEST_F(LogIndexTest, AStepEndsWithTheBlockThatFillsAFile) {
+    constexpr size_t entries_max = 20, block_entries_max = 13;
+    LogIndex index(folder_.path(), {.blocks_at_once = 16, .entries_max = entries_max});
+    ASSERT_TRUE(index.open(chain_.reader()));
+    grow(40);
+    follow(index);
+    for (const auto& file : std::filesystem::directory_iterator(folder_.path()))
+        EXPECT_LT(Section::open(file).value()->entries().size(), entries_max + block_entries_max);
+    const uint64_t unknown = index.count_unknown(Height(1), Height(40));
+    EXPECT_LT(unknown, 16U);
+    expect_all_is_found(index, Height(40 - unknown));
+}
+
+TEST_F(LogIndexTest, AnOpenFileTakesNoMemoryUntilItIsSearched) {
+    const auto file = folder_.path() / "large";
+    ASSERT_TRUE(Section::write(file, {.entries = std::vector<uint64_t>(1 << 16)}));
+    const auto section = Section::open(file).value();
+    std::ifstream mappings("/proc/self/smaps");
+    std::string word;
+    for (const std::string_view wanted : {"/large", "Rss:"})
+        while (mappings >> word && !word.ends_with(wanted)) {
+        }
+    mappings >> word;
+    EXPECT_EQ(word, "0");
+}
+
 TEST_F(LogIndexTest, KnowsAnAddressFromATopic) {
     LogIndex index(folder_.path(), small);
     ASSERT_TRUE(index.open(chain_.reader()));
@@ -197,7 +223,7 @@ class AccountIndexTest : public LogIndexTest {
     }
     using Blocks = std::vector<uint64_t>;
     const Address rare = ledger::testing::account_address(99);
-    static constexpr Limits one_step_a_file{.blocks_at_once = 8, .entries_max = 1};
+    static constexpr Limits one_step_a_file{.blocks_at_once = 8, .entries_max = 16};
     static constexpr Limits three_steps_a_file{.blocks_at_once = 8, .entries_max = 48};
     uint64_t paid_ = 0;
 };

@@ -140,7 +140,7 @@ TEST_F(LongIndex, ClaimsNoBlocksThatWerePrunedBeforeItCame) {
 }
 
 TEST_F(LongIndex, ClaimsNoBlocksOfAFileThatIsCutOffOrUnfinished) {
-    limits.entries_max = 1;
+    limits.entries_max = 24;  // more than one step has, and less than two
     restart();
     grow_to(5 * step);
     index.reset();

@@ -83,6 +83,8 @@ Result<std::shared_ptr<const Section>> Section::open(const std::filesystem::path
     section->last_ = in.fixed<Hash32>();
     if (!is_one || in.fixed<Hash32>() != sum_of(section->mapped_.first(head_bytes), entries))
         return fail(storage::errc::damaged, file.string());
+    // The checksum has read every page. Without this, all files would count as the node's memory.
+    ::madvise(mapped, size, MADV_DONTNEED);
     section->entries_ = {reinterpret_cast<const uint64_t*>(entries.data()),
                          entries.size() / sizeof(uint64_t)};
     return section;
