@@ -63,12 +63,17 @@ std::vector<ChangedStorage> changed_storage(const JournaledState& state, TrieCac
 }
 
 void update_storage(ChangedStorage& storage, Workers& workers) {
+    constexpr size_t slots_per_part = 512;
     std::sort(storage.slots.begin(), storage.slots.end());
-    auto& [items, update] = storage.changed;
-    items.reserve(storage.slots.size());
-    for (const auto& [first_bytes, key, slot] : storage.slots)
-        items.emplace_back(*key, slot_trie_value(slot->now), slot_trie_value(slot->before));
-    update = storage.trie->update(items, workers);
+    chain::TrieChanges& items = storage.changed.items;
+    items.resize(storage.slots.size());
+    for_each_range(workers, items.size(), slots_per_part, [&](size_t first, size_t count) {
+        for (size_t i = first; i < first + count; ++i) {
+            const SlotEntry& slot = *storage.slots[i].entry;
+            items[i] = {slot.hashed_key, slot_trie_value(slot.now), slot_trie_value(slot.before)};
+        }
+    });
+    storage.changed.update = storage.trie->update(items, workers);
 }
 
 chain::TrieChanges changed_accounts(const JournaledState& state,
