@@ -340,8 +340,6 @@ rocksdb::Options options_for(const std::filesystem::path& folder, const RocksOpt
     // Files go to the disk while they are written. Otherwise their sync sends all at once, and the
     // journal's next sync, and so the node's next vote, waits behind that.
     options.bytes_per_sync = options.wal_bytes_per_sync = write_back_bytes;
-    // Otherwise the last reader of a merged table deletes its file, and that may be execution.
-    options.avoid_unnecessary_blocking_io = true;
     options.max_open_files = static_cast<int>(wanted.open_files_max);
     // By default, each opening starts 15 threads for each column, which takes longer than it saves.
     options.max_file_opening_threads = 1;
