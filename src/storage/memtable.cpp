@@ -9,6 +9,12 @@
 
 #include <rocksdb/memtablerep.h>
 
+namespace rocksdb {
+// KeyComparator's own `decode_key` names it, but not every build of RocksDB exports it. We never
+// call that.
+[[gnu::weak]] Slice GetLengthPrefixedSlice(const char* data);  // NOLINT
+}  // namespace rocksdb
+
 namespace holdfast::storage {
 namespace {
 
@@ -41,10 +47,14 @@ int compare_keys(const rocksdb::Slice& a, const rocksdb::Slice& b) {
 
 class EntryOrder final : public rocksdb::MemTableRep::KeyComparator {
   public:
-    /// An entry begins with the length of its key, which takes one byte if it is below 128.
+    /// An entry begins with the length of its key, seven bits a byte, the lowest first.
     [[nodiscard]] rocksdb::Slice decode_key(const char* entry) const override {
-        const auto length = static_cast<uint8_t>(*entry);
-        return length < 128 ? rocksdb::Slice(entry + 1, length) : KeyComparator::decode_key(entry);
+        size_t length = 0;
+        for (unsigned shift = 0;; shift += 7) {
+            const size_t byte = static_cast<uint8_t>(*entry++);
+            length |= (byte & 0x7f) << shift;
+            if (byte < 0x80) return {entry, length};
+        }
     }
     int operator()(const char* entry, const char* other) const override {
         return compare_keys(decode_key(entry), decode_key(other));
