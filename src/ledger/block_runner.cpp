@@ -30,7 +30,8 @@ std::vector<Address> touched_by(const std::vector<TransactionPtr>& transactions)
     touched.reserve(2 * transactions.size());
     for (const TransactionPtr& transaction : transactions) {
         touched.push_back(transaction->sender);
-        if (const auto& to = transaction->transaction.to) touched.push_back(*to);
+        const auto& to = transaction->transaction.to;
+        if (to && transaction->transaction.data.empty()) touched.push_back(*to);
     }
     return touched;
 }

@@ -13,7 +13,7 @@ namespace {
 
 using env::Column;
 
-constexpr size_t values_read_ahead = 32;
+constexpr size_t values_read_ahead = 256;
 
 U256 slot_from(const std::optional<Bytes>& stored) {
     if (!stored) return {};
@@ -86,8 +86,8 @@ void LiveState::set_slot(const Hash32& account_key, const Hash32& slot_key, cons
 chain::Account LiveState::account(const Hash32& key) {
     if (const auto cached = values_->find(key)) return *cached;
     const auto stored = store_->get(Column::accounts, key.view());
-    if (stored && reads_ahead()) read_accounts_from(key);
     const chain::Account account = account_from(stored);
+    if (stored && ValueCache::is_narrow(account) && reads_ahead()) read_accounts_from(key);
     values_->put(key, account);
     return account;
 }
@@ -102,17 +102,19 @@ U256 LiveState::slot(const Hash32& account_key, const Hash32& slot_key) {
     return value;
 }
 
-// While the cache has room, the next values are read too: they are in the same block of a table,
-// and reading that is most of the work.
+// Until the cache is full, the next values are read too, up to one that it has: finding the place
+// in a table takes as long as reading fifty values there.
 bool LiveState::reads_ahead() const {
-    return !is_forked_ && values_->has_capacity();
+    return !is_forked_ && !values_->was_full();
 }
 
 void LiveState::read_accounts_from(const Hash32& key) {
     size_t count = 0;
     store_->scan(Column::accounts, key.view(), [&](ByteView its_key, ByteView stored) {
         const auto other = Hash32::from(its_key);
-        if (other && !values_->find(*other)) values_->put(*other, account_from(to_bytes(stored)));
+        const chain::Account account = account_from(to_bytes(stored));
+        if (!other || !ValueCache::is_narrow(account) || values_->find(*other)) return false;
+        values_->put(*other, account);
         return ++count < values_read_ahead;
     });
 }
@@ -124,8 +126,10 @@ void LiveState::read_slots_from(const Hash32& account_key, ByteView key) {
             !equal(its_key.first(Hash32::size_bytes), account_key.view()))
             return false;
         const auto other = Hash32::from(its_key.last(Hash32::size_bytes));
-        if (other && !values_->find(account_key, *other))
-            values_->put(account_key, *other, slot_from(to_bytes(stored)));
+        const U256 value = slot_from(to_bytes(stored));
+        if (!other || !ValueCache::is_narrow(value) || values_->find(account_key, *other))
+            return false;
+        values_->put(account_key, *other, value);
         return ++count < values_read_ahead;
     });
 }

@@ -4,11 +4,17 @@
 namespace holdfast::ledger {
 
 ValueCache::ValueCache(size_t bytes_max, uint64_t seed)
-    : narrow_(entries_in(bytes_max / 100 * 90, sizeof(std::pair<Place, Words>)), {{seed}}),
-      wide_slots_(entries_in(bytes_max / 100 * 4, sizeof(std::pair<Place, U256>)), {{seed}}),
-      wide_accounts_(entries_in(bytes_max / 100 * 4, sizeof(std::pair<Hash32, chain::Account>)),
-                     {seed}),
-      contracts_(entries_in(bytes_max / 100 * 2, sizeof(std::pair<Hash32, uint64_t>)), {seed}) {}
+    : narrow_(bytes_max / 100 * 85, {{seed}}),
+      wide_slots_(bytes_max / 100 * 8, {{seed}}),
+      wide_accounts_(bytes_max / 100 * 5, {seed}),
+      contracts_(bytes_max / 100 * 2, {seed}) {}
+
+bool ValueCache::is_narrow(const chain::Account& account) {
+    chain::Account plain = chain::new_account();
+    plain.nonce = account.nonce;
+    plain.balance = {0, 0, account.balance.limbs[1], account.balance.limbs[0]};
+    return account == plain;
+}
 
 void ValueCache::set_heights(Height stored, Height newest) {
     narrow_.set_heights(stored, newest);
@@ -18,9 +24,9 @@ void ValueCache::set_heights(Height stored, Height newest) {
 }
 
 ValueCache::Place ValueCache::place_of(const Hash32& account_key, const Hash32& slot_key) {
-    const uint64_t* known = contracts_.find(account_key);
-    return {slot_key,
-            known != nullptr ? *known : contracts_.put(account_key, ++contracts_numbered_)};
+    if (const uint64_t* known = contracts_.find(account_key)) return {slot_key, *known};
+    contracts_.put(account_key, ++contracts_numbered_);
+    return {slot_key, contracts_numbered_};
 }
 
 std::optional<chain::Account> ValueCache::find(const Hash32& account_key) {
@@ -44,10 +50,7 @@ std::optional<U256> ValueCache::find(const Hash32& account_key, const Hash32& sl
 
 void ValueCache::put(const Hash32& account_key, const chain::Account& account) {
     const auto& limbs = account.balance.limbs;
-    chain::Account plain = chain::new_account();
-    plain.nonce = account.nonce;
-    plain.balance = {0, 0, limbs[1], limbs[0]};
-    if (account == plain) {
+    if (is_narrow(account)) {
         wide_accounts_.erase(account_key);
         narrow_.put({account_key}, {limbs[0], limbs[1], account.nonce});
     } else {

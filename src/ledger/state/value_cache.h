@@ -7,7 +7,7 @@
 
 #include "base/seeded_hasher.h"
 #include "chain/account.h"
-#include "ledger/state/generation_cache.h"
+#include "ledger/state/aging_cache.h"
 
 namespace holdfast::ledger {
 
@@ -17,15 +17,15 @@ class ValueCache {
     /// `seed`: see SeededHasher.
     ValueCache(size_t bytes_max, uint64_t seed);
 
-    /// See GenerationCache.
+    /// See AgingCache.
     void set_heights(Height stored, Height newest);
     std::optional<chain::Account> find(const Hash32& account_key);
     std::optional<U256> find(const Hash32& account_key, const Hash32& slot_key);
     void put(const Hash32& account_key, const chain::Account& account);
     void put(const Hash32& account_key, const Hash32& slot_key, const U256& value);
+    static bool is_narrow(const chain::Account& account);
     static bool is_narrow(const U256& value) { return value.limbs[3] == 0; }
-    /// Another narrow value would evict none.
-    [[nodiscard]] bool has_capacity() const { return narrow_.has_capacity(); }
+    [[nodiscard]] bool was_full() const { return narrow_.was_full(); }
 
   private:
     struct Place {
@@ -43,11 +43,11 @@ class ValueCache {
 
     Place place_of(const Hash32& account_key, const Hash32& slot_key);
 
-    GenerationCache<Place, Words, PlaceHasher> narrow_;
-    GenerationCache<Place, U256, PlaceHasher> wide_slots_;
-    GenerationCache<Hash32, chain::Account, SeededHasher> wide_accounts_;
+    AgingCache<Place, Words, PlaceHasher> narrow_;
+    AgingCache<Place, U256, PlaceHasher> wide_slots_;
+    AgingCache<Hash32, chain::Account, SeededHasher> wide_accounts_;
     /// No number is given twice. So the slots of a dropped contract are not found again.
-    GenerationCache<Hash32, uint64_t, SeededHasher> contracts_;
+    AgingCache<Hash32, uint64_t, SeededHasher> contracts_;
     uint64_t contracts_numbered_ = 0;
 };
 

@@ -1,0 +1,43 @@
+// What a full cache keeps, and what it drops.
+#include "ledger/state/aging_cache.h"
+
+#include <gtest/gtest.h>
+
+namespace holdfast::ledger {
+namespace {
+
+using NumberCache = AgingCache<uint64_t, uint64_t, std::hash<uint64_t>>;
+
+size_t count_cached(NumberCache& cache, uint64_t below) {
+    size_t count = 0;
+    for (uint64_t key = 0; key < below; ++key) count += cache.find(key) != nullptr ? 1U : 0U;
+    return count;
+}
+
+TEST(AgingCache, StaysWithinItsBytesAndKeepsWhatIsUsed) {
+    constexpr size_t entry_bytes = 3 * sizeof(uint64_t);
+    NumberCache cache(1000 * entry_bytes, {});
+    for (uint64_t key = 0; key < 5000; ++key) {
+        cache.set_heights(Height(key), Height(key + 1));
+        cache.put(key, key);
+        ASSERT_NE(cache.find(0), nullptr);
+    }
+    EXPECT_EQ(cache.find(1), nullptr);
+    EXPECT_GT(count_cached(cache, 5000), 600U);
+    EXPECT_LT(count_cached(cache, 5000), 1000U);
+}
+
+TEST(AgingCache, DropsNothingUntilItIsStored) {
+    NumberCache cache(0, {});
+    for (uint64_t key = 0; key < 400; ++key) {
+        cache.set_heights(Height(0), Height(1 + key / 100));
+        cache.put(key, key);
+    }
+    EXPECT_EQ(count_cached(cache, 400), 400U);
+    cache.set_heights(Height(4), Height(5));
+    for (uint64_t key = 400; key < 600; ++key) cache.put(key, key);
+    EXPECT_EQ(count_cached(cache, 400), 0U);
+}
+
+}  // namespace
+}  // namespace holdfast::ledger
