@@ -71,9 +71,7 @@ struct FixedBytes {
         return result;
     }
     [[nodiscard]] ByteView view() const { return bytes; }
-    [[nodiscard]] bool is_zero() const {
-        return std::ranges::all_of(bytes, [](uint8_t byte) { return byte == 0; });
-    }
+    [[nodiscard]] bool is_zero() const { return *this == FixedBytes{}; }
     /// Word by word: the default calls memcmp, which costs more than the comparison.
     constexpr std::strong_ordering operator<=>(const FixedBytes& other) const {
         size_t at = 0;
@@ -88,7 +86,12 @@ struct FixedBytes {
             if (bytes[at] != other.bytes[at]) return bytes[at] <=> other.bytes[at];
         return std::strong_ordering::equal;
     }
-    constexpr bool operator==(const FixedBytes& other) const { return std::is_eq(*this <=> other); }
+    constexpr bool operator==(const FixedBytes& other) const {
+        if consteval {
+            return bytes == other.bytes;
+        }
+        return std::memcmp(bytes.data(), other.bytes.data(), N) == 0;  // compilers inline this one
+    }
 };
 
 /// A 32-byte hash. Its use determines the hash function.
