@@ -67,10 +67,8 @@ struct Executed {
     chain::Block block;
     std::vector<chain::Receipt> receipts;
     std::vector<SkippedTransaction> left_out;
-    chain::MemberSet members;      ///< in force in the state after this block
-    bool members_changed = false;  ///< by this block
-    /// All accounts that changed, if code ran: it can change accounts that no transaction names.
-    std::vector<Address> touched;
+    chain::MemberSet members;                  ///< in force in the state after this block
+    bool members_changed = false;              ///< by this block
     std::vector<chain::AccountFunds> changed;  ///< new nonces or balances, by ascending address
     chain::RuleSet next_rules;                 ///< for the next block
     std::shared_ptr<const chain::Genesis> next_genesis;  ///< if its parameters change

@@ -12,22 +12,17 @@
 namespace holdfast::ledger {
 
 JournaledState::JournaledState(StateSource& source, const BlockContext& block, uint64_t seed)
-    : source_(source),
-      block_(block),
-      accounts_(64, SeededHasher{seed}),
-      slots_(8, SeededHasher{seed}) {}
+    : source_(source), block_(block), accounts_(SeededHasher{seed}), slots_(SeededHasher{seed}) {}
 
 JournaledState::AccountEntry& JournaledState::entry(const Address& address) {
-    const auto found = accounts_.find(address);
-    if (found != accounts_.end()) return found->second;
+    if (AccountEntry* found = accounts_.writable(address)) return *found;
     return add(address, crypto::keccak256(address.view()));
 }
 
 JournaledState::AccountEntry& JournaledState::add(const Address& address, const Hash32& key) {
     source_.prepare_account(address);
     const chain::Account before = source_.account(key);
-    return accounts_.emplace(address, AccountEntry{.key = key, .before = before, .now = before})
-        .first->second;
+    return accounts_.add(address, {.key = key, .before = before, .now = before});
 }
 
 void JournaledState::expect(const std::vector<Address>& accounts) {
@@ -38,14 +33,10 @@ void JournaledState::expect(const std::vector<Address>& accounts) {
         if (!accounts_.contains(address)) addresses.push_back(address.view());
     std::vector<Hash32> keys(addresses.size());
     crypto::keccak256_each(addresses, keys);
-    std::vector<std::pair<Hash32, Address>> fresh;
-    fresh.reserve(keys.size());
-    for (size_t i = 0; i < keys.size(); ++i)
-        fresh.emplace_back(keys[i], Address::from(addresses[i]).value());
-    // In the order of the store.
-    std::ranges::sort(fresh);
-    for (const auto& [key, address] : fresh)
-        if (!accounts_.contains(address)) add(address, key);
+    for (size_t i = 0; i < keys.size(); ++i) {
+        const Address address = Address::from(addresses[i]).value();
+        if (!accounts_.contains(address)) add(address, keys[i]);
+    }
 }
 
 JournaledState::AccountEntry& JournaledState::writable(const Address& address) {
@@ -56,17 +47,18 @@ JournaledState::AccountEntry& JournaledState::writable(const Address& address) {
 
 JournaledState::SlotEntry& JournaledState::slot_entry(const Address& address, const Hash32& key) {
     if (last_.slot != nullptr && last_.key == key && last_.address == address) return *last_.slot;
-    Slots& slots = slots_.try_emplace(address, 8, slots_.hash_function()).first->second;
-    auto found = slots.find(key);
-    if (found == slots.end()) {
+    Slots* slots = slots_.writable(address);
+    if (slots == nullptr) slots = &slots_.add(address, Slots(slots_.hasher()));
+    SlotEntry* found = slots->writable(key);
+    if (found == nullptr) {
         source_.prepare_slot(address, key);
         const Hash32 hashed = crypto::keccak256_of_recent(key.view());
         const U256 value = source_.slot(entry(address).key, hashed);
         const SlotEntry fresh{.hashed_key = hashed, .before = value, .original = {}, .now = value};
-        found = slots.emplace(key, fresh).first;
+        found = &slots->add(key, fresh);
     }
-    last_ = {address, key, &found->second};
-    return found->second;
+    last_ = {address, key, found};
+    return *found;
 }
 
 Hash32 JournaledState::read_prev_randao() {
@@ -75,8 +67,8 @@ Hash32 JournaledState::read_prev_randao() {
 }
 
 void JournaledState::correct_storage_root(const Address& address, const Hash32& root) {
-    if (const auto found = accounts_.find(address); found != accounts_.end())
-        found->second.before.storage_root = found->second.now.storage_root = root;
+    if (AccountEntry* found = accounts_.writable(address))
+        found->before.storage_root = found->now.storage_root = root;
 }
 
 Bytes JournaledState::code(const Address& address) {

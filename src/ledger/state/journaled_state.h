@@ -4,14 +4,13 @@
 #pragma once
 
 #include <map>
-#include <unordered_map>
 #include <utility>
 #include <variant>
 #include <vector>
 
-#include "base/seeded_hasher.h"
 #include "chain/transactions/transaction.h"
 #include "ledger/state/host.h"
+#include "ledger/state/stable_map.h"
 
 namespace holdfast::ledger {
 
@@ -30,7 +29,7 @@ class JournaledState final : public Host {
         uint64_t written_in = 0, accessed_in = 0;
         size_t noted = 0;  ///< length of the journal after this slot's last entry
     };
-    using Slots = std::unordered_map<Hash32, SlotEntry, SeededHasher>;  ///< by key, not by its hash
+    using Slots = StableMap<Hash32, SlotEntry>;  ///< by key, not by its hash
 
     /// `seed`: a recent block's hash. It is not known yet when an address or a slot is chosen.
     JournaledState(StateSource& source, const BlockContext& block, uint64_t seed = 0);
@@ -76,12 +75,8 @@ class JournaledState final : public Host {
     /// Returns the logs since the last call. Changes up to here can no longer be reverted.
     std::vector<chain::Log> end_transaction();
 
-    [[nodiscard]] const std::unordered_map<Address, AccountEntry, SeededHasher>& accounts() const {
-        return accounts_;
-    }
-    [[nodiscard]] const std::unordered_map<Address, Slots, SeededHasher>& slots() const {
-        return slots_;
-    }
+    [[nodiscard]] const StableMap<Address, AccountEntry>& accounts() const { return accounts_; }
+    [[nodiscard]] const StableMap<Address, Slots>& slots() const { return slots_; }
     [[nodiscard]] const std::map<Hash32, Bytes>& new_code() const { return new_code_; }
 
   private:
@@ -115,8 +110,8 @@ class JournaledState final : public Host {
 
     StateSource& source_;
     BlockContext block_;
-    std::unordered_map<Address, AccountEntry, SeededHasher> accounts_;
-    std::unordered_map<Address, Slots, SeededHasher> slots_;
+    StableMap<Address, AccountEntry> accounts_;
+    StableMap<Address, Slots> slots_;
     std::map<Hash32, Bytes> new_code_;
     std::map<TransientSlot, U256> transient_;
     uint64_t transaction_ = 1;  ///< counted within the block, from 1
