@@ -98,10 +98,11 @@ TEST(WorkerPool, AllThreadsHelp) {
     constexpr size_t threads = 8;
     WorkerPool pool(threads - 1);
     for (int round = 0; round < 20; ++round) {
-        std::latch flat(threads), nested(threads);
+        std::latch flat(threads), nested(threads - 2);
         pool.for_each(threads, [&](size_t) { flat.arrive_and_wait(); });
+        // Fewer: if helpers take both outer parts, the first caller only waits.
         pool.for_each(2, [&](size_t) {
-            pool.for_each(threads / 2, [&](size_t) { nested.arrive_and_wait(); });
+            pool.for_each(threads / 2 - 1, [&](size_t) { nested.arrive_and_wait(); });
         });
     }
 }
