@@ -3,7 +3,6 @@
 
 #include <utility>
 
-#include <pthread.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -12,6 +11,8 @@
 
 namespace holdfast::app {
 namespace {
+
+using stages::Stage;
 
 /// Events handled before the next look at the clock: a flood of messages must not delay a
 /// heartbeat.
@@ -29,6 +30,21 @@ size_t place_of(Source source, EventPriority worth) {
     return 2 * static_cast<size_t>(source) + static_cast<size_t>(worth);
 }
 
+/// Flushes only once, so that the messages of the events and of `on_idle` share their packets.
+/// Returns the next deadline.
+std::optional<Instant> finish_last_round(const CoreLoop::LoopCallbacks& driven,
+                                         const env::Clock& clock) {
+    driven.on_idle();
+    auto deadline = driven.deadline();
+    if (deadline && *deadline <= clock.now()) {
+        driven.on_tick();
+        driven.on_idle();
+        deadline = driven.deadline();
+    }
+    driven.flush();
+    return deadline;
+}
+
 }  // namespace
 
 SystemClock::SystemClock() : start_(std::chrono::steady_clock::now()) {}
@@ -43,13 +59,10 @@ WallMillis SystemClock::wall_millis() const {
 
 // ------------------------------------------------------------------------------------- lanes
 
-LaneThreads::LaneThreads(const char* name, size_t threads, Post post, Urgency urgency)
+LaneThreads::LaneThreads(const char* name, Stage stage, size_t threads, Post post, Urgency urgency)
     : post_(std::move(post)), urgency_(urgency) {
     CHECK(threads > 0, "a lane without a thread never answers");
-    for (size_t i = 0; i < threads; ++i) {
-        threads_.emplace_back([this] { work(); });
-        ::pthread_setname_np(threads_.back().native_handle(), name);
-    }
+    while (threads_.size() < threads) threads_.emplace_back([=, this] { work(name, stage); });
 }
 
 void LaneThreads::run(std::function<void()> work, std::function<void()> done) {
@@ -62,7 +75,8 @@ void LaneThreads::run(std::function<void()> work, std::function<void()> done) {
     wake_.notify_one();
 }
 
-void LaneThreads::work() {
+void LaneThreads::work(const char* name, Stage stage) {
+    stages::begin_thread(name, stage);
     // Linux has a priority for each thread. If it cannot be set, others only wait a little longer.
     if (urgency_ == Urgency::can_wait)
         ::setpriority(PRIO_PROCESS, 0, background_niceness);  // on Linux: of this thread
@@ -76,6 +90,7 @@ void LaneThreads::work() {
             job = std::move(jobs_.front());
             jobs_.pop_front();
         }
+        const stages::Job counted(stage);
         job.work();
         job.work = nullptr;  // frees what it captured here, not on the core thread
         depth_.fetch_sub(1, std::memory_order_relaxed);
@@ -98,15 +113,17 @@ void LaneThreads::stop() {
 CoreLoop::CoreLoop(const env::Clock& clock, const Limits& limits)
     : clock_(clock),
       limits_{limits.messages_max, limits.calls_max, SIZE_MAX},
-      journal_("journal", 1, [this](auto done) { post(Source::inner, std::move(done)); }),
-      run_("run", 1, [this](auto done) { post(Source::inner, std::move(done)); }),
-      execute_("execute", 1, [this](auto done) { post(Source::inner, std::move(done)); }),
-      verify_("verify", limits.verify_threads,
-              [this](auto done) { post(Source::inner, std::move(done)); }),
-      bulk_(
-          "bulk", 1, [this](auto done) { post(Source::inner, std::move(done)); },
-          Urgency::can_wait),
-      sign_([this](auto done) { post(Source::inner, std::move(done)); }) {}
+      workers_(limits.hash_threads),
+      journal_("journal", Stage::journal, 1, post_result()),
+      run_("run", Stage::run, 1, post_result()),
+      execute_("execute", Stage::execute, 1, post_result()),
+      verify_("verify", Stage::verify, limits.verify_threads, post_result()),
+      bulk_("bulk", Stage::bulk, 1, post_result(), Urgency::can_wait),
+      sign_(post_result()) {}
+
+LaneThreads::Post CoreLoop::post_result() {
+    return [this](std::function<void()> done) { post(Source::inner, std::move(done)); };
+}
 
 bool CoreLoop::post(Source source, std::function<void()> event, EventPriority worth) {
     const auto index = static_cast<size_t>(source);
@@ -160,6 +177,7 @@ void CoreLoop::handle(UniqueLock& lock, size_t events_max) {
     for (size_t handled = 0; !stopping_ && handled < events_max;) {
         batch_.swap(events_);
         lock.unlock(mutex_);
+        const stages::Job round(Stage::core);
         for (Event& event : batch_) {
             waiting_[static_cast<size_t>(event.source)].fetch_sub(1, std::memory_order_relaxed);
             event.run();
@@ -167,13 +185,15 @@ void CoreLoop::handle(UniqueLock& lock, size_t events_max) {
             if (++handled % events_between_ticks == 0) finish_round(driven);
         }
         batch_.clear();
-        finish_round(driven);
         lock.lock(mutex_);
-        if (stopping_ || !events_.empty()) continue;
+        const bool is_idle = !stopping_ && events_.empty();
         lock.unlock(mutex_);
-        driven.on_idle();
-        driven.flush();
-        const auto deadline = driven.deadline();
+        if (!is_idle) {
+            finish_round(driven);
+            lock.lock(mutex_);
+            continue;
+        }
+        const auto deadline = finish_last_round(driven, clock_);
         lock.lock(mutex_);
         deadline_ = deadline;
         if (events_.empty()) break;

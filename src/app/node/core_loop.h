@@ -18,6 +18,8 @@
 #include "base/mutex.h"
 #include "env/clock.h"
 #include "env/lanes.h"
+#include "stages/stages.h"
+#include "stages/worker_pool.h"
 
 namespace holdfast::app {
 
@@ -52,7 +54,8 @@ class LaneThreads {
   public:
     using Post = std::function<void(std::function<void()>)>;
 
-    LaneThreads(const char* name, size_t threads, Post post, Urgency urgency = Urgency::usual);
+    LaneThreads(const char* name, stages::Stage stage, size_t threads, Post post,
+                Urgency urgency = Urgency::usual);
     ~LaneThreads() { stop(); }
     LaneThreads(const LaneThreads&) = delete;
     LaneThreads& operator=(const LaneThreads&) = delete;
@@ -66,7 +69,7 @@ class LaneThreads {
     struct Job {
         std::function<void()> work, done;
     };
-    void work();
+    void work(const char* name, stages::Stage stage);
 
     Post post_;
     Urgency urgency_;
@@ -84,6 +87,7 @@ class CoreLoop final : public env::Lanes {
         size_t messages_max = 16'384;
         size_t calls_max = 65'536;
         size_t verify_threads = 1;
+        size_t hash_threads = 0;  ///< that help a lane with a split job
     };
     /// What the loop drives. `deadline` is asked after every round.
     struct LoopCallbacks {
@@ -103,6 +107,7 @@ class CoreLoop final : public env::Lanes {
     bool post(Source source, std::function<void()> event,
               EventPriority worth = EventPriority::usual);
     void run(env::Lane lane, std::function<void()> work, std::function<void()> done) override;
+    Workers& workers() override { return workers_; }
 
     /// Handles events, on the calling thread if no other does, until `stop`.
     void loop(const LoopCallbacks& driven);
@@ -130,6 +135,7 @@ class CoreLoop final : public env::Lanes {
     /// Waits for work that no other thread is doing.
     void wait(UniqueLock& lock) REQUIRES(mutex_);
     void finish_round(const LoopCallbacks& driven) const;
+    LaneThreads::Post post_result();
 
     const env::Clock& clock_;
     std::array<size_t, source_count> limits_;
@@ -146,6 +152,7 @@ class CoreLoop final : public env::Lanes {
     std::array<std::atomic<uint64_t>, source_count> dropped_{};
     std::array<std::atomic<Instant>, 2 * source_count> shed_at_{};  ///< by source and worth
     bool stopping_ GUARDED_BY(mutex_) = false;
+    stages::WorkerPool workers_;
     LaneThreads journal_, run_, execute_, verify_, bulk_;
     DeviceLane sign_;
 };

@@ -169,7 +169,7 @@ TEST(CoreLoop, FlushesWhatEventsAndIdlenessHadToSay) {
     core.loop({.on_tick = [] {},
                .on_idle =
                    [&] {
-                       EXPECT_EQ(sent, "ab");
+                       EXPECT_EQ(unsent, "ab");
                        unsent += 'c';
                        core.stop();
                    },

@@ -141,7 +141,8 @@ Status RunningNode::open_storage() {
     auto store = TRY(storage::open_rocks_store(
         store_folder(data), {.cache_bytes = config_.store.cache_bytes,
                              .write_buffer_bytes = config_.store.write_buffer_bytes,
-                             .open_files_max = shares_.store_files}));
+                             .open_files_max = shares_.store_files,
+                             .background_threads = shares_.store_threads}));
     store_ = genesis_.traits().is_private
                  ? sync_transactions(std::move(store))
                  : storage::buffer_store(std::move(store), config_.store.write_buffer_bytes / 4);
@@ -158,7 +159,8 @@ Status RunningNode::open_storage() {
     core_ = std::make_unique<CoreLoop>(clock_,
                                        CoreLoop::Limits{.messages_max = config_.queues.messages_max,
                                                         .calls_max = config_.queues.calls_max,
-                                                        .verify_threads = config_.threads.verify});
+                                                        .verify_threads = config_.threads.verify,
+                                                        .hash_threads = shares_.hash_threads});
     if (genesis_.traits().is_mined) {
         // Through a worker: a thread that posts may also handle events, and the miner's own threads
         // have the lowest priority.
@@ -252,6 +254,7 @@ Status RunningNode::open_network() {
                         now = keys_.transport] { return adjacent_keys(file, now); },
         .listen = config_.listen.peers,
         .limits = {},
+        .loops = config_.threads.peers,
         .connections_pending_max = shares_.handshake_files,
         .strangers_max = is_open ? strangers_max : 0,
         .addresses = config_.bootstrap.addresses,

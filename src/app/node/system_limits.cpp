@@ -2,7 +2,6 @@
 #include "app/node/system_limits.h"
 
 #include <algorithm>
-#include <fstream>
 #include <future>
 #include <system_error>
 #include <thread>
@@ -10,7 +9,9 @@
 
 #include <fmt/format.h>
 #include <sys/resource.h>
-#include <unistd.h>
+
+#include "api/service/workers.h"
+#include "stages/machine.h"
 
 namespace holdfast::app {
 namespace {
@@ -18,14 +19,21 @@ namespace {
 // Open files.
 constexpr uint64_t open_files_max = 1 << 20;  ///< the kernel's default limit
 constexpr uint64_t own_files = 48;            ///< logs, journal, locks, listening sockets
+constexpr uint64_t loop_files = 3;            ///< of each further thread for sockets
+constexpr uint64_t several_loops_files_min = 512;
 constexpr uint64_t store_files_min = 32;
 constexpr uint64_t store_files_max = 512;
 constexpr uint64_t handshake_files_min = 4;
 constexpr uint64_t handshake_files_max = 64;
 constexpr uint64_t client_files_min = 8;
 
-// Threads of the node, its network, its API, and its store with background work.
+// Threads of the node, its network, its API, and its store with background work, on two cores.
 constexpr uint64_t own_threads = 20;
+constexpr uint64_t own_api_workers = 3;
+constexpr uint64_t store_threads_min = 2, store_threads_max = 8;
+constexpr uint64_t peer_threads_max = 4;
+/// A large trie is split by its first nibble, so more would find little work.
+constexpr uint64_t hash_cores_max = 16;
 
 // Memory that no setting covers: code, queues, blocks in flight.
 constexpr uint64_t own_memory_bytes = 64 << 20;
@@ -55,8 +63,28 @@ uint64_t count_threads(uint64_t wanted) {
     return count;
 }
 
-uint64_t processors() {
-    return std::max(1U, std::thread::hardware_concurrency());
+/// The threads whose number follows the cores, unless a setting names it.
+struct WantedThreads {
+    uint64_t verify, mining, api, peers, hash, store;
+};
+
+WantedThreads wanted_threads(const Config& config) {
+    const uint64_t cores = stages::usable_cores();
+    const auto set_or = [](uint64_t setting, uint64_t usual) {
+        return setting == 0 ? usual : setting;
+    };
+    return {
+        .verify = set_or(config.threads.verify, cores),
+        .mining = set_or(config.mining.threads, cores),
+        .api = set_or(config.threads.api, api::loop_count()),
+        .peers = set_or(config.threads.peers, std::clamp<uint64_t>(cores / 4, 1, peer_threads_max)),
+        .hash = std::min(cores, hash_cores_max) - 1,
+        .store = std::clamp(cores / 2, store_threads_min, store_threads_max)};
+}
+
+/// Those that a node cannot do without.
+uint64_t fixed_threads() {
+    return own_threads - own_api_workers + api::worker_count();
 }
 
 std::string mebibytes(uint64_t bytes) {
@@ -71,7 +99,10 @@ Result<std::string> fit_files(uint64_t files, size_t peers, Config& config,
     // A peer has one connection for votes and one for blocks, and each of two peers may call the
     // other at the same time. There may also be more peers later.
     const uint64_t peer_files = std::max<uint64_t>(3 * peers + 8, files / 8);
-    const uint64_t taken = own_files + shares.store_files + shares.handshake_files + peer_files;
+    if (files < several_loops_files_min) config.threads.api = config.threads.peers = 1;
+    const uint64_t more_loops = config.threads.api + config.threads.peers - 2;
+    const uint64_t taken = own_files + loop_files * more_loops + shares.store_files +
+                           shares.handshake_files + peer_files;
     // A gateway has as many clients again, and connections to other ledgers for them.
     const uint64_t users = config.listen.gateway.empty() ? 1 : 3;
     const uint64_t least = users * client_files_min;
@@ -89,18 +120,24 @@ Result<std::string> fit_files(uint64_t files, size_t peers, Config& config,
         files, clients, wanted);
 }
 
-Result<std::string> fit_threads(uint64_t threads, Config& config) {
-    if (config.threads.verify == 0) config.threads.verify = processors();
-    if (config.mining.threads == 0) config.mining.threads = processors();
-    if (threads >= threads_of(config)) return {};
-    if (threads < own_threads + 2)
+Result<std::string> fit_threads(uint64_t threads, Config& config, ResourceBudget& shares) {
+    const WantedThreads wanted = wanted_threads(config);
+    if (threads >= threads_of(config)) {
+        config.threads = {.verify = wanted.verify, .api = wanted.api, .peers = wanted.peers};
+        config.mining.threads = wanted.mining;
+        shares.hash_threads = wanted.hash;
+        shares.store_threads = wanted.store;
+        return {};
+    }
+    if (threads < fixed_threads() + 2)
         return fail(errc::machine_threads,
                     fmt::format("{} threads are allowed, and a node needs {}; allow more (ulimit "
                                 "-u, TasksMax=)",
-                                threads, own_threads + 2));
-    const uint64_t helpers = threads - own_threads;
-    config.mining.threads = std::min(config.mining.threads, helpers / 2);
-    config.threads.verify = std::min(config.threads.verify, helpers - config.mining.threads);
+                                threads, fixed_threads() + 2));
+    const uint64_t helpers = threads - fixed_threads();
+    config.mining.threads = std::min(wanted.mining, helpers / 2);
+    config.threads = {
+        .verify = std::min(wanted.verify, helpers - config.mining.threads), .api = 1, .peers = 1};
     return fmt::format("{} threads are allowed (ulimit -u, TasksMax=): {} check signatures",
                        threads, config.threads.verify);
 }
@@ -125,46 +162,20 @@ std::string fit_memory(uint64_t memory, Config& config) {
 
 SystemLimits probe_system_limits(uint64_t threads_wanted) {
     return {.open_files = raise_open_files(),
-            .memory_bytes = memory_limit(),
+            .memory_bytes = stages::usable_memory_bytes(),
             .threads = count_threads(threads_wanted)};
 }
 
-uint64_t memory_limit(const std::filesystem::path& root) {
-    uint64_t least = UINT64_MAX;
-    const long pages = ::sysconf(_SC_PHYS_PAGES), page_bytes = ::sysconf(_SC_PAGESIZE);
-    if (pages > 0 && page_bytes > 0)
-        least = static_cast<uint64_t>(pages) * static_cast<uint64_t>(page_bytes);
-    // "0::/path" with cgroups v2, "4:memory:/path" with v1.
-    std::ifstream groups(root / "proc/self/cgroup");
-    for (std::string line; std::getline(groups, line);) {
-        const size_t first = line.find(':'), second = line.find(':', first + 1);
-        if (second == std::string::npos) continue;
-        const auto kind = line.substr(first + 1, second - first - 1);
-        if (!kind.empty() && kind != "memory") continue;
-        const auto top = root / "sys/fs/cgroup" / kind;
-        const auto* name = kind.empty() ? "memory.max" : "memory.limit_in_bytes";
-        // The limits of all groups above apply too. A container may show only the top one.
-        std::filesystem::path group = line.substr(std::min(second + 2, line.size()));
-        for (bool more = true; more; group = group.parent_path()) {
-            more = !group.empty();
-            uint64_t bytes = 0;
-            if (std::ifstream(top / group / name) >> bytes) least = std::min(least, bytes);
-        }
-    }
-    return least;
-}
-
 uint64_t threads_of(const Config& config) {
-    const auto count = [](uint64_t configured) {
-        return configured == 0 ? processors() : configured;
-    };
-    return own_threads + count(config.threads.verify) + count(config.mining.threads);
+    const WantedThreads wanted = wanted_threads(config);
+    return fixed_threads() + wanted.verify + wanted.mining + wanted.hash + (wanted.api - 1) +
+           (wanted.peers - 1) + (wanted.store - store_threads_min);
 }
 
 Result<ResourceBudget> fit_to_machine(const SystemLimits& machine, size_t peers, Config& config) {
     ResourceBudget shares;
+    auto threads = TRY(fit_threads(machine.threads, config, shares));
     auto files = TRY(fit_files(machine.open_files, peers, config, shares));
-    auto threads = TRY(fit_threads(machine.threads, config));
     for (const std::string& note : {files, threads, fit_memory(machine.memory_bytes, config)})
         if (!note.empty()) shares.note += (shares.note.empty() ? "" : "; ") + note;
     return shares;

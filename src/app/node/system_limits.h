@@ -2,8 +2,6 @@
 // can still be lowered or refused, not in the middle of the night.
 #pragma once
 
-#include <filesystem>
-
 #include "app/config/config.h"
 
 namespace holdfast::app {
@@ -22,14 +20,13 @@ struct SystemLimits {
 /// Raises the limit of open files as far as this process may, then reads the limits. For a moment,
 /// it starts up to `threads_wanted` threads: only that reveals all limits for them.
 SystemLimits probe_system_limits(uint64_t threads_wanted);
-/// The lowest limit of the machine and of each control group that this process is in. `root`: where
-/// the system's files are.
-uint64_t memory_limit(const std::filesystem::path& root = "/");
 
 /// Limits that are not settings.
 struct ResourceBudget {
     uint64_t store_files = 512;
     uint64_t handshake_files = 64;  ///< for peers that have not yet proven who they are
+    uint64_t hash_threads = 0;      ///< that help a lane with a split job
+    uint64_t store_threads = 2;     ///< that flush and merge tables
     std::string note;               ///< for the log: what is less than configured; or empty
 };
 /// Threads of a node with this configuration.

@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "app/config/testing/test_folder.h"
+#include "stages/machine.h"
 
 namespace holdfast::app {
 namespace {
@@ -60,10 +61,14 @@ TEST(SystemLimits, HelpersGetTheThreadsThatAreLeft) {
     Config config;
     config.threads.verify = 64;
     config.mining.threads = 64;
-    const uint64_t allowed = threads_of(config) - 100;
-    const auto shares = fit_to_machine({.threads = allowed}, 4, config);
+    config.threads.api = 4;
+    uint64_t least = 0;  // with one of each
+    for (Config copy = config; !fit_to_machine({.threads = least}, 4, copy);) ++least;
+    const auto shares = fit_to_machine({.threads = least + 8}, 4, config);
     ASSERT_TRUE(shares);
-    EXPECT_LE(threads_of(config), allowed);
+    EXPECT_EQ(config.threads.verify + config.mining.threads, 10U);
+    EXPECT_EQ(config.threads.api + config.threads.peers, 2U);
+    EXPECT_EQ(shares->hash_threads, 0U);
     EXPECT_GT(config.threads.verify, 0U);
     EXPECT_GT(config.mining.threads, 0U);
     EXPECT_NE(shares->note, "");
@@ -84,20 +89,38 @@ void write_text(const std::filesystem::path& file, std::string_view text) {
 }
 
 TEST(SystemLimits, MemoryIsWhatTheTightestGroupLeaves) {
-    const uint64_t all = memory_limit("/nowhere");
+    const uint64_t all = stages::usable_memory_bytes("/nowhere");
     EXPECT_GT(all, 1U << 20);
     const TestFolder today, older, contained;
     write_text(today / "proc/self/cgroup", "0::/a/b\n");
     write_text(today / "sys/fs/cgroup/a/b/memory.max", "max\n");
     write_text(today / "sys/fs/cgroup/a/memory.max", "1000000\n");
-    EXPECT_EQ(memory_limit(today / ""), 1'000'000U);
+    EXPECT_EQ(stages::usable_memory_bytes(today / ""), 1'000'000U);
     write_text(older / "proc/self/cgroup", "9:name=systemd:/x\n4:memory:/a\n0::/\n");
     write_text(older / "sys/fs/cgroup/memory/a/memory.limit_in_bytes", "2000000\n");
     write_text(older / "sys/fs/cgroup/memory/memory.limit_in_bytes", "9223372036854771712\n");
-    EXPECT_EQ(memory_limit(older / ""), 2'000'000U);
+    EXPECT_EQ(stages::usable_memory_bytes(older / ""), 2'000'000U);
     write_text(contained / "proc/self/cgroup", "0::/../elsewhere\n");
     write_text(contained / "sys/fs/cgroup/memory.max", "3000000\n");
-    EXPECT_EQ(memory_limit(contained / ""), 3'000'000U);
+    EXPECT_EQ(stages::usable_memory_bytes(contained / ""), 3'000'000U);
+}
+
+TEST(SystemLimits, AQuotaOfTimeLimitsTheCores) {
+    const size_t all = stages::usable_cores("/nowhere");
+    const TestFolder today, older;
+    write_text(today / "proc/self/cgroup", "0::/a/b\n");
+    write_text(today / "sys/fs/cgroup/a/b/cpu.max", "max 100000\n");
+    EXPECT_EQ(stages::usable_cores(today / ""), all);
+    write_text(today / "sys/fs/cgroup/a/cpu.max", "150000 100000\n");
+    EXPECT_EQ(stages::usable_cores(today / ""), std::min<size_t>(all, 2));
+    write_text(today / "sys/fs/cgroup/cpu.max", "5000 100000\n");
+    EXPECT_EQ(stages::usable_cores(today / ""), 1U);
+    write_text(older / "proc/self/cgroup", "3:cpuset:/\n2:cpu,cpuacct:/\n");
+    write_text(older / "sys/fs/cgroup/cpu,cpuacct/cpu.cfs_period_us", "100000\n");
+    write_text(older / "sys/fs/cgroup/cpu,cpuacct/cpu.cfs_quota_us", "-1\n");
+    EXPECT_EQ(stages::usable_cores(older / ""), all);
+    write_text(older / "sys/fs/cgroup/cpu,cpuacct/cpu.cfs_quota_us", "100000\n");
+    EXPECT_EQ(stages::usable_cores(older / ""), 1U);
 }
 
 TEST(SystemLimits, IsLookedAt) {
