@@ -9,6 +9,8 @@
 #include "api/service/server_tls.h"
 #include "api/service/telemetry.h"
 #include "api/service/token_auth.h"
+#include "stages/machine.h"
+#include "stages/stages.h"
 
 namespace holdfast::api {
 
@@ -29,6 +31,10 @@ class Text {
     }
     Text& value(std::string_view labels, uint64_t value) {
         fmt::format_to(out(), "holdfast_{}{{{}}} {}\n", name_, labels, value);
+        return *this;
+    }
+    Text& value(std::string_view labels, std::chrono::duration<double> seconds) {
+        fmt::format_to(out(), "holdfast_{}{{{}}} {:.6f}\n", name_, labels, seconds.count());
         return *this;
     }
     void gauge(std::string_view name, std::string_view help, uint64_t now) {
@@ -222,6 +228,26 @@ void render_peers(Text& text, const std::vector<PeerStatus>& peers) {
          &PeerStatus::in_flight_bytes);
 }
 
+void render_stages(Text& text) {
+    using stages::Usage;
+    const std::vector<Usage> all = stages::usage();
+    const auto each = [&](std::string_view name, std::string_view type, std::string_view help,
+                          auto member) {
+        text.metric(name, type, help);
+        for (const Usage& stage : all) text.value(label("stage", stage.name), stage.*member);
+    };
+    each("stage_seconds_total", "counter", "processor time of each stage of the work",
+         &Usage::time);
+    each("stage_awaited_seconds_total", "counter",
+         "processor time of the longest part of each job that the stage has split",
+         &Usage::awaited);
+    each("stage_jobs_total", "counter", "jobs done; 0 if the stage counts none", &Usage::jobs);
+    each("stage_longest_job_seconds", "gauge", "processor time of the longest job so far",
+         &Usage::longest_job);
+    each("stage_threads", "gauge", "threads of the stage's own", &Usage::threads);
+    text.gauge("cores", "processors that this process may use", stages::usable_cores());
+}
+
 // Amounts are left out: they can be those of a private ledger.
 void render_link_debts(Text& text, const std::vector<links::Difference>& all, const Hash32& own) {
     const auto is_own = [&](const links::Difference& one) { return one.debtor().ledger == own; };
@@ -280,11 +306,12 @@ void render_server(Text& text, Service& service) {
     if (const auto& tokens = service.config().tokens) render_oidc(text, tokens->key_state());
     text.gauge("connections_open", "client connections open", counts.connections_open);
     text.gauge("websockets_open", "of these, WebSocket", counts.websockets_open);
-    text.gauge("rpc_in_flight", "bodies of requests being answered", service.live().size());
+    text.gauge("rpc_in_flight", "bodies of requests being answered",
+               service.metrics().bodies_in_flight.load());
     text.gauge("rpc_receipt_waiters", "eth_sendRawTransactionSync waiting",
-               service.hub().waiters());
-    text.gauge("rpc_subscriptions", "subscriptions", service.hub().subscriptions());
-    text.gauge("rpc_filters", "filters", service.hub().filters());
+               service.awaited_receipts().used());
+    text.gauge("rpc_subscriptions", "subscriptions", service.subscribed().all.load());
+    text.gauge("rpc_filters", "filters", service.filters().count());
     text.metric("api_queue_depth", "gauge", "jobs waiting for the API's workers")
         .value(label("queue", "recover"), service.queued(Work::recover))
         .value(label("queue", "read"), service.queued(Work::read))
@@ -331,6 +358,7 @@ std::string render_metrics(Service& service, const StatusView& view) {
     if (const auto differences = service.backend().link_differences())
         render_link_debts(text, *differences, service.backend().genesis_hash());
     render_server(text, service);
+    render_stages(text);
     return text.take() + process_metrics();
 }
 
