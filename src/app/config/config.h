@@ -138,6 +138,8 @@ struct Config {
 
     struct Threads {
         uint64_t verify = 0;  ///< 0: one for each processor
+        uint64_t api = 0;     ///< 0: by the number of processors
+        uint64_t peers = 0;   ///< the same
     } threads;
 
     struct Log {

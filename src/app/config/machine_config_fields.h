@@ -72,6 +72,10 @@ void visit_machine(AnyConfig& c, Visitor& v) {
     v.section("threads");
     v.field("verify", c.threads.verify, Bounds{0, 1024},
             "Threads that check signatures; 0: one for each processor.");
+    v.field_if_set("api", c.threads.api, Bounds{0, 16},
+                   "Threads for the connections of clients; 0: by the number of processors.");
+    v.field_if_set("peers", c.threads.peers, Bounds{0, 16},
+                   "Threads for the connections to peers; 0: by the number of processors.");
 
     v.section("log");
     v.field("level", c.log.level, "debug, info, warn or error.");
