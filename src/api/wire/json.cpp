@@ -1,6 +1,7 @@
 // Writes JSON text directly into a string.
 #include "api/wire/json.h"
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <cstring>
@@ -11,29 +12,32 @@ namespace holdfast::api {
 
 namespace {
 
-/// Both digits of each byte, since most of the output is hex.
-constexpr auto digits_of = [] {
-    constexpr std::string_view digits = "0123456789abcdef";
-    std::array<std::array<char, 2>, 256> pairs{};
-    for (size_t byte = 0; byte < pairs.size(); ++byte)
-        pairs[byte] = {digits[byte >> 4], digits[byte & 15]};
-    return pairs;
-}();
-
-void append_hex(std::string& out, ByteView bytes) {
+/// Lengthens `out` with one check of its capacity, and lets `write` fill the new bytes.
+void append_with(std::string& out, size_t bytes, const auto& write) {
     const size_t start = out.size();
-    out.resize(start + 2 * bytes.size());
-    char* at = out.data() + start;
+    out.resize_and_overwrite(start + bytes, [&](char* text, size_t /*size*/) {
+        write(text + start);
+        return start + bytes;
+    });
+}
+
+char hex_digit(uint8_t nibble) {
+    return static_cast<char>(nibble + (nibble < 10 ? '0' : 'a' - 10));
+}
+
+/// Most of the output is hex. Without a table, compilers use vectors.
+char* write_hex(char* to, ByteView bytes) {
     for (const uint8_t byte : bytes) {
-        std::memcpy(at, digits_of[byte].data(), 2);
-        at += 2;
+        *to++ = hex_digit(byte >> 4);
+        *to++ = hex_digit(byte & 15);
     }
+    return to;
 }
 
 void append_number(std::string& out, uint64_t value, int base) {
     std::array<char, 20> text{};
     const auto [end, error] = std::to_chars(text.data(), text.data() + text.size(), value, base);
-    out.append(text.data(), end);
+    out.append(std::string_view(text.data(), end));
 }
 
 void append_escaped(std::string& out, std::string_view value) {
@@ -119,9 +123,10 @@ JsonOut& JsonOut::end_array() {
 
 JsonOut& JsonOut::key(std::string_view name) {
     separate();
-    out_.push_back('"');
-    out_.append(name);
-    out_.append("\":");
+    append_with(out_, name.size() + 3, [name](char* to) {
+        *to++ = '"';
+        std::copy_n("\":", 2, std::ranges::copy(name, to).out);
+    });
     comma_ = false;
     return *this;
 }
@@ -156,9 +161,8 @@ JsonOut& JsonOut::text(std::string_view value) {
 
 JsonOut& JsonOut::data(ByteView bytes) {
     separate();
-    out_.append("\"0x");
-    append_hex(out_, bytes);
-    out_.push_back('"');
+    append_with(out_, 2 * bytes.size() + 4,
+                [bytes](char* to) { *write_hex(std::copy_n("\"0x", 3, to), bytes) = '"'; });
     return *this;
 }
 

@@ -12,7 +12,7 @@ namespace json = boost::json;
 
 struct Document::Impl {
     // Freed as a whole. Small requests fit the first buffer.
-    std::array<unsigned char, 2048> first{};
+    std::array<unsigned char, 2048> first;  // not cleared: most of it is never touched
     json::monotonic_resource memory{first.data(), first.size()};
     json::value root = json::value(json::storage_ptr(&memory));
 };
@@ -50,7 +50,7 @@ size_t members_kept(const json::value& value) {  // NOLINT(misc-no-recursion)
 
 }  // namespace
 
-Document::Document() : impl_(std::make_unique<Impl>()) {}
+Document::Document() : impl_(std::make_unique_for_overwrite<Impl>()) {}
 Document::~Document() = default;
 
 std::unique_ptr<Document> Document::parse(std::string_view body, std::string& problem,

@@ -68,12 +68,12 @@ Read<Bytes> data(const json::value& value) {
     if (!value.is_string()) return std::unexpected("expected a hex string");
     const std::string_view text = view_of(value.get_string());
     if (!has_prefix(text)) return std::unexpected("hex string without 0x prefix");
-    const auto bytes = from_hex(text.substr(2));
+    auto bytes = from_hex(text.substr(2));
     if (!bytes) {
         if (text.size() % 2 != 0) return std::unexpected("hex string of odd length");
         return std::unexpected("invalid hex string");
     }
-    return *bytes;
+    return std::move(*bytes);
 }
 
 namespace {
