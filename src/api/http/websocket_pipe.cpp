@@ -20,15 +20,17 @@ size_t write_head(std::array<char, 10>& head, size_t message_bytes) {
 
 TextFrames TextFrames::take(std::deque<Message>& queue, size_t bytes_max) {
     TextFrames taken;
+    size_t count = 0;
     do {
-        Frame& frame = taken.frames_.emplace_back();
-        frame.message = std::move(queue.front());
-        queue.pop_front();
-        const std::string& text = *frame.message;
-        taken.buffers_.emplace_back(frame.head.data(), write_head(frame.head, text.size()));
-        taken.buffers_.emplace_back(text.data(), text.size());
-        taken.message_bytes_ += text.size();
-    } while (!queue.empty() && taken.message_bytes_ + queue.front()->size() <= bytes_max);
+        taken.message_bytes_ += queue[count++]->size();
+    } while (count < queue.size() && taken.message_bytes_ + queue[count]->size() <= bytes_max);
+    std::array<char, 10> head{};
+    taken.joined_.reserve(count * head.size() + taken.message_bytes_ - queue[count - 1]->size());
+    for (; count > 0; --count, queue.pop_front()) {
+        if (taken.last_ != nullptr) taken.joined_.append(*taken.last_);
+        taken.last_ = std::move(queue.front());
+        taken.joined_.append(head.data(), write_head(head, taken.last_->size()));
+    }
     return taken;
 }
 

@@ -20,23 +20,22 @@
 
 namespace holdfast::api {
 
-/// Text messages, one frame each, in one list of buffers. [RFC 6455 §5.2]
+/// Text messages, one frame each. [RFC 6455 §5.2] They are copied together, since Asio gives at
+/// most 16 buffers to one system call.
 class TextFrames {
   public:
     using Message = std::shared_ptr<const std::string>;
 
     /// Takes messages from the front of `queue`: about `bytes_max` in total, but at least one.
     static TextFrames take(std::deque<Message>& queue, size_t bytes_max);
-    [[nodiscard]] const std::vector<boost::asio::const_buffer>& buffers() const { return buffers_; }
+    [[nodiscard]] std::array<boost::asio::const_buffer, 2> buffers() const {
+        return {boost::asio::buffer(joined_), boost::asio::buffer(*last_)};
+    }
     [[nodiscard]] size_t message_bytes() const { return message_bytes_; }
 
   private:
-    struct Frame {
-        std::array<char, 10> head;
-        Message message;
-    };
-    std::deque<Frame> frames_;  ///< a deque, since `buffers_` points to its entries
-    std::vector<boost::asio::const_buffer> buffers_;
+    std::string joined_;  ///< all bytes before the last message
+    Message last_;        ///< not copied: a large message is always alone
     size_t message_bytes_ = 0;
 };
 

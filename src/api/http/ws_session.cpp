@@ -20,8 +20,9 @@ constexpr std::chrono::seconds close_timeout{5};
 constexpr size_t close_reason_bytes_max = 123;  // [RFC 6455 §5.5]
 /// After so many pings without a sign of life, the client counts as gone, whatever TCP reports.
 constexpr unsigned silent_pings_max = 3;
-/// The most bytes written at once. A ping may have to wait for them.
-constexpr size_t write_bytes_max = size_t{64} * 1024;
+/// The most bytes written at once. A ping may have to wait for them. With the frames' heads, they
+/// mostly fit the 64 KiB that Asio gives to one system call.
+constexpr size_t write_bytes_max = size_t{60} * 1024;
 
 class WebsocketSession : public Subscriber, public std::enable_shared_from_this<WebsocketSession> {
   public:
