@@ -4,6 +4,25 @@
 #include <algorithm>
 
 namespace holdfast::api {
+namespace {
+
+/// For the limits on transactions. Each full KiB of data and logs counts as one more, so that they
+/// also limit memory.
+size_t weight_of(const ledger::Executed& executed) {
+    constexpr size_t unit_bytes = 1024;
+    size_t weight = 0;
+    for (const auto& transaction : executed.block.transactions)
+        weight += 1 + 2 * transaction->raw.size() / unit_bytes;  // encoded and decoded
+    for (const chain::Receipt& receipt : executed.receipts) {
+        size_t bytes = 0;
+        for (const chain::Log& log : receipt.logs)
+            bytes += sizeof log + log.topics.size() * sizeof(Hash32) + log.data.size();
+        weight += bytes / unit_bytes;
+    }
+    return weight;
+}
+
+}  // namespace
 
 BlockPtr OlderBlocks::find(Height height) {
     const auto place = places_.find(height);
@@ -18,7 +37,7 @@ void OlderBlocks::add(const BlockPtr& block) {
     if (const auto known = places_.find(height); known != places_.end()) forget(known->second);
     blocks_.push_front(block);
     places_[height] = blocks_.begin();
-    transactions_ += block->block.transactions.size();
+    transactions_ += weight_of(*block);
     while (blocks_.size() > older_blocks_max ||
            (blocks_.size() > 1 && transactions_ > older_transactions_max))
         forget(std::prev(blocks_.end()));
@@ -32,7 +51,7 @@ void OlderBlocks::roll_back(Height from) {
 }
 
 void OlderBlocks::forget(LruList::iterator place) {
-    transactions_ -= (*place)->block.transactions.size();
+    transactions_ -= weight_of(**place);
     places_.erase((*place)->block.header.number);
     blocks_.erase(place);
 }
@@ -40,20 +59,45 @@ void OlderBlocks::forget(LruList::iterator place) {
 void BlockCache::forget_oldest() {
     for (const auto& transaction : recent_.front()->block.transactions)
         index_.erase(transaction->hash);
-    recent_transactions_ -= recent_.front()->block.transactions.size();
+    recent_transactions_ -= weight_of(*recent_.front());
+    if (evicted_.size() < queued_blocks_max) evicted_.push_back(std::move(recent_.front()));
     recent_.pop_front();
+}
+
+void BlockCache::tick() {
+    std::vector<BlockPtr> evicted;  // destroyed after the lock
+    const MutexLock lock(mutex_);
+    index_queued();
+    evicted.swap(evicted_);
 }
 
 void BlockCache::forget_newest() {
     for (const auto& transaction : recent_.back()->block.transactions)
         index_.erase(transaction->hash);
-    recent_transactions_ -= recent_.back()->block.transactions.size();
+    recent_transactions_ -= weight_of(*recent_.back());
     recent_.pop_back();
 }
 
 void BlockCache::add(BlockPtr block) {
+    {
+        const MutexLock lock(queue_mutex_);
+        queued_.push_back(std::move(block));
+        if (queued_.size() < queued_blocks_max) return;
+    }
+    tick();
+}
+
+void BlockCache::index_queued() {
+    std::vector<BlockPtr> queued;
+    {
+        const MutexLock lock(queue_mutex_);
+        queued.swap(queued_);
+    }
+    for (BlockPtr& block : queued) index_block(std::move(block));
+}
+
+void BlockCache::index_block(BlockPtr block) {
     const Height height = block->block.header.number;
-    const MutexLock lock(mutex_);
     // A snapshot may skip blocks.
     if (!recent_.empty() && recent_.back()->block.header.number.next() != height)
         while (!recent_.empty()) forget_newest();
@@ -61,7 +105,7 @@ void BlockCache::add(BlockPtr block) {
     const auto& transactions = block->block.transactions;
     for (size_t i = 0; i < transactions.size(); ++i)
         index_[transactions[i]->hash] = {height, static_cast<uint32_t>(i)};
-    recent_transactions_ += transactions.size();
+    recent_transactions_ += weight_of(*block);
     recent_.push_back(std::move(block));
     while (recent_.size() > recent_blocks_max ||
            (recent_.size() > 1 && recent_transactions_ > recent_transactions_max))
@@ -70,20 +114,23 @@ void BlockCache::add(BlockPtr block) {
 
 void BlockCache::roll_back(Height from) {
     const MutexLock lock(mutex_);
+    index_queued();
     while (!recent_.empty() && recent_.back()->block.header.number >= from) forget_newest();
     older_.roll_back(from);
 }
 
-BlockPtr BlockCache::recent(Height height) const {
+BlockPtr BlockCache::recent(Height height) {
     const MutexLock lock(mutex_);
+    index_queued();
     if (recent_.empty()) return nullptr;
     const Height first = recent_.front()->block.header.number;
     if (height < first || height - first >= recent_.size()) return nullptr;
     return recent_[height - first];
 }
 
-std::vector<BlockPtr> BlockCache::recent(Height from, Height to) const {
+std::vector<BlockPtr> BlockCache::recent(Height from, Height to) {
     const MutexLock lock(mutex_);
+    index_queued();
     if (recent_.empty()) return {};
     const Height first = recent_.front()->block.header.number;
     const uint64_t begin = from > first ? from - first : 0;
@@ -93,8 +140,9 @@ std::vector<BlockPtr> BlockCache::recent(Height from, Height to) const {
             recent_.begin() + static_cast<ptrdiff_t>(end)};
 }
 
-std::optional<IncludedTransaction> BlockCache::recent_transaction(const Hash32& hash) const {
+std::optional<IncludedTransaction> BlockCache::recent_transaction(const Hash32& hash) {
     const MutexLock lock(mutex_);
+    index_queued();
     const auto found = index_.find(hash);
     if (found == index_.end()) return std::nullopt;
     const auto [height, index] = found->second;

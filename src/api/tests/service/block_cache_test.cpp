@@ -6,10 +6,12 @@
 namespace holdfast::api {
 namespace {
 
-BlockPtr block_of(uint64_t height, size_t transactions) {
+BlockPtr block_of(uint64_t height, size_t transactions, size_t raw_bytes = 0) {
+    const auto transaction = std::make_shared<chain::RecoveredTransaction>();
+    transaction->raw.resize(raw_bytes);
     auto block = std::make_shared<ledger::Executed>();
     block->block.header.number = Height(height);
-    block->block.transactions.resize(transactions);
+    block->block.transactions.resize(transactions, transaction);
     return block;
 }
 
@@ -35,6 +37,18 @@ TEST(OlderBlocks, SmallOnesAreCountedToo) {
     blocks.roll_back(Height(3));
     EXPECT_NE(blocks.find(Height(2)), nullptr);
     EXPECT_EQ(blocks.find(Height(3)), nullptr);
+}
+
+TEST(BlockCache, KeepsFewerLargeTransactionsAndFreesThemLater) {
+    BlockCache blocks;
+    constexpr size_t count = recent_transactions_max / 200, raw_bytes = 64 * 1024;
+    blocks.add(block_of(1, count, raw_bytes));
+    const std::weak_ptr first = blocks.recent(Height(1));
+    blocks.add(block_of(2, count, raw_bytes));
+    EXPECT_EQ(blocks.recent(Height(1)), nullptr);
+    EXPECT_FALSE(first.expired());
+    blocks.tick();
+    EXPECT_TRUE(first.expired());
 }
 
 }  // namespace
