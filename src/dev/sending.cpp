@@ -90,6 +90,7 @@ RpcResult send(const Request& request, Wallet& wallet) {
     const Hash32& hash = transaction->hash;
     const auto sent = request.context.network.send(transaction, mempool::Admit::any);
     if (!sent) return api::rpc_fail(sent.error());
+    request.service.filters().on_pending(hash);
     request.service.hub().on_pending(hash);
     if (*sent != nullptr)
         if (auto failure = failure_of(request, **sent, hash))

@@ -17,6 +17,7 @@ Result<std::unique_ptr<Gateway>> Gateway::start(api::ServerConfig config, const 
     std::unique_ptr<Gateway> gateway(
         new Gateway(places, backend.genesis_hash(), config.request_timeout_ms));
     config.own_methods = &gateway->methods_;
+    config.loops = 1;  // the router has one thread, so more would gain nothing
     gateway->server_ = TRY(api::Server::start(std::move(config), backend, logger));
     gateway->ledgers_.watch();
     gateway->thread_ = std::thread([io = &gateway->io_] { io->run(); });

@@ -4,13 +4,14 @@
 #include <boost/asio/dispatch.hpp>
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/post.hpp>
-#include <pthread.h>
+
+#include "stages/stages.h"
 
 namespace holdfast::api {
 
 namespace asio = boost::asio;
 
-AsioLoop::AsioLoop(size_t workers) : workers_(workers) {}
+AsioLoop::AsioLoop(std::shared_ptr<Workers> workers) : workers_(std::move(workers)) {}
 
 AsioLoop::~AsioLoop() {
     stop();
@@ -18,17 +19,16 @@ AsioLoop::~AsioLoop() {
 
 void AsioLoop::start() {
     thread_ = std::thread([this] {
+        stages::begin_thread("api", stages::Stage::api);
         const auto guard = asio::make_work_guard(context_);
         context_.run();
     });
-    ::pthread_setname_np(thread_.native_handle(), "api");
 }
 
 void AsioLoop::stop() {
     stopped_ = true;
     context_.stop();
     if (thread_.joinable()) thread_.join();
-    workers_.stop();
 }
 
 void AsioLoop::post(std::function<void()> work) {
@@ -40,7 +40,7 @@ void AsioLoop::dispatch(std::function<void()> work) {
 }
 
 bool AsioLoop::run(Work kind, std::function<void()> work) {
-    return workers_.run(kind, std::move(work));
+    return workers_->run(kind, std::move(work));
 }
 
 Instant AsioLoop::now() const {
@@ -49,7 +49,7 @@ Instant AsioLoop::now() const {
 }
 
 size_t AsioLoop::queued(Work kind) const {
-    return workers_.queued(kind);
+    return workers_->queued(kind);
 }
 
 }  // namespace holdfast::api

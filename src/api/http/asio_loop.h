@@ -1,4 +1,4 @@
-// The loop of a real server: one thread of Asio for sockets, and the workers.
+// A loop of a real server: one thread of Asio for sockets, and the workers that all loops share.
 #pragma once
 
 #include <atomic>
@@ -15,13 +15,13 @@ namespace holdfast::api {
 /// So the server is the loop's single owner, and there is no cycle of ownership.
 class AsioLoop : public Loop {
   public:
-    explicit AsioLoop(size_t workers);
+    explicit AsioLoop(std::shared_ptr<Workers> workers);
     ~AsioLoop() override;
     AsioLoop(const AsioLoop&) = delete;
     AsioLoop& operator=(const AsioLoop&) = delete;
 
     void start();
-    /// Stops the threads; nothing runs after it returns.
+    /// Stops the loop's own thread, and waits for it.
     void stop();
 
     void post(std::function<void()> work) override;
@@ -34,7 +34,7 @@ class AsioLoop : public Loop {
 
   private:
     boost::asio::io_context context_{1};
-    Workers workers_;
+    std::shared_ptr<Workers> workers_;
     std::atomic<bool> stopped_{false};
     std::thread thread_;
 };

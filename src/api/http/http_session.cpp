@@ -32,7 +32,6 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
           is_refused_(is_refused) {
         // With an empty buffer, the first read would get only a few hundred bytes.
         buffer_.reserve(usual_request_bytes);
-        ++service_->metrics().connections_open;
     }
     ~HttpSession() {
         if (!handed_over_) --service_->metrics().connections_open;

@@ -1,6 +1,7 @@
 // Listening, starting and stopping the server.
 #include "api/http/server.h"
 
+#include <boost/asio/dispatch.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/steady_timer.hpp>
 
@@ -16,10 +17,38 @@ using asio::ip::tcp;
 
 namespace {
 
+/// A loop with its service. A connection stays on one for its whole life.
+struct ClientLoop {
+    std::shared_ptr<AsioLoop> loop;
+    std::shared_ptr<Service> service;
+    asio::steady_timer ticker{loop->context()};
+
+    void tick() {
+        ticker.expires_after(tick_interval);
+        ticker.async_wait([this](boost::system::error_code error) {
+            if (error) return;
+            service->tick();
+            tick();
+        });
+    }
+};
+
+/// The same connection in another context. It is closed if the system refuses that.
+tcp::socket move_to(asio::io_context& context, tcp::socket socket) {
+    boost::system::error_code error;
+    tcp::socket moved(context);
+    const tcp protocol = socket.local_endpoint(error).protocol();
+    if (!error) static_cast<void>(moved.assign(protocol, socket.native_handle(), error));
+    if (!error) socket.release(error);
+    return moved;
+}
+
+/// Runs on the first loop, so that one thread decides about the limit of connections.
 class Listener : public std::enable_shared_from_this<Listener> {
   public:
-    Listener(std::shared_ptr<Service> service, tcp::acceptor acceptor, Trust trust)
-        : service_(std::move(service)),
+    Listener(std::span<const ClientLoop> loops, tcp::acceptor acceptor, Trust trust)
+        : loops_(loops),
+          service_(loops.front().service),
           acceptor_(std::move(acceptor)),
           retry_(acceptor_.get_executor()),
           trust_(trust) {}
@@ -52,15 +81,29 @@ class Listener : public std::enable_shared_from_this<Listener> {
                              (trust_ == Trust::operators ? kept_for_operators : 0);
         if (open < limit) {
             ++metrics.connections_accepted;
-            start_http_session(service_, std::move(socket), trust_);
+            hand_over(std::move(socket), start_http_session);
         } else {
             ++metrics.connections_refused;
             if (open < limit + refused_connections_max)
-                refuse_connection(service_, std::move(socket), trust_);
+                hand_over(std::move(socket), refuse_connection);
         }
         accept();
     }
 
+    /// To each loop in turn.
+    void hand_over(tcp::socket socket, decltype(&start_http_session) start) {
+        const ClientLoop& next = loops_[handed_over_++ % loops_.size()];
+        if (next.service != service_) socket = move_to(next.loop->context(), std::move(socket));
+        if (!socket.is_open()) return;
+        ++service_->metrics().connections_open;
+        asio::dispatch(next.loop->context(), [start, service = next.service, trust = trust_,
+                                              socket = std::move(socket)]() mutable {
+            start(service, std::move(socket), trust);
+        });
+    }
+
+    std::span<const ClientLoop> loops_;
+    size_t handed_over_ = 0;
     std::shared_ptr<Service> service_;
     tcp::acceptor acceptor_;
     asio::steady_timer retry_;
@@ -69,10 +112,15 @@ class Listener : public std::enable_shared_from_this<Listener> {
 
 class RealServer final : public Server {
   public:
-    RealServer(ServerConfig config, Backend& backend, Logger logger)
-        : loop_(std::make_shared<AsioLoop>(worker_count())),
-          service_(std::make_shared<Service>(std::move(config), backend, std::move(logger), loop_)),
-          ticker_(std::make_unique<asio::steady_timer>(loop_->context())) {}
+    RealServer(ServerConfig config, Backend& backend, Logger logger) {
+        const auto first = std::make_shared<AsioLoop>(workers_);
+        service_ = std::make_shared<Service>(std::move(config), backend, std::move(logger), first);
+        loops_.push_back({.loop = first, .service = service_});
+        while (loops_.size() < service_->config().loops) {
+            const auto loop = std::make_shared<AsioLoop>(workers_);
+            loops_.push_back({.loop = loop, .service = service_->add_loop(loop)});
+        }
+    }
     ~RealServer() override { stop(); }
     RealServer(const RealServer&) = delete;
     RealServer& operator=(const RealServer&) = delete;
@@ -82,8 +130,10 @@ class RealServer final : public Server {
         operator_port_ = TRY(listen(service_->config().operator_listen, Trust::operators));
         service_->start();
         for (const auto& listener : listeners_) listener->accept();
-        tick();
-        loop_->start();
+        for (ClientLoop& each : loops_) {
+            each.tick();
+            each.loop->start();
+        }
         return {};
     }
 
@@ -91,14 +141,14 @@ class RealServer final : public Server {
     [[nodiscard]] uint16_t operator_port() const override { return operator_port_; }
 
     void stop() override {
-        if (loop_ == nullptr) return;
+        if (loops_.empty()) return;
         drain_websockets();
-        loop_->stop();
-        // Sockets, timers and pending work use the loop's context, so they are destroyed before it.
-        service_->abandon();
-        ticker_.reset();
+        for (const ClientLoop& each : loops_) each.loop->stop();
+        workers_->stop();
+        // Sockets, timers and pending work use a loop's context, so they are destroyed before it.
+        for (const ClientLoop& each : loops_) each.service->abandon();
         listeners_.clear();
-        loop_.reset();
+        loops_.clear();
     }
 
   private:
@@ -113,7 +163,7 @@ class RealServer final : public Server {
         const bool is_for_others = trust == Trust::anyone &&
                                    !service_->config().config_file.empty() &&
                                    opens_by_hostname(genesis);
-        auto open = sockets::listen_at(loop_->context(), *endpoint,
+        auto open = sockets::listen_at(loops_.front().loop->context(), *endpoint,
                                        is_for_others ? sockets::HostnameBinding::everywhere
                                                      : sockets::HostnameBinding::as_found);
         if (!open)
@@ -124,31 +174,23 @@ class RealServer final : public Server {
         else if (!open->meaning.empty())
             logger.info("api", "{} stands for {}", where, open->meaning);
         for (tcp::acceptor& one : open->acceptors)
-            listeners_.push_back(std::make_shared<Listener>(service_, std::move(one), trust));
+            listeners_.push_back(std::make_shared<Listener>(loops_, std::move(one), trust));
         return open->port;
     }
 
     /// Without a close frame, a client takes the end for a broken network. [RFC 6455 §7.4.1]
     void drain_websockets() {
         constexpr Duration timeout = 500ms, pause = 5ms;
-        service_->post([service = service_] { service->close_websockets(); });
+        for (const ClientLoop& each : loops_)
+            each.loop->post([service = each.service] { service->close_websockets(); });
         for (Duration waited{}; waited < timeout && service_->metrics().websockets_open > 0;
              waited += pause)
             std::this_thread::sleep_for(pause);
     }
 
-    void tick() {
-        ticker_->expires_after(tick_interval);
-        ticker_->async_wait([this](boost::system::error_code error) {
-            if (error) return;
-            service_->tick();
-            tick();
-        });
-    }
-
-    std::shared_ptr<AsioLoop> loop_;
-    std::shared_ptr<Service> service_;
-    std::unique_ptr<asio::steady_timer> ticker_;
+    std::shared_ptr<Workers> workers_ = std::make_shared<Workers>(worker_count());
+    std::shared_ptr<Service> service_;  ///< of the first loop
+    std::vector<ClientLoop> loops_;
     std::vector<std::shared_ptr<Listener>> listeners_;
     uint16_t port_ = 0;
     uint16_t operator_port_ = 0;

@@ -11,7 +11,7 @@
 
 namespace holdfast::api {
 
-/// Has its own threads: one for sockets, and workers.
+/// Has its own threads: loops for sockets, and workers.
 class Server {
   public:
     virtual ~Server() = default;

@@ -30,6 +30,7 @@ inline constexpr std::chrono::seconds refused_connection_timeout{2};
 
 using ClientStream = TlsStream;
 
+/// The caller has counted the connection as open. Its session counts the end.
 void start_http_session(const std::shared_ptr<Service>& service,
                         boost::asio::ip::tcp::socket socket, Trust trust);
 /// Rejects the first request with "too many connections", and closes.

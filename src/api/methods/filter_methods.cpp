@@ -58,16 +58,25 @@ std::expected<void, RpcError> refuse_whole_transactions(const Call& call, size_t
                      "only hashes are sent: leave this out, and use eth_getTransactionByHash");
 }
 
+std::string unquoted(const std::string& id) {
+    return id.substr(1, id.size() - 2);
+}
+
 RpcResult add_filter(Service& service, const Call& call, Topic topic, LogFilter logs) {
     Filter filter;
     filter.topic = topic;
     filter.logs = std::move(logs);
-    const LedgerView reader = service.backend().reader();
-    filter.next_block = first_reported(filter, reader);
-    filter.next_pending = service.hub().pending_sequence();
-    filter.first_new = reported_up_to(filter, reader).next();
     filter.used = service.now();
-    return service.hub().add_filter(std::move(filter), call.caller().subscriber);
+    while (true) {
+        const uint64_t rollbacks = service.filters().rollbacks();
+        const LedgerView reader = service.backend().reader();
+        filter.next_block = first_reported(filter, reader);
+        filter.first_new = reported_up_to(filter, reader).next();
+        std::string id = TRY(service.hub().add_filter(filter, call.caller().subscriber));
+        if (service.filters().rollbacks() == rollbacks) return id;
+        // That rollback may not have moved it back.
+        service.filters().remove(unquoted(id));
+    }
 }
 
 }  // namespace
@@ -102,8 +111,7 @@ RpcResult subscribe(Service& service, const Call& call) {
     std::string id = TRY(service.hub().subscribe(std::move(subject), call.caller().subscriber));
     // Only now, or a block between the check and the subscription would be missed.
     if (from && starts_in_past(*from, service.backend().reader())) {
-        const std::string unquoted = id.substr(1, id.size() - 2);
-        service.hub().unsubscribe(unquoted, *call.caller().subscriber);
+        service.hub().unsubscribe(unquoted(id), *call.caller().subscriber);
         return bad_param(1,
                          "fromBlock: a subscription sends no earlier logs; leave it out, or use "
                          "holdfast_logsAfter");
@@ -136,7 +144,7 @@ RpcResult new_pending_filter(Service& service, const Call& call) {
 
 RpcResult uninstall_filter(Service& service, const Call& call) {
     const auto id = TRY(call.params().text(0));
-    return service.hub().remove_filter(id) ? "true" : "false";
+    return service.filters().remove(id) ? "true" : "false";
 }
 
 namespace {
@@ -181,27 +189,30 @@ void finish_poll(Service& service, Poll& poll) {
     const bool is_slow = service.now() - poll.started >= slow_poll_min;
     if (call.is_over() || (is_slow && has_gone && has_gone()))
         return call.reply(rpc_fail({errc::timeout, "no client waits for the changes any more"}));
-    Hub& hub = service.hub();
-    if (hub.rollbacks() != poll.rollbacks) return get_filter_changes(service, call);
+    Filters& filters = service.filters();
+    const Height from = poll.filter.next_block;
+    if (poll.page && *poll.page) {
+        BlockPage& page = **poll.page;
+        if (filters.advance(poll.id, from, page.last.next(), poll.rollbacks)) {
+            if (!call.reply_page(std::move(page.items))) filters.move_back(poll.id, from);
+            return;
+        }
+    }
+    if (filters.rollbacks() != poll.rollbacks) return get_filter_changes(service, call);
     if (!poll.page) return call.reply(rpc_fail(poll.page.error()));
-    Filter* filter = hub.filter(poll.id, service.now());
-    // Another poll may have reported these blocks meanwhile.
-    if (!*poll.page || (filter != nullptr && filter->next_block != poll.filter.next_block))
-        return call.reply("[]");
-    BlockPage& page = **poll.page;
-    if (filter != nullptr) filter->next_block = page.last.next();
-    if (call.reply_page(std::move(page.items))) return;
-    if (Filter* still_there = hub.filter(poll.id, service.now()))
-        still_there->next_block = std::min(still_there->next_block, poll.filter.next_block);
+    // There is no new block, or another poll has reported it meanwhile.
+    call.reply("[]");
 }
 
 /// On the loop's thread. Programs read the past with eth_getFilterLogs, and then poll for the rest.
 /// Those polls must not repeat the past. [web3.py get_all_entries]
 void reply_with_past(Service& service, const Call& call, std::string_view id, RpcResult logs) {
     if (!logs) return call.reply(std::move(logs));
-    if (!call.reply_page(std::move(*logs))) return;
-    if (Filter* filter = service.hub().filter(id, service.now()))
-        filter->next_block = std::max(filter->next_block, filter->first_new);
+    const auto before = service.filters().find(id, service.now());
+    // Before the reply, since the next poll may come on another loop.
+    service.filters().skip_past(id);
+    if (!call.reply_page(std::move(*logs)) && before)
+        service.filters().move_back(id, before->next_block);
 }
 
 }  // namespace
@@ -209,19 +220,20 @@ void reply_with_past(Service& service, const Call& call, std::string_view id, Rp
 void get_filter_changes(Service& service, const Call& call) {
     const auto id = call.params().text(0);
     if (!id) return call.reply(std::unexpected(id.error()));
-    Filter* filter = service.hub().filter(*id, service.now());
-    if (filter == nullptr) return call.reply(no_filter());
+    const uint64_t rollbacks = service.filters().rollbacks();
+    const auto filter = service.filters().find(*id, service.now());
+    if (!filter) return call.reply(no_filter());
 
     if (filter->topic == Topic::pending_transactions) {
         JsonOut out;
         out.array();
-        for (const Hash32& hash : service.hub().pending_since(filter->next_pending)) out.data(hash);
+        for (const Hash32& hash : service.filters().take_pending(*id)) out.data(hash);
         return call.reply(out.end_array().take());
     }
     const auto range = unreported(*filter, service.backend().reader());
     if (!range) return call.reply("[]");
-    const auto poll = std::make_shared<Poll>(
-        Poll{call, *id, *filter, service.hub().rollbacks(), service.now(), std::nullopt});
+    const auto poll =
+        std::make_shared<Poll>(Poll{call, *id, *filter, rollbacks, service.now(), std::nullopt});
     service.read(
         [&service, poll](const LedgerView& reader) -> Service::Completion {
             if (!poll->call.is_over()) poll->page = read_changes(service, reader, poll->filter);
@@ -235,8 +247,8 @@ void get_filter_changes(Service& service, const Call& call) {
 void get_filter_logs(Service& service, const Call& call) {
     const auto id = call.params().text(0);
     if (!id) return call.reply(std::unexpected(id.error()));
-    const Filter* filter = service.hub().filter(*id, service.now());
-    if (filter == nullptr || filter->topic != Topic::logs) return call.reply(no_filter());
+    const auto filter = service.filters().find(*id, service.now());
+    if (!filter || filter->topic != Topic::logs) return call.reply(no_filter());
     service.read(
         [&service, call, id = *id, wanted = filter->logs](const LedgerView& reader) {
             const auto logs = std::make_shared<RpcResult>(find_logs(service, reader, wanted));

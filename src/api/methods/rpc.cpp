@@ -27,12 +27,14 @@ std::string error_response(std::string_view id, const RpcError& error) {
     return text;
 }
 
-std::string result_response(std::string_view id, std::string_view result) {
-    std::string text;
-    text.reserve(40 + id.size() + result.size());
-    text.append(R"({"jsonrpc":"2.0","id":)").append(id).append(",\"result\":");
-    text.append(result).push_back('}');
-    return text;
+/// In the result's own memory, which mostly has room for that.
+std::string result_response(std::string_view id, std::string result) {
+    using namespace std::string_view_literals;
+    fmt::memory_buffer head;
+    for (const auto part : {R"({"jsonrpc":"2.0","id":)"sv, id, R"(,"result":)"sv})
+        head.append(part);
+    result.insert(0, head.data(), head.size()).push_back('}');
+    return result;
 }
 
 RpcError unknown_method(std::string_view name, const Method* hidden) {
@@ -157,6 +159,7 @@ void Exchange::open(size_t count, bool batch) {
     // One more than the number of requests, until all are started.
     remaining_ = count + 1;
     const Duration timeout = std::chrono::milliseconds(service_->config().request_timeout_ms);
+    ++service_->metrics().bodies_in_flight;
     auto& live = service_->live();
     place_ = live.insert(live.end(), {started_ + timeout + expiry_grace, shared_from_this()});
 }
@@ -305,7 +308,7 @@ bool Exchange::respond(size_t index, RpcResult rpc_result, bool is_page) {
             response_bytes_max)
         rpc_result = rpc_fail(rpc_code::server_error, too_large);
     if (!slot.id.empty())
-        slot.response = rpc_result ? result_response(slot.id, *rpc_result)
+        slot.response = rpc_result ? result_response(slot.id, std::move(*rpc_result))
                                    : error_response(slot.id, as_shown_to(caller_, slot.method->name,
                                                                          rpc_result.error()));
     count_down();
@@ -316,6 +319,7 @@ void Exchange::count_down() {
     if (remaining_.fetch_sub(1) != 1) return;
     service_->dispatch([self = shared_from_this(), text = assemble()]() mutable {
         self->service_->live().erase(self->place_);
+        --self->service_->metrics().bodies_in_flight;
         self->done_(std::move(text));
         self->done_ = nullptr;
     });

@@ -55,9 +55,10 @@ void send_raw_transaction_sync(Service& service, const Call& call) {
         timeout_ms = std::min(timeout_ms, *wanted);
     send_and_wait(service, std::move(*raw), call.retries(),
                   service.now() + std::chrono::milliseconds(timeout_ms),
-                  [call](const ReceiptWait& awaited) {
-                      const bool is_hidden = awaited.receipt && call.caller().refusal;
-                      call.reply(is_hidden ? outcome_json(*awaited.receipt) : awaited.receipt);
+                  [call](ReceiptWait awaited) {
+                      if (awaited.receipt && call.caller().refusal)
+                          return call.reply(outcome_json(*awaited.receipt));
+                      call.reply(std::move(awaited.receipt));
                   });
 }
 

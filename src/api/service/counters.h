@@ -40,6 +40,7 @@ class Metrics {
     std::atomic<uint64_t> subscribers_dropped{0};  ///< too slow
     std::atomic<uint64_t> connections_open{0};
     std::atomic<uint64_t> websockets_open{0};
+    std::atomic<uint64_t> bodies_in_flight{0};
 
   private:
     using ByOutcome = std::array<std::atomic<uint64_t>, 2>;

@@ -1,4 +1,4 @@
-// Receipts, subscriptions and filters that clients wait for.
+// Subscriptions, their limits and their notices.
 #include "api/service/hub.h"
 
 #include <algorithm>
@@ -10,10 +10,6 @@
 namespace holdfast::api {
 
 namespace {
-
-constexpr Duration filter_sweep_interval = 1s;
-/// For all connections together: comparing a block with so many takes about a millisecond.
-constexpr size_t filter_terms_max = 100'000;
 
 size_t terms_in(const SubscriptionSpec& subject) {
     size_t terms = subject.logs.addresses.size() + subject.transactions.size();
@@ -44,56 +40,28 @@ std::unexpected<RpcError> too_many(std::string_view what, size_t limit) {
 
 }  // namespace
 
-std::optional<uint64_t> Hub::wait_for_receipt(const Hash32& hash, Instant deadline,
-                                              ReceiptWaiter waiter) {
-    if (waiters_.size() >= receipt_waiters_max) return std::nullopt;
-    const auto at = deadlines_.emplace(deadline, hash);
-    waiters_.emplace(hash, Waiter{next_waiter_, std::move(waiter), at});
-    count_block_listeners();
-    return next_waiter_++;
-}
-
-void Hub::stop_waiting(const Hash32& hash, uint64_t number) {
-    const auto [first, last] = waiters_.equal_range(hash);
-    const auto found =
-        std::find_if(first, last, [&](const auto& entry) { return entry.second.number == number; });
-    if (found == last) return;
-    deadlines_.erase(found->second.deadline);
-    waiters_.erase(found);
-    count_block_listeners();
-}
-
-void Hub::notify_waiters(const Hash32& hash, const RpcResult& response) {
-    auto [first, last] = waiters_.equal_range(hash);
-    std::vector<ReceiptWaiter> notified;
-    for (auto it = first; it != last; ++it) {
-        deadlines_.erase(it->second.deadline);
-        notified.push_back(std::move(it->second.on_receipt));
-    }
-    waiters_.erase(first, last);
-    count_block_listeners();
-    for (const ReceiptWaiter& waiter : notified) waiter(response);
-}
-
 RpcResult Hub::subscribe(SubscriptionSpec subject, const std::shared_ptr<Subscriber>& subscriber) {
     if (subscriber->is_dropped_) return connection_closed();
     if (subscriber->held() >= held_max_) return too_many("subscriptions", held_max_);
     // They are the largest notices, and the same for each subscription.
     if (wants_all_receipts(subject) && subscriber->has_all_receipts_)
         return too_many("subscriptions of one connection to all receipts", 1);
-    if (filter_terms_ + terms_in(subject) > filter_terms_max)
+    if (!totals_.filter_terms.take(terms_in(subject)))
         return too_many("addresses and topics in the subscriptions of all clients",
                         filter_terms_max);
     const std::string id = new_id();
     const Topic topic = subject.topic;
     subscriber->ids_.insert(id);
     if (wants_all_receipts(subject)) subscriber->has_all_receipts_ = true;
-    filter_terms_ += terms_in(subject);
-    if (topic == Topic::pending_transactions) ++pending_listeners_;
+    if (topic == Topic::pending_transactions) {
+        ++pending_listeners_;
+        ++totals_.pending;
+    }
     if (topic == Topic::syncing) new_to_syncing_.insert(id);
     const BloomQuery blooms(subject.logs);
     of(topic).emplace(id, Subscription{std::move(subject), blooms, subscriber});
-    count_block_listeners();
+    ++subscriptions_;
+    ++totals_.all;
     return json_text(id);
 }
 
@@ -105,10 +73,14 @@ bool Hub::unsubscribe(const std::string& id, Subscriber& subscriber) {
         const SubscriptionSpec& subject = removed.mapped().subject;
         subscriber.ids_.erase(id);
         if (wants_all_receipts(subject)) subscriber.has_all_receipts_ = false;
-        filter_terms_ -= terms_in(subject);
-        if (subject.topic == Topic::pending_transactions) --pending_listeners_;
+        totals_.filter_terms.give_back(terms_in(subject));
+        if (subject.topic == Topic::pending_transactions) {
+            --pending_listeners_;
+            --totals_.pending;
+        }
         new_to_syncing_.erase(id);
-        count_block_listeners();
+        --subscriptions_;
+        --totals_.all;
         return true;
     }
     return false;
@@ -117,55 +89,19 @@ bool Hub::unsubscribe(const std::string& id, Subscriber& subscriber) {
 void Hub::drop(Subscriber& subscriber) {
     subscriber.is_dropped_ = true;
     const std::vector<std::string> ids(subscriber.ids_.begin(), subscriber.ids_.end());
-    for (const std::string& id : ids)
-        if (!unsubscribe(id, subscriber)) remove_filter(id);
-}
-
-size_t Hub::subscriptions() const {
-    size_t count = 0;
-    for (const Subscriptions& of_topic : by_topic_) count += of_topic.size();
-    return count;
+    for (const std::string& id : ids) unsubscribe(id, subscriber);
+    filters_.remove_all(*subscriber.filters_);
 }
 
 RpcResult Hub::add_filter(Filter filter, const std::shared_ptr<Subscriber>& owner) {
-    if (filters_.size() >= filters_max_) return too_many("filters", filters_max_);
-    const std::string id = new_id();
     if (owner != nullptr) {
         if (owner->is_dropped_) return connection_closed();
         if (owner->held() >= held_max_) return too_many("filters of one connection", held_max_);
-        owner->ids_.insert(id);
-        filter.owner = owner;
     }
-    if (filter.topic == Topic::pending_transactions) ++pending_listeners_;
-    filters_.emplace(id, std::move(filter));
+    const std::string id = new_id();
+    if (!filters_.add(id, std::move(filter), owner == nullptr ? nullptr : owner->filters_))
+        return too_many("filters", filters_.count_max());
     return json_text(id);
-}
-
-Filter* Hub::filter(std::string_view id, Instant now) {
-    const auto found = filters_.find(std::string(id));
-    if (found == filters_.end()) return nullptr;
-    found->second.used = now;
-    return &found->second;
-}
-
-Hub::Filters::iterator Hub::erase(Filters::iterator filter) {
-    if (const auto owner = filter->second.owner.lock()) owner->ids_.erase(filter->first);
-    if (filter->second.topic == Topic::pending_transactions) --pending_listeners_;
-    return filters_.erase(filter);
-}
-
-bool Hub::remove_filter(std::string_view id) {
-    const auto found = filters_.find(std::string(id));
-    if (found == filters_.end()) return false;
-    erase(found);
-    return true;
-}
-
-std::vector<Hash32> Hub::pending_since(uint64_t& from) const {
-    const uint64_t first = std::max(from, pending_first_);
-    from = pending_sequence();
-    if (first >= from) return {};
-    return {pending_.begin() + static_cast<std::ptrdiff_t>(first - pending_first_), pending_.end()};
 }
 
 void Hub::push(const std::string& id, const Subscription& subscription, std::string_view result) {
@@ -218,28 +154,7 @@ void Hub::push_receipts(const std::string& id, const Subscription& subscription,
     if (has_any) push(id, subscription, out.end_array().take());
 }
 
-void Hub::on_block(const BlockPtr& executed) {
-    if (!waiters_.empty()) {
-        size_t log_index = 0, notified = 0;
-        for (size_t i = 0; i < executed->receipts.size(); ++i) {
-            const Hash32& hash = executed->block.transactions[i]->hash;
-            if (waiters_.contains(hash)) {
-                ++notified;
-                JsonOut out(1536);
-                write_receipt(out, *executed, i, log_index);
-                notify_waiters(hash, out.take());
-            }
-            log_index += executed->receipts[i].logs.size();
-        }
-        if (notified > 0) awaited_in_block_ = notified;
-        for (const ledger::SkippedTransaction& left_out : executed->left_out)
-            if (!left_out.may_fit_later)
-                notify_waiters(left_out.transaction->hash, rpc_fail(left_out.reason));
-    }
-    push_block(*executed);
-}
-
-void Hub::push_block(const ledger::Executed& executed) {
+void Hub::on_block(const ledger::Executed& executed) {
     if (!executed.receipts.empty()) {
         for (const auto& [id, subscription] : of(Topic::logs))
             push_logs(id, subscription, executed.block, executed.receipts, false);
@@ -270,23 +185,12 @@ void Hub::on_gap(Height from, Height to) {
 }
 
 void Hub::on_rolled_back(const ledger::RolledBack& taken) {
-    ++rollbacks_;
     for (size_t i = taken.blocks.size(); i-- > 0;)
         for (const auto& [id, subscription] : of(Topic::logs))
             push_logs(id, subscription, taken.blocks[i], taken.receipts[i], true);
-    const Height first = taken.blocks.front().header.number;
-    for (auto& [id, filter] : filters_) {
-        filter.next_block = std::min(filter.next_block, first);
-        filter.first_new = std::min(filter.first_new, first);
-    }
 }
 
 void Hub::on_pending(const Hash32& hash) {
-    pending_.push_back(hash);
-    if (pending_.size() > pending_ring_max) {
-        pending_.pop_front();
-        ++pending_first_;
-    }
     for (const auto& [id, subscription] : of(Topic::pending_transactions))
         push(id, subscription, json_data(hash.view()));
 }
@@ -303,46 +207,9 @@ void Hub::on_sync_state(const std::string& state) {
         for (const auto& [id, subscription] : of(Topic::syncing)) push(id, subscription, state);
 }
 
-void Hub::expire_waiters(Instant now) {
-    while (!deadlines_.empty() && deadlines_.begin()->first <= now) {
-        const Hash32 hash = deadlines_.begin()->second;
-        const auto [first, last] = waiters_.equal_range(hash);
-        for (auto it = first; it != last; ++it) {
-            if (it->second.deadline != deadlines_.begin()) continue;
-            const ReceiptWaiter waiter = std::move(it->second.on_receipt);
-            waiters_.erase(it);
-            count_block_listeners();
-            deadlines_.erase(deadlines_.begin());
-            // [EIP-7966] the data of this error is the transaction's hash.
-            waiter(rpc_fail(rpc_code::sync_timeout,
-                            "The transaction was added to the mempool but wasn't processed within "
-                            "the designated timeout.",
-                            json_data(hash.view())));
-            break;
-        }
-    }
-}
-
 void Hub::abandon() {
-    const Waiters waiters = std::move(waiters_);
-    waiters_.clear();
-    deadlines_.clear();
     by_topic_ = {};
     new_to_syncing_.clear();
-    filters_.clear();
-}
-
-void Hub::tick(Instant now) {
-    expire_waiters(now);
-    if (now < next_sweep_) return;
-    next_sweep_ = now + filter_sweep_interval;
-    for (auto it = filters_.begin(); it != filters_.end();) {
-        if (now - it->second.used > filter_idle_max) {
-            it = erase(it);
-        } else {
-            ++it;
-        }
-    }
 }
 
 }  // namespace holdfast::api

@@ -4,13 +4,14 @@
 namespace holdfast::api {
 
 std::optional<LogWaiters::Place> LogWaiters::add(Instant due, Waiter waiter) {
-    if (waiters_.size() >= log_waiters_max) return std::nullopt;
+    if (!quota_.take()) return std::nullopt;
     has_any_ = true;
     return waiters_.emplace(due, std::move(waiter));
 }
 
 void LogWaiters::wake(Place place) {
     const auto removed = waiters_.extract(place);
+    quota_.give_back();
     has_any_ = !waiters_.empty();
     removed.mapped().wake();
 }

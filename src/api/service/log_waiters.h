@@ -6,6 +6,7 @@
 #include <map>
 
 #include "api/service/bloom_query.h"
+#include "api/service/quota.h"
 #include "base/time.h"
 
 namespace holdfast::api {
@@ -20,6 +21,8 @@ class LogWaiters {
     };
     using Place = std::multimap<Instant, Waiter>::iterator;
 
+    explicit LogWaiters(Quota& quota) : quota_(quota) {}
+
     /// Null: too many are waiting.
     [[nodiscard]] std::optional<Place> add(Instant due, Waiter waiter);
     void wake(Place place);
@@ -30,6 +33,7 @@ class LogWaiters {
     [[nodiscard]] bool has_any() const { return has_any_; }  ///< on any thread
 
   private:
+    Quota& quota_;
     std::multimap<Instant, Waiter> waiters_;
     std::atomic<bool> has_any_{false};
 };

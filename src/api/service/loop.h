@@ -1,5 +1,5 @@
-// Where the API's work runs: one thread for sockets and bookkeeping, and a few workers that recover
-// senders and read the store. The server has real threads; tests and fuzzing use the caller's own.
+// Where the work for a connection runs: one thread for its socket and bookkeeping, and the workers
+// that recover senders and read the store. Tests and fuzzing use the caller's own thread.
 #pragma once
 
 #include <functional>

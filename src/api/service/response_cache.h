@@ -6,18 +6,22 @@
 #include <optional>
 #include <string>
 
+#include "base/mutex.h"
+
 namespace holdfast::api {
 
-/// Only for one thread. `variant`: all that the answer depends on in a request.
+/// Thread-safe. `variant`: all that the answer depends on in a request.
 template <class Value>
 class ResponseCache {
   public:
     [[nodiscard]] std::optional<Value> find(const std::string& variant) const {
+        const MutexLock lock(mutex_);
         const auto found = kept_.find(variant);
         if (found == kept_.end() || is_old(*found)) return std::nullopt;
         return found->second.second;
     }
     void keep(std::string variant, Value value) {
+        const MutexLock lock(mutex_);
         std::erase_if(kept_, is_old);
         if (kept_.size() < variants_max)
             kept_[std::move(variant)] = {Clock::now(), std::move(value)};
@@ -33,7 +37,8 @@ class ResponseCache {
         return Clock::now() - one.second.first > age_max;
     }
 
-    CacheEntries kept_;
+    mutable Mutex mutex_;
+    CacheEntries kept_ GUARDED_BY(mutex_);
 };
 
 }  // namespace holdfast::api

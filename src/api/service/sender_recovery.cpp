@@ -8,11 +8,26 @@
 #include "api/wire/errors.h"
 #include "chain/transactions/recover_transactions.h"
 #include "crypto/lanes.h"
+#include "stages/stages.h"
 
 namespace holdfast::api {
 
 size_t recovery_batch_max() {
     return crypto::fast_lanes() == nullptr ? 1 : 64;
+}
+
+std::vector<Result<ledger::TransactionPtr>> recover_senders(std::span<const ByteView> raw,
+                                                            const chain::TxRules& rules) {
+    std::vector<Result<ledger::TransactionPtr>> results;
+    results.reserve(raw.size());
+    for (auto& one : chain::recover_transactions(raw, rules)) {
+        if (one)
+            results.emplace_back(
+                std::make_shared<const chain::RecoveredTransaction>(std::move(*one)));
+        else
+            results.emplace_back(std::unexpected(one.error()));
+    }
+    return results;
 }
 
 void SenderRecovery::recover(Bytes raw, Done done) {
@@ -25,15 +40,19 @@ void SenderRecovery::recover(std::vector<Item> items) {
     size_t taken = 0, calls = 0;
     {
         const MutexLock lock(mutex_);
-        for (; taken < items.size() && waiting_.size() < worker_queue_max; ++taken)
+        for (; taken < items.size() && waiting_.size() + in_batches_ < worker_queue_max; ++taken)
             waiting_.push_back(std::move(items[taken]));
-        const size_t batches = (taken + batch_size_max_ - 1) / batch_size_max_;
-        while (calls < batches && called_ + calls + busy_ < recovering_max) ++calls;
-        called_ += calls;
+        const size_t batches = (taken + limits_.batch - 1) / limits_.batch;
+        for (; calls < batches && may_call_worker(); ++calls) ++called_;
     }
     for (const Item& item : std::span(items).subspan(taken))
         item.done(fail(errc::overloaded, "transactions"));
     for (; calls > 0; --calls) call_worker();
+}
+
+bool SenderRecovery::may_call_worker() const {
+    const bool has_full_batch = waiting_.size() >= (called_ + 1) * limits_.batch;
+    return called_ + busy_ < (has_full_batch ? limits_.workers : eager_workers);
 }
 
 void SenderRecovery::call_worker() {
@@ -50,38 +69,56 @@ void SenderRecovery::call_worker() {
     for (const Item& item : refused) item.done(fail(errc::overloaded, "transactions"));
 }
 
-std::vector<SenderRecovery::Item> SenderRecovery::take() {
+SenderRecovery::Batch& SenderRecovery::take() {
     const MutexLock lock(mutex_);
     --called_;
     ++busy_;
     // If there is a worker for each item, single items are faster than a batch.
-    const size_t most = waiting_.size() > called_ + 1 ? batch_size_max_ : 1;
+    const size_t most = waiting_.size() > called_ + 1 ? limits_.batch : 1;
     const auto end = waiting_.begin() + static_cast<ptrdiff_t>(std::min(most, waiting_.size()));
-    std::vector<Item> taken(std::move_iterator(waiting_.begin()), std::move_iterator(end));
+    Batch& batch = batches_.emplace_back();
+    batch.items.assign(std::move_iterator(waiting_.begin()), std::move_iterator(end));
     waiting_.erase(waiting_.begin(), end);
-    return taken;
+    in_batches_ += batch.items.size();
+    return batch;
+}
+
+// No worker waits for an earlier batch: the one that finishes that batch reports both.
+void SenderRecovery::report(Batch& recovered) {
+    UniqueLock lock(mutex_);
+    recovered.is_recovered = true;
+    while (!is_reporting_ && !batches_.empty() && batches_.front().is_recovered) {
+        Batch batch = std::move(batches_.front());
+        batches_.pop_front();
+        in_batches_ -= batch.items.size();
+        is_reporting_ = true;
+        lock.unlock();
+        batch.run([&batch] {
+            for (size_t i = 0; i < batch.items.size(); ++i) batch.items[i].done(batch.results[i]);
+        });
+        batch = {};  // not under the lock
+        lock.lock();
+        is_reporting_ = false;
+    }
 }
 
 void SenderRecovery::work() {
-    const std::vector<Item> items = take();
+    const stages::Job job(stages::Stage::verify);
+    Batch& batch = take();
     std::vector<ByteView> raw;
-    raw.reserve(items.size());
-    for (const Item& item : items) raw.emplace_back(item.raw);
-    auto recovered = chain::recover_transactions(raw, rules_());
-    run_batch_([&] {
-        for (size_t i = 0; i < items.size(); ++i) {
-            if (recovered[i])
-                items[i].done(
-                    std::make_shared<const chain::RecoveredTransaction>(std::move(*recovered[i])));
-            else
-                items[i].done(std::unexpected(recovered[i].error()));
-        }
-    });
+    raw.reserve(batch.items.size());
+    for (const Item& item : batch.items) raw.emplace_back(item.raw);
+    batch.results = recover_senders(raw, rules_());
+    std::vector<ledger::TransactionPtr> valid;
+    for (const auto& result : batch.results)
+        if (result) valid.push_back(*result);
+    batch.run = prepare_(valid);
+    report(batch);
     bool call = false;
     {
         const MutexLock lock(mutex_);
         --busy_;
-        call = !waiting_.empty() && called_ == 0;
+        call = waiting_.size() > called_ * limits_.batch && may_call_worker();
         if (call) ++called_;
     }
     // Through the workers' queue, where a read may come first.

@@ -8,6 +8,7 @@
 
 #include "api/service/finding.h"
 #include "api/wire/eth_values.h"
+#include "crypto/hash.h"
 #include "mempool/mempool.h"
 
 namespace holdfast::api {
@@ -17,14 +18,6 @@ namespace {
 constexpr Duration gap_pause = 10ms;
 /// Most have a receipt long before this. For others, check whether the pool has dropped them.
 constexpr Duration drop_pause = 1s;
-
-void notify_pending(const std::weak_ptr<Service>& weak, const Hash32& hash) {
-    const auto self = weak.lock();
-    if (self == nullptr || !self->has_pending_listeners()) return;
-    self->post([weak, hash] {
-        if (const auto late = weak.lock()) late->hub().on_pending(hash);
-    });
-}
 
 // [EIP-7966]
 RpcError to_sync_error(const Error& error, const Hash32& hash) {
@@ -71,26 +64,19 @@ void check_refusal(Service& service, const ledger::TransactionPtr& sent, Retries
 
 void submit_one(Service& service, const ledger::TransactionPtr& sent, Retries retries,
                 const std::function<void(const SendResult&)>& done) {
-    auto on_status = [weak = service.weak_from_this(), sent, retries, done](const Status& status) {
-        if (status) {
-            notify_pending(weak, sent->hash);
-            return done(Accepted{sent->hash});
-        }
+    auto on_status = [&service, sent, retries, done](const Status& status) {
+        if (status) return done(Accepted{sent->hash});
         if (retries == Retries::as_geth) return done(rpc_fail(status.error()));
         const SendResult repeated = Accepted{.hash = sent->hash, .is_repeated = true};
         if (status.error().code == mempool::errc::already_known) return done(repeated);
-        const auto self = weak.lock();
-        if (self == nullptr) return;
-        self->post([self, sent, done, repeated, refusal = to_rpc_error(status.error())] {
-            check_refusal(*self, sent, Retries::safe, refusal,
-                          [repeated, done](const ExecutedBefore& before) {
-                              done(before ? repeated : std::unexpected(before.error()));
-                          });
-        });
+        check_refusal(service, sent, Retries::safe, to_rpc_error(status.error()),
+                      [repeated, done](const ExecutedBefore& before) {
+                          done(before ? repeated : std::unexpected(before.error()));
+                      });
     };
     // Also if the pool has it: the client should bring it to a member that can execute it.
     if (const Status current = check_current(service, retries); !current) return on_status(current);
-    service.backend().submit(sent, std::move(on_status));
+    service.submit(sent, std::move(on_status));
 }
 
 /// A transaction whose client waits. It uses the backend only on the loop's thread and on workers,
@@ -98,7 +84,7 @@ void submit_one(Service& service, const ledger::TransactionPtr& sent, Retries re
 class Waiting : public std::enable_shared_from_this<Waiting> {
   public:
     Waiting(Service& service, Retries retries, Instant deadline,
-            std::function<void(const ReceiptWait&)> on_outcome)
+            std::function<void(ReceiptWait)> on_outcome)
         : service_(service.weak_from_this()),
           retries_(retries),
           deadline_(deadline),
@@ -106,20 +92,15 @@ class Waiting : public std::enable_shared_from_this<Waiting> {
           on_outcome_(std::move(on_outcome)) {}
 
     void start(Service& service, Bytes raw) {
-        if (service.hub().waiters() >= receipt_waiters_max)
-            return finish(rpc_fail(Error{errc::overloaded, "receipts awaited"}));
+        // The waiter is added before the transaction is submitted, so it cannot miss the block.
+        // Hashing here costs less than a message from the worker would.
+        hash_ = crypto::keccak256(raw);
+        wait(service);
         // Optimization: with a single client, two changes of thread would cost more than they save.
-        if (service.hub().waiters() == 0 && service.hub().awaited_in_block() <= 1) {
-            auto recovered = chain::recover_transaction(raw, service.tx_rules());
-            if (!recovered) return finish(rpc_fail(recovered.error()));
-            return on_recovered(service, std::make_shared<const chain::RecoveredTransaction>(
-                                             std::move(*recovered)));
-        }
-        service.recover(std::move(raw), [self = shared_from_this()](
-                                            const Result<ledger::TransactionPtr>& recovered) {
-            if (!recovered) return self->finish(rpc_fail(recovered.error()));
-            if (const auto late = self->service_.lock()) self->on_recovered(*late, *recovered);
-        });
+        if (service.awaited_receipts().used() == 1 && service.receipts().awaited_in_block() <= 1)
+            return on_recovered(recover_senders(std::array{ByteView(raw)}, service.tx_rules())[0]);
+        service.recover(std::move(raw),
+                        std::bind_front(&Waiting::on_recovered, shared_from_this()));
     }
 
   private:
@@ -130,46 +111,69 @@ class Waiting : public std::enable_shared_from_this<Waiting> {
         };
     }
 
-    void on_recovered(Service& service, ledger::TransactionPtr transaction) {
-        transaction_ = std::move(transaction);
-        // The waiter is added before the transaction is submitted, so it cannot miss the block.
-        service.post(on_service(&Waiting::stand));
-        submit(service);
+    void on_recovered(const Result<ledger::TransactionPtr>& recovered) {
+        const auto service = service_.lock();
+        if (service == nullptr) return;
+        if (recovered) {
+            transaction_ = *recovered;
+            return submit(*service);
+        }
+        service->dispatch([self = shared_from_this(), service, error = recovered.error()] {
+            service->receipts().remove(self->place_);
+            self->hash_ = {};
+            self->finish(rpc_fail(error));
+        });
     }
 
-    void stand(Service& service) {
-        if (finished_) return;
-        waiter_ = service.hub().wait_for_receipt(transaction_->hash, deadline_,
-                                                 [self = shared_from_this()](RpcResult response) {
-                                                     self->on_notified(std::move(response));
-                                                 });
-        if (!waiter_) return finish(rpc_fail(Error{errc::overloaded, "receipts awaited"}));
-        // It may have been executed before this waiter was added.
-        if (const auto placed = service.blocks().recent_transaction(transaction_->hash)) {
-            service.hub().stop_waiting(transaction_->hash, *waiter_);
-            return finish(receipt_json(*placed));
+    void wait(Service& service) {
+        place_ = service.receipts().add(
+            hash_, std::min(deadline_, service.now() + drop_pause_),
+            [self = shared_from_this(), &service](std::optional<RpcResult> response) {
+                if (!response) return self->on_due(service);
+                self->on_notified(std::move(*response));
+            });
+        drop_pause_ *= 2;
+    }
+
+    void on_due(Service& service) {
+        if (finish_if_executed(service)) return;
+        if (service.now() < deadline_) {
+            wait(service);
+            return check_dropped(service);
         }
-        schedule_drop_check(service);
+        // [EIP-7966] the data of this error is the transaction's hash.
+        on_notified(rpc_fail(rpc_code::sync_timeout,
+                             "The transaction was added to the mempool but wasn't processed within "
+                             "the designated timeout.",
+                             json_data(hash_.view())));
     }
 
     void on_notified(RpcResult response) {
         // If time is up before the gap has closed, the transaction was never in the pool.
         if (!response && gap_ && !admitted_)
-            response = std::unexpected(to_sync_error(*gap_, transaction_->hash));
+            response = std::unexpected(to_sync_error(*gap_, hash_));
         finish(std::move(response));
+    }
+
+    /// It may have been executed before this waiter was added.
+    bool finish_if_executed(Service& service) {
+        const auto placed = service.blocks().recent_transaction(hash_);
+        if (!placed) return false;
+        service.receipts().remove(place_);
+        finish(receipt_json(*placed));
+        return true;
     }
 
     void submit(Service& service) {
         if (const Status current = check_current(service, retries_); !current)
             return post_refusal(current.error());
-        service.backend().submit_ready(
-            transaction_, [self = shared_from_this()](const Status& status) {
-                if (status) {
-                    self->admitted_ = true;
-                    return notify_pending(self->service_, self->transaction_->hash);
-                }
-                self->post_refusal(status.error());
-            });
+        service.backend().submit_ready(transaction_,
+                                       [self = shared_from_this()](const Status& status) {
+                                           if (!status) return self->post_refusal(status.error());
+                                           self->admitted_ = true;
+                                           if (const auto late = self->service_.lock())
+                                               late->announce_pending(self->hash_);
+                                       });
     }
 
     void post_refusal(const Error& error) {
@@ -180,7 +184,7 @@ class Waiting : public std::enable_shared_from_this<Waiting> {
     }
 
     void on_refused(Service& service, const Error& error) {
-        if (finished_) return;
+        if (finished_ || finish_if_executed(service)) return;
         // It was sent before: its receipt is the same.
         if (error.code == mempool::errc::already_known) {
             admitted_ = true;
@@ -197,7 +201,7 @@ class Waiting : public std::enable_shared_from_this<Waiting> {
 
     void give_up(Service& service, const RpcError& refusal) {
         if (finished_) return;
-        if (waiter_) service.hub().stop_waiting(transaction_->hash, *waiter_);
+        service.receipts().remove(place_);
         check_refusal(service, transaction_, retries_, refusal,
                       [self = shared_from_this()](const ExecutedBefore& before) {
                           if (!before) return self->finish(std::unexpected(before.error()));
@@ -218,18 +222,7 @@ class Waiting : public std::enable_shared_from_this<Waiting> {
             });
     }
 
-    void schedule_drop_check(Service& service) {
-        // It keeps nothing alive: the receipt nearly always arrives before this time.
-        const bool comes_back = service.later(drop_pause_, [weak = weak_from_this()] {
-            const auto self = weak.lock();
-            const auto late = self == nullptr ? nullptr : self->service_.lock();
-            if (late != nullptr && !self->finished_) self->check_dropped(*late);
-        });
-        if (comes_back) drop_pause_ *= 2;
-    }
-
     void check_dropped(Service& service) {
-        schedule_drop_check(service);
         if (!admitted_) return;
         service.backend().find_pending(
             transaction_->hash,
@@ -247,9 +240,8 @@ class Waiting : public std::enable_shared_from_this<Waiting> {
 
     void finish(RpcResult response) {
         if (finished_.exchange(true)) return;
-        on_outcome_({.hash = transaction_ == nullptr ? Hash32{} : transaction_->hash,
-                     .receipt = std::move(response),
-                     .admitted = admitted_});
+        if (const auto service = service_.lock()) service->awaited_receipts().give_back();
+        on_outcome_({.hash = hash_, .receipt = std::move(response), .admitted = admitted_});
         on_outcome_ = nullptr;
     }
 
@@ -257,9 +249,10 @@ class Waiting : public std::enable_shared_from_this<Waiting> {
     Retries retries_;
     Instant deadline_, gap_until_;
     Duration gap_pause_ = gap_pause, drop_pause_ = drop_pause;
-    std::function<void(const ReceiptWait&)> on_outcome_;
-    ledger::TransactionPtr transaction_;
-    std::optional<uint64_t> waiter_;  // this and the next: only on the loop's thread
+    std::function<void(ReceiptWait)> on_outcome_;
+    Hash32 hash_;
+    ledger::TransactionPtr transaction_;  ///< the loop reads it only after the pool has answered
+    ReceiptWaiters::Place place_;         // this and the next: only on the loop's thread
     std::optional<Error> gap_;
     std::atomic<bool> admitted_ = false, finished_ = false;
 };
@@ -280,7 +273,10 @@ void send(Service& service, Bytes raw, Retries retries,
 }
 
 void send_and_wait(Service& service, Bytes raw, Retries retries, Instant deadline,
-                   std::function<void(const ReceiptWait&)> on_outcome) {
+                   std::function<void(ReceiptWait)> on_outcome) {
+    if (!service.awaited_receipts().take())
+        return on_outcome(
+            {.hash = {}, .receipt = rpc_fail({errc::overloaded, "receipts awaited"})});
     std::make_shared<Waiting>(service, retries, deadline, std::move(on_outcome))
         ->start(service, std::move(raw));
 }

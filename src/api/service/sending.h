@@ -40,7 +40,7 @@ struct ReceiptWait {
 /// The same, but `on_outcome` comes with the receipt, or at `deadline`. A transaction that cannot
 /// be executed next is refused and not kept.
 void send_and_wait(Service& service, Bytes raw, Retries retries, Instant deadline,
-                   std::function<void(const ReceiptWait&)> on_outcome);
+                   std::function<void(ReceiptWait)> on_outcome);
 
 /// What a client without the right to read gets about its transaction: the block, and whether it
 /// succeeded. A receipt has logs, and a contract can log all that it reads.

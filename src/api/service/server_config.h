@@ -27,6 +27,8 @@ struct ServerConfig {
     std::string operator_token;  ///< bearer token of the operator's listener; empty: none
     /// A token with which this process may always read from its own listener.
     std::string own_token;
+    /// Threads for connections. With several, `own_methods` must be thread-safe.
+    size_t loops = 1;
     size_t connections_max = 4096;
     size_t request_bytes_max = 2 * 1024 * 1024;
     size_t batch_max = 1000;

@@ -1,7 +1,8 @@
-// Everything that the methods share.
+// The backend's events go to the shared state at once, and then to each loop that waits for them.
 #include "api/service/service.h"
 
 #include "api/service/node_status.h"
+#include "api/service/workers.h"
 
 namespace holdfast::api {
 namespace {
@@ -12,64 +13,113 @@ WallMillis time_of(const chain::Header& header) {
     return chain::extra_of(header).value_or(chain::Extra{}).time_ms;
 }
 
+std::shared_ptr<SenderRecovery> recovery_for(Backend& backend, const std::shared_ptr<Loop>& loop) {
+    return std::make_shared<SenderRecovery>(
+        loop, [&backend] { return backend.genesis().tx_rules(); },
+        SenderRecovery::Limits{.batch = recovery_batch_max(), .workers = worker_count() - 1},
+        std::bind_front(&Backend::prepare, &backend));
+}
+
+/// On the calling thread.
+void for_each_service(const SharedState& shared, const auto& visit) {
+    for (const auto& weak : shared.services)
+        if (const auto service = weak.lock()) visit(*service);
+}
+
 }  // namespace
 
 Service::Service(ServerConfig config, Backend& backend, Logger logger,
                  const std::shared_ptr<Loop>& loop)
-    : config_(std::move(config)),
+    : Service(std::make_shared<SharedState>(std::move(config), recovery_for(backend, loop)),
+              backend, std::move(logger), loop) {}
+
+Service::Service(std::shared_ptr<SharedState> shared, Backend& backend, Logger logger,
+                 const std::shared_ptr<Loop>& loop)
+    : shared_(std::move(shared)),
       backend_(backend),
       logger_(std::move(logger)),
       loop_(loop),
-      hub_(config_.filters_max, config_.subscriptions_max),
-      readers_(backend, config_.own_token),
-      senders_(std::make_shared<SenderRecovery>(
-          loop, [&backend] { return backend.genesis().tx_rules(); }, recovery_batch_max(),
-          [&backend](const std::function<void()>& calls) { backend.together(calls); })),
+      hub_(shared_->filters, shared_->subscribed, config().subscriptions_max),
+      log_waiters_(shared_->log_waiters),
+      readers_(backend, config().own_token),
       client_version_(
           fmt::format("Holdfast/v0.2.0/{}/cpp23", chain::to_string(backend.genesis().engine))) {}
 
-void Service::start() {
-    const ledger::LedgerView reader = backend_.reader();
-    if (const auto head = reader.header(reader.head())) {
-        head_time_ms_ = time_of(*head);
-        readers_.on_block(*head);
-    }
-    // The backend keeps the listener permanently, so it may exist longer than this service.
-    backend_.subscribe([weak = weak_from_this()](std::shared_ptr<const ledger::Executed> executed) {
-        if (const auto self = weak.lock()) self->on_block(std::move(executed));
-    });
-    uint64_t unknown = 0;
-    next_block_.compare_exchange_strong(unknown, backend_.reader().head().next().value);
-    backend_.subscribe_rolled_back(
-        [weak = weak_from_this()](std::shared_ptr<const ledger::RolledBack> taken) {
-            const auto self = weak.lock();
-            if (self == nullptr) return;
-            self->blocks_.roll_back(taken->blocks.front().header.number);
-            self->rolled_back_.add(*taken);
-            self->post([weak, taken = std::move(taken)] {
-                if (const auto service = weak.lock()) service->hub_.on_rolled_back(*taken);
-            });
-        });
+std::shared_ptr<Service> Service::add_loop(const std::shared_ptr<Loop>& loop) {
+    auto service = std::make_shared<Service>(shared_, backend_, logger_, loop);
+    shared_->services.push_back(service);
+    return service;
 }
 
-// On the backend's thread.
-void Service::on_block(BlockPtr executed) {
-    const chain::Header& header = executed->block.header;
-    head_time_ms_ = time_of(header);
-    readers_.on_block(header);
-    blocks_.add(executed);
-    const Height expected(next_block_.exchange(header.number.next().value));
-    // Only after the cache has the block, since new waiters check the cache. Most nodes have no
-    // waiters, and need not wake their loop.
-    if (!hub_.awaits_blocks() && !log_waiters_.has_any()) return;
-    post([weak = weak_from_this(), expected, executed = std::move(executed)] {
+void Service::start() {
+    shared_->services.push_back(weak_from_this());
+    const ledger::LedgerView reader = backend_.reader();
+    if (const auto head = reader.header(reader.head())) on_head(*head);
+    // The backend keeps the listener permanently, so it may exist longer than this service.
+    backend_.subscribe([weak = weak_from_this()](const BlockPtr& executed) {
+        if (const auto self = weak.lock()) self->on_block(executed);
+    });
+    for_each_service(*shared_, [next = backend_.reader().head().next()](Service& each) {
+        uint64_t unknown = 0;
+        each.next_block_.compare_exchange_strong(unknown, next.value);
+    });
+    backend_.subscribe_rolled_back([weak = weak_from_this()](const auto& taken) {
+        if (const auto self = weak.lock()) self->on_rolled_back(taken);
+    });
+}
+
+void Service::on_head(const chain::Header& header) {
+    for_each_service(*shared_, [&header, time_ms = time_of(header)](Service& each) {
+        each.head_time_ms_ = time_ms;
+        each.readers_.on_block(header);
+    });
+}
+
+void Service::on_rolled_back(const std::shared_ptr<const ledger::RolledBack>& taken) {
+    const Height first = taken->blocks.front().header.number;
+    blocks().roll_back(first);
+    shared_->rolled_back.add(*taken);
+    filters().on_rolled_back(first);
+    for_each_service(*shared_, [&taken](Service& each) {
+        each.post([weak = each.weak_from_this(), taken] {
+            if (const auto service = weak.lock()) service->hub_.on_rolled_back(*taken);
+        });
+    });
+}
+
+// A client may act on its receipt over another connection, so no loop gets the block before all
+// have its rights, and the cache has it.
+void Service::on_block(const BlockPtr& executed) {
+    on_head(executed->block.header);
+    blocks().add(executed);
+    for_each_service(*shared_, [&executed](Service& each) { each.post_block(executed); });
+}
+
+void Service::post_block(const BlockPtr& executed) {
+    const Height expected(next_block_.exchange(executed->block.header.number.next().value));
+    // Most nodes have no waiters, and need not wake a loop.
+    if (!receipts_.has_any() && hub_.subscriptions() == 0 && !log_waiters_.has_any()) return;
+    post([weak = weak_from_this(), expected, executed] {
         const auto self = weak.lock();
         if (self == nullptr) return;
+        self->deliver_replies();  // a client gets its transaction's hash before the block
         const Height height = executed->block.header.number;
         if (expected > Height{} && height > expected && !self->backend_.omits_empty_blocks())
             self->hub_.on_gap(expected, height.previous());
-        self->hub_.on_block(executed);
+        self->receipts_.on_block(*executed);
+        self->hub_.on_block(*executed);
         self->log_waiters_.on_block(executed->block.header.logs_bloom);
+    });
+}
+
+void Service::announce_pending(const Hash32& hash) {
+    filters().on_pending(hash);
+    if (shared_->subscribed.pending == 0) return;
+    for_each_service(*shared_, [&hash](Service& each) {
+        if (each.hub_.pending_listeners() == 0) return;
+        each.post([weak = each.weak_from_this(), hash] {
+            if (const auto service = weak.lock()) service->hub_.on_pending(hash);
+        });
     });
 }
 
@@ -85,7 +135,10 @@ void Service::look_for_gap() {
 
 void Service::tick() {
     const Instant now_is = now();
-    hub_.tick(now_is);
+    deliver_replies();
+    receipts_.tick(now_is);
+    filters().tick(now_is);
+    blocks().tick();
     log_waiters_.tick(now_is);
     if (now_is >= next_gap_look_) look_for_gap();
     brief_left_ = std::min(brief_left_ + brief_reads_max, brief_reads_max);
@@ -104,7 +157,7 @@ void Service::tick() {
 }
 
 void Service::add_websocket(std::weak_ptr<Subscriber> one) {
-    if (websockets_.size() > 2 * static_cast<size_t>(metrics_.websockets_open))
+    if (websockets_.size() > 2 * static_cast<size_t>(metrics().websockets_open))
         std::erase_if(websockets_, [](const auto& other) { return other.expired(); });
     websockets_.push_back(std::move(one));
 }
@@ -119,8 +172,10 @@ void Service::abandon() {
     const ActiveExchanges abandoned = std::move(live_);
     live_.clear();
     for (const auto& [deadline, exchange] : abandoned) exchange->abandon();
-    senders_->abandon();
+    shared_->senders->abandon();
     arrived_.clear();
+    replies_.abandon();
+    receipts_.abandon();
     hub_.abandon();
     log_waiters_.abandon();
     delayed_.clear();
@@ -143,7 +198,23 @@ void Service::recover_arrived(size_t seen) {
         return post([weak = weak_from_this(), now_seen = arrived_.size()] {
             if (const auto self = weak.lock()) self->recover_arrived(now_seen);
         });
-    senders_->recover(std::exchange(arrived_, {}));
+    shared_->senders->recover(std::exchange(arrived_, {}));
+}
+
+void Service::submit(const ledger::TransactionPtr& transaction, std::function<void(Status)> done) {
+    replies_.expect();
+    backend_.submit(transaction, [weak = weak_from_this(), hash = transaction->hash,
+                                  done = std::move(done)](Status status) mutable {
+        const auto self = weak.lock();
+        if (self == nullptr) return;
+        if (status) self->announce_pending(hash);
+        if (self->replies_.add(std::bind_front(std::move(done), std::move(status))))
+            self->post([self] { self->deliver_replies(); });
+    });
+}
+
+void Service::deliver_replies() {
+    for (const PoolReplies::Reply& reply : replies_.take()) reply();
 }
 
 void Service::post(std::function<void()> work) const {
@@ -160,7 +231,7 @@ bool Service::run(Work kind, std::function<void()> work) const {
 }
 
 void Service::read(ReadJob work, const Refuse& refuse, Work length) {
-    if (config_.is_for_one) return read_once(work, refuse, 0);
+    if (config().is_for_one) return read_once(work, refuse, 0);
     const bool accepted = run(length, [self = shared_from_this(), work = std::move(work), refuse] {
         self->read_once(work, refuse, 0);
     });
@@ -175,7 +246,7 @@ void Service::read_briefly(ReadJob work, const Refuse& refuse) {
 }
 
 void Service::read_once(const ReadJob& work, const Refuse& refuse, size_t fetched) {
-    const auto view = std::make_shared<WithOldBlocks>(backend_.reader(), old_blocks_);
+    const auto view = std::make_shared<WithOldBlocks>(backend_.reader(), shared_->old_blocks);
     const Completion completion = work(ledger::LedgerView(view));
     if (const auto failure = backend_.take_read_failure()) return refuse(*failure);
     if (!view->missing()) return completion();
@@ -189,7 +260,7 @@ void Service::read_once(const ReadJob& work, const Refuse& refuse, size_t fetche
         if (self == nullptr) return;
         if (!range) return refuse(range.error());
         const bool accepted = self->run(Work::read, [self, work, refuse, fetched, range = *range] {
-            if (!self->old_blocks_.add(*range)) return refuse({errc::too_old, "damaged"});
+            if (!self->shared_->old_blocks.add(*range)) return refuse({errc::too_old, "damaged"});
             self->read_once(work, refuse, fetched + 1);
         });
         if (!accepted) refuse({errc::overloaded, "reads"});
@@ -246,7 +317,7 @@ uint64_t Service::head_age_ms() const {
 }
 
 size_t Service::queued(Work kind) const {
-    if (kind == Work::recover) return senders_->waiting();
+    if (kind == Work::recover) return shared_->senders->waiting();
     const auto loop = loop_.lock();
     return loop == nullptr ? 0 : loop->queued(kind);
 }

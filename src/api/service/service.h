@@ -1,4 +1,5 @@
-// Everything that the methods share: the backend, the loop, caches, waiting clients and counters.
+// Everything that the methods on one loop use: the backend, the loop, its waiting clients, and the
+// state that it shares with the server's other loops.
 #pragma once
 
 #include <atomic>
@@ -8,16 +9,11 @@
 #include <memory>
 
 #include "api/service/backend.h"
-#include "api/service/block_cache.h"
-#include "api/service/counters.h"
-#include "api/service/hub.h"
-#include "api/service/log_waiters.h"
 #include "api/service/loop.h"
-#include "api/service/old_blocks.h"
+#include "api/service/pool_replies.h"
 #include "api/service/reader_auth.h"
-#include "api/service/rolled_back_blocks.h"
-#include "api/service/sender_recovery.h"
-#include "api/service/server_config.h"
+#include "api/service/receipt_waiters.h"
+#include "api/service/shared_state.h"
 #include "api/wire/errors.h"
 #include "base/log.h"
 
@@ -43,8 +39,13 @@ class Service : public std::enable_shared_from_this<Service> {
   public:
     Service(ServerConfig config, Backend& backend, Logger logger,
             const std::shared_ptr<Loop>& loop);
+    /// For another loop of the server that has `shared`.
+    Service(std::shared_ptr<SharedState> shared, Backend& backend, Logger logger,
+            const std::shared_ptr<Loop>& loop);
 
-    /// Subscribes to the backend's blocks. Call it once.
+    /// The service for another loop. Call it before `start`.
+    [[nodiscard]] std::shared_ptr<Service> add_loop(const std::shared_ptr<Loop>& loop);
+    /// Subscribes to the backend's blocks, for all loops. Call it once, on the first service.
     void start();
     /// Handles all deadlines. Call it on the loop every tick_interval.
     void tick();
@@ -78,17 +79,24 @@ class Service : public std::enable_shared_from_this<Service> {
     [[nodiscard]] Instant now() const;
     [[nodiscard]] size_t queued(Work kind) const;  ///< transactions, or reads
 
-    [[nodiscard]] const ServerConfig& config() const { return config_; }
+    [[nodiscard]] const ServerConfig& config() const { return shared_->config; }
     [[nodiscard]] Backend& backend() const { return backend_; }
-    [[nodiscard]] BlockCache& blocks() { return blocks_; }
-    [[nodiscard]] const RolledBackBlocks& rolled_back() const { return rolled_back_; }
+    [[nodiscard]] BlockCache& blocks() { return shared_->blocks; }
+    [[nodiscard]] const RolledBackBlocks& rolled_back() const { return shared_->rolled_back; }
+    [[nodiscard]] Filters& filters() { return shared_->filters; }
+    [[nodiscard]] Quota& awaited_receipts() { return shared_->receipt_waiters; }
+    [[nodiscard]] const Hub::Totals& subscribed() const { return shared_->subscribed; }
+
     [[nodiscard]] Hub& hub() { return hub_; }                         ///< on the loop's thread only
     [[nodiscard]] ReaderAuth& readers() { return readers_; }          ///< likewise
     [[nodiscard]] LogWaiters& log_waiters() { return log_waiters_; }  ///< likewise
+    [[nodiscard]] ReceiptWaiters& receipts() { return receipts_; }    ///< likewise
     /// Like SenderRecovery, together with transactions that arrive on other sockets at the same
     /// moment. Call it on the loop's thread.
     void recover(Bytes raw, SenderRecovery::Done done);
-    [[nodiscard]] Metrics& metrics() { return metrics_; }
+    /// Like Backend::submit, but `done` comes on the loop's thread.
+    void submit(const ledger::TransactionPtr& transaction, std::function<void(Status)> done);
+    [[nodiscard]] Metrics& metrics() { return shared_->metrics; }
     [[nodiscard]] const Logger& logger() const { return logger_; }
     /// For transactions of the next block.
     [[nodiscard]] chain::TxRules tx_rules() const { return backend_.genesis().tx_rules(); }
@@ -96,8 +104,8 @@ class Service : public std::enable_shared_from_this<Service> {
     /// The age of the newest block, and so of the data that is read.
     [[nodiscard]] uint64_t head_age_ms() const;
 
-    /// Whether any client follows the pool. On any thread.
-    [[nodiscard]] bool has_pending_listeners() const { return hub_.pending_listeners() > 0; }
+    /// Reports a transaction to the clients of all loops that follow the pool. On any thread.
+    void announce_pending(const Hash32& hash);
 
     /// For each WebSocket once it is open. Like the next, only on the loop's thread.
     void add_websocket(std::weak_ptr<Subscriber> one);
@@ -108,26 +116,27 @@ class Service : public std::enable_shared_from_this<Service> {
     [[nodiscard]] ActiveExchanges& live() { return live_; }
 
   private:
-    void on_block(BlockPtr executed);
+    void on_head(const chain::Header& header);
+    void on_block(const BlockPtr& executed);
+    void on_rolled_back(const std::shared_ptr<const ledger::RolledBack>& taken);
+    void post_block(const BlockPtr& executed);
     void look_for_gap();
+    void deliver_replies();
     void next_turn();
     void recover_arrived(size_t seen);
     void on_sync_state(const std::string& state);
     void read_once(const ReadJob& work, const Refuse& refuse, size_t fetched);
 
-    ServerConfig config_;
+    std::shared_ptr<SharedState> shared_;
     Backend& backend_;
     Logger logger_;
     std::weak_ptr<Loop> loop_;
-    BlockCache blocks_;
-    OldBlocks old_blocks_;
-    RolledBackBlocks rolled_back_;
     Hub hub_;
     LogWaiters log_waiters_;
     ReaderAuth readers_;
-    Metrics metrics_;
-    std::shared_ptr<SenderRecovery> senders_;
-    std::vector<SenderRecovery::Item> arrived_;  ///< not yet given to `senders_`
+    ReceiptWaiters receipts_;
+    PoolReplies replies_;
+    std::vector<SenderRecovery::Item> arrived_;  ///< not yet given to the workers
     std::string client_version_;
     std::atomic<WallMillis> head_time_ms_;
     std::atomic<uint64_t> next_block_{0};  ///< what the backend should report next; 0: not known

@@ -12,14 +12,13 @@
 
 namespace holdfast::api {
 
-/// Thread-safe, except for `receipts`, `pages` and `overviews`.
+/// Thread-safe, except for `receipts`.
 class Telemetry {
   public:
     /// The peers whose vitals are kept: all members, and as many nodes without a seat.
     static constexpr size_t peers_max = 2 * chain::members_max;
 
     [[nodiscard]] ReceiptTimes& receipts() { return receipts_; }
-    /// On the loop's thread only.
     [[nodiscard]] ResponseCache<console::HealthPage>& pages() { return pages_; }
     [[nodiscard]] ResponseCache<std::string>& overviews() { return overviews_; }
 

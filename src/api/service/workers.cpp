@@ -3,25 +3,27 @@
 
 #include <algorithm>
 
-#include <pthread.h>
-
 #include "base/check.h"
+#include "stages/machine.h"
+#include "stages/stages.h"
 
 namespace holdfast::api {
 
 size_t worker_count() {
     constexpr size_t readers_min = 2, readers_max = 16;
-    const size_t cores = std::thread::hardware_concurrency();
+    static const size_t cores = stages::usable_cores();
     return std::clamp(cores, readers_min, readers_max) + 1;
+}
+
+size_t loop_count() {
+    constexpr size_t cores_per_loop = 4, loops_max = 8;
+    return std::clamp<size_t>(stages::usable_cores() / cores_per_loop, 1, loops_max);
 }
 
 Workers::Workers(size_t count) : readers_max_(count - 1) {
     CHECK(count >= 2, "reads must leave a worker to transactions");
     threads_.reserve(count);
-    for (size_t i = 0; i < count; ++i) {
-        threads_.emplace_back([this] { loop(); });
-        ::pthread_setname_np(threads_.back().native_handle(), "api worker");
-    }
+    for (size_t i = 0; i < count; ++i) threads_.emplace_back([this] { loop(); });
 }
 
 Workers::~Workers() {
@@ -57,6 +59,7 @@ Workers::Queue* Workers::next() {
 }
 
 void Workers::loop() {
+    stages::begin_thread("api worker", stages::Stage::read);
     UniqueLock lock(mutex_);
     while (true) {
         Queue* from = next();

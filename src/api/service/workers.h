@@ -14,6 +14,8 @@ namespace holdfast::api {
 
 /// For a server: as many as can read at the same time on this machine, and one for transactions.
 size_t worker_count();
+/// For a node: one loop for four processors, since most work for a transaction is elsewhere.
+size_t loop_count();
 inline constexpr size_t worker_queue_max = 32'768;
 
 class Workers {

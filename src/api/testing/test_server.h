@@ -7,7 +7,8 @@
 
 namespace holdfast::api::testing {
 
-/// A server on ports of the system's choice, over a fresh backend.
+/// A server on ports of the system's choice, over a fresh backend. Consecutive connections are on
+/// different loops.
 class ServerTest : public ::testing::Test {
   protected:
     explicit ServerTest(chain::Genesis genesis = led::make_genesis())
@@ -15,6 +16,7 @@ class ServerTest : public ::testing::Test {
     void SetUp() override { start({}); }
     void start(ServerConfig config) {
         config.listen = config.operator_listen = "127.0.0.1:0";
+        config.loops = 3;
         server.reset();
         auto started = Server::start(std::move(config), backend, {});
         ASSERT_TRUE(started.has_value());

@@ -23,6 +23,7 @@ Result<api::ServerConfig> api_settings(const Config& config) {
                              .origins_allowed = config.api.origins_allowed,
                              .operator_token = std::move(token),
                              .own_token = to_hex(new_node_key().view()),
+                             .loops = config.threads.api,
                              .connections_max = config.api.connections_max,
                              .request_bytes_max = config.api.request_bytes_max,
                              .batch_max = config.api.batch_max,

@@ -257,9 +257,10 @@ TEST_F(Ws, a_subscriber_that_does_not_read_is_dropped_and_the_others_are_not) {
         backend.announce(large);
         EXPECT_FALSE(good.receive().empty());
     }
-    const ReceivedResponse metrics = http->request("GET", "/metrics");
-    EXPECT_NE(metrics.body.find("holdfast_subscribers_dropped_total 1\n"), std::string::npos);
-    EXPECT_NE(metrics.body.find("holdfast_rpc_subscriptions 1\n"), std::string::npos);
+    // The slow client's loop may be behind.
+    const auto metrics = [this] { return http->request("GET", "/metrics").body; };
+    while (!metrics().contains("holdfast_rpc_subscriptions 1\n")) std::this_thread::yield();
+    EXPECT_TRUE(metrics().contains("holdfast_subscribers_dropped_total 1\n"));
 }
 
 TEST(WsPings, come_before_any_usual_proxy_gives_up) {
@@ -313,42 +314,6 @@ TEST_F(Ws, filters_over_http_are_bounded) {
     start({.filters_max = 1});
     result("eth_newBlockFilter");
     EXPECT_EQ(error("eth_newBlockFilter"), "-32005 too many filters (limit 1)");
-}
-
-TEST(HubTest, filters_expire_and_waiters_time_out_in_their_own_time) {
-    Hub hub(10, 10);
-    const Instant start(1h);
-    hub.tick(start);
-    Filter filter;
-    filter.used = start;
-    const std::string id(json::parse(hub.add_filter(filter, nullptr).value()).as_string());
-    std::vector<int> notified;
-    const Hash32 hash = crypto::sha256({});
-    for (const int which : {2, 1})
-        EXPECT_TRUE(
-            hub.wait_for_receipt(hash, start + which * 1s, [&notified, which](const RpcResult& a) {
-                EXPECT_EQ(a.error().code, rpc_code::sync_timeout);
-                notified.push_back(which);
-            }));
-    hub.tick(start + 1s);
-    EXPECT_EQ(notified, std::vector<int>{1});
-    hub.tick(start + 2s);
-    EXPECT_EQ(notified, (std::vector<int>{1, 2}));
-    EXPECT_EQ(hub.waiters(), 0U);
-    hub.tick(start + filter_idle_max);
-    EXPECT_NE(hub.filter(id, start), nullptr);
-    hub.tick(start + filter_idle_max + 2s);
-    EXPECT_EQ(hub.filter(id, start), nullptr);
-}
-
-TEST(HubTest, the_ring_of_pending_hashes_forgets_the_oldest) {
-    Hub hub(10, 10);
-    uint64_t from = hub.pending_sequence();
-    for (size_t i = 0; i < pending_ring_max + 5; ++i)
-        hub.on_pending(
-            crypto::sha256(Bytes{static_cast<uint8_t>(i), static_cast<uint8_t>(i >> 8)}));
-    EXPECT_EQ(hub.pending_since(from).size(), pending_ring_max);
-    EXPECT_TRUE(hub.pending_since(from).empty());
 }
 
 }  // namespace

@@ -60,11 +60,24 @@ class Senders : public ::testing::Test {
         workers->work_once();
         return reported.size() - before;
     }
+    std::shared_ptr<SenderRecovery> with_limits(SenderRecovery::Limits limits) {
+        return std::make_shared<SenderRecovery>(
+            workers, [this] { return rules; }, limits,
+            [this](const auto& /*valid*/) {
+                if (during_next_batch) std::exchange(during_next_batch, {})();
+                return [this](const auto& report_all) {
+                    const size_t before = reported.size();
+                    report_all();
+                    together.push_back(reported.size() - before);
+                };
+            });
+    }
 
+    std::function<void()> during_next_batch;
+    std::vector<size_t> together;
     chain::TxRules rules = led::make_genesis().tx_rules();
     std::shared_ptr<CalledWorkers> workers = std::make_shared<CalledWorkers>();
-    std::shared_ptr<SenderRecovery> senders =
-        std::make_shared<SenderRecovery>(workers, [this] { return rules; }, 64);
+    std::shared_ptr<SenderRecovery> senders = with_limits({.batch = 64});
     std::vector<Bytes> reported;
 };
 
@@ -104,7 +117,7 @@ TEST_F(Senders, WhatWaitsGoesTogetherAndEachIsToldInOrderWhatItWouldBeAlone) {
     sent[7] = led::make_transaction({.to = led::plain_address(5)}, 1)->raw;  // of another chain
     sent[9].back() ^= 1;
     for (const Bytes& raw : sent) send(raw);
-    EXPECT_EQ(workers->jobs.size(), recovering_max);
+    EXPECT_EQ(workers->jobs.size(), eager_workers);
     EXPECT_EQ(reported_by_next(), sent.size());
     EXPECT_EQ(reported, sent);
     EXPECT_EQ(reported_by_next(), 0U);
@@ -112,17 +125,27 @@ TEST_F(Senders, WhatWaitsGoesTogetherAndEachIsToldInOrderWhatItWouldBeAlone) {
 }
 
 TEST_F(Senders, AListIsToldInOneGo) {
-    std::vector<size_t> lists;
-    senders = std::make_shared<SenderRecovery>(
-        workers, [this] { return rules; }, 64,
-        [&](const auto& report_all) {
-            const size_t before = reported.size();
-            report_all();
-            lists.push_back(reported.size() - before);
-        });
     for (uint64_t nonce = 0; nonce < 12; ++nonce) send(transfer(nonce));
     EXPECT_EQ(reported_by_next(), 12U);
-    EXPECT_EQ(lists, (std::vector<size_t>{12}));
+    EXPECT_EQ(together, (std::vector<size_t>{12}));
+}
+
+TEST_F(Senders, MoreWorkersStartOnlyForFullBatches) {
+    senders = with_limits({.batch = 4, .workers = 5});
+    for (size_t count = 1; count <= 30; ++count) {
+        send({});
+        EXPECT_EQ(workers->jobs.size(), std::clamp<size_t>(count / 4, count == 1 ? 1 : 2, 5));
+    }
+    while (!workers->jobs.empty()) workers->work_once();
+    EXPECT_EQ(reported.size(), 30U);
+}
+
+TEST_F(Senders, AFastBatchDoesNotOvertakeASlowOne) {
+    const std::vector sent{transfer(0), transfer(1)};
+    for (const Bytes& raw : sent) send(raw);
+    during_next_batch = [this] { EXPECT_EQ(reported_by_next(), 0U); };
+    workers->work_once();
+    EXPECT_EQ(reported, sent);
 }
 
 TEST_F(Senders, AWorkerTakesSoManyAtMostAndAnotherJobTheRest) {
@@ -131,14 +154,14 @@ TEST_F(Senders, AWorkerTakesSoManyAtMostAndAnotherJobTheRest) {
     std::vector<size_t> lists;
     while (!workers->jobs.empty()) {
         lists.push_back(reported_by_next());
-        EXPECT_LE(workers->jobs.size(), recovering_max);
+        EXPECT_LE(workers->jobs.size(), eager_workers);
     }
     EXPECT_EQ(lists, (std::vector<size_t>{64, 64, 64, 1}));
     EXPECT_EQ(senders->waiting(), 0U);
 }
 
 TEST_F(Senders, WithoutGainByTheListEachGoesAlone) {
-    senders = std::make_shared<SenderRecovery>(workers, [this] { return rules; }, 1);
+    senders = with_limits({.batch = 1});
     for (uint64_t nonce = 0; nonce < 5; ++nonce) send(transfer(nonce));
     for (size_t i = 0; i < 5; ++i) EXPECT_EQ(reported_by_next(), 1U);
     EXPECT_TRUE(workers->jobs.empty());
@@ -148,10 +171,11 @@ TEST_F(Senders, WhatComesWhileAllAreBusyIsTakenByWhoeverIsDoneFirst) {
     const auto nothing = [](const Result<ledger::TransactionPtr>&) {};
     senders->recover({}, [&](const Result<ledger::TransactionPtr>&) {
         // This worker is busy, and now the other one is too.
-        senders->recover({}, [&](const Result<ledger::TransactionPtr>&) {
+        senders->recover({}, nothing);
+        during_next_batch = [&] {
             for (int i = 0; i < 9; ++i) senders->recover({}, nothing);
             EXPECT_TRUE(workers->jobs.empty());
-        });
+        };
         ASSERT_EQ(workers->jobs.size(), 1U);
         workers->work_once();
         EXPECT_EQ(workers->jobs.size(), 1U);
