@@ -10,6 +10,8 @@
 #include <boost/asio/steady_timer.hpp>
 #include <fmt/format.h>
 
+#include "crypto/hash.h"
+
 namespace holdfast::bench {
 namespace {
 
@@ -30,6 +32,10 @@ std::optional<uint64_t> id_of(std::string_view message) {
     return id;
 }
 
+std::string hash_of(const std::string& transfer) {
+    return to_hex0x(crypto::keccak256(from_hex(transfer).value()).view());
+}
+
 double seconds_between(Clock::time_point from, Clock::time_point to) {
     return std::chrono::duration<double>(to - from).count();
 }
@@ -43,7 +49,8 @@ struct Load::Impl {
     enum class RequestKind : uint8_t { nothing, nonce, transfer, receipt };
     struct Client {
         size_t connection = 0;
-        size_t done = 0;  ///< transfers acknowledged
+        size_t done = 0;       ///< transfers acknowledged
+        std::string transfer;  ///< that is in flight, or empty
         uint64_t sequence = 0;
         RequestKind requested = RequestKind::nothing;
         Clock::time_point first_sent, requested_at;
@@ -60,7 +67,7 @@ struct Load::Impl {
 
     LoadOptions options;
     std::vector<Sender> senders;
-    std::vector<SignedTransfers> transfers;
+    TransferSource transfers;
     boost::asio::io_context context{1};
     boost::asio::steady_timer timer{context};
     std::vector<Client> clients;
@@ -143,7 +150,8 @@ void Load::Impl::send_request(size_t index, RequestKind what) {
                         index * sequence_span, to_hex0x(senders[index].address.view())));
         return;
     }
-    if (client.done >= transfers[index].raw.size()) {
+    if (client.transfer.empty()) client.transfer = transfers(index, client.done);
+    if (client.transfer.empty()) {
         result.ran_out = true;
         return finish();
     }
@@ -154,10 +162,10 @@ void Load::Impl::send_request(size_t index, RequestKind what) {
     client.sequence = (client.sequence + 1) % sequence_span;
     const uint64_t id = index * sequence_span + client.sequence;
     const bool is_receipt = what == RequestKind::receipt;
-    connection.send(fmt::format(
-        R"({{"jsonrpc":"2.0","id":{},"method":"{}","params":["{}"]}})", id,
-        is_receipt ? "eth_getTransactionReceipt" : "eth_sendRawTransactionSync",
-        is_receipt ? transfers[index].hashes[client.done] : transfers[index].raw[client.done]));
+    connection.send(
+        fmt::format(R"({{"jsonrpc":"2.0","id":{},"method":"{}","params":["{}"]}})", id,
+                    is_receipt ? "eth_getTransactionReceipt" : "eth_sendRawTransactionSync",
+                    is_receipt ? hash_of(client.transfer) : client.transfer));
 }
 
 void Load::Impl::on_message(std::string_view message) {
@@ -187,6 +195,7 @@ void Load::Impl::on_response(Client& client, size_t index, std::string_view mess
         if (now >= measure_from)
             result.acknowledged_at_s.push_back(seconds_between(measure_from, now));
         client.done += 1;
+        client.transfer.clear();
         client.requested = RequestKind::nothing;
         return send_next(index);
     }
@@ -258,7 +267,7 @@ std::vector<uint64_t> Load::next_nonces(double seconds) {
     return nonces;
 }
 
-LoadResult Load::run(std::vector<SignedTransfers> transfers) {
+LoadResult Load::run(TransferSource transfers) {
     Impl& load = *impl_;
     load.transfers = std::move(transfers);
     load.context.restart();

@@ -49,7 +49,7 @@ class Load {
 
     /// Asks the first endpoint that answers for every sender's next nonce. Throws after `seconds`.
     std::vector<uint64_t> next_nonces(double seconds);
-    LoadResult run(std::vector<SignedTransfers> transfers);
+    LoadResult run(TransferSource transfers);
 
   private:
     struct Impl;

@@ -67,22 +67,32 @@ Address parse_token(const std::string& text) {
     return *address;
 }
 
-void run_load(LoadOptions options, TransferPlan plan, size_t transfers_max) {
+/// Without a recording, and with `plan.each` at 0, each transfer is signed when it is due.
+void run_load(const LoadOptions& options, const TransferPlan& plan, const std::string& recording) {
     const std::vector<Sender> senders = make_senders(options.clients);
     Load load(options, senders);
     const std::vector<uint64_t> nonces = load.next_nonces(20);
     const auto from = Clock::now();
-    plan.each = std::max<size_t>(transfers_max / options.clients, 1);
-    std::vector<SignedTransfers> transfers = sign_transfers(senders, nonces, plan);
+    const bool is_recorded = std::filesystem::exists(recording);
+    std::vector<SignedTransfers> ready = is_recorded ? read_recording(recording, senders.size())
+                                                     : sign_transfers(senders, nonces, plan);
+    if (!is_recorded && !recording.empty()) write_recording(recording, ready);
     const double signing_s = std::chrono::duration<double>(Clock::now() - from).count();
-    print(options, load.run(std::move(transfers)), signing_s);
+    const auto next = [&](size_t sender, size_t number) -> std::string {
+        if (number < ready[sender].size()) return std::move(ready[sender][number]);
+        if (plan.each > 0) return {};
+        return sign_transfer(senders[sender], sender, nonces[sender] + number, plan);
+    };
+    print(options, load.run(next), signing_s);
 }
 
-void print_accounts(size_t senders, size_t recipients) {
-    for (const Sender& sender : make_senders(senders))
-        fmt::print("{}\n", to_hex0x(sender.address.view()));
-    for (size_t index = 0; index < recipients; ++index)
-        fmt::print("{}\n", to_hex0x(recipient(index).view()));
+void print_accounts(size_t senders, size_t recipients, bool as_slots) {
+    const auto print_one = [as_slots](const Address& account) {
+        fmt::print("{}\n",
+                   as_slots ? to_hex0x(balance_slot(account).view()) : to_hex0x(account.view()));
+    };
+    for (const Sender& sender : make_senders(senders)) print_one(sender.address);
+    for (size_t index = 0; index < recipients; ++index) print_one(recipient(index));
 }
 
 int parse_and_run(int argc, char** argv) {
@@ -101,7 +111,10 @@ int parse_and_run(int argc, char** argv) {
     run->add_option("--warm", options.warm_s, "seconds before measuring");
     run->add_option("--seconds", options.measured_s)->check(CLI::Range(0.1, 600.0));
     run->add_option("--timeout", options.timeout_s, "of one request, seconds");
-    run->add_option("--transfers-max", transfers_max, "signed before the clock starts");
+    run->add_option("--transfers-max", transfers_max,
+                    "signed before the clock starts; 0: each when it is due");
+    std::string recording;
+    run->add_option("--recording", recording, "keeps them for later runs on a copy of the ledger");
     run->add_option("--per-second", options.per_second, "no more; 0: as many as can be")
         ->check(CLI::Range(0.0, 1e6));
     run->add_option("--data-bytes", plan.data_bytes, "random ones, in each transfer")
@@ -116,14 +129,17 @@ int parse_and_run(int argc, char** argv) {
     accounts->add_option("--count", count);
     accounts->add_option("--recipients", recipients, "then so many of whom they may pay")
         ->check(CLI::Range(size_t{0}, recipients_max));
+    bool as_slots = false;
+    accounts->add_flag("--slots", as_slots, "the slots of their balances in an ERC-20 instead");
     CLI11_PARSE(app, argc, argv);
     if (accounts->parsed()) {
-        print_accounts(count, recipients);
+        print_accounts(count, recipients, as_slots);
         return 0;
     }
     for (const std::string& text : endpoints) options.endpoints.push_back(parse_endpoint(text));
     if (!token.empty()) plan.token = parse_token(token);
-    run_load(options, plan, transfers_max);
+    plan.each = (transfers_max + options.clients - 1) / options.clients;
+    run_load(options, plan, recording);
     return 0;
 }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <atomic>
+#include <fstream>
 #include <thread>
 
 #include "base/check.h"
@@ -30,34 +31,26 @@ void send_coin(chain::Transaction& transaction, const Address& token) {
     transaction.gas_limit = gas_of_token;
 }
 
-SignedTransfers sign_of_one(const Sender& sender, size_t index, uint64_t first_nonce,
-                            const TransferPlan& plan) {
-    Random random(index << 32 | first_nonce);
-    SignedTransfers result;
-    result.raw.reserve(plan.each);
-    result.hashes.reserve(plan.each);
-    for (size_t count = 0; count < plan.each; ++count) {
-        chain::Transaction transaction;
-        transaction.type = chain::TxType::dynamic_fee;
-        transaction.chain_id = plan.chain_id;
-        transaction.nonce = first_nonce + count;
-        transaction.max_priority_fee_per_gas = U256(1'000'000'000);
-        transaction.max_fee_per_gas = U256(1'000'000'000'000);  // a rising base fee never stops it
-        transaction.gas_limit = 21'000 + gas_of_byte * plan.data_bytes;
-        transaction.to = recipient(random.below(plan.recipients));
-        transaction.value = U256(1);
-        transaction.data.resize(plan.data_bytes);
-        for (uint8_t& byte : transaction.data) byte = static_cast<uint8_t>(random.next());
-        if (plan.token) send_coin(transaction, *plan.token);
-        CHECK(chain::sign_transaction(transaction, sender.key).has_value(), "the keys are good");
-        const Bytes raw = chain::encode_transaction(transaction);
-        result.raw.push_back(to_hex0x(raw));
-        result.hashes.push_back(to_hex0x(crypto::keccak256(raw).view()));
-    }
-    return result;
-}
-
 }  // namespace
+
+std::string sign_transfer(const Sender& sender, size_t index, uint64_t nonce,
+                          const TransferPlan& plan) {
+    Random random(index << 32 | nonce);
+    chain::Transaction transaction;
+    transaction.type = chain::TxType::dynamic_fee;
+    transaction.chain_id = plan.chain_id;
+    transaction.nonce = nonce;
+    transaction.max_priority_fee_per_gas = U256(1'000'000'000);
+    transaction.max_fee_per_gas = U256(1'000'000'000'000);  // a rising base fee never stops it
+    transaction.gas_limit = 21'000 + gas_of_byte * plan.data_bytes;
+    transaction.to = recipient(random.below(plan.recipients));
+    transaction.value = U256(1);
+    transaction.data.resize(plan.data_bytes);
+    for (uint8_t& byte : transaction.data) byte = static_cast<uint8_t>(random.next());
+    if (plan.token) send_coin(transaction, *plan.token);
+    CHECK(chain::sign_transaction(transaction, sender.key).has_value(), "the keys are good");
+    return to_hex0x(chain::encode_transaction(transaction));
+}
 
 Sender make_sender(size_t index) {
     const std::string seed = "bench sender " + std::to_string(index);
@@ -82,6 +75,12 @@ Address recipient(size_t index) {
     return address;
 }
 
+Hash32 balance_slot(const Address& holder) {
+    Bytes words(64);  // the key, and the mapping's own slot 0
+    std::ranges::copy(holder.bytes, words.begin() + 12);
+    return crypto::keccak256(words);
+}
+
 std::vector<SignedTransfers> sign_transfers(const std::vector<Sender>& senders,
                                             const std::vector<uint64_t>& nonces,
                                             const TransferPlan& plan) {
@@ -89,12 +88,32 @@ std::vector<SignedTransfers> sign_transfers(const std::vector<Sender>& senders,
     std::atomic<size_t> next = 0;
     const auto work = [&] {
         for (size_t index = next++; index < senders.size(); index = next++)
-            result[index] = sign_of_one(senders[index], index, nonces[index], plan);
+            for (uint64_t nonce = nonces[index]; nonce < nonces[index] + plan.each; ++nonce)
+                result[index].push_back(sign_transfer(senders[index], index, nonce, plan));
     };
     std::vector<std::thread> threads;
     for (size_t count = 0; count < plan.threads; ++count) threads.emplace_back(work);
     for (std::thread& thread : threads) thread.join();
     return result;
+}
+
+void write_recording(const std::filesystem::path& file, const std::vector<SignedTransfers>& all) {
+    const std::filesystem::path unfinished = file.string() + ".new";
+    std::ofstream out(unfinished);
+    out.exceptions(std::ios::failbit | std::ios::badbit);
+    for (size_t number = 0; number < all.front().size(); ++number)
+        for (const SignedTransfers& of_sender : all) out << of_sender[number] << '\n';
+    out.close();
+    std::filesystem::rename(unfinished, file);
+}
+
+std::vector<SignedTransfers> read_recording(const std::filesystem::path& file, size_t senders) {
+    std::ifstream in(file);
+    if (!in) throw std::runtime_error("cannot read " + file.string());
+    std::vector<SignedTransfers> all(senders);
+    size_t turn = 0;
+    for (std::string line; std::getline(in, line);) all[turn++ % senders].push_back(line);
+    return all;
 }
 
 }  // namespace holdfast::bench

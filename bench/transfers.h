@@ -1,7 +1,8 @@
-// The transfers that the load sends: accounts from well-known seeds, every signature made before
-// the clock starts.
+// The transfers that the load sends, from accounts with well-known seeds.
 #pragma once
 
+#include <filesystem>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -24,11 +25,13 @@ std::vector<Sender> make_senders(size_t count);
 /// Nobody has its key.
 Address recipient(size_t index);
 
+/// Where OpenZeppelin's ERC-20 keeps the balance.
+Hash32 balance_slot(const Address& holder);
+
 /// One account's transfers with consecutive nonces, ready to send: raw, in hex with "0x".
-struct SignedTransfers {
-    std::vector<std::string> raw;
-    std::vector<std::string> hashes;
-};
+using SignedTransfers = std::vector<std::string>;
+/// Gives the transfer with this number of a sender, once. Empty: it has no more.
+using TransferSource = std::function<std::string(size_t sender, size_t number)>;
 
 struct TransferPlan {
     uint64_t chain_id = 0;
@@ -38,9 +41,15 @@ struct TransferPlan {
     std::optional<Address> token;  ///< an ERC-20: its coins are sent, and no money
     size_t threads = 2;
 };
+std::string sign_transfer(const Sender& sender, size_t index, uint64_t nonce,
+                          const TransferPlan& plan);
 /// `nonces` are the next ones of `senders`.
 std::vector<SignedTransfers> sign_transfers(const std::vector<Sender>& senders,
                                             const std::vector<uint64_t>& nonces,
                                             const TransferPlan& plan);
+
+/// A recording has a transfer on each line, and the senders take turns. Both throw on errors.
+void write_recording(const std::filesystem::path& file, const std::vector<SignedTransfers>& all);
+std::vector<SignedTransfers> read_recording(const std::filesystem::path& file, size_t senders);
 
 }  // namespace holdfast::bench
