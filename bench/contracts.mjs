@@ -12,6 +12,7 @@ import {
     here,
     machine,
     middle,
+    ms,
     programs,
     quick,
     ratio_of,
@@ -19,40 +20,65 @@ import {
     whole,
 } from "./figures.mjs";
 import { Holdfast } from "./systems.mjs";
-import { deploy_token, holders } from "./tokens.mjs";
+import { deploy_token, fund_holders } from "./tokens.mjs";
 
 const turns = Number(process.env.BENCH_REPETITIONS ?? (quick ? 2 : 9));
-const load = { clients: holders, seconds: 3, warm: 1, to: "any", transfers_max: 50_000 };
+const seconds = Number(process.env.BENCH_SECONDS ?? 2);
+const warm = 0.5;
+const in_flight = [1, 60, 1000];
+const kinds = { payments: "payments", transfers: "ERC-20" };
 const [call_gas, unused_gas, block_gas] = [4_400_000, 400_000, 30_000_000];
 
 async function start(program, index) {
     const system = Object.assign(new Holdfast(4), { program });
     await system.start(path.join(folder, `contracts${index}`));
     const { contractAddress } = await deploy_token(system.cluster.nodes[0].rpc);
-    return Object.assign(system, { token: contractAddress, payments: [], transfers: [] });
+    await fund_holders(system.cluster.nodes[0].rpc, contractAddress, in_flight.at(-1));
+    const runs = in_flight.map((clients) => [clients, { payments: [], transfers: [] }]);
+    return Object.assign(system, { token: contractAddress, runs: Object.fromEntries(runs) });
+}
+
+async function measure_once(system, clients, kind) {
+    const runs = system.runs[clients][kind];
+    // Signing takes time too, so there are only some more than were ever needed.
+    const rate = Math.max(...runs.map((run) => run.per_second), 0) || 300 * Math.sqrt(clients);
+    const transfers_max = Math.ceil(1.5 * rate * (seconds + warm)) + 2 * clients;
+    const token = kind === "transfers" ? system.token : undefined;
+    runs.push(await system.load({ clients, seconds, warm, to: "any", transfers_max, token }));
+    console.log(system.program, clients, kind, runs.at(-1).per_second);
+    await pause(100);
+}
+
+function rate_table([now, before]) {
+    const of = (system, clients, kind, figure = "per_second") =>
+        system.runs[clients][kind].map((run) => run[figure]);
+    const rows = in_flight.flatMap((clients) =>
+        Object.entries(kinds).map(([kind, name]) => {
+            const rates = of(now, clients, kind);
+            const compared = (figure) =>
+                ratio_of(of(now, clients, kind, figure), of(before, clients, kind, figure));
+            return [
+                ...[name, whole(clients), whole(middle(rates))],
+                ms(middle(of(now, clients, kind, "p50_us"))),
+                kind === "transfers" ? ratio_of(rates, of(now, clients, "payments")) : "",
+                ...(before ? ["per_second", "p50_us"].map(compared) : []),
+            ];
+        }),
+    );
+    const compared = before ? ["a second, now / before", "p50, now / before"] : [];
+    return table(["", "in flight", "a second", "p50 ms", "ERC-20 / payments", ...compared], rows);
 }
 
 async function measure_transfers(systems) {
-    for (let turn = 0; turn < turns; turn++)
-        for (const system of systems) {
-            // Neither kind always comes first.
-            for (const kind of turn % 2 ? ["payments", "transfers"] : ["transfers", "payments"]) {
-                const token = kind === "transfers" ? system.token : undefined;
-                system[kind].push((await system.load({ ...load, token })).per_second);
-                await pause(200);
-            }
-            console.log(system.program, system.payments.at(-1), system.transfers.at(-1));
-        }
-    const names = ["now", "before"];
-    const rows = systems.map(({ payments, transfers }, index) => [
-        names[index],
-        ...[payments, transfers].map((rates) => whole(middle(rates))),
-        ratio_of(transfers, payments),
-    ]);
-    const [now, before] = systems;
-    const gains = (kind) => ratio_of(now[kind], before[kind]);
-    if (before) rows.push(["now / before", gains("payments"), gains("transfers"), ""]);
-    return table(["", "payments a second", "ERC-20 transfers a second", "ERC-20 / payments"], rows);
+    for (let turn = 0; turn < turns; turn++) {
+        // No kind and no program always comes first.
+        const in_turn = (list) => (turn % 2 ? list : list.toReversed());
+        for (const clients of in_flight)
+            for (const system of in_turn(systems))
+                for (const kind of in_turn(Object.keys(kinds)))
+                    await measure_once(system, clients, kind);
+    }
+    return rate_table(systems);
 }
 
 /** The seconds that a whole block of it takes. */
@@ -89,8 +115,8 @@ ${facts([
 
 ## Transfers of a token
 
-OpenZeppelin's ERC-20 next to payments of the ledger's own money. ${holders} senders each wait for a
-receipt, and pay 100 recipients. ${turns} turns of ${load.seconds} s, each after a warm-up of 1 s.
+OpenZeppelin's ERC-20 next to payments of the ledger's own money. Senders each wait for a receipt,
+and pay 100 recipients. ${turns} turns of ${seconds} s, each after a warm-up of ${warm} s.
 
 ${transfers}
 

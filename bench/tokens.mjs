@@ -13,9 +13,9 @@ export const holders = 512;
 /** The first sender of holdfast_load. */
 export const user = new Wallet(id("bench sender 0"));
 
-export async function list_holders() {
+export async function list_holders(count = holders) {
     const tool = path.join(process.env.BENCH_TOOLS, "holdfast_load");
-    return (await run(tool, ["accounts", "--count", String(holders)])).trim().split("\n");
+    return (await run(tool, ["accounts", "--count", String(count)])).trim().split("\n");
 }
 
 /** Sends the user's next transaction, and returns its receipt. */
@@ -35,4 +35,12 @@ export async function send(rpc, transaction) {
 export async function deploy_token(rpc) {
     const data = token.bytecode + coins.encodeDeploy([await list_holders()]).slice(2);
     return send(rpc, { data, gasLimit: 16_000_000 });
+}
+
+/** Gives coins to more senders than the gas of the deployment allows, until `count` have some. */
+export async function fund_holders(rpc, to, count) {
+    for (const holder of (await list_holders(count)).slice(holders)) {
+        const data = coins.encodeFunctionData("transfer", [holder, 10n ** 18n]);
+        await send(rpc, { to, data, gasLimit: 100_000 });
+    }
 }
