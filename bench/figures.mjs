@@ -27,6 +27,7 @@ export function ratio_of(above, below) {
     return `${median} (${lower} to ${upper})`;
 }
 export const whole = (number) => Math.round(number).toLocaleString("en-US");
+export const tenths = (number) => (number > 0 ? number.toFixed(1) : "");
 export const ms = (microseconds) => (microseconds / 1000).toFixed(2);
 /** It decides how fast senders are recovered. */
 const has_ifma = () => /\bavx512ifma\b/.test(readFileSync("/proc/cpuinfo", "utf8"));
