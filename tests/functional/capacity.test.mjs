@@ -29,7 +29,8 @@ it("separate founders get the same limits as `init`, or the highest rate", async
 
 it("the doctor names the proposal for blocks that declared gas fills", async (t) => {
     const payer = Wallet.createRandom();
-    const cluster = await Cluster.create(t, { nodes: 1, alloc: [[payer.address, 9]], start: false });
+    const alloc = [[payer.address, 9]];
+    const cluster = await Cluster.create(t, { nodes: 1, alloc, start: false });
     cluster.genesis.holdfast.parameters.emptyIntervalMs = 60_000;
     await cluster.found_again();
     await cluster.start();
