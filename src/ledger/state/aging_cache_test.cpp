@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "ledger/state/value_cache.h"
+
 namespace holdfast::ledger {
 namespace {
 
@@ -37,6 +39,15 @@ TEST(AgingCache, DropsNothingUntilItIsStored) {
     cache.set_heights(Height(4), Height(5));
     for (uint64_t key = 400; key < 600; ++key) cache.put(key, key);
     EXPECT_EQ(count_cached(cache, 400), 0U);
+}
+
+TEST(ValueCache, SpreadsTheSameSlotOfManyContracts) {
+    ValueCache cache(16 << 20, 1);
+    for (uint64_t contract = 0; contract < 20'000; ++contract) {
+        cache.set_heights(Height(contract), Height(contract + 1));
+        cache.put({U256(contract).to_big_endian()}, Hash32{}, U256(1));
+    }
+    EXPECT_FALSE(cache.was_full());
 }
 
 }  // namespace

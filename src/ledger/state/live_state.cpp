@@ -14,6 +14,8 @@ namespace {
 using env::Column;
 
 constexpr size_t values_read_ahead = 256;
+/// So a block takes at most some 50 ms longer for it.
+constexpr size_t read_ahead_in_block_max = 65'536;
 
 U256 slot_from(const std::optional<Bytes>& stored) {
     if (!stored) return {};
@@ -57,6 +59,7 @@ LiveState::~LiveState() = default;
 
 void LiveState::begin(const env::StateView& store, Height stored, Height next) {
     store_ = &store;
+    read_ahead_ = 0;
     values_->set_heights(stored, next);
     unstored_code_.erase(unstored_code_.begin(), unstored_code_.upper_bound(stored));
 }
@@ -105,7 +108,7 @@ U256 LiveState::slot(const Hash32& account_key, const Hash32& slot_key) {
 // Until the cache is full, the next values are read too, up to one that it has: finding the place
 // in a table takes as long as reading fifty values there.
 bool LiveState::reads_ahead() const {
-    return !is_forked_ && !values_->was_full();
+    return !is_forked_ && !values_->was_full() && read_ahead_ < read_ahead_in_block_max;
 }
 
 void LiveState::read_accounts_from(const Hash32& key) {
@@ -117,6 +120,7 @@ void LiveState::read_accounts_from(const Hash32& key) {
         values_->put(*other, account);
         return ++count < values_read_ahead;
     });
+    read_ahead_ += count;
 }
 
 void LiveState::read_slots_from(const Hash32& account_key, ByteView key) {
@@ -132,6 +136,7 @@ void LiveState::read_slots_from(const Hash32& account_key, ByteView key) {
         values_->put(account_key, *other, value);
         return ++count < values_read_ahead;
     });
+    read_ahead_ += count;
 }
 
 Bytes LiveState::code(const Hash32& code_hash) {

@@ -42,6 +42,7 @@ class LiveState final : public StateSource {
     const env::StateView* store_;
     bool is_forked_;  ///< see keys::forked_from: the columns are then no lists of all values
     std::unique_ptr<ValueCache> values_;
+    size_t read_ahead_ = 0;  ///< values, in this block
     std::map<Height, std::map<Hash32, Bytes>> unstored_code_;
 };
 

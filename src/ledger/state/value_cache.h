@@ -36,7 +36,7 @@ class ValueCache {
     struct PlaceHasher {
         SeededHasher of_key;
         size_t operator()(const Place& place) const noexcept {
-            return of_key(place.key) + place.contract;
+            return of_key(place.key) + place.contract * 0x9e3779b97f4a7c15;
         }
     };
     using Words = std::array<uint64_t, 3>;  ///< the lowest first; of an account, the nonce last
