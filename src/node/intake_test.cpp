@@ -52,6 +52,15 @@ class IntakeTest : public NodeTest {
     uint64_t nonce_ = 0;
 };
 
+TEST(KnownPayloads, ThoseThatTheEngineDroppedAreFreed) {
+    Payloads payloads(false);
+    const Buffer kept = make_buffer({});
+    const std::weak_ptr known = payloads.know(kept, {});
+    for (int i = 0; i < 3; ++i) payloads.know(make_buffer({}), {});
+    EXPECT_EQ(payloads.size(), 2U);
+    EXPECT_FALSE(known.expired());
+}
+
 using IntakeWithQuota = NodeTest;
 
 TEST_F(IntakeWithQuota, TakesTheTransactionThatLaterOnesWaitFor) {

@@ -96,7 +96,8 @@ void Payloads::recover(const Context& context, const std::shared_ptr<KnownPayloa
     for (size_t i = 0; i < payload->transactions.size(); ++i)
         if (!look_up(*payload, i, find)) unknown.push_back({payload.get(), i});
     if (unknown.empty() || payload->tried) return done();
-    if (is_lone_and_small(payload->encoded)) {
+    // The lane that executes is woken anyway, and the core may have the next vote to write.
+    if (lane == env::Lane::verify && is_lone_and_small(payload->encoded)) {
         recover_senders(unknown, chain::loosest_rules(context.genesis));
         ++context.counters.signatures_recovered;
         payload->tried = true;
@@ -124,6 +125,10 @@ void Payloads::recover(const Context& context, const std::shared_ptr<KnownPayloa
 }
 
 void Payloads::add(const std::shared_ptr<KnownPayload>& payload) {
+    // `forget` is not called for a payload that was never ordered. The engine drops its buffer.
+    std::erase_if(known_, [](const auto& one) {
+        return one.second.use_count() == 1 && one.second->bytes.use_count() == 1;
+    });
     if (known_.size() >= known_max) known_.clear();
     known_.emplace(payload->bytes.get(), payload);
 }
