@@ -31,7 +31,9 @@ constexpr Duration company_wait = 3ms;
 /// Recovering a longer list of senders is no cheaper.
 constexpr size_t full_list = 64;
 /// Gossip that arrives faster is left to the workers, however small it is.
-constexpr Duration calm_interval = 500us;
+constexpr Duration lone_interval = 500us;
+/// For so many transactions, one more job of the workers costs next to nothing.
+constexpr size_t large_block = 256;
 /// Of a long gossip message, one in so many transactions is looked up first.
 constexpr size_t sample_step = 8;
 
@@ -266,9 +268,9 @@ void Intake::on_gossip(const Transactions& transactions) {
             adopt(known);  // it comes again: its node may be unable to reach the leader
         if (gossiped_.size() == full_list) start_list();
     }
-    const bool is_calm =
-        std::exchange(gossip_at_, context_.now()) + calm_interval <= context_.now();
-    if (!is_calm || recovering_ > 0 || gossiped_.empty() || !is_lone_and_small(transactions.raw))
+    const bool is_rare =
+        std::exchange(gossip_at_, context_.now()) + lone_interval <= context_.now();
+    if (!is_rare || recovering_ > 0 || gossiped_.empty() || !is_lone_and_small(transactions.raw))
         return recover_gossiped();
     GossipList list{.raw = std::exchange(gossiped_, {})};
     list.recover(context_.genesis.tx_rules());
@@ -332,7 +334,11 @@ void Intake::admit_gossip(const GossipList& list) {
 
 void Intake::on_executed(const ledger::Executed& executed) {
     const uint64_t decision_before = decision_;
+    ledger::LedgerView old_reader = head_reader_;
     see_head();
+    // The last reader of a snapshot frees the writes that the store has kept for it.
+    if (executed.block.transactions.size() >= large_block)
+        context_.ports.lanes.run(env::Lane::verify, [freed = std::move(old_reader)] {}, [] {});
     std::vector<chain::AccountFunds> changed = executed.changed;
     if (decision_ == 0) {
         for (chain::AccountFunds& one : changed) set_next_nonce(one, context_.genesis.parameters);
