@@ -21,19 +21,19 @@ constexpr size_t proposed_max = 64;
 constexpr size_t proposed_bytes_max = 4 * chain::payload_bytes_max;
 constexpr Duration proposed_duration = 5s;
 /// To each receiver of a proposal: the missing transactions, and then all.
-constexpr size_t answers_max = 2;
+constexpr size_t responses_max = 2;
 
 /// Busy workers must not delay a proposal for much longer than a request would.
 constexpr Duration gossip_wait_max = 20ms;
 constexpr size_t gossip_waits_max = 256;
 /// In addition to the usual round trip.
-constexpr Duration answer_wait_max = 500ms;
+constexpr Duration response_wait_max = 500ms;
 /// For each peer.
 constexpr size_t held_messages_max = 256;
 constexpr size_t held_bytes_max = 2 * env::sent_bytes_max;
 
 static_assert(chain::payload_bytes_max + sizeof(uint64_t) * chain::payload_transactions_max +
-                  2 * around_payload_bytes_max <
+                  2 * envelope_bytes_max <
               env::sent_bytes_max);
 
 /// Includes the transactions whose prefix is 0, and sets the checksum of the others.
@@ -157,8 +157,7 @@ bool ShortProposals::send_short(NodeId to, const Buffer& bytes) {
     for (Proposed& proposed : proposed_) {
         const size_t size = proposed.payload->size();
         if (whole.size() < size || proposed.receivers.contains(to)) continue;
-        if (whole.size() - size + chain::payload_overhead_bytes > around_payload_bytes_max)
-            continue;
+        if (whole.size() - size + chain::payload_overhead_bytes > envelope_bytes_max) continue;
         const size_t at = text_of(whole).find(text_of(*proposed.payload));
         if (at == std::string_view::npos) continue;
         const ByteView before = whole.first(at + chain::payload_overhead_bytes);
@@ -183,15 +182,16 @@ void ShortProposals::on_request(NodeId from, const MissingRequest& request) {
                                             [](const Proposed& one) { return one.message.number; });
     if (proposed == proposed_.end()) return;
     const auto receiver = proposed->receivers.find(from);
-    if (receiver == proposed->receivers.end() || ++receiver->second.answers > answers_max) return;
-    ShortProposal answer = proposed->message;
-    answer.before = receiver->second.before;
-    answer.after = receiver->second.after;
-    if (request.indexes.empty()) std::ranges::fill(answer.prefixes, 0);
+    if (receiver == proposed->receivers.end() || ++receiver->second.responses > responses_max)
+        return;
+    ShortProposal response = proposed->message;
+    response.before = receiver->second.before;
+    response.after = receiver->second.after;
+    if (request.indexes.empty()) std::ranges::fill(response.prefixes, 0);
     for (const uint32_t index : request.indexes)
-        if (index < answer.prefixes.size()) answer.prefixes[index] = 0;
-    fill_in(answer, proposed->raw, proposed->hashes);
-    context_.send(from, env::Priority::consensus, std::move(answer));
+        if (index < response.prefixes.size()) response.prefixes[index] = 0;
+    fill_in(response, proposed->raw, proposed->hashes);
+    context_.send(from, env::Priority::consensus, std::move(response));
 }
 
 void ShortProposals::on_neighbours() {
@@ -255,7 +255,7 @@ void ShortProposals::complete(NodeId from, Held& held, const ShortProposal& prop
     MissingRequest& request = rebuilt.error();
     if (held.next == Remedy::request_all) request.indexes.clear();
     held.next = request.indexes.empty() ? Remedy::none : Remedy::request_all;
-    held.until = context_.now() + context_.connectivity.round_trip + answer_wait_max;
+    held.until = context_.now() + context_.connectivity.round_trip + response_wait_max;
     context_.send(from, env::Priority::consensus, std::move(request));
 }
 

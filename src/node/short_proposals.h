@@ -38,7 +38,7 @@ class ShortProposals {
   private:
     struct Receiver {
         Bytes before, after;
-        size_t answers = 0;
+        size_t responses = 0;
     };
     struct Proposed {
         Instant at;

@@ -124,8 +124,8 @@ void fields(auto& codec, Like<ReadReply> auto& it) {
 }
 void fields(auto& codec, Like<ShortProposal> auto& it) {
     codec(it.number);
-    codec.bytes(it.before, around_payload_bytes_max);
-    codec.bytes(it.after, around_payload_bytes_max);
+    codec.bytes(it.before, envelope_bytes_max);
+    codec.bytes(it.after, envelope_bytes_max);
     codec.list(it.prefixes, chain::payload_transactions_max);
     codec.list(it.included, chain::payload_transactions_max,
                [&](auto& raw) { codec.bytes(raw, chain::transaction_bytes_max); });

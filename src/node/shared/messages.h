@@ -28,7 +28,7 @@ inline constexpr size_t history_changes_max = 64;
 inline constexpr size_t history_bytes_max = 4 << 20;
 inline constexpr size_t piece_bytes_max = 256 << 20;
 inline constexpr size_t kept_bytes_max = 1 << 20;
-inline constexpr size_t around_payload_bytes_max = 64 * 1024;
+inline constexpr size_t envelope_bytes_max = 64 * 1024;
 
 struct EngineMessage {
     ByteView bytes;  ///< aliases the message it was decoded from
