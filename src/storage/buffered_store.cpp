@@ -104,6 +104,16 @@ class PublishedLayers {
     std::array<Copy, 64> copies_;
 };
 
+void write_to(env::StateStore& store, std::span<const ItemView> items) {
+    if (auto* writer = dynamic_cast<ViewWriter*>(&store)) return writer->write_views(items);
+    Batch batch;
+    for (const auto& [column, key, value] : items) {
+        batch.push_back({column, to_bytes(key), std::nullopt});
+        if (value) batch.back().value = to_bytes(*value);
+    }
+    store.write(std::move(batch));
+}
+
 class BufferedStore final : public env::StateStore {
   public:
     BufferedStore(std::unique_ptr<env::StateStore> below, size_t bytes_max)
@@ -189,7 +199,7 @@ class BufferedStore final : public env::StateStore {
         // `before` keeps the written layer until the lock is released: freeing it takes long.
         while (const auto before = wait_for_layer()) {
             const stages::Job job(stages::Stage::store);
-            below_->write(before->leaving->newest());
+            write_to(*below_, before->leaving->newest());
             auto below = view_below();
             const MutexLock lock(mutex_);
             layers_.below = std::move(below);

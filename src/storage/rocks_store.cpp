@@ -31,6 +31,7 @@
 #include "storage/rocks_reclaim.h"
 #include "storage/store_errors.h"
 #include "storage/table_layout.h"
+#include "storage/write_layer.h"
 
 namespace holdfast::storage {
 namespace {
@@ -59,6 +60,13 @@ constexpr double memtable_filter_share = 1.0 / 160;
 
 ByteView view(const rocksdb::Slice& bytes) {
     return view_of(std::string_view(bytes.data(), bytes.size()));
+}
+
+/// Optimization: the items of a batch are spread over memory that another core wrote.
+constexpr size_t prefetch_items = 8;
+void prefetch(const ItemView& item) {
+    __builtin_prefetch(item.key.data());
+    if (item.value) __builtin_prefetch(item.value->data());
 }
 
 /// Flushes and compactions run on RocksDB's own threads. Their errors must stop the node too.
@@ -231,7 +239,7 @@ Result<uint64_t> read_flushed(const std::filesystem::path& folder) {
     return sequence;
 }
 
-class RocksStore final : public env::StateStore {
+class RocksStore final : public env::StateStore, public ViewWriter {
   public:
     RocksStore(std::filesystem::path folder, std::shared_ptr<Database> database,
                const ReclaimPace& pace)
@@ -248,13 +256,22 @@ class RocksStore final : public env::StateStore {
     }
 
     void write(Batch batch) override {
+        std::vector<ItemView> items;
+        items.reserve(batch.size());
+        for (const auto& [column, key, value] : batch) items.push_back({column, key, value});
+        write_views(items);
+    }
+
+    void write_views(std::span<const ItemView> items) override {
         // Reserves all memory at once: a growing string copies megabytes again and again.
         constexpr size_t item_overhead_bytes = 12;
         size_t bytes = 0;
-        for (const auto& [column, key, value] : batch)
+        for (const auto& [column, key, value] : items)
             bytes += item_overhead_bytes + key.size() + (value ? value->size() : 0);
         rocksdb::WriteBatch writes(bytes);
-        for (const auto& item : batch) {
+        for (size_t i = 0; i < items.size(); ++i) {
+            if (i + prefetch_items < items.size()) prefetch(items[i + prefetch_items]);
+            const ItemView& item = items[i];
             auto* column = database_->column(item.column);
             const auto status = item.value ? writes.Put(column, slice(item.key), slice(*item.value))
                                            : writes.Delete(column, slice(item.key));

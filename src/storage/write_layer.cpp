@@ -58,18 +58,15 @@ const WriteLayer::Value* WriteLayer::find(Column column, ByteView key, uint64_t 
     return entry == nullptr ? nullptr : entry->value_at(at);
 }
 
-Batch WriteLayer::newest() const {
-    size_t count = 0;
-    for (size_t column = 0; column < env::column_count; ++column)
-        count += sorted(static_cast<Column>(column))->size();
-    Batch batch;
-    batch.reserve(count);
-    for (size_t index = 0; index < env::column_count; ++index) {
-        const auto column = static_cast<Column>(index);
-        for (Cursor cursor(*this, column, {}, batches()); cursor.has_entry(); cursor.advance())
-            batch.push_back({column, to_bytes(cursor.key()), cursor.value()});
+std::vector<ItemView> WriteLayer::newest() const {
+    std::vector<ItemView> items;
+    items.reserve(entries_.size());
+    for (size_t column = 0; column < env::column_count; ++column) {
+        const auto in_order = sorted(static_cast<Column>(column));
+        for (const auto& [first_bytes, entry] : *in_order)
+            items.push_back({entry->column, entry->key, entry->newest.load()->value});
     }
-    return batch;
+    return items;
 }
 
 const WriteLayer::Value* WriteLayer::Entry::value_at(uint64_t at) const {

@@ -8,12 +8,28 @@
 #include <deque>
 #include <memory>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "base/mutex.h"
 #include "env/state_store.h"
 
 namespace holdfast::storage {
+
+/// Like env::BatchItem, without owning its bytes.
+struct ItemView {
+    env::Column column;
+    ByteView key;
+    std::optional<ByteView> value;
+};
+
+/// Optimization: a store that is also this gets a layer without a copy of each key and value.
+class ViewWriter {
+  public:
+    virtual ~ViewWriter() = default;
+    /// As env::StateStore::write.
+    virtual void write_views(std::span<const ItemView> items) = 0;
+};
 
 class WriteLayer {
   public:
@@ -29,8 +45,8 @@ class WriteLayer {
     [[nodiscard]] uint64_t batches() const { return batches_.load(std::memory_order_acquire); }
     /// Null if the first `at` batches did not write the key.
     [[nodiscard]] const Value* find(env::Column column, ByteView key, uint64_t at) const;
-    /// The last version of each entry, in order.
-    [[nodiscard]] env::Batch newest() const;
+    /// The last version of each entry, in order. Only after the last `put`.
+    [[nodiscard]] std::vector<ItemView> newest() const;
     /// The approximate memory use. Only for the writer.
     [[nodiscard]] size_t bytes() const { return bytes_; }
 
