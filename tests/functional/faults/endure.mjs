@@ -30,6 +30,8 @@ const kilobytes_of_a_transaction = 0.05;
 const growth_max = 1.25;
 /** The store keeps a log, and deleted data, of a few such buffers. Large ones would hide a leak. */
 const write_buffer_bytes = 1 << 20;
+/** A cache that takes the whole run to fill would look like a leak. */
+const cache_bytes = 1 << 20;
 /** Two segments. To fill one can take the whole hour. */
 const journal_kilobytes_max = 65 * 1_024;
 
@@ -88,6 +90,8 @@ async function run(minutes) {
         for (const node of system.nodes) {
             node.set_config("store", "blocks_kept", blocks_kept);
             node.set_config("store", "write_buffer_bytes", write_buffer_bytes);
+            node.set_config("store", "cache_bytes", cache_bytes);
+            node.set_config("store", "state_cache_bytes", cache_bytes);
         }
         await system.start();
         const watch = new Watch(system);
