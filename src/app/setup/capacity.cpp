@@ -61,7 +61,7 @@ Status check_reachable(const Demand& demand, const chain::Genesis& genesis, uint
     static_assert(chain::block_gas_max / 21'000 <= chain::payload_transactions_max);
     const uint64_t by_gas = chain::block_gas_max / demand.transaction_gas;
     const uint64_t by_bytes = chain::payload_bytes_max / bytes_in_payload(demand);
-    const uint64_t rate_max = std::min(by_gas, by_bytes) / headper_block * 1000 / interval_ms;
+    const uint64_t rate_max = std::min(by_gas, by_bytes) / headroom * 1000 / interval_ms;
     if (demand.rate <= rate_max) return {};
     return fail(errc::init_rate_too_high,
                 fmt::format("--rate {}: a block of at most {} every {} ms allows {} such "
@@ -80,7 +80,7 @@ Status check_reachable(const Demand& demand, const chain::Genesis& genesis, uint
 /// block, and for three more messages.
 Config::Mempool pool_for(const Demand& demand, uint64_t interval_ms) {
     const uint64_t stay_ms = 4 * demand.delay_ms + 2 * interval_ms;
-    const uint64_t waiting = headper_block * divided_up(demand.rate * stay_ms, 1000);
+    const uint64_t waiting = headroom * divided_up(demand.rate * stay_ms, 1000);
     Config::Mempool pool;
     pool.transactions_max = std::max(pool.transactions_max, waiting);
     pool.bytes_max = std::max(pool.bytes_max, waiting * bytes_in_payload(demand));
@@ -110,7 +110,7 @@ Result<Capacity> capacity_for(const Demand& demand, const chain::Genesis& genesi
     TRY(check_demand(demand, genesis));
     const uint64_t interval_ms = block_interval_ms(genesis, demand.delay_ms);
     TRY(check_reachable(demand, genesis, interval_ms));
-    const uint64_t per_block = headper_block * divided_up(demand.rate * interval_ms, 1000);
+    const uint64_t per_block = headroom * divided_up(demand.rate * interval_ms, 1000);
     const uint64_t bytes = bytes_in_payload(demand);
     const uint64_t gas_limit = std::max(genesis.gas_limit, per_block * demand.transaction_gas);
     const uint64_t receivers = std::max<size_t>(genesis.members.members.size(), 1) - 1;
