@@ -1,5 +1,6 @@
 // How gossip gathers: many transactions in one message, and on the workers in one list.
 #include "ledger/contracts/governance/rights.h"
+#include "ledger/state/store_layout.h"
 #include "node/testing/cluster_test.h"
 
 namespace holdfast::node {
@@ -148,6 +149,14 @@ TEST_F(IntakeTest, ASenderThatChangedAfterItWasReadIsSeenAsItIsNow) {
         ASSERT_TRUE(machine(1).node->submit(make_transaction(2, later, account(9), 1)));
         run_until_idle();
     }
+}
+
+TEST_F(IntakeTest, NoSenderIsReadFromAHalfInstalledSnapshot) {
+    machine(2).store.write({{env::Column::meta, to_bytes(ledger::keys::importing), Bytes{1}}});
+    EXPECT_TRUE(read_senders(machine(2).store, payments(2)).empty());
+    gossip_to_second(payments(2));
+    run_and_deliver();
+    EXPECT_EQ(machine(2).status().ready_transactions, 2U);
 }
 
 TEST_F(IntakeTest, ALargePayloadUsesTheSendersInThePool) {
