@@ -26,6 +26,11 @@ constexpr int unsent_bytes_max = 128 * 1024;
 /// Of one TLS record. [RFC 8446 §5.1]
 constexpr size_t record_bytes_max = size_t{16} * 1024;
 
+/// Optimization: OpenSSL clears each place of its queue of errors, even if that is empty.
+void clear_errors() {
+    if (ERR_peek_error() != 0) ERR_clear_error();
+}
+
 }  // namespace
 
 std::string remote_of(const tcp::socket& socket) {
@@ -72,7 +77,7 @@ void Connection::prepare_socket() {
 
 void Connection::do_handshake() {
     const auto first_turn = turn_.take_first_too();
-    ERR_clear_error();
+    clear_errors();
     const int result = SSL_do_handshake(session_.get());
     const int state = SSL_get_error(session_.get(), result);
     const std::string error_text = state == SSL_ERROR_SSL ? tls_error() : "";
@@ -133,11 +138,17 @@ void Connection::on_read(size_t size) {
 
 void Connection::take_in() {
     size_t size = 0, more = 0;
-    ERR_clear_error();
-    while (size < plain_.size() &&
-           SSL_read_ex(session_.get(), plain_.data() + size, plain_.size() - size, &more) == 1)
+    clear_errors();
+    SSL* ssl = session_.get();
+    int state = SSL_ERROR_WANT_READ;
+    while (BIO_ctrl_pending(SSL_get_rbio(ssl)) > 0) {
+        // `plain_` has room for all that one read completes.
+        if (SSL_read_ex(ssl, plain_.data() + size, plain_.size() - size, &more) != 1) {
+            state = SSL_get_error(ssl, 0);
+            break;
+        }
         size += more;
-    const int state = SSL_get_error(session_.get(), 0);
+    }
     const std::string error_text = state == SSL_ERROR_SSL ? tls_error() : "the peer has closed";
     if (size > 0) handler_->on_bytes(*this, ByteView(plain_).first(size));
     if (handler_ == nullptr) return;
@@ -154,7 +165,7 @@ void Connection::take_in() {
 void Connection::write(ByteView bytes) {
     CHECK(!writing(), "one write at a time");
     change_old_keys(bytes.size());
-    ERR_clear_error();
+    clear_errors();
     size_t written = 0;
     if (SSL_write_ex(session_.get(), bytes.data(), bytes.size(), &written) != 1) {
         error_code ignored;  // this ends the pending read, and so the connection
