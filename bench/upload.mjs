@@ -15,7 +15,7 @@ const link_bytes_per_second = 1e9 / 8;
 
 /**
  * What each node has sent on its open connections, except to clients.
- * @param {{pid: number, rpc_port: number}[]} nodes
+ * @param {{pid?: number, rpc_port: number}[]} nodes
  */
 async function bytes_sent(nodes) {
     const sockets = String(await run("ss", ["-tinpOH"])).split("\n");
