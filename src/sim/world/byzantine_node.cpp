@@ -201,7 +201,7 @@ void ByzantineNode::remember(const bft::Certificate& certificate) {
 }
 
 Buffer ByzantineNode::on_incoming(Buffer message) {
-    // It can contradict only whole proposals, so only some liars send short ones.
+    // It can contradict only whole proposals, so only some such nodes send short ones.
     if (forges_ <= contradicts_ && is_welcome(*message)) return nullptr;
     if (message->empty() || message->front() != tag_) return message;
     auto body = bft::decode(ByteView(*message).subspan(1));
