@@ -138,8 +138,11 @@ def modules_with_threads(tree: changes.Tree) -> list[str]:
 def tsan(tally: Tally) -> None:
     modules = modules_with_threads(changes.Tree(ROOT))
     os.environ["TSAN_OPTIONS"] = f"suppressions={ROOT / 'tests' / 'tsan.txt'}"
-    build(tally, "tsan", *(f"{module}_test" for module in modules))
+    build(tally, "tsan", "holdfast", *(f"{module}_test" for module in modules))
     unit(tally, "tsan", "-R", rf"^({'|'.join(modules)})\.")
+    # Only in a whole node do the lanes, loops and workers meet.
+    whole = [Run(file, "bft") for file in tags.usual_files() if file.name == "many_threads"]
+    functional(tally, whole, Settings(program=BUILD / "tsan" / "holdfast"))
 
 
 def fuzz_one(fuzzer: Path, seconds: int) -> Tally:
