@@ -37,7 +37,7 @@ def parse_arguments() -> argparse.Namespace:
         help="the packages and the portable archive on a clean Debian, npm, and the library")
     add("--asan", action="store_true", help="the unit tests with the address and undefined "
         "behaviour sanitizers; also compares the simulator's traces with gcc and clang")
-    add("--tsan", action="store_true", help="tests with threads, and a cluster, with that sanitizer")
+    add("--tsan", action="store_true", help="tests with threads, under that sanitizer")
     add("--fuzz", nargs="?", const=60, type=int, metavar="SECONDS", help="each fuzzer for so long")
     add("--tidy", action="store_true", help="also clang-tidy over all files, not only changed ones")
     add("--long", nargs=argparse.REMAINDER, help="one of the tests below, and its arguments")
