@@ -14,6 +14,8 @@ struct Persist {
 struct Send {
     NodeId to;
     Buffer bytes;
+    /// It may wait this long for another message to the same node, and share its packet.
+    Duration delay_max{};
 };
 /// One deadline, replaced by the next.
 struct SetTimer {
@@ -62,6 +64,7 @@ struct Deliver {
     Buffer payload;
     Origin origin;
     Bytes checkpoint;
+    std::optional<Hash32> payload_hash = {};  ///< SHA-256, if the engine has computed it anyway
 };
 /// Never decreases: everything delivered up to here is permanent.
 struct Final {

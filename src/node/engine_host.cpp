@@ -3,6 +3,7 @@
 #include "node/engine_host.h"
 
 #include "base/check.h"
+#include "node/shared/deadlines.h"
 
 namespace holdfast::node {
 
@@ -65,19 +66,27 @@ void EngineHost::drain() {
     stepping_ = false;
 }
 
+std::optional<Instant> EngineHost::deadline() const {
+    return earliest_of({paused_ ? std::nullopt : timer_, delayed_until_});
+}
+
 void EngineHost::on_tick() {
+    if (delayed_until_ && clock_.now() >= *delayed_until_) send_delayed(std::nullopt);
     if (paused_ || !timer_ || clock_.now() < *timer_) return;
     timer_.reset();
     step(consensus::Tick{});
 }
 
 void EngineHost::carry_out(Effects effects) {
+    // The disk starts first, so that it works while the other effects are carried out.
+    for (const Effect& effect : effects)
+        if (const auto* record = std::get_if<Persist>(&effect)) persist(*record);
+    write_group();
     Token barrier = durable_;
     for (Effect& effect : effects) {
         if (stopped_) return;
-        if (auto* record = std::get_if<Persist>(&effect)) {
+        if (const auto* record = std::get_if<Persist>(&effect)) {
             barrier = record->token;
-            persist(std::move(*record));
             continue;
         }
         Token after = barrier;
@@ -97,7 +106,6 @@ void EngineHost::carry_out(Effects effects) {
         while (place != held_.begin() && std::prev(place)->after > after) --place;
         held_.insert(place, DeferredEffect{after, std::move(effect)});
     }
-    write_group();
 }
 
 void EngineHost::persist(Persist effect) {
@@ -171,10 +179,31 @@ void EngineHost::carry_out_one(const Effect& effect) {
         timer_ = timer->at;
         return;
     }
+    if (const auto* message = std::get_if<consensus::Send>(&effect)) return send(*message);
     if (const auto* delivered = std::get_if<Deliver>(&effect)) note_deliver(*delivered);
     if (const auto* final = std::get_if<Final>(&effect)) note_final(*final);
     if (const auto* revert = std::get_if<Revert>(&effect)) note_revert(*revert);
     client_.on_effect(effect);
+}
+
+// A packet costs both nodes far more than a small message in it. Messages keep their order.
+void EngineHost::send(const consensus::Send& message) {
+    constexpr size_t delayed_max = 256;
+    if (message.delay_max > Duration{} && delayed_.size() < delayed_max) {
+        delayed_.push_back(message);
+        delayed_until_ = earliest_of({delayed_until_, clock_.now() + message.delay_max});
+        return;
+    }
+    send_delayed(message.to);
+    client_.on_effect(message);
+}
+
+void EngineHost::send_delayed(std::optional<NodeId> to) {
+    const auto is_due = [to](const consensus::Send& one) { return !to || one.to == to; };
+    for (const consensus::Send& one : delayed_)
+        if (is_due(one) && !stopped_) client_.on_effect(one);
+    std::erase_if(delayed_, is_due);
+    if (delayed_.empty()) delayed_until_.reset();
 }
 
 void EngineHost::forget(Token upto) {

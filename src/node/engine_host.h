@@ -42,9 +42,7 @@ class EngineHost {
     void pause() { paused_ = true; }
     void resume(consensus::Synced synced);
 
-    [[nodiscard]] std::optional<Instant> deadline() const {
-        return paused_ ? std::nullopt : timer_;
-    }
+    [[nodiscard]] std::optional<Instant> deadline() const;
     [[nodiscard]] consensus::EngineStatus status() const { return engine_->status(); }
     [[nodiscard]] NodeId leader() const { return engine_->leader(); }
     [[nodiscard]] std::vector<NodeId> counted() const { return engine_->counted(); }
@@ -77,6 +75,9 @@ class EngineHost {
     void drain();
     void carry_out(consensus::Effects effects);
     void carry_out_one(const consensus::Effect& effect);
+    void send(const consensus::Send& message);
+    /// Those to one node, or all.
+    void send_delayed(std::optional<NodeId> to);
     void persist(consensus::Persist effect);
     void write_group();
     void on_durable(consensus::Token token);
@@ -97,6 +98,8 @@ class EngineHost {
     bool paused_ = false;
     bool may_revert_ = false;
     std::optional<Instant> timer_;
+    std::vector<consensus::Send> delayed_;  ///< wait for another message to their node
+    std::optional<Instant> delayed_until_;
 
     std::vector<consensus::Persist> waiting_;  ///< not yet handed to the journal's lane
     size_t in_flight_ = 0;                     ///< records of the group being written

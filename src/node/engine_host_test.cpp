@@ -69,7 +69,9 @@ class EngineHostTest : public ::testing::Test {
     static Persist persist(uint64_t token) {
         return {.token = Token(token), .record = make_buffer({1, 2, 3})};
     }
-    static Send send(uint64_t to) { return {.to = NodeId(to), .bytes = make_buffer({})}; }
+    static Send send(uint64_t to, Duration delay_max = {}) {
+        return {.to = NodeId(to), .bytes = make_buffer({}), .delay_max = delay_max};
+    }
     static Deliver deliver(uint64_t position) {
         return {.position = Height(position),
                 .payload = make_buffer({}),
@@ -106,6 +108,40 @@ TEST_F(EngineHostTest, AnotherListDoesNotWaitForAnEarlierPersist) {
     tick();
     tick();
     EXPECT_EQ(take(), Seen{"send 3"});
+}
+
+TEST_F(EngineHostTest, AMessageThatMayWaitLeavesWithTheNextOneToItsNode) {
+    script({{send(2, 5ms), send(3, 5ms), persist(1), send(2)}, {send(3)}});
+    tick();
+    EXPECT_EQ(take(), Seen{});
+    lanes_.run_one(env::Lane::journal);
+    EXPECT_EQ(take(), (Seen{"send 2", "send 2", "durable 1"}));
+    tick();
+    EXPECT_EQ(take(), (Seen{"send 3", "send 3"}));
+    EXPECT_EQ(host_.deadline(), std::nullopt);
+}
+
+TEST_F(EngineHostTest, NeitherASlowDiskNorLaterMessagesMakeItWaitLonger) {
+    script({{send(2, 5ms), persist(1), send(2)}, {send(3, 5ms)}});
+    tick();
+    clock_.advance(4ms);
+    tick();
+    host_.on_tick();
+    EXPECT_EQ(take(), Seen{});
+    clock_.advance(1ms);
+    EXPECT_EQ(host_.deadline(), clock_.now());
+    host_.on_tick();
+    EXPECT_EQ(take(), (Seen{"send 2", "send 3"}));
+}
+
+TEST_F(EngineHostTest, AStoppedHostDropsWaitingMessages) {
+    script({{send(2, 5ms)}});
+    tick();
+    host_.stop();
+    clock_.advance(5ms);
+    host_.on_tick();
+    EXPECT_EQ(take(), Seen{});
+    EXPECT_EQ(host_.deadline(), std::nullopt);
 }
 
 TEST_F(EngineHostTest, DeliveriesKeepTheirOrderAcrossLists) {

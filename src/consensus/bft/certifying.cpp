@@ -9,6 +9,11 @@ namespace {
 /// Limit of certificates that wait for the next record.
 constexpr size_t unwritten_max = 1024;
 
+/// How long a certificate may wait for this node's next vote: README.md.
+Duration forward_delay(Duration delta) {
+    return std::min<Duration>(delta / 16, 10ms);
+}
+
 }  // namespace
 
 consensus::VerifyItem Core::item(NodeId signer, const SignedStatement& one) const {
@@ -128,7 +133,7 @@ void Core::accept(const Certificate& certificate, NodeId from) {
     if (const auto at = certifying_.find(statement); at != certifying_.end())
         for (const CertificateCheck& one : at->second) holders.insert(one.from);
     if (statement.view > final_view_ && !is_mute())
-        send_to_others(Certified{certificate}, sends_, holders);
+        send_to_others(Certified{certificate}, sends_, holders, forward_delay(config_.delta));
     adopt(certificate);
 }
 

@@ -156,13 +156,14 @@ void Core::send(NodeId to, const Body& body) {
 }
 
 void Core::send_to_others(const Body& body, std::vector<consensus::Send>& out,
-                          const std::set<NodeId>& but) const {
+                          const std::set<NodeId>& but, Duration delay_max) const {
     const Buffer bytes = encode(body);
     for (const consensus::Voter& voter : epoch_.members.voters)
-        if (voter.id != config_.self && !but.contains(voter.id)) out.push_back({voter.id, bytes});
+        if (voter.id != config_.self && !but.contains(voter.id))
+            out.push_back({voter.id, bytes, delay_max});
 }
 
-// Certificates and answers promise nothing, so they leave at once. Statements are written first.
+// Certificates and answers promise nothing, so they wait for no disk. Statements do.
 void Core::flush(consensus::Effects& out) {
     flush_timer(out);
     for (const consensus::RequestId request_id : keys_.forget(safety_.floor()))

@@ -37,7 +37,7 @@ class Core final : public consensus::Engine {
     void progress();
     void send(NodeId to, const Body& body);
     void send_to_others(const Body& body, std::vector<consensus::Send>& out,
-                        const std::set<NodeId>& but) const;
+                        const std::set<NodeId>& but, Duration delay_max = {}) const;
     void broadcast(const Body& body) { send_to_others(body, sends_, {}); }
     void broadcast_after_persist(const Body& body) { send_to_others(body, sends_after_, {}); }
     void flush(consensus::Effects& out);

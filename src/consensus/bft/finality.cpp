@@ -129,7 +129,8 @@ void Core::mark_delivered(const CandidateEntry& known) {
         .origin = {.proposer = epoch_.leader_of(proposal.place.view),
                    .epoch = epoch_.number,
                    .view = proposal.place.view},
-        .checkpoint = encoded(Checkpoint{.proposal = proposal, .certificate = certificate})});
+        .checkpoint = encoded(Checkpoint{.proposal = proposal, .certificate = certificate}),
+        .payload_hash = proposal.payload_hash});
     deliveries_.emplace_back(consensus::Final{delivered_});
 }
 

@@ -164,7 +164,8 @@ void Cluster::carry_out(NodeId id, Machine& machine, const Effect& effect) {
     std::visit(
         Overload{
             [&](const Send& e) {
-                print(fmt::format("{} -> {}: {}", id, e.to, family_.describe_message(*e.bytes)));
+                print(fmt::format("{} -> {}: {}{}", id, e.to, family_.describe_message(*e.bytes),
+                                  e.delay_max > Duration{} ? " (may wait)" : ""));
                 packets_.push_back({id, e.to, e.bytes});
             },
             [&](const SetTimer& e) { machine.alarm = e.at; },
