@@ -55,7 +55,8 @@ TEST_F(TwoLanes, ExecutesAgainWhatRanByTheOldRules) {
         execute_each(1, 7);
     });
     EXPECT_EQ(drain(env::Lane::run), 4U);
-    EXPECT_EQ(drain(env::Lane::execute), 7U) << "one seal; three are refused and executed again";
+    EXPECT_EQ(drain(env::Lane::execute), 2U) << "the vote is sealed, and the next run refused";
+    EXPECT_EQ(machine(2).balance(account(9)), U256(0));
     run_until_idle();
     expect_same_heads();
 }
