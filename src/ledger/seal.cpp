@@ -2,7 +2,6 @@
 #include <algorithm>
 
 #include "base/check.h"
-#include "base/portion.h"
 #include "base/sometimes.h"
 #include "ledger/block_contents.h"
 #include "ledger/block_runner.h"
@@ -18,9 +17,6 @@
 
 namespace holdfast::ledger {
 namespace {
-
-/// With fewer, waking a worker takes longer than its help saves.
-constexpr size_t shared_transactions_min = 64;
 
 std::shared_ptr<const SealedValues> sealed_values(const BlockRun& run,
                                                   const StateTries::Committed& committed) {
@@ -124,7 +120,7 @@ void Ledger::write_block(const OrderedPayload& payload, BlockRun& run, Workers& 
     env::Batch batch, contents;
     batch.reserve(executed.receipts.size() * 8 + 64);
     StateTries::Committed committed;
-    const bool is_large = executed.receipts.size() >= portion(shared_transactions_min, 1);
+    const bool is_large = chain::is_worth_sharing(executed.receipts.size());
     (is_large ? workers : no_workers()).for_each(2, [&](size_t part) {
         if (part == 0)
             committed = tries_->commit(run.state, &undo, batch, workers);

@@ -16,7 +16,7 @@ namespace {
 /// Several times as long as a block full of payments takes.
 constexpr Duration slow_block = 200ms;
 /// A smaller block is executed in one job: waking a second thread would only delay it.
-constexpr size_t large_block_transactions = 32;
+constexpr size_t large_block_transactions = 128;
 
 using BlockStep = PipelineItem::Step;
 

@@ -12,12 +12,12 @@ import { load_alloc, sender, sign_transfer } from "./lib/load.mjs";
 import { is_missing, program_of } from "./lib/released.mjs";
 import { until } from "./lib/wait.mjs";
 
-const senders = 12;
-const calls = 40;
-const slots_of_a_call = 8;
+const senders = 6;
+const calls = 260;
+const slots_of_a_call = 2;
 const patience = 180_000;
 const byte = (number) => number.toString(16).padStart(2, "0");
-/** Adds one to eight slots, from the one that the data names, and logs. */
+/** Adds one to two slots, from the one that the data names, and logs. */
 const counts = Array.from({ length: slots_of_a_call }, (_, i) => `5f3560${byte(i)}0180546001019055`)
     .concat("5f5fa0")
     .join("");
@@ -47,9 +47,9 @@ async function check_large_blocks(cluster) {
         const account = sender(index);
         const signed = Array.from({ length: calls }, (_, nonce) =>
             sign_transfer(account, cluster.chain_id, nonce, {
-                to: index % 9 === 0 && nonce === calls - 1 ? reader : counter,
+                to: index % 5 === 0 && nonce === calls - 1 ? reader : counter,
                 data: toHex(nonce * slots_of_a_call, { size: 32 }),
-                gas: 250_000n,
+                gas: 80_000n,
             }),
         );
         const receipt = await execute(cluster.node(1 + (index % 2)), await Promise.all(signed));
@@ -57,7 +57,7 @@ async function check_large_blocks(cluster) {
         return Number(receipt.blockNumber);
     };
     const victim = cluster.nodes.at(-1);
-    const together = [0, 1, 2, 3].map(send_from);
+    const together = [0, 1, 2].map(send_from);
     await Promise.race(together);
     await victim.kill();
     await Promise.all(together);
