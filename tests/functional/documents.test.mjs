@@ -289,6 +289,11 @@ describe("the operator's documents", { skip: Machines.lacking ?? false }, () => 
         await of(5).run(begin);
     });
 
+    it("a ledger is sized for its load", async () => {
+        const [begin] = new Page("reference/capacity.md").take("--rate 50000");
+        assert.match(await of(3).run(begin), /worst block/);
+    });
+
     it("accounts come from another client", async () => {
         const accounts = { config: { chainId: 1337 }, alloc: { [payee]: { balance: "7" } } };
         writeFileSync(path.join(of(4).folder, "accounts.json"), JSON.stringify(accounts));
