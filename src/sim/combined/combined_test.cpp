@@ -20,24 +20,29 @@ TEST_P(Combination, BreaksNoRule) {
 INSTANTIATE_TEST_SUITE_P(Seeds, Combination,
                          ::testing::Values(1U, 2U, 3U, 5U, 6U, 7U, 8U, 11U, 12U, 52U));
 
-TEST(Vaults, AreExactAfterARestartHasDiscardedOne) {
-    const Outcome outcome = run_combination(105);
+void expect_no_violation_in(uint64_t seed, std::initializer_list<const char*> situations) {
+    const Outcome outcome = run_combination(seed);
     for (const Violation& one : outcome.violations)
         ADD_FAILURE() << one.checker << ": " << one.what;
-    for (const char* situation : {"vault lost with its deposits", "NFT with two owners",
-                                  "NFT repaid", "NFT proof replayed"})
+    for (const char* situation : situations)
         EXPECT_TRUE(outcome.faults.contains(situation)) << situation;
+}
+
+TEST(Vaults, AreExactAfterARestartHasDiscardedOne) {
+    expect_no_violation_in(105,
+                           {"vault lost with its deposits", "NFT repaid", "NFT proof replayed"});
+}
+
+TEST(Vaults, AreExactWhileAnNftHasTwoOwners) {
+    expect_no_violation_in(15, {"NFT with two owners", "NFT repaid"});
 }
 
 class Governance : public ::testing::TestWithParam<uint64_t> {};
 
 TEST_P(Governance, BreaksNoRuleDespiteReplaysAndLies) {
-    const Outcome outcome = run_combination(GetParam());
-    for (const Violation& one : outcome.violations)
-        ADD_FAILURE() << one.checker << ": " << one.what;
-    for (const char* situation : {"proposal passed", "answer replayed for another proposal",
-                                  "observer admitted", "forged block", "forged engine message"})
-        EXPECT_TRUE(outcome.faults.contains(situation)) << situation;
+    expect_no_violation_in(
+        GetParam(), {"proposal passed", "answer replayed for another proposal", "observer admitted",
+                     "forged block", "forged engine message"});
 }
 INSTANTIATE_TEST_SUITE_P(Seeds, Governance, ::testing::Values(13U, 17U, 21U));
 
