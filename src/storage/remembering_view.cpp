@@ -19,8 +19,8 @@ class RememberingView final : public env::StateView {
         Place& place = places_[std::hash<std::string_view>()(text_of(key)) % reads_max];
         {
             const MutexLock lock(place.mutex);
-            const auto& read = place.read;
-            if (read && read->column == column && equal(read->key, key)) return read->value;
+            if (place.read && place.read->column == column && equal(place.read->key, key))
+                return place.read->value;
         }
         std::optional<Bytes> value = view_->get(column, key);
         if (value && value->size() > value_bytes_max) return value;
