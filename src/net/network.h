@@ -82,7 +82,7 @@ class Network : public env::Transport {
 
     /// Errors: net.cannot_listen.
     static Result<std::unique_ptr<Network>> start(NetworkConfig config, std::vector<Peer> peers,
-                                                  Callbacks callbacks, Logger logger);
+                                                  const Callbacks& callbacks, const Logger& logger);
 
     /// Thread-safe. The next `flush` sends the message. One to an unknown or absent peer waits in
     /// its bounded queue or is dropped.
