@@ -26,7 +26,7 @@ std::vector<std::unique_ptr<Loop>> make_loops(NetworkConfig config,
 
 Result<std::unique_ptr<Network>> Network::start(NetworkConfig config, std::vector<Peer> peers,
                                                 const Callbacks& callbacks, const Logger& logger) {
-    auto hub = std::make_unique<Hub>(std::move(config), std::move(callbacks), std::move(logger));
+    auto hub = std::make_unique<Hub>(std::move(config), callbacks, logger);
     TRY(hub->open(std::move(peers)));
     return hub;
 }
