@@ -94,10 +94,8 @@ struct Intake::GossipList {
 
     void recover(const chain::TxRules& rules) {
         const std::vector<ByteView> views(raw.begin(), raw.end());
-        for (auto& one : chain::recover_transactions(views, rules))
-            if (one)
-                recovered.push_back(
-                    std::make_shared<const chain::RecoveredTransaction>(std::move(*one)));
+        for (auto& one : chain::recover_shared(views, rules))
+            if (one) recovered.push_back(std::move(*one));
         refused = raw.size() - recovered.size();
         raw.clear();
     }

@@ -44,11 +44,10 @@ void recover_senders(const std::vector<UnknownSender>& unknown, const chain::TxR
     for (const auto& [payload, index] : unknown)
         raw.push_back(payload->raw.empty() ? payload->encoded[index]
                                            : ByteView(payload->raw[index]));
-    auto recovered = chain::recover_transactions(raw, rules);
+    auto recovered = chain::recover_shared(raw, rules);
     for (size_t i = 0; i < unknown.size(); ++i)
         if (recovered[i])
-            unknown[i].payload->transactions[unknown[i].index] =
-                std::make_shared<const chain::RecoveredTransaction>(std::move(*recovered[i]));
+            unknown[i].payload->transactions[unknown[i].index] = std::move(*recovered[i]);
 }
 
 std::shared_ptr<KnownPayload> Payloads::know(const Buffer& bytes, const Find& find) {

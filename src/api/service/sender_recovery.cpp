@@ -16,20 +16,6 @@ size_t recovery_batch_max() {
     return crypto::fast_lanes() == nullptr ? 1 : 64;
 }
 
-std::vector<Result<ledger::TransactionPtr>> recover_senders(std::span<const ByteView> raw,
-                                                            const chain::TxRules& rules) {
-    std::vector<Result<ledger::TransactionPtr>> results;
-    results.reserve(raw.size());
-    for (auto& one : chain::recover_transactions(raw, rules)) {
-        if (one)
-            results.emplace_back(
-                std::make_shared<const chain::RecoveredTransaction>(std::move(*one)));
-        else
-            results.emplace_back(std::unexpected(one.error()));
-    }
-    return results;
-}
-
 void SenderRecovery::recover(Bytes raw, Done done) {
     std::vector<Item> one;
     one.push_back({.raw = std::move(raw), .done = std::move(done)});
@@ -108,7 +94,7 @@ void SenderRecovery::work() {
     std::vector<ByteView> raw;
     raw.reserve(batch.items.size());
     for (const Item& item : batch.items) raw.emplace_back(item.raw);
-    batch.results = recover_senders(raw, rules_());
+    batch.results = chain::recover_shared(raw, rules_());
     std::vector<ledger::TransactionPtr> valid;
     for (const auto& result : batch.results)
         if (result) valid.push_back(*result);

@@ -17,9 +17,6 @@ namespace holdfast::api {
 /// The most for one worker at once: well below a millisecond, then it can take reads again. It is
 /// one if the processor does not speed up batches: then the first would have to wait for the last.
 size_t recovery_batch_max();
-/// Like chain::recover_transactions.
-std::vector<Result<ledger::TransactionPtr>> recover_senders(std::span<const ByteView> raw,
-                                                            const chain::TxRules& rules);
 
 /// So many workers start for any transaction. More start only for a full batch each, since small
 /// batches cost more.

@@ -8,6 +8,7 @@
 
 #include "api/service/finding.h"
 #include "api/wire/eth_values.h"
+#include "chain/transactions/recover_transactions.h"
 #include "crypto/hash.h"
 #include "mempool/mempool.h"
 
@@ -98,7 +99,8 @@ class Waiting : public std::enable_shared_from_this<Waiting> {
         wait(service);
         // Optimization: with a single client, two changes of thread would cost more than they save.
         if (service.awaited_receipts().used() == 1 && service.receipts().awaited_in_block() <= 1)
-            return on_recovered(recover_senders(std::array{ByteView(raw)}, service.tx_rules())[0]);
+            return on_recovered(
+                chain::recover_shared(std::array{ByteView(raw)}, service.tx_rules())[0]);
         service.recover(std::move(raw),
                         std::bind_front(&Waiting::on_recovered, shared_from_this()));
     }

@@ -65,4 +65,17 @@ std::vector<Result<RecoveredTransaction>> recover_transactions(std::span<const B
     return results;
 }
 
+std::vector<Result<std::shared_ptr<const RecoveredTransaction>>> recover_shared(
+    std::span<const ByteView> raw, const TxRules& rules) {
+    std::vector<Result<std::shared_ptr<const RecoveredTransaction>>> results;
+    results.reserve(raw.size());
+    for (auto& one : recover_transactions(raw, rules)) {
+        if (one)
+            results.emplace_back(std::make_shared<const RecoveredTransaction>(std::move(*one)));
+        else
+            results.emplace_back(std::unexpected(std::move(one).error()));
+    }
+    return results;
+}
+
 }  // namespace holdfast::chain

@@ -2,6 +2,7 @@
 // recovering them one by one.
 #pragma once
 
+#include <memory>
 #include <span>
 #include <vector>
 
@@ -12,5 +13,8 @@ namespace holdfast::chain {
 /// The results of `recover_transaction`, in the same order.
 std::vector<Result<RecoveredTransaction>> recover_transactions(std::span<const ByteView> raw,
                                                                const TxRules& rules);
+/// The same, as pointers for pools and blocks.
+std::vector<Result<std::shared_ptr<const RecoveredTransaction>>> recover_shared(
+    std::span<const ByteView> raw, const TxRules& rules);
 
 }  // namespace holdfast::chain

@@ -36,10 +36,8 @@ ledger::OrderedPayload to_execute(const consensus::Ordered& ordered, Height heig
     if (!raw) return payload;
     payload.time_ms = raw->time_ms;
     payload.fee_recipient = raw->fee_recipient;
-    for (auto& one : chain::recover_transactions(raw->transactions, chain::loosest_rules(genesis)))
-        if (one)
-            payload.transactions.push_back(
-                std::make_shared<const chain::RecoveredTransaction>(std::move(*one)));
+    for (auto& one : chain::recover_shared(raw->transactions, chain::loosest_rules(genesis)))
+        if (one) payload.transactions.push_back(std::move(*one));
     return payload;
 }
 

@@ -90,10 +90,8 @@ void ObserverService::submit_transactions() {
         env::Lane::verify,
         [recovered, items = std::move(job->items), rules = context_.genesis.tx_rules()] {
             const std::vector<ByteView> raw(items.begin(), items.end());
-            for (auto& one : chain::recover_transactions(raw, rules))
-                if (one)
-                    recovered->push_back(
-                        std::make_shared<const chain::RecoveredTransaction>(std::move(*one)));
+            for (auto& one : chain::recover_shared(raw, rules))
+                if (one) recovered->push_back(std::move(*one));
         },
         [this, recovered, count, repeated] {
             const auto refused = static_cast<int64_t>(count - hooks_.submit(*recovered));
