@@ -41,9 +41,7 @@ void set_hashes(KnownPayload& payload, std::vector<Hash32> hashes, const Payload
 void recover_senders(const std::vector<UnknownSender>& unknown, const chain::TxRules& rules) {
     std::vector<ByteView> raw;
     raw.reserve(unknown.size());
-    for (const auto& [payload, index] : unknown)
-        raw.push_back(payload->raw.empty() ? payload->encoded[index]
-                                           : ByteView(payload->raw[index]));
+    for (const auto& [payload, index] : unknown) raw.push_back(payload->encoded[index]);
     auto recovered = chain::recover_shared(raw, rules);
     for (size_t i = 0; i < unknown.size(); ++i)
         if (recovered[i])

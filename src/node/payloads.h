@@ -13,14 +13,14 @@ namespace holdfast::node {
 /// What is known of one payload.
 struct KnownPayload {
     Buffer bytes;                   ///< keeps the key of the cache alive
-    std::vector<ByteView> encoded;  ///< the transactions in `bytes`, if they were decoded here
+    std::vector<ByteView> encoded;  ///< the transactions in `bytes` or `raw`; none if built here
     Hash32 parent;                  ///< of the block before, if the payload names it
     WallMillis time_ms = 0;
     Address fee_recipient;
     bool well_formed = true;
     std::vector<Hash32> hashes;                ///< in order; empty until `is_hashed`
     std::vector<TransactionPtr> transactions;  ///< null if the sender is not yet recovered
-    std::vector<Bytes> raw;                    ///< in place of `encoded`, for a block from a peer
+    std::vector<Bytes> raw;                    ///< the transactions of a block from a peer
     bool tried = false;  ///< senders that are still unknown cannot be recovered
     size_t jobs = 0;     ///< that recover senders now
     std::vector<std::function<void()>> waiting;  ///< for them

@@ -6,7 +6,6 @@
 #include "base/check.h"
 #include "base/portion.h"
 #include "base/sometimes.h"
-#include "crypto/batch.h"
 #include "crypto/hash.h"
 #include "ledger/history/certificates.h"
 
@@ -53,15 +52,14 @@ void Pipeline::deliver_synced(const SyncBlock& block,
     auto item = std::make_shared<PipelineItem>();
     const auto extra = chain::extra_of(block.header).value_or(chain::Extra{});
     item->payload = std::make_shared<KnownPayload>();
-    const std::vector<ByteView> raw(block.transactions.begin(), block.transactions.end());
-    item->payload->hashes.resize(raw.size());
-    crypto::keccak256_each(raw, item->payload->hashes);
-    for (const Hash32& hash : item->payload->hashes)
-        item->payload->transactions.push_back(find_(hash));
+    KnownPayload& payload = *item->payload;
+    payload.raw = block.transactions;
+    payload.encoded.assign(payload.raw.begin(), payload.raw.end());
+    payload.transactions.resize(payload.raw.size());
+    Payloads::hash_now(payload, find_);
     // No proposal names this block as an ancestor. So it needs no payload bytes, only a unique
     // buffer.
-    item->payload->bytes = make_buffer({});
-    item->payload->raw = block.transactions;
+    payload.bytes = make_buffer({});
     item->ordered.height = block.header.number;
     item->ordered.time_ms = extra.time_ms;
     item->ordered.fee_recipient = block.header.beneficiary;

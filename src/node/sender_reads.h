@@ -17,7 +17,8 @@ struct SenderRead {
     chain::AccountFunds funds;
 };
 
-/// One for each transaction, at the head of the store. For any thread.
+/// One for each transaction, at the head of the store; none while a snapshot is installed. For any
+/// thread.
 std::vector<SenderRead> read_senders(env::StateStore& store,
                                      std::span<const ledger::TransactionPtr> transactions);
 
