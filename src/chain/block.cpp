@@ -114,9 +114,12 @@ Hash32 empty_requests_hash() {
 }
 
 U256 next_base_fee(const Header& parent, const FeeRules& rules) {
-    if (rules.base_fee_fixed) return rules.base_fee_initial;
     // A header of the first rules names none. Then they also apply to the next fee.
-    const RuleSet set = extra_of(parent).value_or(Extra{}).next_rules;
+    return next_base_fee(parent, rules, extra_of(parent).value_or(Extra{}).next_rules);
+}
+
+U256 next_base_fee(const Header& parent, const FeeRules& rules, RuleSet set) {
+    if (rules.base_fee_fixed) return rules.base_fee_initial;
     if (set.keeps_free() && rules.begins_free()) return {};
     const U256& base = parent.base_fee_per_gas;
     const uint64_t target = rules.elasticity == 0 ? 0 : parent.gas_limit / rules.elasticity;

@@ -134,5 +134,7 @@ struct FeeRules {
     bool operator==(const FeeRules&) const = default;
 };
 U256 next_base_fee(const Header& parent, const FeeRules& rules);
+/// For a header that does not name the next rules yet.
+U256 next_base_fee(const Header& parent, const FeeRules& rules, RuleSet set);
 
 }  // namespace holdfast::chain

@@ -231,10 +231,8 @@ void BlockRunner::advance(const OrderedPayload& payload, BlockRun& run) {
     newest_.height = payload.height;
     newest_.time_ms = run.state.block().time_ms;
     newest_.origin = payload.origin;
-    // The next fee depends on the rules that the header names. The seal writes the whole field.
-    chain::put_extra(run.executed.block.header, {.next_rules = rules_->rules.set},
-                     rules_->rules.set);
-    newest_.next_base_fee = chain::next_base_fee(run.executed.block.header, rules_->genesis.fees);
+    newest_.next_base_fee =
+        chain::next_base_fee(run.executed.block.header, rules_->genesis.fees, rules_->rules.set);
     newest_.issued += run.issued;
     if (run.executed.members_changed) newest_.members = run.executed.members;
 }
