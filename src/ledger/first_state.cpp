@@ -80,8 +80,7 @@ void erase_leftovers(env::StateStore& store) {
 
 Hash32 put_first_state(env::StateStore& store, const chain::Genesis& genesis, const Rules& rules,
                        const BlockContext& block, env::Batch& last) {
-    constexpr size_t cache_bytes = 16 << 20;
-    StateTries tries(store, 0, cache_bytes);
+    StateTries tries(store, 0);
     NoState nothing;
     if (genesis.imported)
         tries.reset(genesis.imported->root);
@@ -94,12 +93,12 @@ Hash32 put_first_state(env::StateStore& store, const chain::Genesis& genesis, co
         JournaledState state(nothing, block);
         for (const auto& [key, given] : some) put_account(state, given->first, given->second);
         env::Batch batch;
-        tries.commit(state, nullptr, batch, no_workers());
+        tries.commit(state, nullptr, batch);
         store.write(std::move(batch));
     }
     JournaledState state(nothing, block);
     put_native_contracts(state, genesis, rules);
-    return tries.commit(state, nullptr, last, no_workers()).root;
+    return tries.commit(state, nullptr, last).root;
 }
 
 }  // namespace holdfast::ledger

@@ -46,7 +46,7 @@ Hash32 put_accounts(const env::StateStore& store, const chain::Genesis& genesis,
             state.set_code(address, {});
     }
     state.end_transaction();
-    return StateTries(store, 0, 0).commit(state, nullptr, batch, no_workers()).root;
+    return StateTries(store, 0, 0).commit(state, nullptr, batch).root;
 }
 
 }  // namespace
