@@ -8,9 +8,9 @@
 #include <fmt/format.h>
 #include <netinet/tcp.h>
 #include <openssl/err.h>
-#include <unistd.h>
 
 #include "base/check.h"
+#include "sockets/listen.h"
 
 namespace holdfast::net {
 namespace {
@@ -93,15 +93,9 @@ void Connection::do_handshake() {
 std::shared_ptr<Connection> Connection::move_to(asio::io_context& io, Turn& turn) {
     auto moved = std::make_shared<Connection>(tcp::socket(io), tls_, turn, std::move(session_),
                                               side_, *handler_);
-    error_code error;
-    const tcp protocol = socket_.local_endpoint(error).protocol();
-    const int descriptor = error || writing() ? -1 : socket_.release(error);
+    if (!writing()) moved->socket_ = sockets::move_to(io, std::move(socket_));
     close();
-    if (descriptor < 0) return nullptr;
-    if (moved->socket_.assign(protocol, descriptor, error)) {
-        ::close(descriptor);
-        return nullptr;
-    }
+    if (!moved->socket_.is_open()) return nullptr;
     moved->prepare_socket();
     return moved;
 }

@@ -103,4 +103,13 @@ Result<BoundSockets> listen_at(boost::asio::io_context& io, const Endpoint& endp
     return fail(listening.error().code, fmt::format("{}: {}", first, listening.error().detail));
 }
 
+tcp::socket move_to(boost::asio::io_context& io, tcp::socket socket) {
+    boost::system::error_code error;
+    tcp::socket moved(io);
+    const tcp protocol = socket.local_endpoint(error).protocol();
+    if (!error) static_cast<void>(moved.assign(protocol, socket.native_handle(), error));
+    if (!error) socket.release(error);
+    return moved;
+}
+
 }  // namespace holdfast::sockets

@@ -35,4 +35,7 @@ struct Names {
 Result<BoundSockets> listen_at(boost::asio::io_context& io, const Endpoint& endpoint,
                                HostnameBinding own_name, const Names& names = {});
 
+/// The same connection in another context. It is closed if the system refuses that.
+tcp::socket move_to(boost::asio::io_context& io, tcp::socket socket);
+
 }  // namespace holdfast::sockets

@@ -33,16 +33,6 @@ struct ClientLoop {
     }
 };
 
-/// The same connection in another context. It is closed if the system refuses that.
-tcp::socket move_to(asio::io_context& context, tcp::socket socket) {
-    boost::system::error_code error;
-    tcp::socket moved(context);
-    const tcp protocol = socket.local_endpoint(error).protocol();
-    if (!error) static_cast<void>(moved.assign(protocol, socket.native_handle(), error));
-    if (!error) socket.release(error);
-    return moved;
-}
-
 /// Runs on the first loop, so that one thread decides about the limit of connections.
 class Listener : public std::enable_shared_from_this<Listener> {
   public:
@@ -93,7 +83,8 @@ class Listener : public std::enable_shared_from_this<Listener> {
     /// To each loop in turn.
     void hand_over(tcp::socket socket, decltype(&start_http_session) start) {
         const ClientLoop& next = loops_[handed_over_++ % loops_.size()];
-        if (next.service != service_) socket = move_to(next.loop->context(), std::move(socket));
+        if (next.service != service_)
+            socket = sockets::move_to(next.loop->context(), std::move(socket));
         if (!socket.is_open()) return;
         ++service_->metrics().connections_open;
         asio::dispatch(next.loop->context(), [start, service = next.service, trust = trust_,
