@@ -89,7 +89,7 @@ Config::Mempool pool_for(const Demand& demand, uint64_t interval_ms) {
 
 std::vector<std::string> capacity_warnings(const Demand& demand, const Capacity& capacity,
                                            const chain::Genesis& genesis) {
-    constexpr uint64_t member_rate_max = 100'000;
+    constexpr uint64_t member_rate_max = 50'000;  // the computed ceiling in bench/stages.md
     std::vector<std::string> warnings;
     if (demand.rate > member_rate_max ||
         demand.rate * demand.transaction_gas > member_rate_max * Demand{}.transaction_gas)
