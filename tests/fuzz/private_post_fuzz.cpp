@@ -15,13 +15,7 @@ using namespace holdfast;
 using namespace holdfast::sealing;
 
 /// How the input becomes a post: its first byte.
-enum class JsonStrictness : uint8_t {
-    post,
-    signed_key_post,
-    inside_key_post,
-    genesis,
-    inside_payload_post
-};
+enum class Form : uint8_t { post, signed_key_post, inside_key_post, genesis, inside_payload_post };
 
 void judge_as_all(ByteView post) {
     static const KeyInForce now = sealing::testing::former_key();
@@ -90,14 +84,14 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     if (size == 0) return 0;
     static const sealing::testing::KeyPostParts parts;
     const ByteView rest{data + 1, size - 1};
-    switch (static_cast<JsonStrictness>(data[0])) {
-        case JsonStrictness::signed_key_post:
+    switch (static_cast<Form>(data[0])) {
+        case Form::signed_key_post:
             judge_as_all(parts.signed_post(to_bytes(rest)));
             break;
-        case JsonStrictness::inside_key_post:
+        case Form::inside_key_post:
             judge_as_all(parts.post_with(rest));
             break;
-        case JsonStrictness::genesis: {
+        case Form::genesis: {
             Bytes text(34);  // no former key, and no readers
             append(text, rest);
             sealing::testing::KeyPostParts first = parts;
@@ -106,10 +100,10 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
             judge_first_key_post(first.post_with(text), 0, sealing::testing::own_keys(1));
             break;
         }
-        case JsonStrictness::inside_payload_post:
+        case Form::inside_payload_post:
             read_payload(payload_post_with(to_bytes(rest)));
             break;
-        case JsonStrictness::post:
+        case Form::post:
         default:
             read_all(rest);
             break;
