@@ -439,6 +439,27 @@ def private_post_seeds():
             for form, seeds in enumerate(forms) for name, data in seeds.items()}
 
 
+def record_seeds():
+    one = struct.pack("<Q", 1)
+    manifest = b"holdfast/range/1" + one * 4 + b"\2\3" + bytes(96)
+    body = counted(ADDRESS + blob(transaction_seeds()["dynamic_fee"]))
+    receipts = counted(b"\2\1" + one + counted(ADDRESS + counted(bytes(32)) + blob(b"data")))
+    block = blob(bytes(32) + rlp(HEADER)) + blob(body) + blob(receipts)
+    member = member_set(1)[12:]
+    changes = {"add": member, "remove": one, "observer": member[:-8] + bytes(8), "promote": one * 2,
+               "parameters": one + counted(blob(b"gasLimit") + bytes(32)), "rules": one,
+               "administrator": ADDRESS}
+    proposals = {name: bytes(64) + bytes([tag]) + change + blob(b"a\nnote") + ADDRESS + one * 2
+                 for tag, (name, change) in enumerate(changes.items())}
+    adopt = bytes.fromhex("d2b0807a")
+    vote = adopt + b"".join(word.to_bytes(32, "big") for word in (8, 9, 96, 65)) + bytes(96)
+    report = b"\xff" + one + bytes(3) + one + b"\0" + blob(b"text") * 3 + one
+    forms = [{"manifest": manifest}, {"block": block, "block_twice": block * 2}, proposals,
+             {"vote": vote}, {"report": report + b"\1", "older_report": report}]
+    return {f"{form}_{name}": bytes([form]) + data
+            for form, seeds in enumerate(forms) for name, data in seeds.items()}
+
+
 def main():
     subjects = {"rlp": rlp_seeds, "transaction": transaction_seeds, "payload": payload_seeds,
                 "header": header_seeds, "receipt": receipt_seeds,
@@ -446,7 +467,7 @@ def main():
                 "lanes": lanes_seeds, "ethereum_block": ethereum_block_seeds,
                 "bft_message": bft_message_seeds, "bundle": bundle_seeds,
                 "node_message": node_message_seeds, "source_map": source_map_seeds,
-                "age": age_seeds, "private_post": private_post_seeds}
+                "age": age_seeds, "private_post": private_post_seeds, "record": record_seeds}
     for subject, seeds in subjects.items():
         folder = os.path.join(HERE, "corpus", subject)
         os.makedirs(folder, exist_ok=True)
