@@ -18,6 +18,7 @@ data:
 
     [api]
     hosts_allowed = ["localhost", "127.0.0.1", "holdfast", "member@N@"]
+    safe_retries = true
 ---
 apiVersion: v1
 kind: Service

@@ -40,6 +40,11 @@ it("the budget does not count observers", () => {
     assert.notDeepEqual({ ...labels, ...selector.matchLabels }, labels);
 });
 
+it("nodes have safe retries, as those of `init` do", () => {
+    for (const file of ["member.yaml", "observer.yaml"])
+        assert.match(object_in(file, "ConfigMap").data["config.toml"], /^safe_retries = true$/m);
+});
+
 it("upgrades, drains and moves under load never take the quorum", async (t) => {
     // With stakes, the older of these two aborts on this ledger before anything is upgraded.
     const release = has_stakes ? "1f52928a" : "2daa690";
