@@ -70,6 +70,9 @@ struct RuleSet {
     /// A bundle cannot name one ledger in two ways. Before, that ledger's proofs also counted for
     /// the second name, whose payments it never took.
     [[nodiscard]] constexpr bool refuses_ledger_aliases() const { return number >= 8; }
+    /// An account with storage gets a nonce when its money is moved home. Before, it was deleted
+    /// without its storage, and later results depended on what a node had cached.
+    [[nodiscard]] constexpr bool keeps_storage_owners() const { return number >= 8; }
     /// The links contract follows several changes of members in one call.
     [[nodiscard]] constexpr bool follows_in_batches() const { return number >= 8; }
     /// An account can take back its consent to a bundle that was never held.

@@ -75,6 +75,36 @@ TEST_F(HomesTest, AContractThatNoTransactionNamesIsFoundByItsLog) {
 }
 
 // Any ledger can create bundles, and its members can be dishonest.
+TEST_F(HomesTest, AnAccountKeepsItsStorageWhenItsMoneyLeaves) {
+    const Address owner = account_address(6);
+    std::vector<Hash32> roots;
+    for (const bool restarts : {false, true}) {
+        chain::Genesis first = make_part(0, {});
+        first.alloc[owner].storage = {{family_slot(), family_slot()}};
+        parts.clear();
+        decisions = salt = 0;
+        add(make_part(1, add(first)));
+        spread_all({0, 128});
+        LinkedLedger& here = *parts[0];
+        const chain::Account before = here.chain.account(owner);
+        const Bundle bundle = homeward_bundle(
+            here, {.account = owner, .balance = before.balance, .home = parts[1]->id});
+        ASSERT_EQ(here.call(mover, encode_begin(bundle)), "");
+        if (restarts) here.chain.reopen();
+        ASSERT_EQ(relay_bundle(bundle), "");
+        EXPECT_EQ(parts[1]->balance(owner), before.balance);
+        const TransactionPtr refused = payment(here, 6);
+        EXPECT_TRUE(is_refused_here(here, refused));
+        spread_all({128, 0});
+        EXPECT_EQ(bring_all_home(), 1U);
+        EXPECT_FALSE(is_executed(here, refused));
+        EXPECT_EQ(pay(here, 6, plain_address(1), ether), "");
+        EXPECT_EQ(here.chain.account(owner).storage_root, before.storage_root);
+        roots.push_back(here.chain.ledger().head_block().header.state_root);
+    }
+    EXPECT_EQ(roots[0], roots[1]);
+}
+
 TEST_F(HomesTest, ALedgerThatIsNoPartMovesNobody) {
     spread_all({128, 128, 128});
     const uint64_t who = account_of_part(0);

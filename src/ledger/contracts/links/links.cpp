@@ -94,7 +94,11 @@ Reason Links::hold(BundleContext& it) {
         if (move.from_ledger == here_ && !has_nonces_for_move(store_, rules_, move))
             return "this account has moved too often";
     it.record.is_late = rules_.set.verifies_each_source();
-    return accounts_.hold(it.bundle, it.record.is_late);
+    if (const Reason why = accounts_.hold(it.bundle, it.record.is_late)) return why;
+    for (const chain::Move& move : it.bundle.moves)
+        if (move.from_ledger == here_ && move.asset == accounts_.money())
+            keep_storage_owner(store_.host(), rules_, move.from);
+    return std::nullopt;
 }
 
 void Links::put(BundleContext& it, StatusRecord next) {

@@ -32,6 +32,9 @@ std::optional<bool> resolve_code_query(LinksStore& store, const chain::Move& mov
 
 /// False for an account that has moved so often that its nonces on this part could run out.
 bool has_nonces_for_move(LinksStore& store, const Rules& rules, const chain::Move& move);
+/// Call it after the account's money is held. Only genesis can give storage to an account without
+/// code or nonce; if that were now empty, its storage would have no account. [EIP-161]
+void keep_storage_owner(Host& host, const Rules& rules, const Address& account);
 /// Call it after the move. An account that moved to itself on another part belongs there from now
 /// on; if it moved nothing, by its own choice. From rules 6 on, it skips nonces on both parts, so
 /// that no earlier signature is valid later.
