@@ -127,6 +127,20 @@ TEST(DevChain, StorageAloneIsKept) {
     EXPECT_NE(proof->account.storage_root, chain::empty_trie_root());
 }
 
+TEST(DevChain, StorageOutlivesTheBalance) {
+    for (const bool is_mined_between : {false, true}) {
+        TestChain test;
+        EXPECT_TRUE(test.chain->give(
+            {.address = someone, .balance = U256(1), .slots = {{Hash32{}, U256(1)}}}));
+        if (is_mined_between) test.chain->mine();
+        EXPECT_TRUE(test.chain->give({.address = someone, .balance = U256{}}));
+        test.chain->mine();
+        EXPECT_NE(test.chain->reader().account_at_head(someone).storage_root,
+                  chain::empty_trie_root())
+            << is_mined_between;
+    }
+}
+
 TEST(DevChain, ABlockTakesWhatUsesItsGasNotWhatMayUseIt) {
     TestChain test;
     const uint64_t most = 2 * test.genesis.gas_limit / 3;

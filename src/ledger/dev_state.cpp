@@ -107,7 +107,10 @@ void give(JournaledState& state, const std::vector<AccountOverride>& accounts) {
         if (given.code) state.set_code(address, *given.code);
         for (const auto& [slot, value] : given.slots) state.set_storage(address, slot, value);
         // Empty accounts are deleted, and the storage would have no account. [EIP-161]
-        if (!given.slots.empty() && state.account(address).is_empty()) state.set_nonce(address, 1);
+        const chain::Account& account = state.account(address);
+        const bool has_storage =
+            state.slots().contains(address) || account.storage_root != chain::empty_trie_root();
+        if (has_storage && account.is_empty()) state.set_nonce(address, 1);
     }
     state.end_transaction();
 }
