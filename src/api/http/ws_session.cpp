@@ -131,8 +131,11 @@ void WebsocketSession::on_message(beast::error_code error) {
                         .consistency = consistency_,
                         .subscriber = std::static_pointer_cast<Subscriber>(shared_from_this()),
                         .refusal = refuse_reader(*service_, request_, trust_, proof_),
-                        // `subscriber` keeps this session alive.
-                        .has_gone = [this] { return closing_; },
+                        .has_gone =
+                            [weak = weak_from_this()] {
+                                const auto self = weak.lock();
+                                return self == nullptr || self->closing_;
+                            },
                         .is_web3py = is_from_web3py(request_)};
     serve_rpc(*service_, {static_cast<const char*>(data.data()), data.size()}, caller,
               [self = shared_from_this(), bytes = data.size()](std::string text) {

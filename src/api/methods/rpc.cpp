@@ -321,7 +321,7 @@ void Exchange::count_down() {
         self->service_->live().erase(self->place_);
         --self->service_->metrics().bodies_in_flight;
         self->done_(std::move(text));
-        self->done_ = nullptr;
+        self->abandon();  // the backend may keep this exchange, but not the connection
     });
 }
 

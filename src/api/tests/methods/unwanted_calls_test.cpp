@@ -2,24 +2,10 @@
 // space for more.
 #include "api/methods/rpc.h"
 #include "api/testing/test_backend.h"
+#include "api/testing/test_holding_loop.h"
 
 namespace holdfast::api::testing {
 namespace {
-
-class HoldingLoop : public Loop {
-  public:
-    void post(std::function<void()> work) override { work(); }
-    void dispatch(std::function<void()> work) override { work(); }
-    bool run(Work, std::function<void()> work) override {
-        held.push_back(std::move(work));
-        return true;
-    }
-    [[nodiscard]] Instant now() const override { return clock; }
-    [[nodiscard]] size_t queued(Work) const override { return held.size(); }
-
-    Instant clock;
-    std::vector<std::function<void()>> held;
-};
 
 size_t executed = 0;
 
@@ -70,6 +56,19 @@ TEST_F(UnwantedCalls, AreLeftOnceTheirTimeIsUp) {
     EXPECT_TRUE(response.contains("no answer within the time allowed")) << response;
     work();
     EXPECT_EQ(executed, 0U);
+}
+
+// The backend may keep a call after the server has stopped, and a socket must not outlive its loop.
+TEST_F(UnwantedCalls, KeepNoConnectionOnceTheirTimeIsUp) {
+    struct Client : Subscriber {
+        void push(std::shared_ptr<const std::string>) override {}
+    };
+    const auto client = std::make_shared<Client>();
+    serve_rpc(*service, R"({"jsonrpc":"2.0","id":1,"method":"eth_estimateGas"})",
+              {.trust = Trust::readers, .subscriber = client}, [client](const std::string&) {});
+    pass(32s);
+    ASSERT_EQ(loop->held.size(), 1U);
+    EXPECT_EQ(client.use_count(), 1);
 }
 
 TEST_F(UnwantedCalls, AreLeftOnceTheClientHasGone) {
