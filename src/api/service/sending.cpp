@@ -18,7 +18,7 @@ namespace {
 
 constexpr Duration gap_pause = 10ms;
 /// Most have a receipt long before this. For others, check whether the pool has dropped them.
-constexpr Duration drop_pause = 1s;
+constexpr Duration drop_pause = 1s, drop_pause_max = 60s;
 
 // [EIP-7966]
 RpcError to_sync_error(const Error& error, const Hash32& hash) {
@@ -118,6 +118,7 @@ class Waiting : public std::enable_shared_from_this<Waiting> {
         if (service == nullptr) return;
         if (recovered) {
             transaction_ = *recovered;
+            is_valid_ = true;
             return submit(*service);
         }
         service->dispatch([self = shared_from_this(), service, error = recovered.error()] {
@@ -134,15 +135,17 @@ class Waiting : public std::enable_shared_from_this<Waiting> {
                 if (!response) return self->on_due(service);
                 self->on_notified(std::move(*response));
             });
-        drop_pause_ *= 2;
+        drop_pause_ = std::min(2 * drop_pause_, drop_pause_max);
     }
 
     void on_due(Service& service) {
+        // A time-out says that the transaction is valid, so it comes only after that check.
+        const Instant now = service.now();
+        if (!is_valid_) deadline_ = std::max(deadline_, now + 1ms);
+        // It waits again before it looks, so that it misses no block.
+        if (now < deadline_) wait(service);
         if (finish_if_executed(service)) return;
-        if (service.now() < deadline_) {
-            wait(service);
-            return check_dropped(service);
-        }
+        if (now < deadline_) return check_dropped(service);
         // [EIP-7966] the data of this error is the transaction's hash.
         on_notified(rpc_fail(rpc_code::sync_timeout,
                              "The transaction was added to the mempool but wasn't processed within "
@@ -256,7 +259,7 @@ class Waiting : public std::enable_shared_from_this<Waiting> {
     ledger::TransactionPtr transaction_;  ///< the loop reads it only after the pool has answered
     ReceiptWaiters::Place place_;         // this and the next: only on the loop's thread
     std::optional<Error> gap_;
-    std::atomic<bool> admitted_ = false, finished_ = false;
+    std::atomic<bool> is_valid_ = false, admitted_ = false, finished_ = false;
 };
 
 }  // namespace

@@ -2,6 +2,7 @@
 // that are replaced, dropped, or executed during a request.
 #include "api/service/sending.h"
 
+#include "api/testing/test_holding_loop.h"
 #include "api/testing/test_server.h"
 
 namespace holdfast::api::testing {
@@ -194,6 +195,49 @@ TEST_F(Sending, ASenderSeesWhatWaitsForWhat) {
     EXPECT_EQ(content.at("queued").at("3").at("nonce"), "0x3");
     EXPECT_EQ(result("txpool_contentFrom", param(hex(led::account_address(4)))),
               json::value({{"pending", json::object()}, {"queued", json::object()}}));
+}
+
+struct HeldSending {
+    HeldSending() { service->start(); }
+    void send(Bytes raw, Duration timeout) {
+        send_and_wait(*service, std::move(raw), Retries::as_geth, loop->clock + timeout,
+                      [this](ReceiptWait wait) { outcomes.push_back(std::move(wait.receipt)); });
+    }
+    void pass(Duration time) {
+        loop->clock += time;
+        service->tick();
+    }
+
+    const Bytes payment = led::make_transaction({.from = 3, .to = led::plain_address(5)})->raw;
+    std::vector<RpcResult> outcomes;
+    std::shared_ptr<HoldingLoop> loop = std::make_shared<HoldingLoop>();
+    TestBackend backend;
+    std::shared_ptr<Service> service =
+        std::make_shared<Service>(ServerConfig{}, backend, Logger{}, loop);
+};
+
+TEST(AwaitedReceipt, AShortTimeoutDoesNotHideThatTheTransactionIsMalformed) {
+    HeldSending test;
+    test.send(test.payment, 30s);  // so that the next one needs a worker
+    test.send({0x02, 0xc0}, 1ms);
+    test.pass(100ms);
+    for (const auto& job : std::exchange(test.loop->held, {})) job();
+    ASSERT_EQ(test.outcomes.size(), 1U);
+    EXPECT_NE(test.outcomes[0].error().code, rpc_code::sync_timeout);
+}
+
+TEST(AwaitedReceipt, ABlockIsNotMissedWhileItsWaiterIsRenewed) {
+    for (int moment = 1; moment <= 3; ++moment) {
+        HeldSending test;
+        test.send(test.payment, 30s);
+        int reads = 0;
+        test.loop->on_clock_read = [&] {
+            if (++reads == moment) test.backend.mine();
+        };
+        test.pass(1s);
+        ASSERT_EQ(test.outcomes.size(), 1U) << moment;
+        EXPECT_TRUE(test.outcomes[0].has_value());
+    }
 }
 
 }  // namespace
