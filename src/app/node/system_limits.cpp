@@ -2,6 +2,7 @@
 #include "app/node/system_limits.h"
 
 #include <algorithm>
+#include <atomic>
 #include <future>
 #include <system_error>
 #include <thread>
@@ -30,6 +31,7 @@ constexpr uint64_t client_files_min = 8;
 // Threads of the node, its network, its API, and its store with background work, on two cores.
 constexpr uint64_t own_threads = 20;
 constexpr uint64_t own_api_workers = 3;
+constexpr uint64_t gateway_threads = 2;  ///< its loop and its router, without its workers
 constexpr uint64_t store_threads_min = 2, store_threads_max = 8;
 constexpr uint64_t peer_threads_max = 4;
 /// A large trie is split by its first nibble, so more would find little work.
@@ -83,8 +85,10 @@ WantedThreads wanted_threads(const Config& config) {
 }
 
 /// Those that a node cannot do without.
-uint64_t fixed_threads() {
-    return own_threads - own_api_workers + api::worker_count();
+uint64_t fixed_threads(const Config& config) {
+    const uint64_t gateway =
+        config.listen.gateway.empty() ? 0 : gateway_threads + api::worker_count();
+    return own_threads - own_api_workers + api::worker_count() + gateway;
 }
 
 std::string mebibytes(uint64_t bytes) {
@@ -129,12 +133,12 @@ Result<std::string> fit_threads(uint64_t threads, Config& config, ResourceBudget
         shares.store_threads = wanted.store;
         return {};
     }
-    if (threads < fixed_threads() + 2)
+    if (threads < fixed_threads(config) + 2)
         return fail(errc::machine_threads,
                     fmt::format("{} threads are allowed, and a node needs {}; allow more (ulimit "
                                 "-u, TasksMax=)",
-                                threads, fixed_threads() + 2));
-    const uint64_t helpers = threads - fixed_threads();
+                                threads, fixed_threads(config) + 2));
+    const uint64_t helpers = threads - fixed_threads(config);
     config.mining.threads = std::min(wanted.mining, helpers / 2);
     config.threads = {
         .verify = std::min(wanted.verify, helpers - config.mining.threads), .api = 1, .peers = 1};
@@ -161,14 +165,17 @@ std::string fit_memory(uint64_t memory, Config& config) {
 }  // namespace
 
 SystemLimits probe_system_limits(uint64_t threads_wanted) {
+    // After a recovery, the node starts again in this process, where RocksDB has kept its threads.
+    static std::atomic<uint64_t> threads_found = 0;
+    threads_found = std::max(threads_found.load(), count_threads(threads_wanted));
     return {.open_files = raise_open_files(),
             .memory_bytes = stages::usable_memory_bytes(),
-            .threads = count_threads(threads_wanted)};
+            .threads = std::min(threads_found.load(), threads_wanted)};
 }
 
 uint64_t threads_of(const Config& config) {
     const WantedThreads wanted = wanted_threads(config);
-    return fixed_threads() + wanted.verify + wanted.mining + wanted.hash + (wanted.api - 1) +
+    return fixed_threads(config) + wanted.verify + wanted.mining + wanted.hash + (wanted.api - 1) +
            (wanted.peers - 1) + (wanted.store - store_threads_min);
 }
 

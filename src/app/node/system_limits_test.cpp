@@ -4,7 +4,10 @@
 #include <fstream>
 
 #include <gtest/gtest.h>
+#include <sys/resource.h>
+#include <unistd.h>
 
+#include "api/service/workers.h"
 #include "app/config/testing/test_folder.h"
 #include "stages/machine.h"
 
@@ -72,6 +75,25 @@ TEST(SystemLimits, HelpersGetTheThreadsThatAreLeft) {
     EXPECT_GT(config.threads.verify, 0U);
     EXPECT_GT(config.mining.threads, 0U);
     EXPECT_NE(shares->note, "");
+}
+
+TEST(SystemLimits, AGatewayNeedsThreadsOfItsOwn) {
+    Config config;
+    const uint64_t without = threads_of(config);
+    config.listen.gateway = "127.0.0.1:1";
+    EXPECT_EQ(threads_of(config), without + api::worker_count() + 2);
+}
+
+TEST(SystemLimits, ThreadsOfAnEarlierStartInTheProcessStillCount) {
+    const auto probe_twice = [] {
+        probe_system_limits(3);
+        const rlimit no_more{};
+        constexpr uid_t unprivileged = 65534;  // the limit does not apply to root
+        if (::getuid() == 0 && ::setuid(unprivileged) != 0) ::_exit(1);
+        ::setrlimit(RLIMIT_NPROC, &no_more);
+        ::_exit(static_cast<int>(probe_system_limits(3).threads));
+    };
+    EXPECT_EXIT(probe_twice(), ::testing::ExitedWithCode(3), "");
 }
 
 TEST(SystemLimits, TheCacheGivesWayToWhatMustFit) {
