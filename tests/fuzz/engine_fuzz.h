@@ -62,7 +62,8 @@ void run(ByteView input, Restore restore, CheckDecoder check_decoder, Broken bro
                      effects);
         run_until_idle(*engine, now, std::move(effects));
         effects = {};
-        CHECK(broken(*engine).empty(), "bytes from a peer broke an invariant");
+        const auto names = broken(*engine);
+        CHECK(names.empty(), names.front());
     }
 }
 

@@ -27,6 +27,11 @@ void Core::on_promise(NodeId from, const Header& header, const Promise& promise)
     Peer* peer = note_response(from, header, 0);
     if (peer == nullptr || !promise.granted) return;
     if (peer->send_mode != SendMode::requesting || promise.first != peer->requested) return;
+    // Not from an honest node: in an open slot, it can have accepted only in earlier ballots.
+    if (std::ranges::any_of(promise.accepted, [this](const Acceptance& one) {
+            return one.slot >= next_slot_ && one.ballot >= hard_state_.ballot;
+        }))
+        return;
     if (promise.start >= promise.first) {
         // It has forgotten slots that are still open here. They are chosen, but its promise does
         // not contain their values. So it does not count until this node has learnt them.
