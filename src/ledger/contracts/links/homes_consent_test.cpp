@@ -74,7 +74,6 @@ TEST_F(HomesTest, AContractThatNoTransactionNamesIsFoundByItsLog) {
               (std::vector{contract, caller}));
 }
 
-// Any ledger can create bundles, and its members can be dishonest.
 TEST_F(HomesTest, AnAccountKeepsItsStorageWhenItsMoneyLeaves) {
     const Address owner = account_address(6);
     std::vector<Hash32> roots;
@@ -105,6 +104,7 @@ TEST_F(HomesTest, AnAccountKeepsItsStorageWhenItsMoneyLeaves) {
     EXPECT_EQ(roots[0], roots[1]);
 }
 
+// Any ledger can create bundles, and its members can be dishonest.
 TEST_F(HomesTest, ALedgerThatIsNoPartMovesNobody) {
     spread_all({128, 128, 128});
     const uint64_t who = account_of_part(0);
