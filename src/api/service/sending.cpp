@@ -118,7 +118,7 @@ class Waiting : public std::enable_shared_from_this<Waiting> {
         if (service == nullptr) return;
         if (recovered) {
             transaction_ = *recovered;
-            is_valid_ = true;
+            is_well_formed_ = true;
             return submit(*service);
         }
         service->dispatch([self = shared_from_this(), service, error = recovered.error()] {
@@ -139,9 +139,9 @@ class Waiting : public std::enable_shared_from_this<Waiting> {
     }
 
     void on_due(Service& service) {
-        // A time-out says that the transaction is valid, so it comes only after that check.
+        // A time-out would hide that the bytes are malformed, so it waits for that check.
         const Instant now = service.now();
-        if (!is_valid_) deadline_ = std::max(deadline_, now + 1ms);
+        if (!is_well_formed_) deadline_ = std::max(deadline_, now + 1ms);
         // It waits again before it looks, so that it misses no block.
         if (now < deadline_) wait(service);
         if (finish_if_executed(service)) return;
@@ -259,7 +259,7 @@ class Waiting : public std::enable_shared_from_this<Waiting> {
     ledger::TransactionPtr transaction_;  ///< the loop reads it only after the pool has answered
     ReceiptWaiters::Place place_;         // this and the next: only on the loop's thread
     std::optional<Error> gap_;
-    std::atomic<bool> is_valid_ = false, admitted_ = false, finished_ = false;
+    std::atomic<bool> is_well_formed_ = false, admitted_ = false, finished_ = false;
 };
 
 }  // namespace
