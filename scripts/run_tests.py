@@ -35,8 +35,8 @@ def parse_arguments() -> argparse.Namespace:
         "policies, and those that are too long for every run")
     add("--package", action="store_true",
         help="the packages and the portable archive on a clean Debian, npm, and the library")
-    add("--asan", action="store_true", help="the unit tests with the address and undefined "
-        "behaviour sanitizers; also compares the simulator's traces with gcc and clang")
+    add("--asan", action="store_true", help="unit tests and a cluster with the address and "
+        "undefined behaviour sanitizers; also compares the simulator's traces with gcc and clang")
     add("--tsan", action="store_true", help="tests with threads, under that sanitizer")
     add("--fuzz", nargs="?", const=60, type=int, metavar="SECONDS", help="each fuzzer for so long")
     add("--tidy", action="store_true", help="also clang-tidy over all files, not only changed ones")

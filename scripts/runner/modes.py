@@ -115,6 +115,12 @@ def package(tally: Tally) -> None:
     step(tally, "portable-speed", ["node", "bench/portable.mjs"])
 
 
+def whole_nodes(tally: Tally, preset: str) -> None:
+    """Only there do the lanes, loops and workers meet."""
+    runs = [Run(file, "bft") for file in tags.usual_files() if file.name == "many_threads"]
+    functional(tally, runs, Settings(program=BUILD / preset / "holdfast"))
+
+
 def asan(tally: Tally) -> None:
     check_vectors(tally)
     build(tally, "asan")
@@ -124,6 +130,7 @@ def asan(tally: Tally) -> None:
          variables={"ASAN_OPTIONS": "fast_unwind_on_malloc=0",
                     "LSAN_OPTIONS": f"suppressions={ROOT / 'tests' / 'lsan.txt'}"})
     unit(tally, "asan", "-E", r"^(scripts|pkcs11)\.")
+    whole_nodes(tally, "asan")
     step(tally, "same-traces", ["scripts/same_traces.py", PROGRAM, BUILD / "asan" / "holdfast"])
 
 
@@ -143,9 +150,7 @@ def tsan(tally: Tally) -> None:
     os.environ["TSAN_OPTIONS"] = f"suppressions={ROOT / 'tests' / 'tsan.txt'}"
     build(tally, "tsan", "holdfast", *(f"{module}_test" for module in modules))
     unit(tally, "tsan", "-R", rf"^({'|'.join(modules)})\.")
-    # Only in a whole node do the lanes, loops and workers meet.
-    whole = [Run(file, "bft") for file in tags.usual_files() if file.name == "many_threads"]
-    functional(tally, whole, Settings(program=BUILD / "tsan" / "holdfast"))
+    whole_nodes(tally, "tsan")
 
 
 def fuzz_one(fuzzer: Path, seconds: int) -> Tally:

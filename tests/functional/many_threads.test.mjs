@@ -1,6 +1,6 @@
 // Large blocks of calls, on nodes with the loops of a large machine. All compute the same blocks:
 // also one that is killed among them, and a released program, which executes on one thread.
-// `./test --tsan` runs this with its sanitizer.
+// `./test --asan` and `--tsan` run this with their sanitizers.
 // @covers src/node/pipeline src/ledger/block_runner src/ledger/seal src/stages/
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
