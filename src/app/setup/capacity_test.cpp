@@ -39,7 +39,7 @@ TEST(PlannedCapacity, NamesItsPrice) {
     EXPECT_EQ(capacity.payload_bytes_max, 2'040'000U);
     EXPECT_EQ(capacity.worst_block_ms, 60'000U);
     EXPECT_EQ(capacity.upload_bits_per_second, 489'600'000U);
-    EXPECT_TRUE(capacity.warnings.empty());
+    EXPECT_TRUE(planned({.rate = 50'000}).warnings.empty());
     EXPECT_EQ(planned({.rate = 50'001}).warnings.size(), 1U);
     EXPECT_EQ(planned({.rate = 100}, {.engine = "pow"}).warnings.size(), 1U);
 }
