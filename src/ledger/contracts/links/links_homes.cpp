@@ -123,7 +123,7 @@ void keep_storage_owner(Host& host, const Rules& rules, const Address& account) 
     if (!rules.set.keeps_storage_owners()) return;
     const chain::Account state = host.account(account);
     if (!state.is_empty() || state == chain::new_account()) return;
-    // This stores the next nonce, and keeps the home. If that is 0, nonces are skipped.
+    // This stores the next nonce without changing the home. A next nonce of 0 must be skipped.
     record_nonce_use(host, rules, account, 0);
     if (host.account(account).is_empty())
         host.set_nonce(account, after_skipping(0, 1, rules.parameters));
