@@ -3,6 +3,7 @@
 
 #include "base/codec.h"
 #include "crypto/hash.h"
+#include "ledger/ledger_view.h"
 #include "ledger/state/live_state.h"
 #include "ledger/state/store_layout.h"
 #include "ledger/state/undo.h"

@@ -1,6 +1,8 @@
 // Decode and check each, then recover all that passed.
 #include "chain/transactions/recover_transactions.h"
 
+#include <fmt/format.h>
+
 #include "chain/errors.h"
 #include "crypto/batch.h"
 
