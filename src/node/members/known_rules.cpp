@@ -6,7 +6,7 @@ namespace {
 
 constexpr Duration interval = 5s;
 constexpr Duration silent_after = 4 * interval;
-/// A private ledger posts the same message only once in ten minutes (private/group/outbox.cpp).
+/// A private ledger repeats a message after up to ten minutes (private/group/outbox.cpp).
 constexpr Duration private_silent_after = 1200s;
 
 }  // namespace

@@ -195,7 +195,7 @@ TEST(GroupClient, lost_messages_leave_no_gap) {
 TEST(GroupClient, words_reach_the_others_once) {
     TestGroup group{1, 2, 3};
     group.run(2);
-    for (int i = 0; i < 5; ++i) {
+    for (int i = 0; i < 4; ++i) {  // within the first pause of the outbox
         group[1].broadcast("hello");
         group.run(1);
     }

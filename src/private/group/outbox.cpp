@@ -1,6 +1,8 @@
 // A post holds many messages, and what does not fit is no loss: newer messages matter more.
 #include "private/group/outbox.h"
 
+#include <algorithm>
+
 #include "base/codec.h"
 #include "crypto/hash.h"
 #include "private/sealing/payload_post.h"
@@ -8,8 +10,11 @@
 namespace holdfast::group {
 namespace {
 
-/// A node that has started again lacks what was sent before.
-constexpr Duration recent_duration = 600s;
+/// Between two posts of one message. The first is shorter than the interval of a node's repeats.
+constexpr Duration repeat_pause_min = 4s, repeat_pause_max = 600s;
+constexpr int repeat_pause_growth = 4;
+/// A message is forgotten if it does not come again within this time after its pause.
+constexpr Duration forget_after = 60s;
 constexpr size_t count_max = 4096;
 constexpr size_t length_bytes = sizeof(uint32_t);
 /// A quarter of a post: a burst of messages must not delay payloads.
@@ -17,14 +22,23 @@ constexpr size_t content_bytes_max = sealing::content_bytes_max / 4;
 
 }  // namespace
 
+bool Outbox::begin_pause(Instant now, const Hash32& message) {
+    if (now >= forget_at_) {
+        std::erase_if(pauses_,
+                      [now](const auto& one) { return now >= one.second.end + forget_after; });
+        forget_at_ = now + forget_after;
+    }
+    Pause& pause = pauses_[message];
+    if (now < pause.end) return false;
+    pause.length =
+        std::clamp(pause.length * repeat_pause_growth, repeat_pause_min, repeat_pause_max);
+    pause.end = now + pause.length;
+    return true;
+}
+
 void Outbox::add(Instant now, Buffer message) {
     if (message->size() + 2 * length_bytes > content_bytes_max) return;
-    for (; !recent_by_age_.empty() && now >= recent_by_age_.front().first + recent_duration;
-         recent_by_age_.pop_front())
-        recent_.erase(recent_by_age_.front().second);
-    const Hash32 hash = crypto::sha256(*message);
-    if (!recent_.insert(hash).second) return;
-    recent_by_age_.emplace_back(now, hash);
+    if (!begin_pause(now, crypto::sha256(*message))) return;
     if (!since_) since_ = now;
     bytes_ += length_bytes + message->size();
     waiting_.push_back(std::move(message));

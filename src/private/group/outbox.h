@@ -3,9 +3,8 @@
 #pragma once
 
 #include <deque>
+#include <map>
 #include <optional>
-#include <set>
-#include <utility>
 #include <vector>
 
 #include "base/bytes.h"
@@ -16,8 +15,8 @@ namespace holdfast::group {
 
 class Outbox {
   public:
-    /// A recent message is not sent again: a post is never lost. If there is too much, the
-    /// oldest go.
+    /// A repeated message is posted ever more rarely. No post is lost, but a node that restarts
+    /// forgets what it has read, and its unsent answers. If there is too much, the oldest go.
     void add(Instant now, Buffer message);
     [[nodiscard]] bool are_due(Instant now) const { return since_ && now >= *since_ + wait; }
     /// All that wait, as the content of a post.
@@ -31,11 +30,18 @@ class Outbox {
   private:
     static constexpr Duration wait = 2s;
 
+    struct Pause {
+        Duration length{};
+        Instant end;
+    };
+    /// False: the last pause of this message has not ended.
+    bool begin_pause(Instant now, const Hash32& message);
+
     std::deque<Buffer> waiting_;
     size_t bytes_ = 0;
     std::optional<Instant> since_;
-    std::set<Hash32> recent_;
-    std::deque<std::pair<Instant, Hash32>> recent_by_age_;  ///< the same, the oldest first
+    std::map<Hash32, Pause> pauses_;
+    Instant forget_at_;
 };
 
 }  // namespace holdfast::group
