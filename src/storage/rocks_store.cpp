@@ -12,6 +12,7 @@
 // is reported as damaged, and never used.
 #include "storage/rocks_store.h"
 
+#include <algorithm>
 #include <array>
 #include <atomic>
 
@@ -55,6 +56,8 @@ constexpr size_t flushed_bytes_max = 64;
 /// In addition to the size of the logs.
 constexpr uint64_t space_to_open_bytes = 8 << 20;
 constexpr uint64_t write_back_bytes = 1 << 20;
+/// Commands open large stores with little memory for writes, and must not reshape their levels.
+constexpr size_t first_level_bytes_min = RocksOptions().write_buffer_bytes;
 /// Of the memory for writes: five bits for a slot, even if slots alone fill it.
 constexpr double memtable_filter_share = 1.0 / 160;
 
@@ -354,6 +357,9 @@ rocksdb::Options options_for(const std::filesystem::path& folder, const RocksOpt
     options.max_background_jobs = static_cast<int>(wanted.background_threads);
     // Keys are hashes: each merge of new tables with the old ones rewrites nearly all of them.
     options.level0_file_num_compaction_trigger = 8;
+    // So the level that they are merged with is about as small as they are. With RocksDB's 256 MB,
+    // a busy ledger's merges rewrite nearly twice as many records.
+    options.max_bytes_for_level_base = std::max(wanted.write_buffer_bytes, first_level_bytes_min);
     // Files go to the disk while they are written. Otherwise their sync sends all at once, and the
     // journal's next sync, and so the node's next vote, waits behind that.
     options.bytes_per_sync = options.wal_bytes_per_sync = write_back_bytes;
