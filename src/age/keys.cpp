@@ -8,6 +8,7 @@
 
 #include "age/bech32.h"
 #include "age/primitives.h"
+#include "base/saved_text.h"
 
 namespace holdfast::age {
 namespace {
@@ -80,9 +81,9 @@ Result<Recipient> parse_recipient(std::string_view text) {
         return fail(errc::bad_recipient,
                     fmt::format("{}: only X25519 recipients are supported, no plugins, SSH keys or "
                                 "post-quantum keys; from age 1.3 on: age-keygen -pq=false",
-                                text.substr(0, 80)));
+                                cut_text(text, 80)));
     // Anything else may be a secret key.
-    const std::string_view shown = text.starts_with("age1") ? text.substr(0, 80) : "no recipient";
+    const std::string_view shown = text.starts_with("age1") ? cut_text(text, 80) : "no recipient";
     return fail(errc::bad_recipient,
                 fmt::format("{}: expected age1..., complete and in lower case; or a file with such "
                             "lines",

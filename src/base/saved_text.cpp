@@ -58,6 +58,15 @@ std::optional<size_t> not_utf8(std::string_view text) {
     return std::nullopt;
 }
 
+std::string_view cut_text(std::string_view text, size_t bytes_max) {
+    constexpr size_t character_bytes_max = 4;
+    if (text.size() <= bytes_max) return text;
+    for (size_t back = 0; back < character_bytes_max && back <= bytes_max; ++back)
+        if ((static_cast<unsigned char>(text[bytes_max - back]) & 0xc0) != 0x80)
+            return text.substr(0, bytes_max - back);
+    return text.substr(0, bytes_max);
+}
+
 std::string with_plain_line_ends(std::string_view text) {
     std::string lines;
     lines.reserve(text.size());

@@ -18,6 +18,10 @@ Result<std::string_view> saved_text(std::string_view file, Errc code);
 /// is none.
 std::optional<size_t> not_utf8(std::string_view text);
 
+/// The first `bytes_max` bytes, less a character that they would split: half of one makes a whole
+/// message invalid.
+std::string_view cut_text(std::string_view text, size_t bytes_max);
+
 /// The same lines, each ended by "\n". Windows ends them with "\r\n", old Macs with "\r".
 std::string with_plain_line_ends(std::string_view text);
 

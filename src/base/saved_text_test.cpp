@@ -43,6 +43,16 @@ TEST(SavedText, BytesOfAnOlderCodePageAreFound) {
         EXPECT_EQ(not_utf8("ab" + std::string(bad)), 2U);
 }
 
+TEST(SavedText, IsCutBetweenCharacters) {
+    constexpr std::string_view text = "aü€😀";
+    const std::vector<size_t> expected{0, 1, 1, 3, 3, 3, 6, 6, 6, 6, 10, 10};
+    for (size_t bytes_max = 0; bytes_max < expected.size(); ++bytes_max)
+        EXPECT_EQ(cut_text(text, bytes_max), text.substr(0, expected[bytes_max]));
+    // Bytes that are no text are cut anywhere.
+    EXPECT_EQ(cut_text("a\x80\x80\x80\x80\x80", 4), "a\x80\x80\x80");
+    EXPECT_EQ(cut_text("\x80\x80", 1), "\x80");
+}
+
 TEST(SavedText, LinesEndInOneWay) {
     EXPECT_EQ(with_plain_line_ends("a\r\nb\rc\nd\r"), "a\nb\nc\nd\n");
     EXPECT_EQ(with_plain_line_ends("a\n\r\n\r\rb"), "a\n\n\n\nb");

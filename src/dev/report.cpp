@@ -8,6 +8,7 @@
 
 #include "api/wire/json.h"
 #include "api/wire/revert_reason.h"
+#include "base/saved_text.h"
 #include "chain/transactions/contract_address.h"
 #include "ledger/simulate/replay.h"
 
@@ -81,7 +82,7 @@ std::string reason_text(const evm::Result& result, evm::Exit first_exit) {
 }  // namespace
 
 std::string printable(std::string_view text) {
-    const bool is_text = api::is_utf8(text);
+    const bool is_text = !not_utf8(text);
     std::string out;
     out.reserve(text.size());
     size_t hidden = 0;  // bytes of a mark that are still to come
@@ -119,7 +120,7 @@ void Report::look_at(ByteView code) {
 
 void Report::write(std::string_view text) {
     if (!is_read()) return;
-    std::string shown = printable(text.substr(0, text_bytes_max));
+    std::string shown = printable(cut_text(text, text_bytes_max));
     if (!shown.ends_with('\n')) shown.push_back('\n');
     write_(shown);
 }

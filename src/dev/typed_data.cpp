@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "api/wire/params_scalar.h"
+#include "base/saved_text.h"
 #include "crypto/hash.h"
 
 namespace holdfast::dev {
@@ -104,7 +105,7 @@ Read<U256> number(const json::value& value) {
     const bool is_negative = text.starts_with('-');
     if (is_negative) text.erase(0, 1);
     const auto magnitude = U256::parse(text);
-    if (!magnitude) return bad(fmt::format("\"{}\" is no number", text.substr(0, 80)));
+    if (!magnitude) return bad(fmt::format("\"{}\" is no number", cut_text(text, 80)));
     return is_negative ? U256{} - *magnitude : *magnitude;
 }
 
@@ -134,7 +135,7 @@ Read<Bytes> atom(std::string_view type, const json::value& value) {
         const U256 magnitude = is_negative ? U256{} - read - U256(1) : read;
         if ((is_negative && !is_signed) ||
             magnitude.bit_length() + (is_signed ? 1U : 0U) > last_number_in(type).value_or(256))
-            return bad(fmt::format("out of the range of {}", type.substr(0, 80)));
+            return bad(fmt::format("out of the range of {}", cut_text(type, 80)));
         return word(read);
     }
     Bytes data = TRY(api::scalar::data(value));
@@ -143,11 +144,11 @@ Read<Bytes> atom(std::string_view type, const json::value& value) {
     if (data.size() >
             (type == "address" ? Address::size_bytes : last_number_in(type).value_or(32)) ||
         (type == "address" && data.size() != Address::size_bytes))
-        return bad(fmt::format("{} bytes do not fit {}", data.size(), type.substr(0, 80)));
+        return bad(fmt::format("{} bytes do not fit {}", data.size(), cut_text(type, 80)));
     if (type == "address") data.insert(data.begin(), Hash32::size_bytes - data.size(), 0);
     data.resize(Hash32::size_bytes);
     if (type != "address" && !type.starts_with("bytes"))
-        return bad(fmt::format("no such type: \"{}\"", type.substr(0, 80)));
+        return bad(fmt::format("no such type: \"{}\"", cut_text(type, 80)));
     return data;
 }
 
@@ -178,7 +179,7 @@ Read<Bytes> encode(const Types& types, std::string_view type,  // NOLINT(misc-no
 Read<Hash32> hash_struct(const Types& types, std::string_view name,  // NOLINT(misc-no-recursion)
                          const json::value& value, int depth, size_t& bytes_left) {
     const auto found = types.find(name);
-    if (found == types.end()) return bad(fmt::format("types has no \"{}\"", name.substr(0, 80)));
+    if (found == types.end()) return bad(fmt::format("types has no \"{}\"", cut_text(name, 80)));
     if (!value.is_object()) return bad(fmt::format("{}: expected an object", name));
     const std::string type = encode_type(types, name);
     const size_t bytes = type.size() + found->second.size() * Hash32::size_bytes;

@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "base/saved_text.h"
+
 namespace holdfast::sockets {
 namespace {
 
@@ -14,7 +16,7 @@ constexpr size_t host_bytes_max = 255;  // of a DNS name: RFC 1035, 2.3.4
 
 Result<Endpoint> parse_endpoint(std::string_view text) {
     const auto bad = [&](const char* why) {
-        return fail(errc::bad_endpoint, fmt::format("\"{}\" {}", text.substr(0, 300), why));
+        return fail(errc::bad_endpoint, fmt::format("\"{}\" {}", cut_text(text, 300), why));
     };
     const size_t colon = text.rfind(':');
     if (colon == std::string_view::npos) return bad("has no port: write host:port");

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "base/saved_text.h"
 #include "base/u256.h"
 #include "solidity/abi.h"
 
@@ -44,7 +45,7 @@ std::optional<ByteView> unpadded(const Type& type, ByteView word) {
 
 std::string name_of(const Type& type, size_t position) {
     return type.name.empty() ? fmt::format("#{}", position + 1)
-                             : type.name.substr(0, path_bytes_max);
+                             : std::string(cut_text(type.name, path_bytes_max));
 }
 
 class Decoder {

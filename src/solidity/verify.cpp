@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "base/saved_text.h"
 #include "crypto/hash.h"
 #include "solidity/json_field.h"
 
@@ -127,7 +128,7 @@ Status check_compiled(const json::value& output) {
     for (const json::value& one : *errors)
         if (text_at(one, "severity") == "error")
             return fail(errc::not_compiled,
-                        std::string(text_at(one, "message").substr(0, message_bytes_max)));
+                        std::string(cut_text(text_at(one, "message"), message_bytes_max)));
     return {};
 }
 

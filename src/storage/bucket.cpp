@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <openssl/evp.h>
 
+#include "base/saved_text.h"
 #include "base/web_text.h"
 #include "crypto/hash.h"
 #include "storage/files.h"
@@ -126,7 +127,7 @@ class BucketObjects final : public Objects {
         const std::string remedy = remedy_for(response);
         return fail(errc::bucket_refused,
                     fmt::format("{}{}: HTTP {}: {}{}{}", url_, name, response.status,
-                                text_of(response.body).substr(0, shown_max),
+                                cut_text(text_of(response.body), shown_max),
                                 remedy.empty() ? "" : "; ", remedy));
     }
 

@@ -5,6 +5,7 @@
 #include "api/http/console_access.h"
 #include "api/rest/console_routes.h"
 #include "api/service/token_auth.h"
+#include "base/saved_text.h"
 
 namespace holdfast::api {
 
@@ -104,13 +105,13 @@ std::optional<RestResponse> CallerRules::refuse_caller(const RequestHead& head) 
                                          "guards against DNS rebinding: if this node has that "
                                          "name, list it there. `holdfast dev` and `explore` have "
                                          "the option --allow-host",
-                                         target.host.substr(0, shown_max)));
+                                         cut_text(target.host, shown_max)));
     } else if (!may_call(head)) {
         refusal = rest_error(403, "api.origin_forbidden",
                              fmt::format("pages of \"{}\" may not call here: api.origins_allowed "
                                          "lists those that may. `holdfast dev` and `explore` have "
                                          "the option --allow-origin",
-                                         field(head, http::field::origin).substr(0, shown_max)));
+                                         cut_text(field(head, http::field::origin), shown_max)));
     } else if (!config.has_console && is_console_path(target.path)) {
         return rest_error(404, "api.no_such_route", "this node has api.console = false");
     } else if (trust == Trust::operators && head.method() != http::verb::options &&

@@ -7,6 +7,7 @@
 
 #include "api/http/sessions.h"
 #include "api/http/websocket_pipe.h"
+#include "base/saved_text.h"
 
 namespace holdfast::api {
 
@@ -160,7 +161,7 @@ bool WebsocketSession::end_if_no_reader() {
     if (!refusal) return false;
     const std::string why = message_of(*refusal);
     close(websocket::close_code::policy_error,
-          std::string_view(why).substr(0, std::min(why.find(';'), close_reason_bytes_max)));
+          cut_text(why, std::min(why.find(';'), close_reason_bytes_max)));
     return true;
 }
 

@@ -5,6 +5,7 @@
 #include "api/service/log_query.h"
 #include "api/service/pages.h"
 #include "api/wire/json.h"
+#include "base/saved_text.h"
 
 namespace holdfast::api {
 
@@ -94,7 +95,7 @@ RpcResult subscribe(Service& service, const Call& call) {
     if (known == topics().end())
         return rpc_fail(
             rpc_code::invalid_params,
-            fmt::format("no \"{}\" subscription in eth namespace", topic.substr(0, 32)));
+            fmt::format("no \"{}\" subscription in eth namespace", cut_text(topic, 32)));
     SubscriptionSpec subject{.topic = known->topic, .logs = {}, .transactions = {}};
     if (known->topic == Topic::logs) {
         auto wanted = TRY(call.params().log_filter(1));

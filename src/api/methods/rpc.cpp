@@ -7,6 +7,8 @@
 
 #include <boost/json.hpp>
 
+#include "base/saved_text.h"
+
 namespace holdfast::api {
 
 namespace json = boost::json;
@@ -42,7 +44,7 @@ RpcError unknown_method(std::string_view name, const Method* hidden) {
     // ethers recognizes this text.
     RpcError error{rpc_code::method_not_found,
                    fmt::format("the method {} does not exist/is not available",
-                               name.substr(0, name_bytes_max)),
+                               cut_text(name, name_bytes_max)),
                    {}};
     if (hidden != nullptr)
         error.named_json = error.data_json =

@@ -8,6 +8,8 @@
 
 #include <fmt/format.h>
 
+#include "base/saved_text.h"
+
 namespace holdfast::api {
 
 namespace {
@@ -41,7 +43,7 @@ void append_number(std::string& out, uint64_t value, int base) {
 }
 
 void append_escaped(std::string& out, std::string_view value) {
-    const bool pass_high_bytes = is_utf8(value);
+    const bool pass_high_bytes = !not_utf8(value);
     for (const char c : value) {
         const auto byte = static_cast<uint8_t>(c);
         if (c == '"' || c == '\\') {
@@ -57,38 +59,7 @@ void append_escaped(std::string& out, std::string_view value) {
     }
 }
 
-/// The length of the UTF-8 sequence at `at`; 0 if it is malformed.
-size_t sequence_bytes(std::string_view text, size_t at) {
-    const auto byte_at = [&](size_t i) -> uint32_t {
-        return i < text.size() ? static_cast<uint8_t>(text[i]) : 0;
-    };
-    const auto continues = [&](size_t i) { return (byte_at(i) & 0xc0) == 0x80; };
-    const uint32_t first = byte_at(at);
-    if (first < 0x80) return 1;
-    if (first >= 0xc2 && first <= 0xdf) return continues(at + 1) ? 2 : 0;
-    if (first >= 0xe0 && first <= 0xef) {
-        if (!continues(at + 1) || !continues(at + 2)) return 0;
-        const uint32_t code = (first & 15) << 12 | (byte_at(at + 1) & 63) << 6;
-        return code >= 0x800 && (code < 0xd800 || code > 0xdfff) ? 3 : 0;
-    }
-    if (first >= 0xf0 && first <= 0xf4) {
-        if (!continues(at + 1) || !continues(at + 2) || !continues(at + 3)) return 0;
-        const uint32_t code = (first & 7) << 18 | (byte_at(at + 1) & 63) << 12;
-        return code >= 0x10000 && code <= 0x10ffff ? 4 : 0;
-    }
-    return 0;
-}
-
 }  // namespace
-
-bool is_utf8(std::string_view text) {
-    for (size_t at = 0; at < text.size();) {
-        const size_t step = sequence_bytes(text, at);
-        if (step == 0) return false;
-        at += step;
-    }
-    return true;
-}
 
 void JsonOut::separate() {
     if (comma_) out_.push_back(',');

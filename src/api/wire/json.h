@@ -62,7 +62,4 @@ std::string json_data(ByteView bytes);
 std::string json_quantity(uint64_t value);
 std::string json_quantity(const U256& value);
 
-/// Well-formed UTF-8 without surrogates and overlong forms. [RFC 3629]
-bool is_utf8(std::string_view text);
-
 }  // namespace holdfast::api

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "api/wire/number_forms.h"
+#include "base/saved_text.h"
 
 namespace holdfast::api {
 
@@ -24,7 +25,7 @@ namespace {
 std::string shown(std::string_view text) {
     constexpr size_t shown_bytes_max = 80;
     if (text.size() <= shown_bytes_max) return std::string(text);
-    return std::string(text.substr(0, shown_bytes_max)) + "...";
+    return std::string(cut_text(text, shown_bytes_max)) + "...";
 }
 
 bool has_prefix(std::string_view text) {

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "app/client/rpc_client.h"
+#include "base/saved_text.h"
 
 namespace holdfast::app {
 namespace {
@@ -29,7 +30,7 @@ Value converted_at(const boost::json::value& value, const char* path, std::strin
         first_wrong_type() =
             Error{.code = errc::rpc_malformed,
                   .detail = fmt::format("the JSON field \"{}\" must be {}, and is {}", path, wanted,
-                                        boost::json::serialize(*at).substr(0, shown_bytes_max))};
+                                        cut_text(boost::json::serialize(*at), shown_bytes_max))};
     return {};
 }
 

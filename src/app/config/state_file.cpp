@@ -75,14 +75,14 @@ class AccountReader {
     }
     U256 number(const Json& json, const std::string& name) {
         const auto value = U256::parse(json.text);
-        if (!value) refuse(name, fmt::format("\"{}\" is no number", json.text.substr(0, 80)));
+        if (!value) refuse(name, fmt::format("\"{}\" is no number", cut_text(json.text, 80)));
         return value.value_or(U256{});
     }
     /// geth's words: hex, with or without 0x and leading zeros.
     U256 word(std::string_view text, const std::string& name) {
         if (text.starts_with("0x")) text.remove_prefix(2);
         const auto value = text.empty() ? U256{} : U256::parse("0x" + std::string(text));
-        if (!value) refuse(name, fmt::format("\"{}\" is no storage word", text.substr(0, 80)));
+        if (!value) refuse(name, fmt::format("\"{}\" is no storage word", cut_text(text, 80)));
         return value.value_or(U256{});
     }
     void refuse(const std::string& name, std::string_view why) {
@@ -163,7 +163,7 @@ Result<ImportedState> import_stream(std::ifstream& in, env::StateStore& store,
             chain::errc::genesis_invalid,
             fmt::format("says that its root is {}, and the accounts have {}: was it made "
                         "without storage, or of a part?{}",
-                        root->text.substr(0, 80), to_hex0x(imported.root.view()), preimages));
+                        cut_text(root->text, 80), to_hex0x(imported.root.view()), preimages));
     return ImportedState{.in_genesis = imported, .accounts = import.accounts()};
 }
 

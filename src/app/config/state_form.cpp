@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "base/saved_text.h"
 #include "base/u256.h"
 
 namespace holdfast::app {
@@ -43,7 +44,7 @@ std::optional<std::string> problem_with_slots(const chain::Json& storage) {
         // The number 10 would be read as 0x10.
         if (value.kind != JsonKind::string)
             return fmt::format("slot {} is {}: write its value in hex, in quotes",
-                               slot.substr(0, shown_name_bytes_max), to_string(value.kind));
+                               cut_text(slot, shown_name_bytes_max), to_string(value.kind));
         if (const auto key = U256::parse(slot.starts_with("0x") ? slot : "0x" + slot))
             keys.push_back(*key);
     }
@@ -59,7 +60,7 @@ std::optional<std::string> problem_with_field(const chain::JsonField& field) {
     if (!meant)
         return fmt::format(
             "the field \"{}\" is unknown: correct it, or put _ before a comment's name",
-            field.name.substr(0, shown_name_bytes_max));
+            cut_text(field.name, shown_name_bytes_max));
     if (*meant != field.name) return fmt::format(R"(write "{}" as "{}")", field.name, *meant);
     if (field.name == "nonce" && !U256::parse(field.value.text).value_or(U256{}).fits_u64())
         return "the nonce has more than 64 bits";
@@ -88,14 +89,14 @@ std::optional<std::string> problem_with_top(const chain::Json& top, bool by_line
         if (field.name == "root") continue;
         if (by_line)
             return fmt::format(R"(line 1 has "{}", and must have "root" alone, or "balance")",
-                               field.name.substr(0, shown_name_bytes_max));
+                               cut_text(field.name, shown_name_bytes_max));
         if (auto problem = meant ? problem_with_kind(field, JsonKind::object) : std::nullopt)
             return *problem + " with the accounts by address";
         if (fixed_from_hex<Address>(field.name))
             return fmt::format(R"({} is outside of "alloc": put all accounts there)", field.name);
         if (field.value.find("alloc") != nullptr || field.value.find("accounts") != nullptr)
             return fmt::format(R"(has accounts inside of "{}": save that object as a file)",
-                               field.name.substr(0, shown_name_bytes_max));
+                               cut_text(field.name, shown_name_bytes_max));
     }
     return std::nullopt;
 }

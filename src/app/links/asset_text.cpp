@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "app/client/decimal.h"
+#include "base/saved_text.h"
 #include "chain/proposals/change.h"
 #include "crypto/typed_address.h"
 #include "links/listed_assets.h"
@@ -57,10 +58,7 @@ Result<KnownAsset> find_asset(const LinkedNodes& nodes, const Hash32& asset) {
 }
 
 std::string issuer_text(std::string_view raw, size_t bytes_max) {
-    if (raw.size() <= bytes_max) return chain::escaped_text(raw);
-    size_t end = bytes_max;
-    while (end > 0 && (static_cast<uint8_t>(raw[end]) & 0xc0) == 0x80) --end;  // within a character
-    return chain::escaped_text(raw.substr(0, end)) + "...";
+    return chain::escaped_text(cut_text(raw, bytes_max)) + (raw.size() > bytes_max ? "..." : "");
 }
 
 std::string asset_text(const KnownAsset& asset, const U256& amount, const LedgerNames& names) {

@@ -10,6 +10,7 @@
 #include "app/config/clocks.h"
 #include "app/links/difference_text.h"
 #include "app/links/proven_books.h"
+#include "base/saved_text.h"
 #include "chain/proposals/change.h"
 #include "links/listed_assets.h"
 
@@ -61,7 +62,7 @@ class AuditRun {
         constexpr size_t bytes_max = 400;
         if (status) return;
         add_gap("unproven",
-                where + ": " + chain::escaped_text(describe(status.error()).substr(0, bytes_max)));
+                where + ": " + chain::escaped_text(cut_text(describe(status.error()), bytes_max)));
     }
 
     Status add_ledger(const AuditedLedger& it, RpcClient& client, const Result<Height>& height) {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/saved_text.h"
 #include "chain/errors.h"
 #include "crypto/typed_address.h"
 
@@ -148,7 +149,7 @@ void GenesisFields::warn_of_null(std::string_view name, std::string_view instead
 
 std::string GenesisFields::quoted(std::string_view text) {
     constexpr size_t shown_max = 80;
-    return fmt::format("\"{}{}\"", text.substr(0, shown_max), text.size() > shown_max ? "..." : "");
+    return fmt::format("\"{}{}\"", cut_text(text, shown_max), text.size() > shown_max ? "..." : "");
 }
 
 void check_address(GenesisDiagnostics& diagnostics, std::string_view place, std::string_view text) {

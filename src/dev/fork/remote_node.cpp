@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/retry.h"
+#include "base/saved_text.h"
 #include "rpc_client/codec.h"
 
 namespace holdfast::dev::fork {
@@ -116,10 +117,11 @@ RemoteNode::AttemptResult RemoteNode::read_reply(Calls calls, const HttpReply& r
         return {.responses = {std::unexpected(refusal(response.error().message, value))}};
     if (!is_ok)
         return {
-            .problem = fmt::format("HTTP {}: {}", reply.status, reply.body.substr(0, shown_max)),
+            .problem = fmt::format("HTTP {}: {}", reply.status, cut_text(reply.body, shown_max)),
             .is_temporary = reply.status >= 500};
     if (!response)
-        return {.problem = "the answer is not JSON-RPC: " + reply.body.substr(0, shown_max),
+        return {.problem =
+                    fmt::format("the answer is not JSON-RPC: {}", cut_text(reply.body, shown_max)),
                 .code = errc::malformed};
     return {.responses = {std::move(*response)}};
 }

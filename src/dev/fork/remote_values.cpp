@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include "base/saved_text.h"
+
 namespace holdfast::dev::fork {
 namespace {
 
@@ -10,7 +12,7 @@ std::unexpected<Error> unexpected_value(const boost::json::value& value, std::st
     constexpr size_t shown_max = 100;
     return fail(errc::malformed,
                 fmt::format("the node of the forked network returned {} instead of {}",
-                            boost::json::serialize(value).substr(0, shown_max), wanted));
+                            cut_text(boost::json::serialize(value), shown_max), wanted));
 }
 
 std::string_view text_in(const boost::json::value& value) {

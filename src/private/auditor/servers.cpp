@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/check.h"
+#include "base/saved_text.h"
 #include "chain/proposals/change.h"
 #include "private/auditor/errors.h"
 
@@ -55,7 +56,7 @@ Status Servers::try_one(Entry& entry, const Request& request) {
         if (entry.fault && entry.fault->code != errc::unproven) entry.fault.reset();
         return {};
     }
-    const std::string detail = done.error().detail.substr(0, shown_detail_bytes_max);
+    const std::string detail(cut_text(done.error().detail, shown_detail_bytes_max));
     const Error why{
         .code = done.error().code,
         .detail = fmt::format("{}: {}", entry.server->name(), chain::escaped_text(detail))};

@@ -71,6 +71,12 @@ TEST_F(Rpc, unknown_methods_are_said_in_the_words_that_ethers_knows) {
     EXPECT_LT(error(long_name).size(), 200U);
 }
 
+TEST_F(Rpc, a_long_name_is_cut_between_characters) {
+    const std::string start(60, 'x');
+    EXPECT_EQ(error(start + "账本"),
+              "-32601 the method " + start + "账 does not exist/is not available");
+}
+
 TEST_F(Rpc, answers_every_request_of_a_batch) {
     const ReceivedResponse response = post(
         R"([{"jsonrpc":"2.0","id":1,"method":"eth_chainId"},5,{"jsonrpc":"2.0","id":"b","method":"nope"},)"
