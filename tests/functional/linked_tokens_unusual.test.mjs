@@ -68,6 +68,20 @@ for (const [habit, arrives, returns] of [
         assert.deepEqual(await original.holdings(), [400n, 500n, returns]);
     });
 
+it("a token of both kinds travels only as the kind of its first deposit", async () => {
+    for (const [first, second] of [
+        [{ tokenId: 1n }, { amount: 100n }],
+        [{ amount: 100n }, { tokenId: 2n }],
+    ]) {
+        const { address } = await create(alice.home, compile("Hybrid"), 1n, 2n);
+        const out = (kind) => transferToken({ ...outward(alice, bob), token: address, ...kind });
+        const { token } = await out(first);
+        await assert.rejects(out(second), { code: "token.refused", message: /other kind/ });
+        await transferToken({ ...homeward(bob, bob), token, ...first });
+        assert.equal(await balance_of(bob.home, address, bob), 100n);
+    }
+});
+
 it("a token that calls back cannot change the vault meanwhile", async () => {
     const original = await unusual_token();
     const call_back = (functionName, ...args) =>

@@ -80,6 +80,10 @@ abstract contract Registry {
         emit Registered(asset, local);
     }
 
+    function isKnownAs(address local, bool unique) internal view returns (bool) {
+        return firstAssets[local][unique] != 0;
+    }
+
     /// For an item that leaves the vault: its next deposit reads its URI again.
     function forgetItem(Token memory token) internal {
         delete itemAssets[token.origin][token.number];

@@ -16,6 +16,8 @@ abstract contract Vault is Registry {
     function lock(Token memory token, uint256 amount, address to)
         internal returns (uint256 arrived)
     {
+        // In a token of both kinds, a payout of an amount can take another user's item along.
+        require(!isKnownAs(token.origin, !token.unique), "the token travels as its other kind");
         uint256 kept = holding(token, address(this));
         uint256 owned = holding(token, msg.sender);
         take(token.origin, token.unique, token.unique ? token.number : amount, address(this));
