@@ -22,7 +22,10 @@ const failures = [
     ...["moves nothing", "moves less", "takes a fee on top"],
 ];
 /** In the order of Unusual.sol. */
-const habits = ["behaves", ...failures, "returns nothing", "takes a fee"];
+const habits = [
+    ...["behaves", ...failures, "returns nothing", "takes a fee"],
+    ...["shares its fee", "moves one way"],
+];
 const as_text = (bytes) => encodeAbiParameters([{ type: "bytes" }], [bytes]);
 
 /** Alice has 1000 of it, and sends them to Bob. */
@@ -66,6 +69,15 @@ for (const [habit, arrives, returns] of [
         assert.equal(amount, arrives);
         await back(token, amount);
         assert.deepEqual(await original.holdings(), [400n, 500n, returns]);
+    });
+
+for (const habit of ["shares its fee", "moves one way"])
+    it(`a token that ${habit} does not enter the vault`, async () => {
+        const original = await unusual_token();
+        await original.set(habit);
+        // All of it, so that no share of the fee returns to the sender.
+        await assert.rejects(original.out(1000n), { code: "token.refused", message: /not leave/ });
+        assert.deepEqual(await original.holdings(), [1000n, 0n, 0n]);
     });
 
 it("a token of both kinds travels only as the kind of its first deposit", async () => {

@@ -12,6 +12,14 @@ import {idOf, Registry, Token} from "./Registry.sol";
 abstract contract Vault is Registry {
     using SafeERC20 for IERC20;
 
+    error PayoutWorks();
+
+    /// Always reverts, so any account may call it: with `PayoutWorks` if that payout is exact.
+    function tryPayout(Token memory token, uint256 amount, address to) external {
+        require(give(token, amount, to) == amount);
+        revert PayoutWorks();
+    }
+
     /// Takes the caller's token, and issues what has arrived to `to`.
     function lock(Token memory token, uint256 amount, address to)
         internal returns (uint256 arrived)
@@ -21,9 +29,11 @@ abstract contract Vault is Registry {
         uint256 kept = holding(token, address(this));
         uint256 owned = holding(token, msg.sender);
         take(token.origin, token.unique, token.unique ? token.number : amount, address(this));
-        checkDebit(token, msg.sender, owned, amount); // or it could never leave
+        // Otherwise it could never leave.
+        require(holding(token, msg.sender) + amount == owned, "the token has taken another amount");
         arrived = Math.min(amount, Math.saturatingSub(holding(token, address(this)), kept));
         require(arrived != 0, "the token has moved nothing");
+        checkCanLeave(token, arrived);
         register(token, token.origin);
         LINKS.issue(idOf(token), token.unique, to, arrived);
     }
@@ -31,14 +41,9 @@ abstract contract Vault is Registry {
     /// Redeems a balance that this contract has just received, and pays the token to `to`.
     function unlock(Token memory token, uint256 amount, address to) internal {
         LINKS.redeem(idOf(token), token.unique, address(this), amount);
-        uint256 kept = holding(token, address(this));
-        if (token.unique) {
-            forgetItem(token);
-            IERC721(token.origin).transferFrom(address(this), to, token.number);
-        } else {
-            IERC20(token.origin).safeTransfer(to, amount);
-        }
-        checkDebit(token, address(this), kept, amount);
+        if (token.unique) forgetItem(token);
+        // A payout of more would use the deposits of others, and one of less would void the rest.
+        require(give(token, amount, to) == amount, "the token has taken another amount");
     }
 
     /// Transfers from the caller. `value` is an amount, or the number of an item.
@@ -73,11 +78,19 @@ abstract contract Vault is Registry {
         }
     }
 
-    /// A payout of more would use the deposits of others, and one of less would void the rest.
-    function checkDebit(Token memory token, address from, uint256 had, uint256 amount)
-        private view
-    {
-        require(holding(token, from) + amount == had, "the token has taken another amount");
+    /// Returns how much has left the vault.
+    function give(Token memory token, uint256 amount, address to) private returns (uint256) {
+        uint256 kept = holding(token, address(this));
+        if (token.unique) IERC721(token.origin).transferFrom(address(this), to, token.number);
+        else IERC20(token.origin).safeTransfer(to, amount);
+        return Math.saturatingSub(kept, holding(token, address(this)));
+    }
+
+    /// Pays back half, and undoes that. A shared fee shows only if the vault keeps a balance.
+    function checkCanLeave(Token memory token, uint256 arrived) private {
+        try this.tryPayout(token, arrived - arrived / 2, msg.sender) {} catch (bytes memory why) {
+            require(bytes4(why) == PayoutWorks.selector, "the token could not leave the vault");
+        }
     }
 
     function holding(Token memory token, address owner) private view returns (uint256) {

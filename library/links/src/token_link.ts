@@ -27,6 +27,7 @@ export const tokenLinkAbi = parseAbi([
     "function collect(bytes32 asset, address to)",
     "function deposit(address local, bool unique, uint256 value) returns (bytes32, uint256)",
     "function withdraw(Token token, uint256 amount)",
+    "function tryPayout(Token token, uint256 amount, address to)",
     "function assetOf(Token token) view returns (bytes32)",
     "function tokenOf(bytes32 asset) view returns (Token)",
     "function tokenAt(address local, bool unique, uint256 number) view returns (Token)",

@@ -4,11 +4,13 @@ pragma solidity ^0.8.28;
 /// An ERC-20 with the habits that real ones have. Tests switch between them.
 contract Unusual {
     enum Habit {
-        None, Pauses, Reverts, ReturnsFalse, MovesNothing, MovesLess, FeeOnTop, ReturnsNothing, Fee
+        None, Pauses, Reverts, ReturnsFalse, MovesNothing, MovesLess, FeeOnTop, ReturnsNothing, Fee,
+        SharesFee, OneWay
     }
 
     mapping(address => uint256) public balanceOf;
     mapping(address => mapping(address => uint256)) public allowance;
+    uint256 private supply;
     Habit private habit;
     bytes private metadata;
     bytes private callback;
@@ -16,6 +18,7 @@ contract Unusual {
 
     function mint(address to, uint256 amount) external {
         balanceOf[to] += amount;
+        supply += amount;
     }
 
     function setHabit(Habit next) external {
@@ -44,6 +47,7 @@ contract Unusual {
     }
 
     function transfer(address to, uint256 amount) external returns (bool) {
+        require(habit != Habit.OneWay);
         return move(msg.sender, to, amount);
     }
 
@@ -61,6 +65,11 @@ contract Unusual {
         if (callback.length != 0) (, callbackOutput) = msg.sender.call(callback);
         balanceOf[from] -= habit == Habit.FeeOnTop ? amount + amount / 10 : amount;
         balanceOf[to] += habit == Habit.Fee ? amount - amount / 10 : amount;
+        if (habit == Habit.SharesFee) {
+            balanceOf[to] -= amount / 10;
+            balanceOf[from] += amount / 10 * balanceOf[from] / supply;
+            balanceOf[to] += amount / 10 * balanceOf[to] / supply;
+        }
         if (habit == Habit.ReturnsNothing) assembly { return(0, 0) }
         return true;
     }
