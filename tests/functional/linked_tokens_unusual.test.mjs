@@ -24,7 +24,7 @@ const failures = [
 /** In the order of Unusual.sol. */
 const habits = [
     ...["behaves", ...failures, "returns nothing", "takes a fee"],
-    ...["shares its fee", "moves one way"],
+    ...["shares its fee", "moves one way", "rounds down"],
 ];
 const as_text = (bytes) => encodeAbiParameters([{ type: "bytes" }], [bytes]);
 
@@ -79,6 +79,16 @@ for (const habit of ["shares its fee", "moves one way"])
         await assert.rejects(original.out(1000n), { code: "token.refused", message: /not leave/ });
         assert.deepEqual(await original.holdings(), [1000n, 0n, 0n]);
     });
+
+it("a payout that the token rounds down leaves the vault", async () => {
+    const original = await unusual_token();
+    await original.write("mint", alice.address, 3_000_000n);
+    const { token } = await original.out(3_000_000n);
+    await original.set("rounds down");
+    await back(token, 1_000_000n);
+    await assert.rejects(back(token, 999_999n), { code: "token.undelivered" });
+    assert.deepEqual(await original.holdings(), [1000n, 2_000_001n, 999_999n]);
+});
 
 it("a token of both kinds travels only as the kind of its first deposit", async () => {
     for (const [first, second] of [

@@ -12,6 +12,9 @@ import {idOf, Registry, Token} from "./Registry.sol";
 abstract contract Vault is Registry {
     using SafeERC20 for IERC20;
 
+    /// A token may round a payout down by one part in this many. The receiver bears that.
+    uint256 private constant ROUNDING_PARTS = 1_000_000;
+
     error PayoutWorks();
 
     /// Always reverts, so any account may call it: with `PayoutWorks` if that payout is exact.
@@ -43,7 +46,11 @@ abstract contract Vault is Registry {
         LINKS.redeem(idOf(token), token.unique, address(this), amount);
         if (token.unique) forgetItem(token);
         // A payout of more would use the deposits of others, and one of less would void the rest.
-        require(give(token, amount, to) == amount, "the token has taken another amount");
+        uint256 paid = give(token, amount, to);
+        require(
+            paid <= amount && amount - paid <= amount / ROUNDING_PARTS,
+            "the token has taken another amount"
+        );
     }
 
     /// Transfers from the caller. `value` is an amount, or the number of an item.

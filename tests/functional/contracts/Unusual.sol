@@ -5,7 +5,7 @@ pragma solidity ^0.8.28;
 contract Unusual {
     enum Habit {
         None, Pauses, Reverts, ReturnsFalse, MovesNothing, MovesLess, FeeOnTop, ReturnsNothing, Fee,
-        SharesFee, OneWay
+        SharesFee, OneWay, RoundsDown
     }
 
     mapping(address => uint256) public balanceOf;
@@ -62,6 +62,7 @@ contract Unusual {
         if (habit == Habit.ReturnsFalse) return false;
         if (habit == Habit.MovesNothing) return true;
         if (habit == Habit.MovesLess) amount /= 2;
+        if (habit == Habit.RoundsDown) amount -= 1;
         if (callback.length != 0) (, callbackOutput) = msg.sender.call(callback);
         balanceOf[from] -= habit == Habit.FeeOnTop ? amount + amount / 10 : amount;
         balanceOf[to] += habit == Habit.Fee ? amount - amount / 10 : amount;
