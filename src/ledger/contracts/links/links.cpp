@@ -4,6 +4,7 @@
 #include <set>
 
 #include "crypto/hash.h"
+#include "ledger/contracts/links/links_arrivals.h"
 #include "ledger/contracts/links/links_contract.h"
 #include "ledger/contracts/links/links_homes.h"
 #include "ledger/contracts/links/links_sources.h"
@@ -105,9 +106,12 @@ void Links::put(BundleContext& it, StatusRecord next) {
     next.is_late = it.record.is_late;  // until the bundle is forgotten
     next.counting = it.record.counting;
     store_.put_status(it.name, next);
-    if (next.status != it.record.status)
+    if (next.status != it.record.status) {
         store_.storage().emit(bundle_status_event, it.name,
                               abi::word_of(static_cast<uint64_t>(next.status)), {});
+        if (rules_.set.counts_link_totals() && !is_coordinator(it))
+            record_arrival(store_.storage(), it.bundle, next.status);
+    }
     it.record = next;
 }
 
@@ -266,6 +270,10 @@ Reason Links::on_prepare(abi::Decoder& in) {
             read_status(store_, rules_, it.bundle.coordinator(), it.name, proof, peer))
         return why;
     if (peer.status != BundleStatus::preparing) return "its coordinator does not wait for it";
+    if (rules_.set.counts_link_totals() && is_key_taken(store_.storage(), it.bundle)) {
+        decide(it, BundleStatus::refused);
+        return std::nullopt;
+    }
     if (const Reason why = hold(it)) return why;
     if (it.record.is_late)
         if (const Reason why = accounts_.check_third_party_credits(it.bundle)) return why;

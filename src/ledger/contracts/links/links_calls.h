@@ -32,6 +32,8 @@ inline constexpr std::string_view repay_signature = "repay(bytes32,bytes32,uint6
 inline constexpr std::string_view release_signature =
     "release(bytes32,bytes32,uint64,address,uint256,bytes)";
 inline constexpr std::string_view reopen_signature = "reopen(bytes32,uint64,bytes32,bytes32,bytes)";
+inline constexpr std::string_view arrival_of_signature =
+    "arrivalOf(bytes32,address,address,uint64)";
 inline constexpr std::string_view issue_signature = "issue(bytes32,bool,address,uint256)";
 inline constexpr std::string_view redeem_signature = "redeem(bytes32,bool,address,uint256)";
 inline constexpr std::string_view describe_signature = "describe(bytes32,address,bytes32,bool)";

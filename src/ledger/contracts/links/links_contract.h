@@ -56,6 +56,7 @@ class Links {
             {repay_signature, false, &Links::on_repay},
             {release_signature, false, &Links::on_release},
             {reopen_signature, false, &Links::on_reopen},
+            {arrival_of_signature, false, &Links::on_arrival_of},
             {issue_signature, false, &Links::with_assets<&Links::on_issue>},
             {redeem_signature, false, &Links::with_assets<&Links::on_redeem>},
             {describe_signature, false, &Links::with_assets<&Links::on_describe>},
@@ -99,6 +100,7 @@ class Links {
     Reason on_repay(abi::Decoder& in);
     Reason on_release(abi::Decoder& in);
     Reason on_reopen(abi::Decoder& in);
+    Reason on_arrival_of(abi::Decoder& in);
     Reason on_issue(abi::Decoder& in);
     Reason on_redeem(abi::Decoder& in);
     Reason on_describe(abi::Decoder& in);

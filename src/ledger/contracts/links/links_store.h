@@ -16,7 +16,7 @@
 //   10 to 12: see homes.h; 13: links_work.h
 //   14 second  256 to a slot: 1 if a bundle with that deadline was forgotten
 //   15 total   by SHA-256 of {ledger, asset}: the fields are those of Total
-//   16 descriptions, 17 allowances, 18 lists of assets: see issued_assets.h
+//   16 descriptions, 17 allowances, 18 lists of assets: see issued_assets.h; 19: links_arrivals.h
 #pragma once
 
 #include <functional>

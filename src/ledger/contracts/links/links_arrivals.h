@@ -1,0 +1,31 @@
+// Idempotency keys for bundles, from rules 8 on. A coordinator that restarts from a backup cannot
+// know what it has paid since, and cleared bundles leave no status. So a payer can mark its salt as
+// a key. The other ledgers then remember that bundle permanently, and refuse others with its key.
+//
+//   arrivalOf(bytes32 ledger, address from, address to, uint64 salt) view returns (bytes32 bundle)
+//                           the bundle that is held or committed here with that key; zero: none
+#pragma once
+
+#include "chain/bundle.h"
+#include "ledger/contracts/contract.h"
+
+namespace holdfast::ledger {
+
+/// A salt is a key if its upper 16 bits are these. Other bundles leave no slot behind.
+inline constexpr uint64_t key_salt_mark = uint64_t{0x4f4e} << 48;
+
+/// The coordinator and both accounts of the first move are part of the key, so no other payer can
+/// use it up. Amount and asset are not: a token's fee or URI can change between two attempts.
+struct ArrivalKey {
+    Hash32 ledger;
+    Address from, to;
+    uint64_t salt = 0;
+};
+Bytes encode_arrival_of(const ArrivalKey& key);
+
+/// Whether another bundle with the same key is held or committed here.
+bool is_key_taken(Storage& storage, const chain::Bundle& bundle);
+/// At a participant, when the bundle gets a new status. A failed bundle frees its key.
+void record_arrival(Storage& storage, const chain::Bundle& bundle, chain::BundleStatus status);
+
+}  // namespace holdfast::ledger
