@@ -35,7 +35,7 @@ Bytes tuple_of(const Order& order) {
     Encoder out;
     out.address(order.token).flag(order.is_unique).word(order.value);
     out.hash(order.to_ledger).address(order.to);
-    return out.hash(crypto::keccak256(view_of(order.reference))).take();
+    return out.hash(crypto::keccak256(view_of(order.reference))).word(order.attempt).take();
 }
 
 /// As the only argument or output of a function.
@@ -76,7 +76,7 @@ Hash32 Token::asset() const {
 }
 
 Bytes encode_send(const Order& order, uint64_t deadline) {
-    auto out = call_to("send((address,bool,uint256,bytes32,address,bytes32),uint64)");
+    auto out = call_to("send((address,bool,uint256,bytes32,address,bytes32,uint8),uint64)");
     return out.raw(tuple_of(order)).word(deadline).take();
 }
 
@@ -105,6 +105,12 @@ Bytes encode_waiting(const Hash32& asset, const Address& owner) {
 
 Bytes encode_mailbox_of(const Address& owner) {
     return call_to("mailboxOf(address)").address(owner).take();
+}
+
+Bytes encode_arrival_of(const Hash32& from_ledger, const Address& sender, const Order& order) {
+    auto out =
+        call_to("arrivalOf(bytes32,address,(address,bool,uint256,bytes32,address,bytes32,uint8))");
+    return out.hash(from_ledger).address(sender).raw(tuple_of(order)).take();
 }
 
 Bytes encode_wrapper_of(const Token& token) {
@@ -140,7 +146,7 @@ std::optional<Token> decode_token(ByteView output) {
 }
 
 Bytes encode_transfer_of(const Address& sender, const Order& order) {
-    auto out = call_to("transferOf(address,(address,bool,uint256,bytes32,address,bytes32))");
+    auto out = call_to("transferOf(address,(address,bool,uint256,bytes32,address,bytes32,uint8))");
     return out.address(sender).raw(tuple_of(order)).take();
 }
 
@@ -163,7 +169,7 @@ std::optional<Transfer> decode_transfer(ByteView output) {
 }
 
 Bytes encode_next_approval(const Order& order) {
-    auto out = call_to("nextApproval((address,bool,uint256,bytes32,address,bytes32))");
+    auto out = call_to("nextApproval((address,bool,uint256,bytes32,address,bytes32,uint8))");
     return out.raw(tuple_of(order)).take();
 }
 

@@ -34,7 +34,7 @@ struct Token {
     [[nodiscard]] Hash32 asset() const;
 };
 
-/// Together with its sender, it names one transfer permanently.
+/// Together with its sender, it names one attempt of a transfer permanently.
 struct Order {
     Address token;  ///< on the sender's ledger; zero for that ledger's money
     bool is_unique = false;
@@ -42,6 +42,7 @@ struct Order {
     Hash32 to_ledger;
     Address to;
     std::string reference;  ///< distinguishes otherwise equal transfers
+    uint8_t attempt = 0;    ///< the receiver's ledger accepts only one attempt of a transfer
 };
 
 struct Transfer {
@@ -61,6 +62,8 @@ Bytes encode_withdraw(const Token& token, const U256& amount);
 // These views return one word.
 Bytes encode_waiting(const Hash32& asset, const Address& owner);
 Bytes encode_mailbox_of(const Address& owner);
+/// On the receiver's ledger: the bundle of any attempt that is held or committed there, or zero.
+Bytes encode_arrival_of(const Hash32& from_ledger, const Address& sender, const Order& order);
 Bytes encode_wrapper_of(const Token& token);
 
 // Each decoder returns null if the output is malformed.

@@ -91,6 +91,8 @@ const elsewhere = {
     "private.unknown": "private_mistakes.test.mjs",
     "rpc.tls": "api_tls.test.mjs",
     "transfer.disputed": "commands.test.mjs",
+    "transfer.may_have_arrived": "linked_tokens_repeats.test.mjs",
+    "transfer.missing": "linked_tokens_repeats.test.mjs",
 };
 
 it("each refusal of the manual that names a command is followed", () => {

@@ -80,7 +80,7 @@ it("results outlast their bundles, and an abort gives the token back", async (t)
 
     const toLedger = await links.nameOf(alice.away);
     const terms = { token: address, unique: false, toLedger, to: bob.address, id: keccak256("0x") };
-    const query = (value) => ["transferOf", alice.address, { ...terms, value }];
+    const query = (value) => ["transferOf", alice.address, { ...terms, value, attempt: 0 }];
     const [, , , bundle] = await vault_for(alice.home).read(...query(4n));
     await assert.rejects(vault_for(bob.home).write("cancel", bundle), /takes nothing/);
     const to = watched(alice.away, () => vault_for(alice.home).write("cancel", bundle));
@@ -107,6 +107,28 @@ it("results outlast their bundles, and an abort gives the token back", async (t)
     assert.equal(await balance_of(bob.away, token, bob), 3n);
 });
 
+it("of two attempts with one deadline, the receiver's ledger accepts one", async (t) => {
+    const { linked, alice, bob } = await token_ledgers(t);
+    const { address, read, write } = await create(alice.home, coin, 100n);
+    await links.installTokenLink(alice.home);
+    await write("approve", links.tokenLinkAddress, 100n);
+    const toLedger = await links.nameOf(alice.away);
+    const terms = { token: address, unique: false, toLedger, to: bob.address, id: keccak256("0x") };
+    const deadline = (await alice.home.getBlock()).timestamp + 600n;
+    for (const attempt of [0, 1])
+        await vault_for(alice.home).write("send", { ...terms, value: 7n, attempt }, deadline);
+    const { token } = await transferToken({ ...outward(alice, bob), token: address, amount: 7n });
+    await until("the second one to end", async () => {
+        await linked.ok("link", "relay", "--once", "--key", carrier);
+        return (await linked.json("link", "list")).every(({ open }) => open.length === 0);
+    }, slowly);
+    const known = await links.tokenAt(bob.away, { token });
+    await links.deliver(alice.home, known, alice.address);
+    await links.deliver(bob.away, known, bob.address);
+    assert.equal(await read("balanceOf", alice.address), 93n);
+    assert.equal(await balance_of(bob.away, token, bob), 7n);
+});
+
 it("a home that has lost its vault can settle its debts", async (t) => {
     const { linked, alice, bob } = await token_ledgers(t);
     const coins = { token: (await create(alice.home, coin, 100n)).address, amount: 30n };
@@ -131,7 +153,7 @@ it("a home that has lost its vault can settle its debts", async (t) => {
 
     // The item is another asset now, which waits until the old one is given up.
     await bonds.write("setBase", "new:");
-    const again = () => transferToken({ ...outward(alice, bob), ...item });
+    const again = () => transferToken({ ...outward(alice, bob), ...item, reference: "again" });
     await assert.rejects(again(), { code: "token.undelivered" });
     await repay(bob.away, bob.home, { token, tokenId: 1n });
     await again();
@@ -154,7 +176,8 @@ it("a late commit counts, even if the sender's ledger loses it and aborts", asyn
     const { token } = await transferToken(order);
     await restart();
     const terms = { ...order, unique: false, value: 5n, to: bob.address, id: keccak256("0x") };
-    const query = ["transferOf", alice.address, { ...terms, toLedger: await links.nameOf(to) }];
+    const toLedger = await links.nameOf(to);
+    const query = ["transferOf", alice.address, { ...terms, toLedger, attempt: 0 }];
     const [, , , bundle] = await vault_for(bob.home).read(...query);
     await links.call(bob.home, ["cancel", [bundle]]);
     assert.deepEqual(await transferToken(order), { token, amount: 5n, repeated: true });

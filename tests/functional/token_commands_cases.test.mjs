@@ -10,7 +10,6 @@ import { filter_api, refusal } from "./lib/api_filter.mjs";
 import { holdfast_ok } from "./lib/binary.mjs";
 import { links_library } from "./lib/bundles.mjs";
 import { Cluster } from "./lib/cluster.mjs";
-import { back_up } from "./lib/link_audit.mjs";
 import { LinkedLedgers } from "./lib/linked.mjs";
 import { PrivateGroup } from "./lib/private_group.mjs";
 import { compile } from "./lib/solidity.mjs";
@@ -135,23 +134,6 @@ it("a ledger under older rules gets no token, and still shows balances", async (
     const line = transfer_line(old.ledgers[0], "money", `away:${bob.address}`, "--amount", "1");
     await refused(old, line, /away has rules 7, and tokens need rules 8/);
     assert.equal((await old.balances(bob.address))["away/home"], 0);
-});
-
-it("no new attempt follows a decision that a restart has lost", async (t) => {
-    const { linked: pair, alice: owner } = await token_ledgers(t);
-    const { address } = await create(owner.home, coin, 1_000_000n);
-    const line = transfer_line(pair.ledgers[0], address, `away:${bob.address}`, "--amount", "1");
-    await pair.ok(...line, "--relayed", "--within", 15);
-    const restart = await back_up(pair, pair.ledgers[0]);
-    await pair.ok(...line);
-    await until("the bundle to be cleared", async () => {
-        await pair.ok("link", "relay", "--once", "--key", "dev:0");
-        const ledgers = await pair.json("link", "list");
-        return ledgers.every(({ open, done }) => open.length + done === 0);
-    }, { every: 500 });
-    await restart();
-    await refused(pair, line, /transfer.may_have_arrived/);
-    assert.equal(await balance_of(owner.home, address, owner), 1_000_000n);
 });
 
 it("money is no token within its family", async (t) => {

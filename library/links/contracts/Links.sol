@@ -11,6 +11,8 @@ interface ILinks {
     function redeem(bytes32 id, bool unique, address from, uint256 amount) external;
     function send(bytes32 asset, address to, uint256 amount) external;
     function sendFrom(bytes32 asset, address from, address to, uint256 amount) external;
+    function arrivalOf(bytes32 ledger, address from, address to, uint64 salt)
+        external view returns (bytes32 bundle);
     function balanceOf(bytes32 asset, address owner) external view returns (uint256);
     function descriptionOf(bytes32 asset) external view returns (bytes32 home);
     function fateOf(bytes32 bundle) external view returns (Fate);
@@ -18,6 +20,9 @@ interface ILinks {
 }
 
 ILinks constant LINKS = ILinks(0x000000000000000000000000486f6C6400000004);
+
+// In the upper 16 bits of a salt: other ledgers accept one bundle with it, and remember that.
+uint64 constant KEY_SALT_MARK = 0x4f4e << 48;
 
 enum Fate { Unknown, Preparing, Held, Refused, Committed, Aborted }
 
@@ -40,10 +45,10 @@ function ownMoney() view returns (bytes32 money) {
 }
 
 /// The bytes of a bundle with one move. Their SHA-256 is its name.
-function encodeBundle(uint64 deadline, bytes8 salt, Move memory move) pure returns (bytes memory) {
+function encodeBundle(uint64 deadline, uint64 salt, Move memory move) pure returns (bytes memory) {
     bytes memory tag = "holdfast/bundle/v1";
     return abi.encodePacked(
-        bytes4(littleEndian(tag.length)), tag, littleEndian(deadline), salt,
+        bytes4(littleEndian(tag.length)), tag, littleEndian(deadline), littleEndian(salt),
         bytes4(littleEndian(1)),
         move.fromLedger, move.from, move.toLedger, move.to, move.asset, move.amount
     );

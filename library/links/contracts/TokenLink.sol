@@ -2,13 +2,13 @@
 pragma solidity ^0.8.28;
 
 import {ReentrancyGuardTransient} from "@openzeppelin/contracts/utils/ReentrancyGuardTransient.sol";
-import {encodeBundle, Fate, here, LINKS, Move, ownMoney} from "./Links.sol";
+import {encodeBundle, Fate, here, KEY_SALT_MARK, LINKS, Move, ownMoney} from "./Links.sol";
 import {Mailboxes} from "./Mailboxes.sol";
 import {moneyOf, Token} from "./Registry.sol";
 import {Vault} from "./Vault.sol";
 import {Wrappers} from "./Wrappers.sol";
 
-/// Together with its sender, it names one transfer permanently.
+/// Together with its sender, it names one attempt of a transfer permanently.
 struct Order {
     address token; // on the sender's ledger; zero for that ledger's money
     bool unique;
@@ -16,6 +16,7 @@ struct Order {
     bytes32 toLedger;
     address to;
     bytes32 id; // distinguishes otherwise equal transfers
+    uint8 attempt; // from 0; the receiver's ledger accepts only one attempt of a transfer
 }
 
 /// Turns tokens into assets of the links contract and back, and sends them to other ledgers. It has
@@ -67,6 +68,11 @@ contract TokenLink is Vault, Wrappers, Mailboxes, ReentrancyGuardTransient {
         (transfer.asset, transfer.deadline) = (assetOf(token), deadline);
         transfer.fate = Fate.Preparing;
         bytes memory bundle = bundleOf(msg.sender, order);
+        // The attempts of a transfer share a salt, so their deadlines must differ.
+        while (LINKS.fateOf(sha256(bundle)) != Fate.Unknown) {
+            ++transfer.deadline;
+            bundle = bundleOf(msg.sender, order);
+        }
         bytes memory consent = abi.encodeCall(LINKS.agree, (sha256(bundle)));
         open(msg.sender).run{value: msg.value}(address(LINKS), 0, consent);
         LINKS.begin(bundle);
@@ -94,6 +100,16 @@ contract TokenLink is Vault, Wrappers, Mailboxes, ReentrancyGuardTransient {
             bool hasFailed = callLinksAs(sender, abi.encodeCall(LINKS.claim, (name))) != 0;
             fate = transfer.fate = hasFailed ? Fate.Aborted : Fate.Committed;
         }
+    }
+
+    /// On the receiver's ledger: the bundle of any attempt of this transfer that is held or has
+    /// arrived here, or zero. It outlasts a restart of the sender's ledger from a backup.
+    function arrivalOf(bytes32 fromLedger, address sender, Order calldata order)
+        external view returns (bytes32 bundle)
+    {
+        (address from, uint64 salt) = (mailboxOf(sender), bundleSaltOf(sender, order));
+        bundle = LINKS.arrivalOf(fromLedger, from, mailboxOf(order.to), salt);
+        if (bundle == 0) bundle = LINKS.arrivalOf(fromLedger, from, order.to, salt);
     }
 
     /// For any account: gives `owner` all that waits in its mailbox, as an ordinary token.
@@ -147,9 +163,8 @@ contract TokenLink is Vault, Wrappers, Mailboxes, ReentrancyGuardTransient {
 
     /// A failed move returns to the sender's mailbox. Money that goes home needs no delivery.
     function bundleOf(address sender, Order calldata order) private view returns (bytes memory) {
-        bytes32 key = keyOf(sender, order);
-        Transfer storage transfer = transfers[key];
-        return encodeBundle(transfer.deadline, bytes8(key), Move({
+        Transfer storage transfer = transfers[keyOf(sender, order)];
+        return encodeBundle(transfer.deadline, bundleSaltOf(sender, order), Move({
             fromLedger: here(),
             from: mailboxOf(sender),
             toLedger: order.toLedger,
@@ -163,8 +178,15 @@ contract TokenLink is Vault, Wrappers, Mailboxes, ReentrancyGuardTransient {
         require(to != address(0) && to != address(this), "this receiver cannot own tokens");
     }
 
-    function keyOf(address sender, Order calldata order) private pure returns (bytes32) {
+    function keyOf(address sender, Order memory order) private pure returns (bytes32) {
         return keccak256(abi.encode(sender, order));
+    }
+
+    /// The same for all attempts.
+    function bundleSaltOf(address sender, Order calldata order) private pure returns (uint64) {
+        Order memory first = order;
+        first.attempt = 0;
+        return KEY_SALT_MARK | uint48(bytes6(keyOf(sender, first)));
     }
 
     function amountOf(bool unique, uint256 value) private pure returns (uint256) {

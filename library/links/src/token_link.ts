@@ -18,11 +18,12 @@ const holding = "address token; bool unique; uint256 value;";
 
 export const tokenLinkAbi = parseAbi([
     `struct Token { ${identity} bytes name; bytes symbol; bytes uri; }`,
-    `struct Order { ${holding} bytes32 toLedger; address to; bytes32 id; }`,
+    `struct Order { ${holding} bytes32 toLedger; address to; bytes32 id; uint8 attempt; }`,
     "function nextApproval(Order order) view returns (bytes)",
     "function send(Order order, uint64 deadline) payable",
     "function cancel(bytes bundle)",
     "function transferOf(address sender, Order order) returns (uint8, bytes32, uint256, bytes)",
+    "function arrivalOf(bytes32 fromLedger, address sender, Order order) view returns (bytes32)",
     "function deliver(Token token, address owner)",
     "function collect(bytes32 asset, address to)",
     "function deposit(address local, bool unique, uint256 value) returns (bytes32, uint256)",

@@ -36,6 +36,7 @@ export interface Order {
     toLedger: Hex;
     to: Address;
     id: Hex;
+    attempt: number;
 }
 
 export const failure = (code: string, message: string, cause?: unknown): Error =>
@@ -64,7 +65,7 @@ export function orderOf({ token, amount, tokenId }: Holding): Order {
     if (typeof value !== "bigint" || (amount !== undefined && tokenId !== undefined))
         throw new TypeError("give either amount or tokenId, as a bigint");
     const unique = tokenId !== undefined;
-    return { token, unique, value, toLedger: zeroHash, to: zeroAddress, id: zeroHash };
+    return { token, unique, value, toLedger: zeroHash, to: zeroAddress, id: zeroHash, attempt: 0 };
 }
 
 export const isInstalled = async (ledger: Ledger, options: Abortable): Promise<boolean> =>

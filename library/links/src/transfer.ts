@@ -48,6 +48,20 @@ async function progressOf(ledger: Ledger, order: Order, options: Abortable) {
     return { fate: fates[fate], asset, amount, bundle };
 }
 
+/** The bundle of any attempt that the receiver's ledger holds or has committed; zero if none. */
+async function arrivalOf({ from, to }: TokenTransfer, order: Order, options: Abortable) {
+    const args = [await nameOf(from, options), from.account.address, order];
+    return read<Hex>(to, ["arrivalOf", args], options);
+}
+
+/** The receiver's ledger would refuse the bundle. This says why, and takes no tokens. */
+async function checkNotArrived(transfer: TokenTransfer, order: Order, options: Abortable) {
+    const name = await arrivalOf(transfer, order, options);
+    if (name === zeroHash) return;
+    const what = `the receiver's ledger has this transfer as ${name}, which the sender's has lost`;
+    throw failure("token.may_have_arrived", `${what}: run holdfast link list`);
+}
+
 /** Otherwise the token would be held until the deadline. */
 async function checkLinked(ledger: Ledger, other: Hex, options: Abortable) {
     const [, , members] = await abortable(options, () =>
@@ -85,8 +99,9 @@ async function sendOnce(transfer: TokenTransfer, order: Order, options: Abortabl
     const source = await nameOf(from, options);
     if (source !== order.toLedger) await checkLinked(to, source, options);
     if (order.token === zeroAddress) await checkForeignMoney(transfer, options);
-    await checkReceiver(transfer, order, options);
     try {
+        await checkNotArrived(transfer, order, options);
+        await checkReceiver(transfer, order, options);
         await approve(from, order, options, () => onStep?.("approve"));
         onStep?.("send");
         const { timestamp } = await abortable(options, () => from.getBlock());
@@ -115,22 +130,8 @@ async function isFinallyAborted(ledger: Ledger, order: Order, options: Abortable
     return false;
 }
 
-/** A restarted ledger can abort what has arrived. Once that is cleared, only a debt shows it. */
-async function checkNoDebt({ from, to }: TokenTransfer, token: Token, options: Abortable) {
-    const [home, away] = (await nameOf(from, options)) === token.home ? [from, to] : [to, from];
-    const args = [await nameOf(away, options), token.asset] as const;
-    const [sent, supply] = await abortable(options, () =>
-        Promise.all([
-            home.readContract({ ...links, functionName: "moneyWith", args }),
-            away.readContract({ ...links, functionName: "supplyOf", args: [token.asset] }),
-        ]),
-    );
-    if (supply > sent)
-        throw failure("token.may_have_arrived", "the ledgers disagree: run holdfast link list");
-}
-
-/** Undefined if an earlier call's attempt has failed, so that `next` is due. */
-async function attempt(transfer: TokenTransfer, order: Order, next: Order, options: Abortable) {
+/** Undefined if an earlier call's attempt has failed, so that the next one is due. */
+async function attempt(transfer: TokenTransfer, order: Order, options: Abortable) {
     const { from, to, onStep } = transfer;
     const sending = sendOnce(transfer, order, options);
     const repeated = !(await naming("token.refused", "nothing was sent", sending));
@@ -149,18 +150,21 @@ async function attempt(transfer: TokenTransfer, order: Order, next: Order, optio
     }
     const isAborted = (await progressOf(from, order, options)).fate === "aborted";
     // The two can differ after a restart from a backup. Then the receiver's ledger counts.
-    const there = (await partOf(to, name, options)).fate;
+    const { fate: there, time: timeThere } = await partOf(to, name, options);
     if (there === "held" && !isAborted)
         throw failure("links.unknown_bundle", `${name} is half lost: run holdfast link list`);
-    if (there === "aborted" || (isAborted && there !== "committed")) {
+    if (there === "aborted" || there === "refused" || (isAborted && there !== "committed")) {
         onStep?.("refund");
         await deliver(from, token, from.account.address, options);
         const wasOver = repeated && (isLate || fate === "aborted");
         if (!wasOver || !(await isFinallyAborted(from, order, options)))
             throw failure("token.aborted", "the bundle was aborted, and the token goes back");
-        const isNextSent = (await progressOf(from, next, options)).fate !== "unknown";
-        if (!isNextSent && there !== "aborted") await checkNoDebt(transfer, token, options);
         return undefined;
+    }
+    if (there !== "committed" && (await arrivalOf(transfer, order, options)) !== name) {
+        if (timeThere < bundle.deadline) throw new Error("the other node is behind: try again");
+        const what = `the receiver's ledger has lost ${name}`;
+        throw failure("token.missing", `${what}: run holdfast link list`);
     }
     onStep?.("deliver");
     await deliver(to, token, order.to, options);
@@ -170,26 +174,22 @@ async function attempt(transfer: TokenTransfer, order: Order, next: Order, optio
 
 /**
  * Gives the receiver an ordinary token on its ledger. After any interruption, call it again with
- * the same arguments: only a restart from a backup can make it send twice. See README.md.
+ * the same arguments: it never pays the receiver twice. See README.md.
  */
 export async function transferToken(
     transfer: TokenTransfer,
     options: Abortable = {},
 ): Promise<TransferResult> {
     const { from, to, receiver, reference = "", onStep } = transfer;
-    if (reference.includes("\0")) throw new TypeError("a reference cannot have a zero byte");
-    const order = { ...orderOf(transfer), toLedger: await nameOf(to, options), to: receiver };
+    const [toLedger, id] = [await nameOf(to, options), keccak256(stringToBytes(reference))];
+    const order = { ...orderOf(transfer), toLedger, to: receiver, id };
     for (const ledger of [to, from]) {
         if (await isInstalled(ledger, options)) continue;
         onStep?.("install");
         await installTokenLink(ledger, options);
     }
-    const numbered = (number: number) => ({
-        ...order,
-        id: keccak256(stringToBytes(number === 1 ? reference : `${reference}\0${number}`)),
-    });
-    for (let number = 1; number <= attemptsMax; ++number) {
-        const result = await attempt(transfer, numbered(number), numbered(number + 1), options);
+    for (let number = 0; number < attemptsMax; ++number) {
+        const result = await attempt(transfer, { ...order, attempt: number }, options);
         if (result) return result;
     }
     throw failure("token.refused", `${attemptsMax} attempts were aborted: use another reference`);

@@ -349,6 +349,13 @@ constexpr std::array advices{
     Advice{"transfer.aborted", ExitCode::failed,
            "the transfer was aborted, and the tokens are back",
            "for another attempt, run the command again"},
+    Advice{"transfer.may_have_arrived", ExitCode::failed,
+           "not sent again: the sender's ledger has lost this transfer in a restart",
+           "run `holdfast link list`: repay the debt, or wait if the bundle is still held; another "
+           "reference can pay the receiver twice"},
+    Advice{"transfer.missing", ExitCode::failed,
+           "the tokens were sent, but the receiver's ledger has lost them in a restart",
+           "run `holdfast link list`: its operators must release them, unless they have done so"},
     Advice{"transfer.reverted", ExitCode::failed, "executed, but reverted by the contract",
            "the contract's state has changed in the meantime: check your call, and run the command "
            "again"},

@@ -109,6 +109,11 @@ Result<token_link::Transfer> TokenLedger::transfer_of(const token_link::Order& o
     return invalid_output();
 }
 
+Result<Hash32> TokenLedger::arrival_of(const Hash32& from_ledger, const token_link::Order& order) {
+    const Bytes output = TRY(view(token_link::encode_arrival_of(from_ledger, account_, order)));
+    return ledger::abi::Decoder(output).hash();
+}
+
 Result<U256> TokenLedger::waiting(const Hash32& asset, const Address& owner) {
     const Bytes output = TRY(view(token_link::encode_waiting(asset, owner)));
     return ledger::abi::Decoder(output).number();

@@ -36,6 +36,9 @@ class TokenLedger {
     /// The token's contract on this ledger. Zero: it is this ledger's money.
     Result<Address> contract_of(const token_link::Token& token);
     Result<token_link::Transfer> transfer_of(const token_link::Order& order);
+    /// The bundle of any attempt of the signer's transfer from that ledger, if it is held or
+    /// committed here. Otherwise zero.
+    Result<Hash32> arrival_of(const Hash32& from_ledger, const token_link::Order& order);
     /// In the owner's mailbox.
     Result<U256> waiting(const Hash32& asset, const Address& owner);
     /// The token is of the order's kind, and the signer owns enough of it.

@@ -1,5 +1,6 @@
 // An order is sent at most once, and an aborted one stays aborted. So a transfer is a series of
 // attempts, each with its own order. The next one is sent only after a final abort of the last.
+// A restart from a backup can undo all of that, so the receiver's ledger is asked too.
 #include "app/links/token_transfer.h"
 
 #include <thread>
@@ -10,14 +11,13 @@
 #include "app/links/asset_text.h"
 #include "app/links/link_service.h"
 #include "app/links/link_transfer.h"
-#include "links/comparison.h"
 
 namespace holdfast::app {
 namespace {
 
 using chain::BundleStatus;
 
-constexpr unsigned token_attempts_max = 64;
+constexpr uint8_t token_attempts_max = 64;
 
 bool is_cleared(const chain::Bundle& bundle, const ledger::BundlePart& part) {
     return part.record.status == BundleStatus::unknown && part.time >= bundle.deadline;
@@ -31,45 +31,36 @@ Status check_linked(LinkedNode& at, LinkedNode& other) {
     return {};
 }
 
-/// A restart can lose a commit that the other ledger has followed and cleared. Then the bundle is
-/// aborted here, and only the debt shows that the receiver has the tokens.
-Status check_no_debt(LinkedNode& from, LinkedNode& to, const token_link::Token& token) {
-    if (!TRY(from.has_gone_back())) return {};
-    std::set<Hash32> issued;
-    if (!token.origin.is_zero()) issued.insert(token.asset());
-    const links::Comparison comparison{.one = from, .other = to, .all = {&from, &to}};
-    const auto findings = TRY(links::compare(comparison, issued));
-    for (const links::Difference& one : links::differences_in(findings))
-        if (one.kind == links::Difference::Kind::debt && one.payer.ledger == from.ledger() &&
-            one.asset.name == token.asset())
-            return fail(errc::may_have_arrived,
-                        fmt::format("{} owes this token since a restart: see `holdfast link list`. "
-                                    "If the receiver has it, repay the debt and do not repeat this "
-                                    "command. Otherwise give another --reference",
-                                    from.name()));
-    return {};
-}
-
 class TokenAttempt {
   public:
-    TokenAttempt(TokenLedger& here, TokenLedger& there, TokenTransfer transfer, unsigned number)
-        : here_(here), there_(there), transfer_(std::move(transfer)), is_first_(number == 1) {
-        if (!is_first_) transfer_.order.reference += '\0' + std::to_string(number);
+    TokenAttempt(TokenLedger& here, TokenLedger& there, TokenTransfer transfer, uint8_t number)
+        : here_(here), there_(there), transfer_(std::move(transfer)) {
+        transfer_.order.attempt = number;
     }
 
     /// Null: it had failed before this run, and the tokens are back.
     Result<std::optional<TokenReceipt>> run() {
+        // In this order, an arrival of another run's `send` does not look lost.
+        const Hash32 arrived = TRY(arrival());
         const BundleStatus found = TRY(here_.transfer_of(transfer_.order)).status;
         const bool is_new = found == BundleStatus::unknown;
+        if (is_new && !arrived.is_zero())
+            return fail(
+                errc::may_have_arrived,
+                fmt::format("{} has it as bundle {}, and {} has lost that", there_.node().name(),
+                            to_hex0x(arrived.view()), here_.node().name()));
         if (is_new) TRY(start());
         auto receipt = finish(is_new);
         if (receipt || receipt.error().code == errc::transfer_aborted ||
+            receipt.error().code == errc::transfer_missing ||
             receipt.error().code == errc::transfer_unfinished)
             return receipt;
         return fail(errc::transfer_unfinished, describe(receipt.error()));
     }
 
   private:
+    Result<Hash32> arrival() { return there_.arrival_of(here_.node().ledger(), transfer_.order); }
+
     Status check_route() {
         LinkedNode &from = here_.node(), &to = there_.node();
         const token_link::Token& token = transfer_.token;
@@ -78,7 +69,6 @@ class TokenAttempt {
                         "send the token home first, to ledger " + to_hex0x(token.home.view()));
         TRY(check_linked(from, to));
         TRY(check_linked(to, from));
-        if (!is_first_) TRY(check_no_debt(from, to, token));
         if (token.home == to.ledger() && !token.origin.is_zero())
             TRY(there_.check_payout(token, transfer_.order.to, transfer_.order.value));
         if (transfer_.is_relayed) return {};
@@ -116,6 +106,9 @@ class TokenAttempt {
         if (end == TokenOutcome::arrived) receipt.is_delivered = TRY(deliver(receipt.token));
         if (end == TokenOutcome::arrived || end == TokenOutcome::open) return receipt;
         const std::string name = to_hex0x(receipt.bundle->view());
+        if (end == TokenOutcome::missing)
+            return fail(errc::transfer_missing,
+                        fmt::format("{} lacks bundle {}", there_.node().name(), name));
         here_.show(fmt::format("bundle {} was aborted", name));
         TRY(here_.deliver(receipt.token, account_of(here_.signer().key)));
         if (end == TokenOutcome::reversed)
@@ -129,7 +122,8 @@ class TokenAttempt {
         const auto here = TRY(here_.node().reports({bundle.name()}));
         const auto there = TRY(there_.node().reports({bundle.name()}));
         const BundleStatus recorded = TRY(here_.transfer_of(transfer_.order)).status;
-        return token_outcome(bundle, recorded, here.front().part, there.front().part);
+        const Hash32 arrived = TRY(arrival());
+        return token_outcome(bundle, recorded, here.front().part, there.front().part, arrived);
     }
 
     /// Returns `open` only if others relay.
@@ -170,14 +164,14 @@ class TokenAttempt {
 
     TokenLedger &here_, &there_;
     TokenTransfer transfer_;
-    bool is_first_;
     std::string problem_;  ///< the last one of the relayer
 };
 
 }  // namespace
 
 TokenOutcome token_outcome(const chain::Bundle& bundle, BundleStatus recorded,
-                           const ledger::BundlePart& here, const ledger::BundlePart& there) {
+                           const ledger::BundlePart& here, const ledger::BundlePart& there,
+                           const Hash32& arrival) {
     const bool is_cleared_here = is_cleared(bundle, here) || here.record.is_kept;
     const BundleStatus decision = is_cleared_here ? recorded : here.record.status;
     const BundleStatus followed = there.record.status;
@@ -186,9 +180,10 @@ TokenOutcome token_outcome(const chain::Bundle& bundle, BundleStatus recorded,
     if (followed == BundleStatus::committed) return TokenOutcome::arrived;
     if (decision != BundleStatus::committed) return TokenOutcome::aborted;
     // The other ledger may have lost it. Relayers repeat it there before they clear it here.
-    if (followed == BundleStatus::unknown)
-        return is_cleared_here && is_cleared(bundle, there) ? TokenOutcome::arrived
-                                                            : TokenOutcome::open;
+    if (followed == BundleStatus::unknown) {
+        if (!is_cleared_here || !is_cleared(bundle, there)) return TokenOutcome::open;
+        return arrival == bundle.name() ? TokenOutcome::arrived : TokenOutcome::missing;
+    }
     const bool is_back = is_cleared_here || ledger::have_all_reported(here.record, bundle);
     return is_back ? TokenOutcome::reversed : TokenOutcome::open;
 }
@@ -197,7 +192,7 @@ Result<TokenReceipt> transfer_token(TokenLedger& here, TokenLedger& there,
                                     const TokenTransfer& transfer) {
     TRY(here.await_pending());
     if (!transfer.is_relayed) TRY(there.await_pending());
-    for (unsigned number = 1; number <= token_attempts_max; ++number) {
+    for (uint8_t number = 0; number < token_attempts_max; ++number) {
         auto receipt = TRY(TokenAttempt(here, there, transfer, number).run());
         if (receipt) return std::move(*receipt);
     }

@@ -16,9 +16,9 @@ class TokenOutcomes : public ::testing::Test {
     static ledger::BundlePart early(State status) { return {{.status = status}, 99}; }
     static ledger::BundlePart late(State status) { return {{.status = status}, 100}; }
     static TokenOutcome of(State recorded, const ledger::BundlePart& here,
-                           const ledger::BundlePart& there) {
+                           const ledger::BundlePart& there, std::optional<Hash32> arrival = {}) {
         const chain::Bundle bundle{.deadline = 100, .moves = {{.to_ledger = Hash32{{1}}}}};
-        return token_outcome(bundle, recorded, here, there);
+        return token_outcome(bundle, recorded, here, there, arrival.value_or(bundle.name()));
     }
 };
 
@@ -40,6 +40,14 @@ TEST_F(TokenOutcomes, OutliveTheBundle) {
     EXPECT_EQ(of(State::aborted, cleared, cleared), TokenOutcome::aborted);
     EXPECT_EQ(of(State::committed, cleared, early(State::unknown)), TokenOutcome::open)
         << "that node is behind";
+}
+
+TEST_F(TokenOutcomes, AreMissingUnlessTheReceiverRemembersTheBundle) {
+    const auto cleared = late(State::unknown);
+    for (const Hash32& arrival : {Hash32{}, Hash32{{1}}})
+        EXPECT_EQ(of(State::committed, cleared, cleared, arrival), TokenOutcome::missing);
+    EXPECT_EQ(of(State::committed, late(State::committed), cleared, Hash32{}), TokenOutcome::open)
+        << "it can still arrive again";
 }
 
 TEST_F(TokenOutcomes, FollowTheReceiverAfterARestart) {
