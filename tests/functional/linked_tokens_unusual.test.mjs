@@ -24,7 +24,7 @@ const failures = [
 /** In the order of Unusual.sol. */
 const habits = [
     ...["behaves", ...failures, "returns nothing", "takes a fee"],
-    ...["shares its fee", "moves one way", "rounds down"],
+    ...["shares its fee", "moves one way", "rounds down", "moves whole units"],
 ];
 const as_text = (bytes) => encodeAbiParameters([{ type: "bytes" }], [bytes]);
 
@@ -79,6 +79,14 @@ for (const habit of ["shares its fee", "moves one way"])
         await assert.rejects(original.out(1000n), { code: "token.refused", message: /not leave/ });
         assert.deepEqual(await original.holdings(), [1000n, 0n, 0n]);
     });
+
+it("a token that cannot move half of a deposit enters the vault", async () => {
+    const original = await unusual_token();
+    await original.set("moves whole units");
+    const { token } = await original.out(100n);
+    await back(token, 100n);
+    assert.deepEqual(await original.holdings(), [900n, 0n, 100n]);
+});
 
 it("a payout that the token rounds down leaves the vault", async () => {
     const original = await unusual_token();

@@ -16,10 +16,11 @@ abstract contract Vault is Registry {
     uint256 private constant ROUNDING_PARTS = 1_000_000;
 
     error PayoutWorks();
+    error PayoutDiffers();
 
     /// Always reverts, so any account may call it: with `PayoutWorks` if that payout is exact.
     function tryPayout(Token memory token, uint256 amount, address to) external {
-        require(give(token, amount, to) == amount);
+        if (give(token, amount, to) != amount) revert PayoutDiffers();
         revert PayoutWorks();
     }
 
@@ -95,8 +96,16 @@ abstract contract Vault is Registry {
 
     /// Pays back half, and undoes that. A shared fee shows only if the vault keeps a balance.
     function checkCanLeave(Token memory token, uint256 arrived) private {
-        try this.tryPayout(token, arrived - arrived / 2, msg.sender) {} catch (bytes memory why) {
-            require(bytes4(why) == PayoutWorks.selector, "the token could not leave the vault");
+        bytes4 result = trial(token, arrived - arrived / 2);
+        // A token with whole units or a minimum refuses half.
+        if (result != PayoutWorks.selector && result != PayoutDiffers.selector)
+            result = trial(token, arrived);
+        require(result == PayoutWorks.selector, "the token could not leave the vault");
+    }
+
+    function trial(Token memory token, uint256 amount) private returns (bytes4 result) {
+        try this.tryPayout(token, amount, msg.sender) {} catch (bytes memory why) {
+            result = bytes4(why);
         }
     }
 

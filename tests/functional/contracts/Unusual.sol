@@ -5,7 +5,7 @@ pragma solidity ^0.8.28;
 contract Unusual {
     enum Habit {
         None, Pauses, Reverts, ReturnsFalse, MovesNothing, MovesLess, FeeOnTop, ReturnsNothing, Fee,
-        SharesFee, OneWay, RoundsDown
+        SharesFee, OneWay, RoundsDown, WholeUnits
     }
 
     mapping(address => uint256) public balanceOf;
@@ -59,6 +59,7 @@ contract Unusual {
     function move(address from, address to, uint256 amount) private returns (bool) {
         require(habit != Habit.Pauses, "paused\n");
         require(habit != Habit.Reverts);
+        require(habit != Habit.WholeUnits || amount % 100 == 0);
         if (habit == Habit.ReturnsFalse) return false;
         if (habit == Habit.MovesNothing) return true;
         if (habit == Habit.MovesLess) amount /= 2;
