@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "ledger/contracts/links/links.h"
+#include "ledger/contracts/links/links_arrivals.h"
 #include "ledger/contracts/links/links_homes.h"
 #include "links/relayer.h"
 
@@ -214,7 +215,8 @@ Status AccountMover::begin(LinkedLedger& ledger, Side& side) {
                                .to = account,
                                .asset = money,
                                .amount = misplaced.balance};
-        const chain::Bundle empty{.deadline = time + within_s, .salt = random_.next(), .moves = {}};
+        const chain::Bundle empty{
+            .deadline = time + within_s, .salt = ledger::plain_salt(random_.next()), .moves = {}};
         if (misplaced.has_code) {
             auto& there = code_queries[misplaced.home];
             if (there.size() == bundles_max) continue;

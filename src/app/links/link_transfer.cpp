@@ -10,6 +10,7 @@
 #include "app/links/link_service.h"
 #include "crypto/typed_address.h"
 #include "ledger/contracts/links/links.h"
+#include "ledger/contracts/links/links_arrivals.h"
 
 namespace holdfast::app {
 namespace {
@@ -89,8 +90,9 @@ Result<LinkReceipt> run_bundle(LinkedNode& here, LinkedNode& there, std::vector<
                                const LinkSendOptions& how) {
     const uint64_t within_s = seconds_for_bundle(here, there, how.within_s);
     const uint64_t deadline = TRY(deadline_after(here, within_s));
-    const chain::Bundle bundle{
-        .deadline = deadline, .salt = random_number(), .moves = std::move(moves)};
+    const chain::Bundle bundle{.deadline = deadline,
+                               .salt = ledger::plain_salt(random_number()),
+                               .moves = std::move(moves)};
     TRY(here.transact(how.key, ledger::encode_begin(bundle), how.wait_ms));
 
     LinkReceipt receipt{.bundle = bundle.name(),

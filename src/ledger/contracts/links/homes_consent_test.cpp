@@ -1,6 +1,7 @@
 // Money that moves between parts without its owner's consent: home, or to a contract.
 #include <gtest/gtest.h>
 
+#include "ledger/contracts/links/links_arrivals.h"
 #include "ledger/testing/spread_ledgers.h"
 
 namespace holdfast::ledger {
@@ -32,6 +33,9 @@ TEST_F(HomesTest, MoneyComesToTheContractThatItIsFor) {
         EXPECT_EQ(from.call(mover, encode_begin(bundle)), why)
             << "otherwise any account could hold it here";
         std::ranges::reverse(bundle.moves);
+        Bundle keyed_bundle = bundle;
+        keyed_bundle.salt = key_salt_mark;
+        EXPECT_EQ(to.call(mover, encode_begin(keyed_bundle)), why) << "the contract's key";
         const std::string response = to.call(mover, encode_begin(bundle));
         return response.empty() ? relay_bundle(bundle) : response;
     };

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "ledger/contracts/links/links_arrivals.h"
 #include "ledger/testing/spread_ledgers.h"
 
 namespace holdfast::ledger {
@@ -117,6 +118,7 @@ TEST_F(HomesTest, NobodyElseTakesAnythingAnywhereElse) {
     EXPECT_EQ(refused([&](Bundle& it) { it.moves[0].to = account_address(mover); }), why);
     EXPECT_EQ(refused([&](Bundle& it) { it.moves[0].amount = {}; }), why);
     EXPECT_EQ(refused([&](Bundle& it) { it.deadline += 200; }), why) << "held for too long";
+    EXPECT_EQ(refused([](Bundle& it) { it.salt = key_salt_mark; }), why) << "the account's key";
     EXPECT_EQ(refused([&](Bundle& it) {
                   it.moves.push_back(it.moves[0]);
                   it.moves[1].from = account_address(account_of_part(0));

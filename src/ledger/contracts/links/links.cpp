@@ -82,14 +82,20 @@ bool Links::takes_from_caller(const Bundle& bundle) const {
 }
 
 Reason Links::hold(BundleContext& it) {
+    const auto lacks_consent = [&](const chain::Move& move) {
+        return move.from != caller_ && store_.consent(it.name, move.from) != Consent::given;
+    };
     const auto does_not_agree = [&](const chain::Move& move) {
         if (move.from_ledger != here_) return false;
         if (rules_.set.moves_money_to_code())
             if (const auto has_code = resolve_code_query(store_, move)) return !*has_code;
-        return move.from != caller_ && store_.consent(it.name, move.from) != Consent::given;
+        return lacks_consent(move);
     };
-    if (std::ranges::any_of(it.bundle.moves, does_not_agree) &&
-        !only_moves_home(store_, accounts_, rules_, it.bundle))
+    const bool takes_key =
+        rules_.set.counts_link_totals() && is_coordinator(it) && is_key_salt(it.bundle.salt);
+    if ((takes_key && lacks_consent(it.bundle.moves.front())) ||
+        (std::ranges::any_of(it.bundle.moves, does_not_agree) &&
+         !only_moves_home(store_, accounts_, rules_, it.bundle)))
         return "somebody does not agree";
     for (const chain::Move& move : it.bundle.moves)
         if (move.from_ledger == here_ && !has_nonces_for_move(store_, rules_, move))
@@ -270,7 +276,12 @@ Reason Links::on_prepare(abi::Decoder& in) {
             read_status(store_, rules_, it.bundle.coordinator(), it.name, proof, peer))
         return why;
     if (peer.status != BundleStatus::preparing) return "its coordinator does not wait for it";
-    if (rules_.set.counts_link_totals() && is_key_taken(store_.storage(), it.bundle)) {
+    const Hash32 owner =
+        rules_.set.counts_link_totals() ? key_owner(store_.storage(), it.bundle) : Hash32{};
+    if (!owner.is_zero()) {
+        // A refusal is final, and after a restart this bundle may be the one that was committed.
+        if (store_.status(owner).status == BundleStatus::held)
+            return "another bundle with its key is still held";
         decide(it, BundleStatus::refused);
         return std::nullopt;
     }

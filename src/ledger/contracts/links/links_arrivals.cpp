@@ -16,8 +16,7 @@ Hash32 arrival_slot(const ArrivalKey& key) {
 
 /// Null: its salt is no key.
 std::optional<Hash32> arrival_slot(const chain::Bundle& bundle) {
-    constexpr uint64_t mark_mask = uint64_t{0xffff} << 48;
-    if ((bundle.salt & mark_mask) != key_salt_mark) return std::nullopt;
+    if (!is_key_salt(bundle.salt)) return std::nullopt;
     const chain::Move& first = bundle.moves.front();
     return arrival_slot(
         {.ledger = first.from_ledger, .from = first.from, .to = first.to, .salt = bundle.salt});
@@ -30,9 +29,9 @@ Bytes encode_arrival_of(const ArrivalKey& key) {
     return out.hash(key.ledger).address(key.from).address(key.to).word(key.salt).take();
 }
 
-bool is_key_taken(Storage& storage, const chain::Bundle& bundle) {
+Hash32 key_owner(Storage& storage, const chain::Bundle& bundle) {
     const auto slot = arrival_slot(bundle);
-    return slot && !storage.read(*slot).is_zero();
+    return slot ? Hash32{storage.read(*slot).to_big_endian()} : Hash32{};
 }
 
 // Two bundles can be here at once: this ledger's backup holds an aborted one, and the commit of the

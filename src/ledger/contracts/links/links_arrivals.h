@@ -13,9 +13,17 @@ namespace holdfast::ledger {
 
 /// A salt is a key if its upper 16 bits are these. Other bundles leave no slot behind.
 inline constexpr uint64_t key_salt_mark = uint64_t{0x4f4e} << 48;
+constexpr bool is_key_salt(uint64_t salt) {
+    return salt >> 48 == key_salt_mark >> 48;
+}
+/// A salt that is no key, from a random number.
+constexpr uint64_t plain_salt(uint64_t random) {
+    return is_key_salt(random) ? ~random : random;
+}
 
-/// The coordinator and both accounts of the first move are part of the key, so no other payer can
-/// use it up. Amount and asset are not: a token's fee or URI can change between two attempts.
+/// The coordinator and both accounts of the first move are part of the key, and its payer must
+/// agree. So no other account can use it up. Amount and asset are no part of it: a token's fee or
+/// URI can change between two attempts.
 struct ArrivalKey {
     Hash32 ledger;
     Address from, to;
@@ -23,8 +31,8 @@ struct ArrivalKey {
 };
 Bytes encode_arrival_of(const ArrivalKey& key);
 
-/// Whether another bundle with the same key is held or committed here.
-bool is_key_taken(Storage& storage, const chain::Bundle& bundle);
+/// The bundle with the same key that is held or committed here; zero: none.
+Hash32 key_owner(Storage& storage, const chain::Bundle& bundle);
 /// At a participant, when the bundle gets a new status. A failed bundle frees its key.
 void record_arrival(Storage& storage, const chain::Bundle& bundle, chain::BundleStatus status);
 

@@ -17,11 +17,15 @@ class KeyedBundles : public ::testing::Test {
     }
 
     /// Each has another amount, and so another name.
-    chain::Bundle prepared(uint64_t salt = key, uint64_t from = payer, uint64_t to = receiver) {
+    chain::Bundle begun(uint64_t salt = key, uint64_t from = payer, uint64_t to = receiver) {
         const chain::Bundle bundle{.deadline = bank.now() + within_s,
                                    .salt = salt,
                                    .moves = {bank.move(from, shop, to, bank.id, ++amount)}};
         EXPECT_EQ(bank.call(from, encode_begin(bundle)), "");
+        return bundle;
+    }
+    chain::Bundle prepared(uint64_t salt = key, uint64_t from = payer, uint64_t to = receiver) {
+        const chain::Bundle bundle = begun(salt, from, to);
         EXPECT_EQ(shop.prepare(bundle, bank), "");
         return bundle;
     }
@@ -63,12 +67,28 @@ TEST_F(KeyedBundles, OutlastTheirBundles) {
 }
 
 TEST_F(KeyedBundles, AHeldBundleHasItsKeyUntilItIsAborted) {
-    const chain::Bundle first = prepared();
-    EXPECT_FALSE(is_held(prepared()));
+    const chain::Bundle first = prepared(), second = begun();
+    EXPECT_EQ(shop.prepare(second, bank), "another bundle with its key is still held");
     EXPECT_EQ(bank.call(payer, encode_cancel(first)), "");
     EXPECT_EQ(shop.finish(first, bank), "");
     EXPECT_EQ(arrival(), Hash32{});
-    EXPECT_TRUE(is_held(prepared()));
+    EXPECT_EQ(shop.prepare(second, bank), "");
+    EXPECT_TRUE(is_held(second));
+}
+
+TEST_F(KeyedBundles, AnOldProofCannotRefuseACommitThatTheReceiverHasLost) {
+    const chain::Bundle first = prepared();
+    shop.back_up();
+    EXPECT_EQ(bank.call(payer, encode_cancel(first)), "");
+    EXPECT_EQ(shop.finish(first, bank), "");
+    const chain::Bundle second = begun();
+    const auto old_proof = bank.proof(second.name());
+    EXPECT_EQ(shop.prepare(second, bank), "");
+    bank.complete(second, shop);
+    shop.restore();
+    EXPECT_NE(shop.call(payer, encode_prepare(second, old_proof)), "");
+    EXPECT_EQ(shop.finish(second, bank), "");
+    EXPECT_EQ(shop.status(second.name()), chain::BundleStatus::committed);
 }
 
 TEST_F(KeyedBundles, ACommitOutlastsAnAbortThatTheReceiverHadLost) {
