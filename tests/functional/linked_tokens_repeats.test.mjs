@@ -84,6 +84,19 @@ it("relayers do not finish a cancelled attempt that a restart has brought back",
     assert.deepEqual([await owned(), await received(contract)], [9n * unit, unit]);
 });
 
+for (const program of ["the command", "the library"])
+    it(`${program} reports no abort if a later attempt has arrived`, async (t) => {
+        const { linked, line, order, owned } = await one_transfer(t);
+        const { bundle } = await linked.json(...line, "--relayed", "--within", 15);
+        const restart = await back_up(linked, linked.ledgers[0]);
+        await linked.ok("link", "cancel", bundle, "--key", payer);
+        await linked.ok(...line);
+        await restart();
+        if (program === "the command") await refused(linked, line, /transfer.may_have_arrived/);
+        else await assert.rejects(transferToken(order), { code: "token.may_have_arrived" });
+        assert.equal(await owned(), 9n * unit);
+    });
+
 it("a transfer that the receiver's ledger has lost is not reported as delivered", async (t) => {
     const { linked, line, owned, both_refuse, relay_until, correct } = await one_transfer(t);
     const restart = await back_up(linked, linked.ledgers[1]);

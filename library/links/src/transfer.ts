@@ -153,15 +153,20 @@ async function attempt(transfer: TokenTransfer, order: Order, options: Abortable
     const { fate: there, time: timeThere } = await partOf(to, name, options);
     if (there === "held" && !isAborted)
         throw failure("links.unknown_bundle", `${name} is half lost: run holdfast link list`);
+    const arrival = await arrivalOf(transfer, order, options);
     if (there === "aborted" || there === "refused" || (isAborted && there !== "committed")) {
         onStep?.("refund");
         await deliver(from, token, from.account.address, options);
+        if (arrival === name && (there === "held" || timeThere < bundle.deadline))
+            throw new Error(`the receiver's ledger still holds ${name}: try again`);
+        // The next attempt finds out what became of the one that the receiver's ledger has.
+        if (arrival !== zeroHash) return undefined;
         const wasOver = repeated && (isLate || fate === "aborted");
         if (!wasOver || !(await isFinallyAborted(from, order, options)))
             throw failure("token.aborted", "the bundle was aborted, and the token goes back");
         return undefined;
     }
-    if (there !== "committed" && (await arrivalOf(transfer, order, options)) !== name) {
+    if (there !== "committed" && arrival !== name) {
         if (timeThere < bundle.deadline) throw new Error("the other node is behind: try again");
         const what = `the receiver's ledger has lost ${name}`;
         throw failure("token.missing", `${what}: run holdfast link list`);

@@ -111,6 +111,8 @@ class TokenAttempt {
                         fmt::format("{} lacks bundle {}", there_.node().name(), name));
         here_.show(fmt::format("bundle {} was aborted", name));
         TRY(here_.deliver(receipt.token, account_of(here_.signer().key)));
+        // The next attempt finds out what became of the one that the receiver's ledger has.
+        if (!TRY(arrival()).is_zero()) return std::nullopt;
         if (end == TokenOutcome::reversed)
             return fail(errc::transfer_aborted,
                         name + ", after a restart; only another --reference sends it again");
@@ -178,7 +180,11 @@ TokenOutcome token_outcome(const chain::Bundle& bundle, BundleStatus recorded,
     if (!ledger::is_over(decision) || followed == BundleStatus::held) return TokenOutcome::open;
     // Also if a restart has reversed the decision: another attempt would pay the receiver twice.
     if (followed == BundleStatus::committed) return TokenOutcome::arrived;
-    if (decision != BundleStatus::committed) return TokenOutcome::aborted;
+    if (decision != BundleStatus::committed) {
+        // In a block that is not final yet. The next attempt could not be held meanwhile.
+        const bool is_held = arrival == bundle.name() && !is_cleared(bundle, there);
+        return is_held ? TokenOutcome::open : TokenOutcome::aborted;
+    }
     // The other ledger may have lost it. Relayers repeat it there before they clear it here.
     if (followed == BundleStatus::unknown) {
         if (!is_cleared_here || !is_cleared(bundle, there)) return TokenOutcome::open;

@@ -34,6 +34,12 @@ TEST_F(TokenOutcomes, WaitWhileTheOtherLedgerHolds) {
         EXPECT_EQ(of(decided, late(decided), late(State::held)), TokenOutcome::open);
 }
 
+TEST_F(TokenOutcomes, WaitWhileABlockThatIsNotFinalHolds) {
+    const auto aborted = early(State::aborted), unknown = early(State::unknown);
+    EXPECT_EQ(of(State::aborted, aborted, unknown), TokenOutcome::open);
+    EXPECT_EQ(of(State::aborted, aborted, unknown, Hash32{}), TokenOutcome::aborted);
+}
+
 TEST_F(TokenOutcomes, OutliveTheBundle) {
     const auto cleared = late(State::unknown);
     EXPECT_EQ(of(State::committed, cleared, cleared), TokenOutcome::arrived);
