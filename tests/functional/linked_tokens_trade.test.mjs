@@ -43,9 +43,10 @@ async function offer(wallet, holding, receiver) {
 
 /** Repeats each step until it succeeds. For an abort, the buyer cancels when all is held. */
 async function trade([buyer, seller], cash, item, wanted) {
+    // Before any kill: a node that replays its journal serves old blocks.
+    const { timestamp } = await buyer.getBlock();
     const paid = await retry("the cash", () => offer(buyer, cash, seller));
     const sold = await retry("the bond", () => offer(seller, item, buyer));
-    const { timestamp } = await retry("the time", () => buyer.getBlock());
     const bundle = { deadline: timestamp + 3600n, salt: 0n, moves: [paid.move, sold.move] };
     const name = links.bundleName(bundle);
     await retry("the consent", () => links.call(seller, ["agree", [name]]));
