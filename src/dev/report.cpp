@@ -6,7 +6,6 @@
 
 #include <fmt/format.h>
 
-#include "api/wire/json.h"
 #include "api/wire/revert_reason.h"
 #include "base/saved_text.h"
 #include "chain/transactions/contract_address.h"
