@@ -37,10 +37,10 @@ TEST(SavedText, NamesAnotherEncodingAndTheRepair) {
 TEST(SavedText, BytesOfAnOlderCodePageAreFound) {
     for (const std::string_view good : {"", "id", "\xc3\xbc", "\xe2\x82\xac", "\xf0\x9f\x98\x80"})
         EXPECT_EQ(not_utf8(good), std::nullopt) << good;
-    for (const std::string_view bad :
+    for (const std::string_view wrong :
          {"\xfc", "\xfc\x62", "\xc3", "\xc0\x80", "\xe0\x80\x80", "\xe2\x82", "\xed\xa0\x80",
           "\xf4\x90\x80\x80", "\xf0\x9f\x98", "\x80"})
-        EXPECT_EQ(not_utf8("ab" + std::string(bad)), 2U);
+        EXPECT_EQ(not_utf8("ab" + std::string(wrong)), 2U);
 }
 
 TEST(SavedText, IsCutBetweenCharacters) {
