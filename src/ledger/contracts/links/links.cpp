@@ -13,6 +13,7 @@ namespace holdfast::ledger {
 namespace {
 
 constexpr std::string_view not_here = "another ledger's part";
+constexpr std::string_view no_consent = "somebody does not agree";
 constexpr uint64_t deadline_seconds_max = 30 * 86'400;
 
 bool is_settled(chain::BundleStatus status) {
@@ -81,22 +82,20 @@ bool Links::takes_from_caller(const Bundle& bundle) const {
     });
 }
 
+bool Links::has_consent(const Hash32& bundle, const Address& account) {
+    return account == caller_ || store_.consent(bundle, account) == Consent::given;
+}
+
 Reason Links::hold(BundleContext& it) {
-    const auto lacks_consent = [&](const chain::Move& move) {
-        return move.from != caller_ && store_.consent(it.name, move.from) != Consent::given;
-    };
     const auto does_not_agree = [&](const chain::Move& move) {
         if (move.from_ledger != here_) return false;
         if (rules_.set.moves_money_to_code())
             if (const auto has_code = resolve_code_query(store_, move)) return !*has_code;
-        return lacks_consent(move);
+        return !has_consent(it.name, move.from);
     };
-    const bool takes_key =
-        rules_.set.counts_link_totals() && is_coordinator(it) && is_key_salt(it.bundle.salt);
-    if ((takes_key && lacks_consent(it.bundle.moves.front())) ||
-        (std::ranges::any_of(it.bundle.moves, does_not_agree) &&
-         !only_moves_home(store_, accounts_, rules_, it.bundle)))
-        return "somebody does not agree";
+    if (std::ranges::any_of(it.bundle.moves, does_not_agree) &&
+        !only_moves_home(store_, accounts_, rules_, it.bundle))
+        return no_consent;
     for (const chain::Move& move : it.bundle.moves)
         if (move.from_ledger == here_ && !has_nonces_for_move(store_, rules_, move))
             return "this account has moved too often";
@@ -246,6 +245,8 @@ Reason Links::on_begin(abi::Decoder& in) {
     const auto participants = it.bundle.participants();
     for (const Hash32& ledger : participants)
         if (!store_.link(ledger)) return "a ledger of it is not known here";
+    const bool takes_key = rules_.set.counts_link_totals() && is_key_salt(it.bundle.salt);
+    if (takes_key && !has_consent(it.name, it.bundle.moves.front().from)) return no_consent;
     if (const Reason why = hold(it)) return why;
     log_moves(it);
     put(it, {.status = BundleStatus::preparing});

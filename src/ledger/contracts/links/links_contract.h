@@ -146,6 +146,7 @@ class Links {
     [[nodiscard]] bool may_be_over(uint64_t deadline);
     /// A lost payment arrives again. The operators may just be about to pay it out themselves.
     void void_releases(const chain::Bundle& bundle);
+    bool has_consent(const Hash32& bundle, const Address& account);
     Reason hold(BundleContext& it);
     /// Ends the bundle here, except for money that comes with another ledger's own statement.
     void decide(BundleContext& it, chain::BundleStatus status);
