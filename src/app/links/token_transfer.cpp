@@ -38,7 +38,8 @@ class TokenAttempt {
         transfer_.order.attempt = number;
     }
 
-    /// Null: it had failed before this run, and the tokens are back.
+    /// Null: the tokens are back, and the next attempt is due. This one had failed before this run,
+    /// or the receiver's ledger has another.
     Result<std::optional<TokenReceipt>> run() {
         // In this order, an arrival of another run's `send` does not look lost.
         const Hash32 arrived = TRY(arrival());
@@ -112,7 +113,7 @@ class TokenAttempt {
         here_.show(fmt::format("bundle {} was aborted", name));
         TRY(here_.deliver(receipt.token, account_of(here_.signer().key)));
         // The next attempt finds out what became of the one that the receiver's ledger has.
-        if (!TRY(arrival()).is_zero()) return std::nullopt;
+        if (end == TokenOutcome::superseded) return std::nullopt;
         if (end == TokenOutcome::reversed)
             return fail(errc::transfer_aborted,
                         name + ", after a restart; only another --reference sends it again");
@@ -180,10 +181,13 @@ TokenOutcome token_outcome(const chain::Bundle& bundle, BundleStatus recorded,
     if (!ledger::is_over(decision) || followed == BundleStatus::held) return TokenOutcome::open;
     // Also if a restart has reversed the decision: another attempt would pay the receiver twice.
     if (followed == BundleStatus::committed) return TokenOutcome::arrived;
+    const auto returned = [&arrival](TokenOutcome how) {
+        return arrival.is_zero() ? how : TokenOutcome::superseded;
+    };
     if (decision != BundleStatus::committed) {
         // In a block that is not final yet. The next attempt could not be held meanwhile.
         const bool is_held = arrival == bundle.name() && !is_cleared(bundle, there);
-        return is_held ? TokenOutcome::open : TokenOutcome::aborted;
+        return is_held ? TokenOutcome::open : returned(TokenOutcome::aborted);
     }
     // The other ledger may have lost it. Relayers repeat it there before they clear it here.
     if (followed == BundleStatus::unknown) {
@@ -191,7 +195,7 @@ TokenOutcome token_outcome(const chain::Bundle& bundle, BundleStatus recorded,
         return arrival == bundle.name() ? TokenOutcome::arrived : TokenOutcome::missing;
     }
     const bool is_back = is_cleared_here || ledger::have_all_reported(here.record, bundle);
-    return is_back ? TokenOutcome::reversed : TokenOutcome::open;
+    return is_back ? returned(TokenOutcome::reversed) : TokenOutcome::open;
 }
 
 Result<TokenReceipt> transfer_token(TokenLedger& here, TokenLedger& there,

@@ -35,10 +35,11 @@ Result<TokenReceipt> transfer_token(TokenLedger& here, TokenLedger& there,
 
 enum class TokenOutcome : uint8_t {
     open,
-    arrived,   ///< in the receiver's mailbox
-    aborted,   ///< in the sender's mailbox, and no longer held on the other ledger
-    reversed,  ///< committed after a restart, but aborted there: in the sender's mailbox
-    missing,   ///< committed and cleared, but the other ledger has lost it in a restart
+    arrived,     ///< in the receiver's mailbox
+    aborted,     ///< in the sender's mailbox, and no longer held on the other ledger
+    reversed,    ///< committed after a restart, but aborted there: in the sender's mailbox
+    superseded,  ///< one of these two, but the other ledger has an attempt of this transfer
+    missing,     ///< committed and cleared, but the other ledger has lost it in a restart
 };
 /// From what both ledgers can prove. `recorded` is the token link's status, which was read after
 /// `here`. It counts once relayers have cleared the bundle. So does `arrival`, which was read after

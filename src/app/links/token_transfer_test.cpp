@@ -43,7 +43,7 @@ TEST_F(TokenOutcomes, WaitWhileABlockThatIsNotFinalHolds) {
 TEST_F(TokenOutcomes, OutliveTheBundle) {
     const auto cleared = late(State::unknown);
     EXPECT_EQ(of(State::committed, cleared, cleared), TokenOutcome::arrived);
-    EXPECT_EQ(of(State::aborted, cleared, cleared), TokenOutcome::aborted);
+    EXPECT_EQ(of(State::aborted, cleared, cleared, Hash32{}), TokenOutcome::aborted);
     EXPECT_EQ(of(State::committed, cleared, early(State::unknown)), TokenOutcome::open)
         << "that node is behind";
 }
@@ -62,7 +62,16 @@ TEST_F(TokenOutcomes, FollowTheReceiverAfterARestart) {
     EXPECT_EQ(of(State::committed, committed, late(State::unknown)), TokenOutcome::open);
     EXPECT_EQ(of(State::committed, committed, late(State::aborted)), TokenOutcome::open);
     committed.record.reporters = 1;
-    EXPECT_EQ(of(State::committed, committed, late(State::aborted)), TokenOutcome::reversed);
+    EXPECT_EQ(of(State::committed, committed, late(State::aborted), Hash32{}),
+              TokenOutcome::reversed);
+}
+
+TEST_F(TokenOutcomes, AreSupersededByAnAttemptThatTheReceiverHas) {
+    const auto aborted = early(State::aborted), cleared = late(State::unknown);
+    const Hash32 other{{1}};
+    EXPECT_EQ(of(State::aborted, aborted, early(State::refused), other), TokenOutcome::superseded);
+    EXPECT_EQ(of(State::committed, cleared, aborted, other), TokenOutcome::superseded);
+    EXPECT_EQ(of(State::aborted, cleared, cleared), TokenOutcome::superseded) << "by itself";
 }
 
 TEST(TokenAmounts, AreNeverRounded) {
