@@ -89,6 +89,10 @@ Bytes encode_deliver(const Token& token, const Address& owner) {
     return out.word(2 * word_bytes).address(owner).raw(tuple_of(token)).take();
 }
 
+Bytes encode_collect(const Hash32& asset, const Address& to) {
+    return call_to("collect(bytes32,address)").hash(asset).address(to).take();
+}
+
 Bytes encode_deposit(const Address& local, bool is_unique, const U256& value) {
     auto out = call_to("deposit(address,bool,uint256)");
     return out.address(local).flag(is_unique).word(value).take();

@@ -56,6 +56,7 @@ struct Transfer {
 Bytes encode_send(const Order& order, uint64_t deadline);
 Bytes encode_cancel(const chain::Bundle& bundle);
 Bytes encode_deliver(const Token& token, const Address& owner);
+Bytes encode_collect(const Hash32& asset, const Address& to);
 Bytes encode_deposit(const Address& local, bool is_unique, const U256& value);
 Bytes encode_withdraw(const Token& token, const U256& amount);
 

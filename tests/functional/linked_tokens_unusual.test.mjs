@@ -80,6 +80,25 @@ for (const habit of ["shares its fee", "moves one way"])
         assert.deepEqual(await original.holdings(), [1000n, 0n, 0n]);
     });
 
+for (const [habit, holdings] of [
+    ["shares its fee", [100n, 420n, 472n]],
+    ["moves less", [100n, 650n, 250n]],
+])
+    it(`a token that ${habit} only later is withdrawn, and the rest stays a balance`, async () => {
+        const original = await unusual_token();
+        const { token } = await original.out(900n);
+        await original.set(habit);
+        await assert.rejects(back(token, 500n), { code: "token.undelivered" });
+        const known = await links.tokenAt(bob.away, { token });
+        await vault_for(bob.home).write("collect", known.asset, bob.address);
+        const withdrawn = links.withdraw(bob.home, known);
+        await assert.rejects(withdrawn, { code: "token.undelivered", message: /only a part/ });
+        assert.deepEqual(await original.holdings(), holdings);
+        // The vault still covers each claim exactly: 400 are away.
+        const rest = contract_at(bob.home, { abi: links.linksAbi }, links.linksAddress);
+        assert.equal(await rest.read("balanceOf", known.asset, bob.address), holdings[1] - 400n);
+    });
+
 it("a token that cannot move half of a deposit enters the vault", async () => {
     const original = await unusual_token();
     await original.set("moves whole units");

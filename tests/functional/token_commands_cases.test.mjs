@@ -24,7 +24,7 @@ const unusual = compile("Unusual");
 const { linked, alice, bob } = await token_ledgers({ after });
 const watched = await WatchedLedgers.create({ after }, linked);
 const [home, away] = watched.ledgers;
-const habits = { none: 0, pauses: 1, returns_false: 3, fee: 8 };
+const habits = { none: 0, pauses: 1, returns_false: 3, moves_less: 5, fee: 8 };
 const send = (...line) => linked.json(...transfer_line(...line));
 const calls = (raw, signature) => raw.includes(toFunctionSelector(signature).slice(2));
 const relay_until_waiting = (ledgers, { address }) =>
@@ -92,6 +92,21 @@ it("a balance that was deposited for a sale is withdrawn, on both ledgers", asyn
         assert.match(await withdraw_all(linked, alice, "--key", "dev:1"), / 0.000005 "COIN"/);
         assert.equal(await balance_of(wallet, local, alice), before);
     }
+});
+
+it("what a token leaves in the vault stays a balance, and a repeat withdraws it", async () => {
+    const token = await create(alice.home, unusual, 100n);
+    const all = ["--amount", "100"];
+    const { contract } = await send(home, token.address, `away:${alice.address}`, ...all);
+    await token.write("setHabit", habits.moves_less);
+    const line = transfer_line(away, contract, `home:${alice.address}`, ...all);
+    await refused(watched, line, /wait for the receiver.*another amount/);
+    const withdraw = () => withdraw_all(linked, alice, "--key", "dev:1");
+    await assert.rejects(withdraw(), /only a part.*transfer.unfinished/s);
+    assert.equal(await token.read("balanceOf", alice.address), 50n);
+    await token.write("setHabit", habits.none);
+    await withdraw();
+    assert.equal(await token.read("balanceOf", alice.address), 100n);
 });
 
 it("an abort ends the run; the next attempt is the same for the library", async () => {

@@ -117,7 +117,9 @@ contract TokenLink is Vault, Wrappers, Mailboxes, ReentrancyGuardTransient {
         bytes32 asset = assetOf(token);
         bool isOwnMoney = asset == ownMoney();
         uint256 amount = empty(asset, owner, isOwnMoney ? owner : address(this));
-        if (amount != 0 && !isOwnMoney) payOut(token, amount, owner);
+        if (amount == 0 || isOwnMoney) return;
+        // The owner may be unable to use a balance, and the sender would take it for delivered.
+        require(payOut(token, amount, owner) == 0, "the token has taken another amount");
     }
 
     /// Empties the caller's mailbox without calling the token, for when `deliver` cannot succeed.
@@ -135,7 +137,8 @@ contract TokenLink is Vault, Wrappers, Mailboxes, ReentrancyGuardTransient {
         return (assetOf(token), takeIn(token, amountOf(unique, value), msg.sender));
     }
 
-    /// The reverse. It needs the caller's allowance in the links contract.
+    /// The reverse. It needs the caller's allowance in the links contract. If the token moves less,
+    /// the rest stays the caller's balance.
     function withdraw(Token memory token, uint256 amount) external nonReentrant {
         // Nothing but a balance proves the fields of `token`.
         require(amount != 0, "the amount is zero");
@@ -150,15 +153,16 @@ contract TokenLink is Vault, Wrappers, Mailboxes, ReentrancyGuardTransient {
         return amount;
     }
 
-    function payOut(Token memory token, uint256 amount, address to) private {
+    /// Returns how much of it stays a balance.
+    function payOut(Token memory token, uint256 amount, address to) private returns (uint256 rest) {
         if (token.origin == address(0)) {
             // The name of money covers no other field.
             require(LINKS.descriptionOf(token.home) == 0, "this asset is no money");
             token = moneyOf(token.home);
         }
-        if (token.home == here()) unlock(token, amount, to);
+        if (token.home == here()) rest = unlock(token, amount, to);
         else wrap(token, amount, to);
-        emit Delivered(assetOf(token), to, amount);
+        emit Delivered(assetOf(token), to, amount - rest);
     }
 
     /// A failed move returns to the sender's mailbox. Money that goes home needs no delivery.

@@ -42,16 +42,19 @@ abstract contract Vault is Registry {
         LINKS.issue(idOf(token), token.unique, to, arrived);
     }
 
-    /// Redeems a balance that this contract has just received, and pays the token to `to`.
-    function unlock(Token memory token, uint256 amount, address to) internal {
+    /// Redeems a balance that this contract has just received, and pays the token to `to`. What the
+    /// token leaves in the vault becomes a balance of `to`. Returns how much that is.
+    function unlock(Token memory token, uint256 amount, address to)
+        internal returns (uint256 rest)
+    {
         LINKS.redeem(idOf(token), token.unique, address(this), amount);
         if (token.unique) forgetItem(token);
-        // A payout of more would use the deposits of others, and one of less would void the rest.
         uint256 paid = give(token, amount, to);
-        require(
-            paid <= amount && amount - paid <= amount / ROUNDING_PARTS,
-            "the token has taken another amount"
-        );
+        // A payout of more would use the deposits of others.
+        require(paid != 0 && paid <= amount, "the token has taken another amount");
+        rest = amount - paid;
+        if (rest <= amount / ROUNDING_PARTS) return 0;
+        LINKS.issue(idOf(token), token.unique, to, rest);
     }
 
     /// Transfers from the caller. `value` is an amount, or the number of an item.

@@ -163,12 +163,15 @@ export async function deliver(
 export async function withdraw(ledger: Ledger, token: Token, options: Abortable = {}) {
     await installTokenLink(ledger, options);
     const args = [token.asset, ledger.account.address] as const;
-    const amount = await abortable(options, () =>
-        ledger.readContract({ ...links, functionName: "balanceOf", args }),
-    );
+    const query = { ...links, functionName: "balanceOf", args } as const;
+    const balance = () => abortable(options, () => ledger.readContract(query));
+    const amount = await balance();
     if (amount === 0n) return;
     await call(ledger, ["approve", [token.asset, tokenLink.address, amount]], options);
     const payout = { ...tokenLink, functionName: "withdraw", args: [token, amount] };
     const what = "the balance stays in the links contract; try again later";
     await naming("token.undelivered", what, transact(ledger, payout, options));
+    const rest = await balance();
+    if (rest !== 0n)
+        throw failure("token.undelivered", `only a part has left; call again for ${rest} more`);
 }

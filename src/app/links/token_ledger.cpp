@@ -246,15 +246,26 @@ Result<U256> TokenLedger::deliver(const token_link::Token& token, const Address&
 }
 
 Result<U256> TokenLedger::withdraw(const token_link::Token& token) {
+    auto delivered = deliver(token, account_);
+    if (!delivered && delivered.error().code == errc::token_refused) {
+        // A mailbox is paid out whole or not at all. A balance can leave in parts.
+        TRY(take_step("collected the mailbox",
+                      {.to = token_link::address(),
+                       .data = token_link::encode_collect(token.asset(), account_)}));
+        delivered = U256();
+    }
+    if (!delivered) return delivered;
     const U256 amount = TRY(node_->balance(token.asset(), account_));
-    if (amount.is_zero()) return amount;
+    if (amount.is_zero()) return delivered;
     TRY(install());
     const Bytes approval =
         ledger::encode_approve_asset(token.asset(), token_link::address(), amount);
     TRY(take_step("approved the token link", {.to = ledger::links_address(), .data = approval}));
     TRY(take_step("withdrawn", {.to = token_link::address(),
                                 .data = token_link::encode_withdraw(token, amount)}));
-    return amount;
+    if (TRY(node_->balance(token.asset(), account_)).is_zero()) return *delivered + amount;
+    return fail(errc::transfer_unfinished,
+                "only a part has left the links contract, and the rest stays yours");
 }
 
 Status TokenLedger::provide(const token_link::Token& token, const U256& amount) {

@@ -55,7 +55,8 @@ class TokenLedger {
     Status send(const token_link::Order& order, uint64_t within_s);
     /// Empties the owner's mailbox. Returns the amount that was in it.
     Result<U256> deliver(const token_link::Token& token, const Address& owner);
-    /// Turns the signer's balance in the links contract into the token. Returns that balance.
+    /// Turns the signer's mailbox and its balance in the links contract into the token. Returns
+    /// their sum. errc::transfer_unfinished: the token has moved only a part of it.
     Result<U256> withdraw(const token_link::Token& token);
     /// The reverse: deposits what that balance lacks of `amount`.
     Status provide(const token_link::Token& token, const U256& amount);

@@ -113,8 +113,8 @@ Result<ExitCode> withdraw_token(const HoldingArguments& options) {
     auto token = TRY(token_to_withdraw(nodes, asset));
     TokenLedger here = TRY(TokenLedger::open(*node, {key, options.link.wait_ms, print_token_step}));
     TRY(here.await_pending());
-    U256 amount = TRY(here.deliver(token, owner));
-    if (owner == account_of(key)) amount = amount + TRY(here.withdraw(token));
+    const U256 amount =
+        TRY(owner == account_of(key) ? here.withdraw(token) : here.deliver(token, owner));
     if (amount.is_zero()) {
         fmt::print("{}: nothing of this asset waits for {}{}\n", node->name(),
                    crypto::with_checksum(owner),
