@@ -3,7 +3,9 @@
 
 #include <gtest/gtest.h>
 
+#include "ledger/contracts/links/links_install.h"
 #include "ledger/testing/asset_ledgers.h"
+#include "ledger/testing/test_code.h"
 
 namespace holdfast::links::token_link {
 namespace {
@@ -16,6 +18,20 @@ TEST(TokenLinkOutputs, TheContractComputesTheSameMailbox) {
     const auto response = ledger::simulate(home.reader(), genesis, home.ledger().head(),
                                            {.to = address(), .data = encode_mailbox_of(owner)});
     EXPECT_EQ(response.value().output, ledger::abi::Encoder().address(mailbox_of(owner)).take());
+}
+
+// A restart from a backup can lose the contract, and any party can send its calls again.
+TEST(TokenLinkAddress, TakesNoMoneyBeforeTheInstallation) {
+    ASSERT_EQ(address(), ledger::token_link_address)
+        << "the code has changed: " << to_hex0x(address().view());
+    for (const uint32_t rules : {7U, 8U}) {
+        chain::Genesis genesis = ledger::testing::AssetLedger::genesis_of(1);
+        genesis.rules.number = rules;
+        ledger::testing::TestChain home(genesis);
+        const auto sent = ledger::testing::send(0, 0, address(), encode_send({}, 1), 5);
+        EXPECT_EQ(home.execute({sent}).receipts.at(0).success, rules == 7);
+        EXPECT_EQ(home.reader().account_at_head(address()).balance, U256(rules == 7 ? 5 : 0));
+    }
 }
 
 TEST(TokenLinkOutputs, NoChangedByteOfATokenKeepsItsAsset) {
