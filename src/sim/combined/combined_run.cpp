@@ -11,6 +11,7 @@
 #include "ledger/validators_slots.h"
 #include "sim/combined/audit.h"
 #include "sim/combined/extremes.h"
+#include "sim/combined/key_checker.h"
 #include "sim/combined/link_steps.h"
 #include "sim/combined/observers.h"
 #include "sim/combined/private_group.h"
@@ -37,6 +38,7 @@ struct Party {
     std::optional<Proposals> proposals;
     std::optional<Observers> observers;
     std::optional<TokenCounter> token_counter;
+    std::optional<KeyChecker> key_checker;
     std::vector<LedgerSite::Backup> backups;  ///< the oldest first
     RunCoverage events;                       ///< that have struck it
     bool takes_relayers = true;
@@ -103,8 +105,10 @@ CombinedRun::CombinedRun(uint64_t seed) : script_(seed) {
                                  party.site.plan().engine, party.site.plan().rules));
         party.site.on_going_back.emplace_back([this, &party](Height) { send_discarded(party); });
         watch_extremes(party.site, script_);
-        if (founded.features.has(Aspect::tokens))
+        if (founded.features.has(Aspect::tokens)) {
             party.token_counter.emplace(*tokens_, party.site, script_);
+            party.key_checker.emplace(party.site, script_);
+        }
         for (const Party& other : parties_)
             if (party.proposals && other.proposals && &other != &party)
                 party.proposals->replay_from(*other.proposals);

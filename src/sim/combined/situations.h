@@ -89,6 +89,7 @@ inline constexpr auto situations = std::to_array<std::string_view>({
     "money wrapped",
     "money wrapped on a private ledger",
     "money unwrapped",
+    "repeated transfer refused",
     "vault lost with its deposits",
     "vault compared with claims",
     "vault compared with debts",

@@ -89,6 +89,12 @@ const LedgerSite* TokenUsers::drawn_destination(const TokenHolding& holding) {
 void TokenUsers::act() {
     if (is_healed_) return;
     Random& random = script_.random();
+    // Careless: whatever became of the last attempt. Only the key can stop this one.
+    if (!sent_.empty() && random.chance(1, 8)) {
+        Sent& again = sent_[random.between(0, sent_.size() - 1)];
+        ++again.order.attempt;
+        return send_attempt(again);
+    }
     const TravellingToken& token = script_.any_of(tokens_.all());
     std::vector<TokenHolding> all = tokens_.holdings(token);
     if (token.is_money())
@@ -162,6 +168,11 @@ void TokenUsers::send(const TokenHolding& holding, const LedgerSite& to, uint64_
                                   .to_ledger = to.id(),
                                   .to = account(receiver),
                                   .reference = std::to_string(script_.random().next())};
+    send_attempt(sent_.emplace_back(Sent{holding, order}));
+}
+
+void TokenUsers::send_attempt(const Sent& sent) {
+    const auto& [holding, order] = sent;
     const uint64_t within_s = is_healed_ ? 10 : script_.random().between(2, 8);
     call_token_link(holding, token_link::encode_send(order, clock_s(*holding.site) + within_s));
 }

@@ -29,8 +29,13 @@ class TokenUsers {
     void send(const TokenHolding& holding, const LedgerSite& to, uint64_t receiver);
 
   private:
+    struct Sent {
+        TokenHolding holding;
+        links::token_link::Order order;
+    };
     void keep_contracts();
     void act();
+    void send_attempt(const Sent& sent);
     void sell(const TokenHolding& holding, const LedgerSite& to);
     /// Null: the token can go nowhere.
     [[nodiscard]] const LedgerSite* drawn_destination(const TokenHolding& holding);
@@ -38,6 +43,7 @@ class TokenUsers {
     const Tokens& tokens_;
     Users& users_;
     Script& script_;
+    std::vector<Sent> sent_;    ///< each with its newest attempt
     Duration installs_from_{};  ///< so that some backups lack the token link
     bool is_healed_ = false;
 };
