@@ -102,6 +102,9 @@ it("a private ledger trades with its shared one", async (t) => {
         const buying = watched(buyer.home, kill_at("shared"));
         await trade([buying, watched(seller.away, kill_at("deal"))], cash, item, fate);
         assert.ok(is_killed);
+        // The trade can end on one ledger while the other one still replays its journal.
+        for (const node of [...shared.nodes, ...deal.nodes])
+            await retry("the restart", () => node.linearizable("eth_blockNumber", []));
         const [has_bond, has_cash] = fate === "committed" ? [buyer, seller] : [seller, buyer];
         assert.equal(await bonds.read("ownerOf", item.tokenId), has_bond.address);
         assert.equal(await balance_of(buyer.home, cash.token, has_cash), price);
