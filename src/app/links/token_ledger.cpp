@@ -247,7 +247,7 @@ Result<U256> TokenLedger::deliver(const token_link::Token& token, const Address&
 
 Result<U256> TokenLedger::withdraw(const token_link::Token& token) {
     auto delivered = deliver(token, account_);
-    if (!delivered && delivered.error().code == errc::token_refused) {
+    if (!delivered && is_installed_ && delivered.error().code == errc::token_refused) {
         // A mailbox is paid out whole or not at all. A balance can leave in parts.
         TRY(take_step("collected the mailbox",
                       {.to = token_link::address(),
