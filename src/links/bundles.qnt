@@ -203,12 +203,11 @@ module bundles {
       become(here, name, Held, holding),
     }
 
-  /// An account that should pay here says no.
+  /// An account that should pay here says no, or another bundle has used up its key.
   action refuse(here: Ledger, name: Name): bool = all {
     fateOf(here, name) == Unknown,
     not(isLate(here, name)),
     here.in(participantsOf(name)),
-    debits(here, name) != [],
     become(here, name, Refused, booksOf(here)),
   }
 
