@@ -1,4 +1,4 @@
-// Reads only the logs of one ledger. Its rule:
+// Follows the logs of one ledger, and reads none of the keys that it stores. Its rule:
 //
 //   once   while it keeps the commit of one attempt of a transfer, it holds no other attempt
 #pragma once
