@@ -91,7 +91,7 @@ void TokenUsers::act() {
     Random& random = script_.random();
     // Careless: whatever became of the last attempt. Only the key can stop this one.
     if (!sent_.empty() && random.chance(1, 8)) {
-        Sent& again = sent_[random.between(0, sent_.size() - 1)];
+        Sent& again = script_.any_of(sent_);
         ++again.order.attempt;
         return send_attempt(again);
     }
