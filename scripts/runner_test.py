@@ -13,7 +13,7 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 from runner import (  # noqa: E402
-    ROOT, changes, functional, lint, long, modes, tags, tidy, unit, vectors)
+    ROOT, changes, functional, lint, long, modes, steps, tags, tidy, unit, vectors)
 from runner.tally import Skip, Tally  # noqa: E402
 
 
@@ -61,9 +61,9 @@ class Counting(InFolder):
 
     def count_node(self, text):
         self.write({"a.test.mjs": 'import { describe, it } from "node:test";\n' + text})
-        done = subprocess.run(["node", "--test", "--test-reporter=tap", "a.test.mjs"],
-                              cwd=self.folder, capture_output=True, text=True, check=False)
-        return functional.count_tap("a", done.stdout, done.returncode)
+        log = self.folder / "log"
+        code = steps.run_into(log, functional.node_command(str(self.folder / "a.test.mjs"), 1))
+        return functional.count_tap("a", steps.read_log(log), code)
 
     def test_node(self):
         tally = self.count_node("""
@@ -75,6 +75,20 @@ class Counting(InFolder):
         self.assertEqual(tally.summary(), "\n".join([
             "skipped: no reason was given", "    a: group", "skipped: needs root", "    a: one",
             "skipped: no device", "    a: late", "failed: a", "1 passed, 1 failed, 3 skipped"]))
+
+    def test_node_loses_no_result_when_it_ends_a_file(self):
+        tally = self.count_node("""
+            setInterval(() => {}, 1000);
+            for (let i = 0; i < 2000; i++) it("good", () => {});
+            it("last", { skip: true }, () => {});""")
+        self.assertEqual(tally.line(), "2000 passed, 0 failed, 1 skipped")
+
+    def test_node_that_does_not_reach_a_test_has_failed(self):
+        tally = self.count_node("""
+            it("first", () => {});
+            await new Promise(() => setInterval(() => {}, 1000));
+            it("second", () => {});""")
+        self.assertEqual(tally.failed, ["a"])
 
     def test_node_that_fails_outside_a_test(self):
         for text in ("syntax error here", 'describe("group", () => { throw new Error(); });'):

@@ -66,12 +66,17 @@ def temporary_folder(is_in_memory: bool) -> Iterator[dict[str, str]]:
         shutil.rmtree(folder, ignore_errors=True)
 
 
+def node_command(path: str, minutes_max: int) -> list[str]:
+    return ["node", "--test", "--test-reporter=tap", "--test-force-exit",
+            "--import=./tests/functional/lib/whole_report.mjs",
+            f"--test-timeout={minutes_max * 60_000}", path]
+
+
 def run_one(run: Run, settings: Settings, variables: dict[str, str]) -> Tally:
     engine, _, policy = run.engine.partition("-")
     log, start = LOGS / f"{run.name}.log", time.monotonic()
     code = run_into(
-        log, ["node", "--test", "--test-reporter=tap", "--test-force-exit",
-              f"--test-timeout={settings.minutes_max * 60_000}", run.file.path],
+        log, node_command(run.file.path, settings.minutes_max),
         {"HOLDFAST": str(settings.program), "HOLDFAST_ENGINE": engine, "HOLDFAST_POLICY": policy,
          **settings.variables, **variables})
     tap = read_log(log)
