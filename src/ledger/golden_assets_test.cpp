@@ -38,6 +38,10 @@ TEST(Golden, IssuedAssetsHaveTheirHashes) {
     EXPECT_EQ(home.redeem(coin, 3, 20), "");
     EXPECT_EQ(far.call(0, encode_assets_with(home.id, true, 0)), "");
     then("returned and redeemed");
+
+    EXPECT_EQ(far.call(2, encode_approve_asset(far.id, spender, 30)), "");
+    EXPECT_EQ(far.call(3, encode_send_from(far.id, seller, account_address(1), 20)), "");
+    then("money sent by an allowance");
     expect_golden("golden_assets.txt", text);
 }
 

@@ -3,31 +3,20 @@
 
 #include "ledger/contracts/block_hashes.h"
 #include "ledger/contracts/contract.h"
-#include "ledger/contracts/links/links_install.h"
 
 namespace holdfast::ledger {
 namespace {
 
 using evm::Exit;
 
-evm::Result reverted(const evm::Message& message, std::string_view why) {
-    return {.exit = Exit::revert,
-            .gas_left = message.gas,
-            .output = abi::encode_revert(why),
-            .created = {}};
-}
-
-bool pays_absent_token_link(Host& host, const evm::Message& message, const Rules& rules) {
-    return message.recipient == token_link_address && !message.value.is_zero() &&
-           rules.set.has_issued_assets() && host.code(token_link_address).empty();
-}
-
 std::optional<evm::Result> run_native(Host& host, const evm::Message& message, const Rules& rules) {
-    if (pays_absent_token_link(host, message, rules)) return reverted(message, no_token_link);
     const NativeContract* contract = find_native(message.code_address, rules);
     if (contract == nullptr) return std::nullopt;
     if (message.kind == evm::CallKind::delegatecall || message.kind == evm::CallKind::callcode)
-        return reverted(message, "works on its own storage only");
+        return evm::Result{.exit = Exit::revert,
+                           .gas_left = message.gas,
+                           .output = abi::encode_revert("works on its own storage only"),
+                           .created = {}};
     const size_t before = host.snapshot();
     RunResult run = contract->run(host,
                                   {.caller = message.caller,

@@ -5,6 +5,7 @@
 
 #include "crypto/hash.h"
 #include "ledger/contracts/links/issued_assets.h"
+#include "ledger/contracts/links/links.h"
 #include "ledger/contracts/links/links_install.h"
 
 namespace holdfast::links::token_link {
@@ -177,14 +178,21 @@ Bytes encode_next_approval(const Order& order) {
     return out.raw(tuple_of(order)).take();
 }
 
-std::optional<Bytes> decode_next_approval(ByteView output, const Order& order) {
-    const Bytes approval = encode_approval(order.value);
+std::optional<Bytes> decode_next_approval(ByteView output, const Order& order,
+                                          const Hash32& money) {
+    const bool is_money = order.token.is_zero();
+    const Bytes approval = is_money ? ledger::encode_approve_asset(money, address(), order.value)
+                                    : encode_approval(order.value);
     Decoder in(output);
     in.expect(word_bytes);
     Bytes input = to_bytes(in.bytes(approval.size()));
-    const bool is_reset = !order.is_unique && input == encode_approval({});
+    const bool is_reset = !is_money && !order.is_unique && input == encode_approval({});
     if (!in.done() || (!input.empty() && input != approval && !is_reset)) return std::nullopt;
     return input;
+}
+
+Address approval_contract(const Order& order) {
+    return order.token.is_zero() ? ledger::links_address() : order.token;
 }
 
 }  // namespace holdfast::links::token_link

@@ -77,7 +77,10 @@ std::optional<Transfer> decode_transfer(ByteView output);
 
 /// Call it as the sender.
 Bytes encode_next_approval(const Order& order);
-/// The call for the token, or no bytes. A node cannot make it any other than the order's `approve`.
-std::optional<Bytes> decode_next_approval(ByteView output, const Order& order);
+/// The call for `approval_contract`, or no bytes. The output cannot make it any other than the
+/// order's `approve`. `money` names that of the sender's ledger.
+std::optional<Bytes> decode_next_approval(ByteView output, const Order& order, const Hash32& money);
+/// The token, or for money the links contract.
+Address approval_contract(const Order& order);
 
 }  // namespace holdfast::links::token_link

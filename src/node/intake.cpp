@@ -7,7 +7,6 @@
 #include "chain/transactions/recover_transactions.h"
 #include "crypto/batch.h"
 #include "ledger/contracts/links/homes.h"
-#include "ledger/contracts/links/links_install.h"
 #include "ledger/contracts/stamp.h"
 #include "ledger/senders.h"
 #include "ledger/validators_slots.h"
@@ -161,10 +160,6 @@ Status Intake::add(const TransactionPtr& transaction, mempool::Admit admit,
     if (transaction->transaction.type > chain::TxType::dynamic_fee &&
         !context_.rules.runs_contracts())
         return fail(chain::errc::tx_type_refused, "until the ledger's members vote for rules 3");
-    // A backup can be older than the vote for rules 8. Execution would then keep the money.
-    if (transaction->transaction.to == ledger::token_link_address &&
-        !transaction->transaction.value.is_zero() && !context_.rules.has_issued_assets())
-        return fail(ledger::errc::code_not_supported, "the token link needs rules 8");
     if (decision_ != 0) TRY(check_home(*transaction));
     if (!rights_.are_off()) TRY(check_rights(context_, head_reader_, rights_, pool_, *transaction));
     const auto funds = funds_now(sender);

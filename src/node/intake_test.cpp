@@ -1,6 +1,5 @@
 // How gossip gathers: many transactions in one message, and on the workers in one list.
 #include "ledger/contracts/governance/rights.h"
-#include "ledger/contracts/links/links_install.h"
 #include "ledger/state/store_layout.h"
 #include "node/testing/cluster_test.h"
 
@@ -61,18 +60,6 @@ TEST(KnownPayloads, ThoseThatTheEngineDroppedAreFreed) {
     for (int i = 0; i < 3; ++i) payloads.know(make_buffer({}), {});
     EXPECT_EQ(payloads.size(), 2U);
     EXPECT_FALSE(known.expired());
-}
-
-using IntakeWithOlderRules = NodeTest;
-
-TEST_F(IntakeWithOlderRules, RefusesMoneyForTheTokenLink) {
-    make(1, [](chain::Genesis& genesis) { genesis.rules.number = 7; });
-    start_all();
-    const auto submit = [this](uint64_t value) {
-        return machine(1).node->submit(make_transaction(1, 0, ledger::token_link_address, value));
-    };
-    EXPECT_EQ(submit(1).error().code, ledger::errc::code_not_supported);
-    EXPECT_TRUE(submit(0));
 }
 
 using IntakeWithQuota = NodeTest;

@@ -114,8 +114,8 @@ it("a repeat waits for a transaction in the pool of a ledger without a quorum", 
     const receiver = new_receiver();
     const to = `away:${receiver.address}`;
     const line = transfer_line(front.ledgers[0], "money", to, "--amount", "1");
-    const installations = 2;
-    const kept = await front.kill_after(installations, line);
+    const steps_before_send = 3; // two installations and the approval
+    const kept = await front.kill_after(steps_before_send, line);
     const second = pair.ledgers[0].nodes[1];
     await second.kill();
     await submit(kept);

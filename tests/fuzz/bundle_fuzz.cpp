@@ -32,7 +32,8 @@ void check_decoders(ByteView input) {
         CHECK(equal(encode_asset_page(*page), input), "one encoding per page");
     (void)fuzz::bounded(input, links::token_link::decode_token);
     (void)fuzz::bounded(input, links::token_link::decode_transfer);
-    (void)links::token_link::decode_next_approval(input, {});
+    for (const Address& token : {Address{}, ledger::links_address()})
+        (void)links::token_link::decode_next_approval(input, {.token = token}, {});
     const auto founding = fuzz::bounded(input, chain::decode_founding);
     if (founding && founding->engine == chain::EngineKind::pow)
         CHECK(pow::problem_of(

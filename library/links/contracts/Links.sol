@@ -4,6 +4,7 @@ pragma solidity ^0.8.28;
 /// The native links contract, as far as tokens need it. It calls no other contract.
 interface ILinks {
     function agree(bytes32 bundle) external;
+    function approve(bytes32 asset, address spender, uint256 amount) external;
     function begin(bytes calldata bundle) external;
     function cancel(bytes calldata bundle) external;
     function claim(bytes32 bundle) external returns (Fate);
@@ -11,6 +12,8 @@ interface ILinks {
     function redeem(bytes32 id, bool unique, address from, uint256 amount) external;
     function send(bytes32 asset, address to, uint256 amount) external;
     function sendFrom(bytes32 asset, address from, address to, uint256 amount) external;
+    function allowance(bytes32 asset, address owner, address spender)
+        external view returns (uint256);
     function arrivalOf(bytes32 ledger, address from, address to, uint64 salt)
         external view returns (bytes32 bundle);
     function balanceOf(bytes32 asset, address owner) external view returns (uint256);

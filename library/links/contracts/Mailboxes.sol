@@ -11,7 +11,7 @@ contract Mailbox {
 
     /// Returns the first word of the output.
     function run(address target, uint256 value, bytes memory input)
-        external payable returns (bytes32 output)
+        external returns (bytes32 output)
     {
         require(msg.sender == creator, "only for the token link");
         bool success;
@@ -33,7 +33,7 @@ abstract contract Mailboxes {
         return asset == ownMoney() ? mailbox.balance : LINKS.balanceOf(asset, mailbox);
     }
 
-    function open(address owner) internal returns (Mailbox) {
+    function open(address owner) private returns (Mailbox) {
         address mailbox = mailboxOf(owner);
         if (mailbox.code.length == 0) Create2.deploy(0, bytes20(owner), type(Mailbox).creationCode);
         return Mailbox(mailbox);

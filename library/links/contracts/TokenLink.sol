@@ -22,6 +22,9 @@ struct Order {
 /// Turns tokens into assets of the links contract and back, and sends them to other ledgers. It has
 /// no owner, no upgrade and no constructor: the links contract installs its code, at an address
 /// that follows from that code.
+///
+/// No function is payable. A restart from a backup can lose this code, and any party can send the
+/// discarded calls again. Their value would then stay at this address permanently.
 contract TokenLink is Vault, Wrappers, Mailboxes, ReentrancyGuardTransient {
     struct Transfer {
         bytes32 asset;
@@ -36,9 +39,13 @@ contract TokenLink is Vault, Wrappers, Mailboxes, ReentrancyGuardTransient {
     event Delivered(bytes32 indexed asset, address indexed owner, uint256 amount);
 
     /// The next call that the caller must send to the token before `send`; empty if there is none.
-    /// For a `deposit`, give any other ledger.
+    /// For money, it goes to the links contract. For a `deposit`, give any other ledger.
     function nextApproval(Order calldata order) external view returns (bytes memory input) {
-        if (order.token == address(0)) return "";
+        if (order.token == address(0)) {
+            bytes32 money = ownMoney();
+            if (LINKS.allowance(money, msg.sender, address(this)) >= order.value) return "";
+            return abi.encodeCall(LINKS.approve, (money, address(this), order.value));
+        }
         bool isWrapper = tokenAt(order.token, order.unique, order.value).home != here();
         input = approvalFor(order.token, order.unique, order.value);
         if (isWrapper && order.toLedger != here()) return "";
@@ -46,14 +53,13 @@ contract TokenLink is Vault, Wrappers, Mailboxes, ReentrancyGuardTransient {
 
     /// Deposits the token and begins its bundle, once. The deadline is no duration, so that a
     /// transaction that is executed again after lost blocks begins the same bundle.
-    function send(Order calldata order, uint64 deadline) external payable nonReentrant {
+    function send(Order calldata order, uint64 deadline) external nonReentrant {
         bytes32 key = keyOf(msg.sender, order);
         Transfer storage transfer = transfers[key];
         require(transfer.fate == Fate.Unknown, "this transfer was sent already");
         checkReceiver(order.to);
         bool isMoney = order.token == address(0) && !order.unique && order.toLedger != here();
         require(isMoney || order.token.code.length != 0, "there is no token at this address");
-        require(msg.value == (isMoney ? order.value : 0), "the value does not match the order");
         emit Ordered(key, msg.sender, order);
         transfer.amount = amountOf(order.unique, order.value);
         if (order.toLedger == here()) {
@@ -63,8 +69,12 @@ contract TokenLink is Vault, Wrappers, Mailboxes, ReentrancyGuardTransient {
 
         Token memory token = tokenAt(order.token, order.unique, order.value);
         require(token.home == here() || token.home == order.toLedger, "send the token home first");
-        if (isMoney) register(token, address(0));
-        else transfer.amount = takeIn(token, transfer.amount, mailboxOf(msg.sender));
+        if (isMoney) {
+            register(token, address(0));
+            LINKS.sendFrom(token.home, msg.sender, mailboxOf(msg.sender), order.value);
+        } else {
+            transfer.amount = takeIn(token, transfer.amount, mailboxOf(msg.sender));
+        }
         (transfer.asset, transfer.deadline) = (assetOf(token), deadline);
         transfer.fate = Fate.Preparing;
         bytes memory bundle = bundleOf(msg.sender, order);
@@ -73,8 +83,7 @@ contract TokenLink is Vault, Wrappers, Mailboxes, ReentrancyGuardTransient {
             ++transfer.deadline;
             bundle = bundleOf(msg.sender, order);
         }
-        bytes memory consent = abi.encodeCall(LINKS.agree, (sha256(bundle)));
-        open(msg.sender).run{value: msg.value}(address(LINKS), 0, consent);
+        callLinksAs(msg.sender, abi.encodeCall(LINKS.agree, (sha256(bundle))));
         LINKS.begin(bundle);
     }
 

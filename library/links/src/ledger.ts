@@ -13,7 +13,6 @@ interface Call {
     abi: Abi;
     functionName: string;
     args: readonly unknown[];
-    value?: bigint;
 }
 
 /** viem's own wait cannot be ended: it would poll for minutes, and keep the process alive. */

@@ -20,7 +20,7 @@ export const tokenLinkAbi = parseAbi([
     `struct Token { ${identity} bytes name; bytes symbol; bytes uri; }`,
     `struct Order { ${holding} bytes32 toLedger; address to; bytes32 id; uint8 attempt; }`,
     "function nextApproval(Order order) view returns (bytes)",
-    "function send(Order order, uint64 deadline) payable",
+    "function send(Order order, uint64 deadline)",
     "function cancel(bytes bundle)",
     "function transferOf(address sender, Order order) returns (uint8, bytes32, uint256, bytes)",
     "function arrivalOf(bytes32 fromLedger, address sender, Order order) view returns (bytes32)",

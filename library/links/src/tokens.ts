@@ -78,6 +78,12 @@ export async function installTokenLink(ledger: Ledger, options: Abortable = {}):
     await naming("token.not_installed", what, call(ledger, ["install", [tokenLinkCode]], options));
 }
 
+/** The name of the ledger's own money. */
+export async function moneyOf(ledger: Ledger, options: Abortable): Promise<Hex> {
+    const query = { ...links, functionName: "thisLedger" } as const;
+    return (await abortable(options, () => ledger.readContract(query)))[1];
+}
+
 /** Without an output, which some tokens lack. */
 const approveAbi = parseAbi(["function approve(address spender, uint256 value)"]);
 /** A smaller allowance is set to zero first. */
@@ -94,9 +100,12 @@ export async function approve(
         if (input === "0x") return;
         const isReset = !order.unique && hexToBigInt(slice(input, -32)) === 0n;
         const args = [tokenLink.address, isReset ? 0n : order.value];
-        const approval = { address: order.token, abi: approveAbi, functionName: "approve", args };
+        const approval =
+            order.token === zeroAddress
+                ? { ...links, args: [await moneyOf(ledger, options), ...args] }
+                : { address: order.token, abi: approveAbi, args };
         onSend?.();
-        await transact(ledger, approval, options);
+        await transact(ledger, { ...approval, functionName: "approve" }, options);
     }
 }
 
@@ -133,6 +142,8 @@ export async function deposit(
     options: Abortable = {},
 ): Promise<Token & { amount: bigint }> {
     const order = orderOf(holding);
+    if (order.token === zeroAddress)
+        throw failure("token.refused", "money needs no deposit: a bundle moves it as it is");
     await installTokenLink(ledger, options);
     const args = [order.token, order.unique, order.value];
     const deposited = approve(ledger, order, options).then(() =>

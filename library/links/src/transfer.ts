@@ -8,7 +8,7 @@ import { carry, fates, links, nameOf, partOf } from "./relay.js";
 import { tokenLink } from "./token_link.js";
 import type { Holding, Order, Token } from "./tokens.js";
 import { approve, deliver, failure, installTokenLink, isInstalled } from "./tokens.js";
-import { mailboxOf, naming, orderOf, read, tokenOf, wrapperOf } from "./tokens.js";
+import { mailboxOf, moneyOf, naming, orderOf, read, tokenOf, wrapperOf } from "./tokens.js";
 import { type Abortable, abortable, pause } from "./waiting.js";
 
 export type TransferStep = "install" | "approve" | "send" | "relay" | "deliver" | "refund";
@@ -71,13 +71,13 @@ async function checkLinked(ledger: Ledger, other: Hex, options: Abortable) {
         throw failure("token.refused", "the ledgers are not linked: run `holdfast link add`");
 }
 
-/** On parts, relayers could move such money out of the mailbox before its delivery. */
-async function checkForeignMoney({ from, to }: TokenTransfer, options: Abortable) {
-    const moneyOf = async (ledger: Ledger) =>
-        (await ledger.readContract({ ...links, functionName: "thisLedger" }))[1];
-    const [sent, own] = await abortable(options, () => Promise.all([from, to].map(moneyOf)));
-    if (sent === own)
+async function checkMoney({ from, to }: TokenTransfer, order: Order, options: Abortable) {
+    if (order.unique) throw failure("token.refused", "money has no items: give an amount");
+    // On parts, relayers could move such money out of the mailbox before its delivery.
+    if ((await moneyOf(from, options)) === (await moneyOf(to, options)))
         throw failure("token.refused", "both ledgers have this money: make an ordinary payment");
+    if ((await abortable(options, () => from.getBalance(from.account))) < order.value)
+        throw failure("token.refused", "the sender has insufficient funds");
 }
 
 /** Callers handle these addresses, so they easily take one for the receiver. */
@@ -98,16 +98,15 @@ async function sendOnce(transfer: TokenTransfer, order: Order, options: Abortabl
     if (await isSent()) return false;
     const source = await nameOf(from, options);
     if (source !== order.toLedger) await checkLinked(to, source, options);
-    if (order.token === zeroAddress) await checkForeignMoney(transfer, options);
     try {
         await checkNotArrived(transfer, order, options);
+        if (order.token === zeroAddress) await checkMoney(transfer, order, options);
         await checkReceiver(transfer, order, options);
         await approve(from, order, options, () => onStep?.("approve"));
         onStep?.("send");
         const { timestamp } = await abortable(options, () => from.getBlock());
         const args = [order, timestamp + BigInt(withinSeconds)];
-        const value = order.token === zeroAddress ? order.value : 0n;
-        await transact(from, { ...tokenLink, functionName: "send", args, value }, options);
+        await transact(from, { ...tokenLink, functionName: "send", args }, options);
         return true;
     } catch (error) {
         // The transaction of an interrupted call may have been executed meanwhile.

@@ -171,7 +171,6 @@ constexpr std::array repairs{
            "a restart from a backup has doubled it: its debt must be paid first"},
     Repair{ledger::needs_deployer,
            "let an account with that role make the first transfer of a token on that ledger"},
-    Repair{ledger::no_token_link, "repeat the transfer: it installs the token link first"},
     Repair{"another bundle with its key is still held", "wait until relayers have ended that one"},
     Repair{"the code is too large", "split the contract: codeBytesMax is the limit"},
     Repair{"no contract can have this code", "install the deployed code that a compiler gives"},

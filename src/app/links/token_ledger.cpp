@@ -121,7 +121,8 @@ Result<U256> TokenLedger::waiting(const Hash32& asset, const Address& owner) {
 
 Result<Bytes> TokenLedger::next_approval(const token_link::Order& order) {
     const Bytes output = TRY(view(token_link::encode_next_approval(order)));
-    if (auto call = token_link::decode_next_approval(output, order)) return std::move(*call);
+    const Hash32 money = TRY(node_->money());
+    if (auto call = token_link::decode_next_approval(output, order, money)) return std::move(*call);
     return invalid_output();
 }
 
@@ -211,7 +212,8 @@ Status TokenLedger::approve(const token_link::Order& order) {
         const Bytes call = TRY(next_approval(order));
         if (call.empty()) break;
         const auto is_done = [&]() -> Result<bool> { return TRY(next_approval(order)) != call; };
-        TRY(take_step("approved the token link", {.to = order.token, .data = call}, is_done));
+        TRY(take_step("approved the token link",
+                      {.to = token_link::approval_contract(order), .data = call}, is_done));
     }
     return {};
 }
@@ -225,11 +227,9 @@ Status TokenLedger::send(const token_link::Order& order, uint64_t within_s) {
     if (const Status approved = approve(order); !approved)
         return is_done().value_or(false) ? Status() : approved;
     const uint64_t deadline = TRY(deadline_after(*node_, within_s));
-    return take_step("sent",
-                     {.to = token_link::address(),
-                      .value = order.token.is_zero() ? order.value : U256(),
-                      .data = token_link::encode_send(order, deadline)},
-                     is_done);
+    return take_step(
+        "sent", {.to = token_link::address(), .data = token_link::encode_send(order, deadline)},
+        is_done);
 }
 
 Result<U256> TokenLedger::deliver(const token_link::Token& token, const Address& owner) {

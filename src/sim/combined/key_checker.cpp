@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "ledger/contracts/links/links_arrivals.h"
-#include "ledger/contracts/links/links_install.h"
+#include "links/token_link.h"
 
 namespace holdfast::sim {
 
@@ -34,8 +34,9 @@ void KeyChecker::take_event(const BundleEvent& event, NodeId node, const chain::
     auto& commits = commits_[key->second];
     const ledger::LedgerView reader = ledger::reader_at_head(site_.machine(node).store_disk());
     // Older rules store no key, and cannot install the token link.
-    const chain::Account link = reader.account_at_head(ledger::token_link_address);
-    if (event.status == committed && link.code_hash != chain::new_account().code_hash)
+    if (event.status == committed &&
+        reader.account_at_head(links::token_link::address()).code_hash !=
+            chain::new_account().code_hash)
         commits.emplace(block.hash, block.header.number);
     const auto is_kept = [&reader](const auto& commit) {
         return reader.block_hash(commit.second) == commit.first;

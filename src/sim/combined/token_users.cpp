@@ -33,18 +33,15 @@ void call_token_link(const TokenHolding& holding, Bytes data) {
     const Address& link = token_link::address();
     if (!has_contract(*site, link)) return;
     Machine* via = site->any_server();
-    ContractCall call{.to = link, .data = std::move(data), .gas = token_link_gas};
-    if (form == TokenHolding::Form::balance)
+    if (form == TokenHolding::Form::balance || (holding.is_original() && token->is_money()))
         site->send(user,
                    {.to = ledger::links_address(),
                     .data = ledger::encode_approve_asset(token->asset, link, amount),
                     .gas = token_call_gas},
                    via);
-    else if (holding.is_original() && token->is_money())
-        call.value = amount;
     else if (holding.is_original())
         site->send(user, call_of_original(*token, "approve(address,uint256)", link, amount), via);
-    site->send(user, call, via);
+    site->send(user, {.to = link, .data = std::move(data), .gas = token_link_gas}, via);
 }
 
 }  // namespace

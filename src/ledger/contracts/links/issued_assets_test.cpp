@@ -104,8 +104,31 @@ TEST_F(IssuedAssetsTest, AnAllowanceIsForOneSpenderAndOneAsset) {
     EXPECT_EQ(take(2, coin, 80), "");
     EXPECT_EQ(home.call_view(allowed), U256{} - 1);
     EXPECT_EQ(home.holding(coin, 3), U256(100));
-    EXPECT_EQ(home.call(1, encode_approve_asset(home.id, second, 1)),
+}
+
+TEST_F(IssuedAssetsTest, AnAllowanceOfMoneyPaysFromAccountToAccount) {
+    const Address receiver = account_address(1'000);
+    const auto money_of = [&](const Address& account) {
+        return home.chain.reader().account_at_head(account).balance;
+    };
+    const auto take = [&](const Address& to, const U256& amount) {
+        return home.call(2, encode_send_from(home.id, first, to, amount));
+    };
+    const U256 before = money_of(first);
+    EXPECT_EQ(take(receiver, 1), "insufficient allowance");
+    ASSERT_EQ(home.call(1, encode_approve_asset(home.id, second, 30)), "");
+    for (const Address& trap : {second, links_address()})
+        EXPECT_EQ(take(trap, 1), "send this ledger's own money as always");
+    EXPECT_EQ(take(receiver, 20), "");
+    EXPECT_EQ(take(receiver, 11), "insufficient allowance");
+    EXPECT_EQ(take(first, 10), "");
+
+    ASSERT_EQ(home.call(1, encode_approve_asset(home.id, second, U256{} - 1)), "");
+    EXPECT_EQ(take(receiver, before), "insufficient funds");
+    EXPECT_EQ(home.call(1, encode_send(home.id, receiver, 1)),
               "send this ledger's own money as always");
+    EXPECT_EQ(money_of(first), before - 20);
+    EXPECT_EQ(money_of(receiver), U256(20));
 }
 
 TEST_F(IssuedAssetsTest, ListsComeInPagesAndKeepUniqueAssetsApart) {

@@ -74,7 +74,6 @@ Reason Links::on_approve(abi::Decoder& in) {
     const Address spender = in.address();
     const U256 amount = in.number();
     if (!in.done()) return malformed;
-    if (asset == accounts_.money()) return links::own_money;
     store_.storage().write(allowance_slot(asset, caller_, spender), amount);
     store_.storage().emit(allowed_event, asset, abi::word_of(caller_),
                           abi::Encoder().address(spender).word(amount).take());
@@ -86,6 +85,9 @@ Reason Links::on_send_from(abi::Decoder& in) {
     const Address from = in.address(), to = in.address();
     const U256 amount = in.number();
     if (!in.done()) return malformed;
+    // It could not leave a native contract, nor one that pays out any asset with `send`.
+    if (asset == accounts_.money() && (to == caller_ || find_native(to, rules_) != nullptr))
+        return links::own_money;
     const Hash32 slot = allowance_slot(asset, from, caller_);
     const U256 allowed = store_.storage().read(slot);
     if (allowed < amount) return "insufficient allowance";

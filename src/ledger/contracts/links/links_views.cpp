@@ -14,12 +14,12 @@ Reason Links::on_send(abi::Decoder& in) {
     const Hash32 asset = in.hash();
     const Address to = in.address();
     const U256 amount = in.number();
-    return in.done() ? send(asset, caller_, to, amount) : malformed;
+    if (!in.done()) return malformed;
+    return asset == accounts_.money() ? links::own_money : send(asset, caller_, to, amount);
 }
 
 Reason Links::send(const Hash32& asset, const Address& from, const Address& to,
                    const U256& amount) {
-    if (asset == accounts_.money()) return links::own_money;
     if (const Reason why = accounts_.send(asset, from, to, amount)) return why;
     store_.storage().emit(sent_event, asset, abi::word_of(to),
                           abi::Encoder().address(from).word(amount).take());
