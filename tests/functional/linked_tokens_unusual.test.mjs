@@ -225,6 +225,7 @@ it("an item keeps its URI while it is away, and has one owner", async () => {
 it("mistakes are refused by name", async () => {
     const coins = (await create(alice.home, coin, 5n)).address;
     const bonds = await create(alice.home, bond, 1n);
+    const nonce = await alice.home.getTransactionCount(alice);
     for (const [mistake, message] of [
         [{ token: coins, amount: 6n }, /too few/],
         [{ token: coins, amount: 0n }, /is zero/],
@@ -233,10 +234,15 @@ it("mistakes are refused by name", async () => {
         [{ token: bonds.address, amount: 1n }, /no ERC-20/],
         [{ token: bonds.address, tokenId: 1n, from: bob.home }, /does not own/],
         [{ token: bob.address, amount: 1n }, /no token/],
+        [{ token: zeroAddress, amount: 1n << 200n }, /insufficient funds/],
+        [{ token: zeroAddress, tokenId: 1n }, /no items/],
     ]) {
         const sent = transferToken({ ...outward(alice, bob), ...mistake });
         await assert.rejects(sent, { code: "token.refused", message });
     }
+    const money = links.deposit(alice.home, { token: zeroAddress, amount: 1n });
+    await assert.rejects(money, { code: "token.refused", message: /needs no deposit/ });
+    assert.equal(await alice.home.getTransactionCount(alice), nonce);
     await bonds.write("approve", vault.address, 1n);
     const as_amount = vault_for(alice.home).write("deposit", bonds.address, false, 1n);
     await assert.rejects(as_amount, /no ERC-20/);

@@ -86,7 +86,7 @@ async function checkReceiver({ from }: TokenTransfer, order: Order, options: Abo
     const token = await read<Token>(from, ["tokenAt", args], options);
     const wrapper = await wrapperOf(from, token, options);
     const mailbox = await mailboxOf(from, from.account.address, options);
-    const keyless = [token.origin, wrapper, mailbox, links.address];
+    const keyless = [token.origin, wrapper, mailbox, links.address, tokenLink.address, zeroAddress];
     if (keyless.some((address) => isAddressEqual(address, order.to)))
         throw failure("token.refused", "this receiver cannot own tokens");
 }
