@@ -36,7 +36,7 @@ const restart = async (nodes) => {
     await Promise.all(nodes.map((node) => node.start()));
 };
 
-it("all machines have new addresses", { skip: is_pow && "nobody is appointed" }, async (t) => {
+it("all machines have new addresses", { skip: is_pow && "pow has no members" }, async (t) => {
     const cluster = await Cluster.create(t, {
         alloc: load_alloc(senders),
         init: is_bft ? ["--epoch-blocks", 4] : [],

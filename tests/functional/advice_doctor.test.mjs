@@ -122,7 +122,7 @@ const situations = {
     },
 };
 live_through("holdfast doctor, and a node", situations, {
-    skip: (is_pow || has_stakes) && "nobody is appointed",
+    skip: (is_pow || has_stakes) && "it needs appointed members",
     init: is_bft ? ["--epoch-blocks", 4] : [],
 });
 

@@ -11,7 +11,7 @@ import { in_touch_without, let_go_on, plan_way_back } from "./lib/recovery.mjs";
 import { to_say } from "./lib/status_rows.mjs";
 import { until } from "./lib/wait.mjs";
 
-const skip = (is_pow || has_stakes) && "nobody is appointed";
+const skip = (is_pow || has_stakes) && "it needs appointed members";
 const short_epochs = is_bft ? ["--epoch-blocks", 4] : [];
 
 it("who was given up takes a new seat", { skip }, async (t) => {

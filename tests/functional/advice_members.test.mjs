@@ -16,7 +16,7 @@ import { until } from "./lib/wait.mjs";
 
 const senders = 1;
 const members_max = 1024;
-const skip = (has_stakes || is_pow) && "operators approve nobody";
+const skip = (has_stakes || is_pow) && "it needs appointed members";
 const short_epochs = is_bft ? ["--epoch-blocks", 4] : [];
 
 describe("what is advised about members", { skip }, () => {

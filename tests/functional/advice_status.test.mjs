@@ -145,7 +145,7 @@ const by_stake = {
 const elsewhere = { "no quorum": "breakdowns.test.mjs" };
 
 const none_pays = (node) => node.set_config("", "report_key", "");
-const nobody_appointed = (is_pow || has_stakes) && "nobody is appointed";
+const nobody_appointed = (is_pow || has_stakes) && "it needs appointed members";
 const short_epochs = is_bft ? ["--epoch-blocks", 4] : [];
 live_through("what a member's status advises", appointed, {
     skip: nobody_appointed,
@@ -153,7 +153,7 @@ live_through("what a member's status advises", appointed, {
     configure: none_pays,
 });
 live_through("what a miner's status advises", by_work, {
-    skip: !is_pow && "here voices count",
+    skip: !is_pow && "it needs pow",
     nodes: 2,
 });
 live_through("what a candidate's status advises", by_stake, {

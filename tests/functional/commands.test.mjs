@@ -198,7 +198,7 @@ describe("commands", () => {
         }
     });
 
-    const skip = has_stakes && "nobody approves members";
+    const skip = has_stakes && "it needs appointed members";
     it("show an operator what the others approved", { skip }, async (t) => {
         const cluster = await Cluster.create(t, { nodes: 3 });
         const [first, second] = cluster.nodes;

@@ -20,7 +20,7 @@ describe("kill -9 under load", () => {
 });
 
 describe("without a quorum", () => {
-    const skip = is_pow && "whoever works alone goes on";
+    const skip = is_pow && "pow has no quorum";
     it("nothing is acknowledged, and the first quorum goes on from there", { skip }, async (t) => {
         const cluster = await Cluster.create(t, { alloc: load_alloc(senders) });
         cluster.also_watch(all_recipients);

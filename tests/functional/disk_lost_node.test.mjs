@@ -57,7 +57,7 @@ describe("a lost disk", () => {
 
     // Where a quorum is more than two thirds, the two of them are none, stale or not.
     const skip =
-        (is_bft && "two of four decide nothing") || (is_pow && "whoever works alone goes on");
+        (is_bft && "it needs raft or paxos") || (is_pow && "pow has no quorum");
     it("a node that rejoins does not help a stale one to power", { skip }, async (t) => {
         const { cluster, load } = await start_cluster(t);
         const [keeper, loser, stale] = cluster.nodes;

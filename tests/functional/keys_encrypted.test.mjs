@@ -71,7 +71,7 @@ describe("encrypted keys", () => {
             }
     });
 
-    const skip = is_pow && "nobody is appointed";
+    const skip = is_pow && "pow has no members";
     it("need a restart after a rekey, if the node has no passphrase", { skip }, async (t) => {
         const init = is_bft ? ["--epoch-blocks", 2] : [];
         const cluster = await Cluster.create(t, { nodes: 1, init });

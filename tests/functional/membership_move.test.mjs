@@ -7,7 +7,7 @@ import { Cluster, few, is_bft, is_pow, voter_again } from "./lib/cluster.mjs";
 import { free_port_block } from "./lib/ports.mjs";
 import { until } from "./lib/wait.mjs";
 
-it("a member moves", { skip: is_pow && "nobody is appointed" }, async (t) => {
+it("a member moves", { skip: is_pow && "pow has no members" }, async (t) => {
     const init = is_bft ? ["--epoch-blocks", 4] : [];
     const cluster = await Cluster.create(t, { nodes: few, init });
     const [first, mover] = cluster.nodes;

@@ -6,7 +6,7 @@ import { holdfast, holdfast_ok } from "./lib/binary.mjs";
 import { Cluster, few, has_stakes, is_pow } from "./lib/cluster.mjs";
 import { until } from "./lib/wait.mjs";
 
-it("zones and absences", { skip: is_pow && "nobody is appointed" }, async (t) => {
+it("zones and absences", { skip: is_pow && "pow has no members" }, async (t) => {
     const cluster = await Cluster.create(t, { nodes: few });
     const rpc = ["--rpc", `127.0.0.1:${cluster.node(1).rpc_port}`];
     const say = (node, verb, ...more) =>

@@ -16,7 +16,7 @@ async function keys_of(node) {
     return members.flatMap(({ votingKey, transportKey }) => [votingKey, transportKey]);
 }
 
-it("all members get other keys", { skip: is_pow && "nobody is appointed" }, async (t) => {
+it("all members get other keys", { skip: is_pow && "pow has no members" }, async (t) => {
     const cluster = await Cluster.create(t, {
         nodes: few,
         alloc: load_alloc(senders),

@@ -80,7 +80,7 @@ it("wrong values are refused before operators sign them", { skip }, async (t) =>
     assert.equal(await refusal("GASLIMIT=0x3938700", "--from", "9999999"), effect);
 });
 
-it("with proof of work, nothing can change", { skip: !is_pow && "operators vote" }, async (t) => {
+it("with proof of work, nothing can change", { skip: !is_pow && "it needs pow" }, async (t) => {
     const cluster = await Cluster.create(t, { nodes: 1 });
     const [node] = cluster.nodes;
     const refused = await holdfast([

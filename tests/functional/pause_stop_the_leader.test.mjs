@@ -78,7 +78,7 @@ describe("a paused leader", () => {
         await check_everything(cluster, [load]);
     });
 
-    const skip = is_bft && "leaders take turns, and nobody is asked";
+    const skip = is_bft && "it needs raft or paxos";
     it("leadership moves on request, and clients hardly notice", { skip }, async (t) => {
         const cluster = await Cluster.create(t, { nodes: few, alloc: load_alloc(senders) });
         cluster.also_watch(all_recipients);

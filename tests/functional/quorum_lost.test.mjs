@@ -122,7 +122,9 @@ describe("without a quorum", { skip }, () => {
     });
 });
 
-describe("who is no member", { skip: (is_pow || has_stakes) && "nobody is appointed" }, () => {
+describe("who is no member", {
+    skip: (is_pow || has_stakes) && "it needs appointed members",
+}, () => {
     it("says so before it is let in, and after it was removed", async (t) => {
         const init = is_bft ? ["--epoch-blocks", 4] : [];
         const cluster = await Cluster.create(t, { nodes: few, init });
@@ -147,7 +149,7 @@ describe("who is no member", { skip: (is_pow || has_stakes) && "nobody is appoin
     });
 });
 
-describe("with proof of work", { skip: !is_pow && "here voices do" }, () => {
+describe("with proof of work", { skip: !is_pow && "it needs pow" }, () => {
     it("who is cut off goes on and says that it is alone", async (t) => {
         const cluster = await Cluster.create(t, { nodes: 2 });
         const [miner, other] = cluster.nodes;

@@ -76,7 +76,7 @@ async function check_service(cluster, node) {
     return load;
 }
 
-const skip = (wanted) => (has_stakes && policy === wanted ? false : "another policy's business");
+const skip = (wanted) => (has_stakes && policy === wanted ? false : `it needs ${wanted}`);
 
 describe("a validator that was away", { skip: skip("pos") }, () => {
     it("follows from jail, and leaves it by its own node", async (t) => {

@@ -107,7 +107,7 @@ it("so does a ledger of the second release", { skip: skip_vote(second_release) }
     }),
 );
 
-const skip_blocks = is_missing(first_release) || (!is_pow && "there members vote");
+const skip_blocks = is_missing(first_release) || (!is_pow && "it needs pow");
 it("with proof of work, blocks vote", { skip: skip_blocks }, async (t) => {
     const program = program_of(t, first_release);
     const cluster = await Cluster.create(t, { nodes: 3, init: ["--dev"], program });
