@@ -88,6 +88,7 @@ inline constexpr auto situations = std::to_array<std::string_view>({
     "NFT without an owner",
     "money wrapped",
     "money wrapped on a private ledger",
+    "money wrapped on a part",
     "money unwrapped",
     "repeated transfer refused",
     "vault lost with its deposits",
