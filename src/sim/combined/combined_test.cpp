@@ -46,6 +46,10 @@ TEST_P(Governance, BreaksNoRuleDespiteReplaysAndLies) {
 }
 INSTANTIATE_TEST_SUITE_P(Seeds, Governance, ::testing::Values(13U, 17U, 21U));
 
+TEST(Answers, CountAgainAfterAPrivateLedgerHasLostTheirBlock) {
+    expect_no_violation_in(262, {"recovery", "answer changed"});
+}
+
 TEST(Pairs, AreMissedUntilBothHaveMet) {
     RunCoverage together;
     for (const Aspect one : {Aspect::links, Aspect::pruning, Aspect::restart}) together.set(one);

@@ -48,13 +48,24 @@ void ProposalChecker::check_responses(const ledger::ProposalRecord& record,
         if (!std::holds_alternative<chain::AppointAdministrator>(proposal.change)) continue;
         if (!known.signed_positions.contains({one.account, one.position}))
             violate("answers", record, "has an answer that was not signed for it");
-        ledger::RecordedResponse& newest = known.newest.try_emplace(one.account, one).first->second;
-        if (one.at.height <= newest.at.height) continue;
-        if (one.position <= newest.position)
-            violate("answers", record, "has an old answer in place of a newer one");
-        if (one.position.verdict != newest.position.verdict) script_.count("answer changed");
-        newest = one;
+        check_order(record, one, known);
     }
+}
+
+void ProposalChecker::check_order(const ledger::ProposalRecord& record,
+                                  const ledger::RecordedResponse& response, Known& known) {
+    const ledger::LedgerView reader = site_.newest();
+    const Seen now{response, reader.block_hash(response.at.height)};
+    Seen& newest = known.newest.try_emplace(response.account, now).first->second;
+    // Private members that never had a lost post continue in the same instance, until the restart.
+    const auto block = reader.block_hash(newest.response.at.height);
+    if (site_.plan().is_private_ledger() && block && block != newest.block) newest = now;
+    if (response.at.height <= newest.response.at.height) return;
+    const chain::Position& before = newest.response.position;
+    if (response.position <= before)
+        violate("answers", record, "has an old answer in place of a newer one");
+    if (response.position.verdict != before.verdict) script_.count("answer changed");
+    newest = now;
 }
 
 // The members can change in the block of the decision.

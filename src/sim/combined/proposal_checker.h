@@ -1,7 +1,7 @@
 // Compares the proposals in a ledger's state with what its operators have signed. Rules:
 //
 //   answers    an answer counts only for the proposal, ledger and instance that it was signed for,
-//              only before the deadline, and never in place of a newer one
+//              only before the deadline, and never in place of a newer one that the ledger keeps
 //   decisions  a proposal passes only with enough approvals, and has its effect exactly then
 #pragma once
 
@@ -24,12 +24,18 @@ class ProposalChecker {
     void check(size_t newest);
 
   private:
+    struct Seen {
+        ledger::RecordedResponse response;
+        std::optional<Hash32> block;  ///< null if the node has taken a snapshot since
+    };
     struct Known {
         std::set<std::pair<Address, chain::Position>> signed_positions;
-        std::map<Address, ledger::RecordedResponse> newest;
+        std::map<Address, Seen> newest;
         bool has_met_event = false, is_counted = false;
     };
     void check_responses(const ledger::ProposalRecord& record, const chain::Recoveries& recoveries);
+    void check_order(const ledger::ProposalRecord& record, const ledger::RecordedResponse& response,
+                     Known& known);
     void check_decision(const ledger::ProposalRecord& record);
     [[nodiscard]] bool is_approved_at(const ledger::ProposalRecord& record, Height height) const;
     void count(const ledger::ProposalRecord& record);
