@@ -121,7 +121,8 @@ Result<U256> TokenLedger::waiting(const Hash32& asset, const Address& owner) {
 
 Result<Bytes> TokenLedger::next_approval(const token_link::Order& order) {
     const Bytes output = TRY(view(token_link::encode_next_approval(order)));
-    const Hash32 money = TRY(node_->money());
+    Hash32 money;
+    if (order.token.is_zero()) money = TRY(node_->money());
     if (auto call = token_link::decode_next_approval(output, order, money)) return std::move(*call);
     return invalid_output();
 }
