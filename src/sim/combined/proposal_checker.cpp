@@ -30,14 +30,15 @@ void ProposalChecker::check(size_t newest) {
         if (record.state == ledger::ProposalState::open &&
             (record.proposal.instance != instance || record.proposal.deadline_s <= now_s))
             violate("decisions", record, "is open after its instance or deadline");
-        check_responses(record, recoveries);
-        check_decision(record);
+        check_responses(record, recoveries, reader);
+        check_decision(record, reader);
         count(record);
     }
 }
 
 void ProposalChecker::check_responses(const ledger::ProposalRecord& record,
-                                      const chain::Recoveries& recoveries) {
+                                      const chain::Recoveries& recoveries,
+                                      const ledger::LedgerView& reader) {
     const chain::Proposal& proposal = record.proposal;
     Known& known = known_[encoded(proposal)];
     for (const ledger::RecordedResponse& one : record.responses) {
@@ -48,13 +49,13 @@ void ProposalChecker::check_responses(const ledger::ProposalRecord& record,
         if (!std::holds_alternative<chain::AppointAdministrator>(proposal.change)) continue;
         if (!known.signed_positions.contains({one.account, one.position}))
             violate("answers", record, "has an answer that was not signed for it");
-        check_order(record, one, known);
+        check_order(record, one, known, reader);
     }
 }
 
 void ProposalChecker::check_order(const ledger::ProposalRecord& record,
-                                  const ledger::RecordedResponse& response, Known& known) {
-    const ledger::LedgerView reader = site_.newest();
+                                  const ledger::RecordedResponse& response, Known& known,
+                                  const ledger::LedgerView& reader) {
     const Seen now{response, reader.block_hash(response.at.height)};
     Seen& newest = known.newest.try_emplace(response.account, now).first->second;
     // Private members that never had a lost post continue in the same instance, until the restart.
@@ -69,14 +70,14 @@ void ProposalChecker::check_order(const ledger::ProposalRecord& record,
 }
 
 // The members can change in the block of the decision.
-void ProposalChecker::check_decision(const ledger::ProposalRecord& record) {
+void ProposalChecker::check_decision(const ledger::ProposalRecord& record,
+                                     const ledger::LedgerView& reader) {
     const auto* appointment = std::get_if<chain::AppointAdministrator>(&record.proposal.change);
     if (appointment == nullptr) return;
     const bool has_passed = record.state == ledger::ProposalState::passed;
     if (has_passed && !is_approved_at(record, record.closed.value().height.previous()) &&
         !is_approved_at(record, record.closed.value().height))
         violate("decisions", record, "has too few approvals");
-    const ledger::LedgerView reader = site_.newest();
     const auto rights =
         ledger::read_rights(ledger::rights_view(reader).rights, appointment->account);
     if (rights.is_administrator() != has_passed)

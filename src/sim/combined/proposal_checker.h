@@ -33,10 +33,11 @@ class ProposalChecker {
         std::map<Address, Seen> newest;
         bool has_met_event = false, is_counted = false;
     };
-    void check_responses(const ledger::ProposalRecord& record, const chain::Recoveries& recoveries);
+    void check_responses(const ledger::ProposalRecord& record, const chain::Recoveries& recoveries,
+                         const ledger::LedgerView& reader);
     void check_order(const ledger::ProposalRecord& record, const ledger::RecordedResponse& response,
-                     Known& known);
-    void check_decision(const ledger::ProposalRecord& record);
+                     Known& known, const ledger::LedgerView& reader);
+    void check_decision(const ledger::ProposalRecord& record, const ledger::LedgerView& reader);
     [[nodiscard]] bool is_approved_at(const ledger::ProposalRecord& record, Height height) const;
     void count(const ledger::ProposalRecord& record);
     void violate(std::string_view rule, const ledger::ProposalRecord& record,
