@@ -83,7 +83,8 @@ class Caller {
                 return call(ledger::encode_follow_work(
                     world_.mined.id, encode(world_.mined.mine(which / 8, 1 + which % 8))));
             case 6:
-                if (which >= 128) return use_asset(which / 4 % 8, world_.issued(which));
+                if (which >= 128)
+                    return use_asset(which / 4 % 8, world_.issued(which), which >= 192);
                 return call(
                     ledger::encode_send(signer().id, fuzz::LinkedWorld::person(other_), which));
             default:
@@ -102,11 +103,11 @@ class Caller {
         world_.call(by_, std::move(data), gas == 0 ? enough : gas, about);
     }
 
-    void use_asset(int kind, const ledger::IssuedAsset& asset) {
+    void use_asset(int kind, const ledger::IssuedAsset& asset, bool is_money) {
         const U256 digits = in_.u8(), amount = digits << in_.u8();
-        const Address caller = fuzz::LinkedWorld::person(by_),
+        const Address payee = fuzz::LinkedWorld::person(by_ + digits.low64()),
                       other = fuzz::LinkedWorld::person(other_);
-        const Hash32 name = asset.name();
+        const Hash32 name = is_money ? world_.money() : asset.name();
         switch (kind) {
             case 0:
                 return call(ledger::encode_issue(asset.id, asset.is_unique, other, amount));
@@ -117,7 +118,7 @@ class Caller {
             case 3:
                 return call(ledger::encode_approve_asset(name, other, amount));
             case 4:
-                return call(ledger::encode_send_from(name, other, caller, amount));
+                return call(ledger::encode_send_from(name, other, payee, amount));
             case 5:
                 return call(ledger::encode_repay(
                     {.ledger = signer().id, .asset = name, .number = 0, .amount = amount}));

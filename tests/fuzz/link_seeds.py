@@ -28,7 +28,8 @@ def linked_lives() -> dict[str, bytes]:
     commit = step(step_vote, fate=held) + step(step_acknowledge, fate=committed)
     joins = step(step_agree, by=0) + step(step_prepare, by=3, fate=preparing)
     third = bundle((raft, bft, raft, 1, 1, 0, 3), (bft, here, bft, 2, 2, 0, 4), out)
-    issue, redeem, describe = range(3)
+    issue, redeem, describe, approve, send_from = range(5)
+    money = 64
 
     def use(kind: int, asset: int, gas: int = 0) -> bytes:
         return plain(step_send, 128 + 4 * kind + asset) + struct.pack("<BBH", 1, 0, gas)
@@ -38,6 +39,8 @@ def linked_lives() -> dict[str, bytes]:
         + commit + end,
         "asset_calls": newest + use(issue, 1, gas=9000) + b"".join(
             use(issue, asset) + use(kind, asset) for kind in range(8) for asset in range(2)),
+        "money_allowed": newest + use(approve, money) + use(send_from, money, gas=20_000)
+        + use(send_from, money) * 2,
         "asset_page": b"".join(word.to_bytes(32, "big") for word in (2, 64, 1, 7)),
         "commits": newest + pays + commit + end, "commits_by_old_rules": old + pays + commit + end,
         "refused": newest + pays + step(step_vote, fate=refused) + end,

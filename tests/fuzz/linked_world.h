@@ -67,6 +67,7 @@ class LinkedWorld {
         return address;
     }
     [[nodiscard]] const Hash32& here() const { return rules_.ledger; }
+    [[nodiscard]] const Hash32& money() const { return kind_.is_family ? raft.id : rules_.ledger; }
     /// The first two have their home here. Those with odd numbers are unique.
     [[nodiscard]] ledger::IssuedAsset issued(size_t number) const {
         return {.home = number % issued_assets < 2 ? here() : raft.id,
@@ -123,7 +124,6 @@ class LinkedWorld {
 
     static U256 number_of(const Hash32& hash) { return *U256::from_big_endian(hash.view()); }
     ledger::LinksStore links() { return {*state_, free_}; }
-    [[nodiscard]] const Hash32& money() const { return kind_.is_family ? raft.id : rules_.ledger; }
 
     Holdings holdings() {
         Holdings found;

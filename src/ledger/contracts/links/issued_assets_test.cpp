@@ -17,6 +17,8 @@ class IssuedAssetsTest : public ::testing::Test {
                 encode_describe(bond),
                 encode_approve_asset(coin.name(), second, 1),
                 encode_send_from(coin.name(), first, second, 0),
+                encode_approve_asset(home.id, first, 1),
+                encode_send_from(home.id, first, second, 1),
                 encode_allowance(coin.name(), first, second),
                 encode_description_of(coin.name()),
                 abi::call_to(this_ledger_signature).take(),
@@ -196,6 +198,21 @@ TEST_F(IssuedAssetsTest, AContractIssuesOnlyByAPlainCallAndInItsOwnName) {
     IssuedAsset issued = coin;
     issued.issuer = installed_address(caller_of(Opcode::call));
     EXPECT_EQ(home.listed(AssetList::of_account(first, false)), std::vector{issued.name()});
+}
+
+TEST_F(IssuedAssetsTest, AContractUsesAnAllowanceOfMoneyOnlyByAPlainCall) {
+    using enum Opcode;
+    const Address receiver = account_address(1'000);
+    // An unlimited allowance is not written, so the payment is the call's only change.
+    const auto allow = [&](const Address& spender) {
+        EXPECT_EQ(home.call(1, encode_approve_asset(home.id, spender, U256{} - 1)), "");
+    };
+    allow(account_address(0));
+    for (const Opcode kind : {staticcall, delegatecall, callcode, call}) {
+        allow(installed_address(caller_of(kind)));
+        EXPECT_EQ(call_by(kind, encode_send_from(home.id, first, receiver, 5)), kind == call);
+    }
+    EXPECT_EQ(home.chain.account(receiver).balance, U256(5));
 }
 
 TEST_F(IssuedAssetsTest, InstallingKeepsTheMoneyAndTheStorageAtTheAddress) {
