@@ -4,7 +4,7 @@
 
 #include <map>
 
-#include "api/testing/test_server.h"
+#include "api/testing/test_backend.h"
 #include "api/wire/pass.h"
 #include "chain/members/fault_report.h"
 #include "chain/transactions/contract_address.h"
@@ -15,31 +15,30 @@
 
 namespace holdfast::api::testing {
 
-class PopulatedLedger : public ServerTest {
-  protected:
+class PopulatedLedger {
+  public:
     /// In slot 0 of two contracts. One logs it, pays this amount to an account, reads the slot with
     /// this number, and returns it. The other reverts with it.
     static constexpr uint64_t kept = 0x5ec2e7c0de11;
     static constexpr uint64_t riches = 0xba1a2ce5ec2e7, nonce = 0x20ce5, base_fee = 0x5feefee50;
     static constexpr uint64_t payer = led::administrator;
 
-    PopulatedLedger() : ServerTest(make_populated_genesis()) {}
-    void SetUp() override {
-        start({});
-        backend.mines_at_once = true;
-        backend.mine();  // creates the native contracts
+    /// `backend` is new, and has the genesis of make_genesis.
+    explicit PopulatedLedger(TestBackend& backend) : backend_(backend) {
+        backend_.mines_at_once = true;
+        backend_.mine();  // creates the native contracts
         call_contracts();
         add_link_and_report();
         change_members();
         // An earlier nonce is missing, so it stays in the pool.
-        backend.submit(led::make_transaction({.from = led::stranger, .nonce = 3, .to = payee}), {});
+        backend_.submit(led::make_transaction({.from = led::stranger, .nonce = 3, .to = payee}),
+                        {});
     }
 
-    /// Replaces each $placeholder with its present value.
+    /// Replaces each $placeholder with its present value. Unknown ones stay as they are.
     std::string fill(std::string_view text) {
-        placeholders["head"] = quantity(backend.reader().head().value);
+        placeholders["head"] = quantity(backend_.reader().head().value);
         if (text.contains("$signed")) placeholders["signed"] = sign_call();
-        if (text.contains("$news")) placeholders["news"] = make_filter_with_news();
         std::string filled;
         while (!text.empty()) {
             const size_t begin = std::min(text.find('$'), text.size());
@@ -48,15 +47,17 @@ class PopulatedLedger : public ServerTest {
             if (text.empty()) break;
             const size_t end =
                 std::min(text.find_first_not_of("abcdefghijklmnopqrstuvwxyz_"), text.size());
-            filled.append(placeholders.at(std::string(text.substr(0, end))));
+            const std::string name(text.substr(0, end));
+            filled.append(placeholders.contains(name) ? placeholders[name] : "$" + name);
             text.remove_prefix(end);
         }
         return filled;
     }
+    void add_log() { run(payer, probe_contract, {}); }
     /// A pass of an account with every role.
     [[nodiscard]] std::string pass() const {
         return to_token(
-            sign_pass(backend.genesis_hash(), UINT32_MAX, led::secret_key(payer)).value());
+            sign_pass(backend_.genesis_hash(), UINT32_MAX, led::secret_key(payer)).value());
     }
 
     /// What a client without the right to read must not find. No request contains any of it.
@@ -76,8 +77,7 @@ class PopulatedLedger : public ServerTest {
         {"payer", hex(led::account_address(payer))},
         {"waiting", hex(led::account_address(led::stranger))}};
 
-  private:
-    static chain::Genesis make_populated_genesis() {
+    static chain::Genesis make_genesis() {
         using enum evm::Opcode;
         chain::Genesis genesis = led::genesis_with_rights(ledger::reader_role);
         genesis.fees.base_fee_initial = U256(base_fee);
@@ -98,16 +98,19 @@ class PopulatedLedger : public ServerTest {
                                   .storage = storage};
         return genesis;
     }
+
+  private:
+    static std::string hex(const auto& fixed) { return to_hex0x(fixed.view()); }
     static std::string quantity(uint64_t number) { return fmt::format("0x{:x}", number); }
 
     /// Sends a transaction in its own block.
     ledger::TransactionPtr run(uint64_t from, const std::optional<Address>& to, Bytes data) {
         const auto sent = make(from, to, std::move(data));
-        backend.submit(sent, [](const Status& status) { EXPECT_TRUE(status); });
+        backend_.submit(sent, [](const Status& status) { EXPECT_TRUE(status); });
         return sent;
     }
     ledger::TransactionPtr make(uint64_t from, const std::optional<Address>& to, Bytes data) {
-        const uint64_t next = backend.reader().account_at_head(led::account_address(from)).nonce;
+        const uint64_t next = backend_.reader().account_at_head(led::account_address(from)).nonce;
         return led::make_transaction({.from = from,
                                       .nonce = next,
                                       .to = to,
@@ -116,10 +119,10 @@ class PopulatedLedger : public ServerTest {
     }
     void call_contracts() {
         const auto called = run(payer, probe_contract, from_hex(placeholders["data"]).value());
-        const Height height = backend.reader().head();
+        const Height height = backend_.reader().head();
         placeholders["tx"] = hex(called->hash);
         placeholders["block"] = quantity(height.value);
-        placeholders["block_hash"] = hex(backend.reader().block_hash(height).value());
+        placeholders["block_hash"] = hex(backend_.reader().block_hash(height).value());
         placeholders["reverted"] = hex(run(payer, refuser, {})->hash);
         const auto making = run(payer, std::nullopt, led::creation_of(led::counter));
         placeholders["making"] = hex(making->hash);
@@ -130,7 +133,7 @@ class PopulatedLedger : public ServerTest {
     void add_link_and_report() {
         chain::Genesis second = led::free_genesis();
         second.parameters.part = 1;
-        const Hash32 here = backend.genesis_hash(), there = chain::genesis_hash(second);
+        const Hash32 here = backend_.genesis_hash(), there = chain::genesis_hash(second);
         placeholders["other"] = to_hex(there.view());
         run(payer, ledger::links_address(),
             ledger::encode_admit(chain::encode_genesis(second), {}));
@@ -142,7 +145,7 @@ class PopulatedLedger : public ServerTest {
                                            crypto::sign(text, led::secret_key(2)).value()}));
 
         const Address owner = led::account_address(payer);
-        const chain::Bundle bundle{.deadline = backend.genesis().timestamp + 3600,
+        const chain::Bundle bundle{.deadline = backend_.genesis().timestamp + 3600,
                                    .salt = 1,
                                    .moves = {{.from_ledger = here,
                                               .from = owner,
@@ -165,33 +168,26 @@ class PopulatedLedger : public ServerTest {
         placeholders["newcomer"] = to_hex(newcomer.voting_key.view());
         for (const uint64_t by : {1U, 2U})
             run(by, ledger::validators_address(), ledger::encode_add_member(newcomer));
-        const ledger::LedgerView now = backend.reader();
+        const ledger::LedgerView now = backend_.reader();
         const chain::Arrival arrival{
             .id = newcomer.id, .height = now.head(), .block = now.block_hash(now.head()).value()};
         run(payer, ledger::validators_address(),
             ledger::encode_arrive(
-                arrival, chain::sign(arrival, led::member_key(9), backend.genesis_hash())));
-        for (Height height(1); height <= backend.reader().head(); ++height) backend.certify(height);
+                arrival, chain::sign(arrival, led::member_key(9), backend_.genesis_hash())));
+        for (Height height(1); height <= backend_.reader().head(); ++height)
+            backend_.certify(height);
     }
     std::string sign_call() {
         const auto call = make(payer, probe_contract, {});
         placeholders["sent"] = hex(call->hash);
         return to_hex0x(call->raw);
     }
-    /// Creates a filter of logs, and then one more log.
-    std::string make_filter_with_news() {
-        Socket reader(server->port());
-        const ReceivedResponse made =
-            reader.request("POST", "/?pass=" + pass(),
-                           R"({"jsonrpc":"2.0","id":1,"method":"eth_newFilter","params":[{}]})");
-        run(payer, probe_contract, {});
-        return json::parse(made.body).at("result").as_string().c_str();
-    }
 
     static inline const Address rich = led::plain_address(0x11c4),
                                 payee = led::plain_address(0x9a7ee),
                                 probe_contract = led::plain_address(0x7e11e4),
                                 refuser = led::plain_address(0x4ef05e4);
+    TestBackend& backend_;
 };
 
 }  // namespace holdfast::api::testing

@@ -8,6 +8,7 @@
 #include "api/rest/rest.h"
 #include "api/testing/test_access.h"
 #include "api/testing/test_populated_ledger.h"
+#include "api/testing/test_server.h"
 #include "ledger/testing/mined_ledger.h"
 
 namespace holdfast::api::testing {
@@ -57,15 +58,32 @@ class Visitor {
     WebSocket websocket_;
 };
 
-class ReadAccess : public PopulatedLedger {
+class ReadAccess : public ServerTest {
   protected:
+    ReadAccess() : ServerTest(PopulatedLedger::make_genesis()) {}
     void SetUp() override {
-        PopulatedLedger::SetUp();
-        reader.emplace(server->port(), pass());
+        start({});
+        populated.emplace(backend);
+        reader.emplace(server->port(), populated->pass());
         stranger.emplace(server->port(), "");
         const std::string id =
             reader->over_websocket(request_body("eth_subscribe", R"(["newHeads"])")).response;
-        placeholders["subscription"] = json::parse(id).at("result").as_string().c_str();
+        populated->placeholders["subscription"] = json::parse(id).at("result").as_string().c_str();
+    }
+    std::string fill(std::string_view text) {
+        if (text.contains("$news")) populated->placeholders["news"] = make_filter_with_news();
+        std::string filled = populated->fill(text);
+        EXPECT_FALSE(filled.contains('$')) << "unknown placeholder in " << text;
+        return filled;
+    }
+    /// Creates a filter of logs, and then one more log.
+    std::string make_filter_with_news() {
+        Socket reader(server->port());
+        const ReceivedResponse made =
+            reader.request("POST", "/?pass=" + populated->pass(),
+                           R"({"jsonrpc":"2.0","id":1,"method":"eth_newFilter","params":[{}]})");
+        populated->add_log();
+        return json::parse(made.body).at("result").as_string().c_str();
     }
     /// Calls a method over both connections, each time with the present values of $placeholders.
     std::string send_request(Visitor& visitor, std::string_view name, std::string_view what) {
@@ -81,11 +99,12 @@ class ReadAccess : public PopulatedLedger {
     }
     void expect_nothing_in(const std::string& response, std::string_view name) {
         EXPECT_FALSE(response.empty()) << name;
-        for (const char* marker : planted)
+        for (const char* marker : PopulatedLedger::planted)
             EXPECT_FALSE(reveals(response, fill(marker)))
                 << name << " tells " << marker << ": " << response;
     }
     std::optional<Visitor> reader, stranger;
+    std::optional<PopulatedLedger> populated;
 };
 
 TEST_F(ReadAccess, TellReadersOnly) {
@@ -140,7 +159,7 @@ TEST_F(ReadAccess, SendNoticesToReadersOnly) {
         return visitor.over_websocket(request_body("eth_chainId", "[]")).notices;
     };
     for (const GuardedCall& entry : subscriptions) {
-        Visitor subscriber(server->port(), pass());
+        Visitor subscriber(server->port(), populated->pass());
         const std::string to_reader = received_by(subscriber, entry);
         EXPECT_TRUE(reveals(to_reader, fill(entry.reader_marker)))
             << entry.name << ": " << to_reader;
