@@ -9,7 +9,7 @@ from pathlib import Path
 from runner import BUILD, PROGRAM, ROOT, changes, tags, vectors
 from runner.functional import Run, Settings, every_run, functional, temporary_folder
 from runner.lint import lint_all, lint_changed
-from runner.steps import CORES, build, install_packages, step
+from runner.steps import CORES, build, install_packages, read_log, step
 from runner.tally import Tally
 from runner.unit import LONG_SIMULATIONS, unit
 
@@ -160,6 +160,9 @@ def fuzz_one(fuzzer: Path, seconds: int) -> Tally:
     step(tally, f"fuzz-{name}",
          [fuzzer, f"-max_total_time={seconds}", "-rss_limit_mb=4096",
           f"-artifact_prefix={corpus}.", corpus, f"tests/fuzz/corpus/{name}"])
+    log = read_log(BUILD / f"test.fuzz-{name}.log")
+    if done := re.search(r"^#(\d+)\s+DONE\s+cov: (\d+)", log, re.M):
+        print(f"        {name}: {int(done[1]):,} inputs reached {int(done[2]):,} branches")
     return tally
 
 
