@@ -22,3 +22,4 @@ foreach(source ${fuzzers})
     holdfast_kind(${name} cold)
     holdfast_link_included(${name} ${source})
 endforeach()
+target_link_libraries(jsonrpc_fuzz PRIVATE GTest::gtest)  # for the fixtures of src/api

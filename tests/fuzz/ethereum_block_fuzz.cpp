@@ -4,6 +4,7 @@
 #include "base/check.h"
 #include "ethereum/block.h"
 #include "ethereum/genesis_file.h"
+#include "json_mutator.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size);
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
@@ -24,4 +25,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
               "blobs cost something");
     }
     return 0;
+}
+
+extern "C" size_t LLVMFuzzerCustomMutator(uint8_t* data, size_t size, size_t size_max,
+                                          unsigned seed) {
+    return holdfast::fuzz::JsonMutator(seed).mutate(data, size, size_max);
 }

@@ -3,6 +3,7 @@
 
 #include "base/check.h"
 #include "chain/genesis/genesis.h"
+#include "json_mutator.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size);
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
@@ -15,4 +16,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     CHECK(*again == *genesis, "nothing is lost in writing");
     CHECK(chain::genesis_hash(*again) == chain::genesis_hash(*genesis), "nor in the hash");
     return 0;
+}
+
+extern "C" size_t LLVMFuzzerCustomMutator(uint8_t* data, size_t size, size_t size_max,
+                                          unsigned seed) {
+    return holdfast::fuzz::JsonMutator(seed).mutate(data, size, size_max);
 }

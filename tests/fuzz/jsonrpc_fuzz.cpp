@@ -1,14 +1,12 @@
-// Bodies of JSON-RPC as any client may send them: never a crash, and always an answer that is
-// itself JSON, unless there was nothing to answer.
-#include <cstdlib>
+// Requests of any client: each gets one response, and its JSON is valid. An input is a body of
+// JSON-RPC, or a line as in "POST /v1/transactions {}". It may use PopulatedLedger's $placeholders.
 #include <deque>
 
-#include <boost/json.hpp>
-
-#include "api/methods/rpc.h"
-#include "chain/genesis/genesis.h"
-#include "env/memory_store.h"
-#include "ledger/ledger.h"
+#include "api/rest/rest.h"
+#include "api/testing/test_access.h"
+#include "api/testing/test_populated_ledger.h"
+#include "json_mutator.h"
+#include "ledger/verify/verify.h"
 #include "oidc/testing/test_tokens.h"
 
 namespace {
@@ -40,34 +38,21 @@ class InlineLoop : public api::Loop {
     std::deque<std::function<void()>> queue_;
 };
 
-/// A ledger of one block and a pool that takes everything.
-class TinyBackend : public api::Backend {
+/// After it is populated, it drops all transactions, so that no input affects the next.
+class FrozenBackend : public api::testing::TestBackend {
   public:
-    TinyBackend() {
-        genesis_.chain_id = 1;
-        genesis_.alloc[Address{}].balance = U256(1000);
-        chain::Member member;
-        member.id = NodeId(1);
-        member.voting_key.bytes[0] = 1;
-        member.transport_key.bytes[0] = 2;
-        member.endpoint = "a.example:1";
-        genesis_.members.members.push_back(member);
-        if (!ledger::Ledger::create(store_, genesis_)) std::abort();
+    FrozenBackend() : TestBackend(api::testing::PopulatedLedger::make_genesis()) {
+        populated.emplace(*this);
     }
-    [[nodiscard]] const chain::Genesis& genesis() const override { return genesis_; }
-    [[nodiscard]] Hash32 genesis_hash() const override { return chain::genesis_hash(genesis_); }
-    [[nodiscard]] ledger::LedgerView reader() const override {
-        return ledger::LedgerView(store_.snapshot());
+    void submit(ledger::TransactionPtr transaction, std::function<void(Status)> done) override {
+        if (!populated) return TestBackend::submit(std::move(transaction), std::move(done));
+        if (done) done({});
     }
-    void submit(ledger::TransactionPtr, std::function<void(Status)> done) override { done({}); }
     void submit_ready(ledger::TransactionPtr, std::function<void(Status)> done) override {
         done({});
     }
-    void status(std::function<void(node::NodeStatus)> done) override { done({}); }
 
-  private:
-    chain::Genesis genesis_;
-    env::MemoryStore store_;
+    std::optional<api::testing::PopulatedLedger> populated;
 };
 
 class Sink : public api::Subscriber {
@@ -80,7 +65,7 @@ void read_as_jwt(std::string_view text) {
     using namespace oidc::testing;
     static const oidc::KeySet keys = keys_of(example_jwk());
     const oidc::TokenRules rules = example_rules("realm_access.roles");
-    const std::string valid = jwt_of(named_header, signed_claims);
+    static const std::string valid = jwt_of(named_header, signed_claims);
     for (const std::string& jwt :
          {std::string(text), jwt_of(text, signed_claims), jwt_of(named_header, text)})
         if (const auto token = oidc::read_token(jwt, rules))
@@ -90,13 +75,56 @@ void read_as_jwt(std::string_view text) {
     std::ignore = oidc::keys_url_in(text, rules.issuer);
 }
 
+/// Removes the text up to `separator` from `rest`, and returns it.
+std::string take_until(std::string_view& rest, char separator) {
+    std::string taken(rest.substr(0, rest.find(separator)));
+    rest.remove_prefix(std::min(taken.size() + 1, rest.size()));
+    return taken;
+}
+
+void serve(api::Service& service, std::string_view input, const api::Caller& caller,
+           const api::RestReply& reply) {
+    if (!input.starts_with("GET ") && !input.starts_with("POST "))
+        return api::serve_rpc(service, input, caller,
+                              [reply](std::string body) { reply({.body = std::move(body)}); });
+    const std::string method = take_until(input, ' '), target = take_until(input, ' ');
+    std::string_view query = target;
+    const std::string path = take_until(query, '?');
+    api::serve_rest(service,
+                    {.method = method,
+                     .path = path,
+                     .query = std::string(query),
+                     .body = std::string(input),
+                     .caller = caller},
+                    reply);
+}
+
+/// Chance does not find a method's name, so they come from the tables that list all of them.
+std::string valid_request(Random& random) {
+    const auto draw = [&](const auto& calls) {
+        const auto& call = calls[random.below(calls.size())];
+        if (const size_t blank = call.name.find(' '); blank != std::string_view::npos)
+            return fmt::format("{} {}", call.name.substr(0, blank), call.params);
+        return fmt::format(R"({{"jsonrpc":"2.0","id":1,"method":"{}","params":{}}})", call.name,
+                           call.params);
+    };
+    return random.chance(1, 4) ? draw(api::testing::open_calls) : draw(api::testing::guarded_calls);
+}
+
 }  // namespace
+
+extern "C" size_t LLVMFuzzerCustomMutator(uint8_t* data, size_t size, size_t size_max,
+                                          unsigned seed) {
+    Random random(seed);
+    if (random.chance(1, 20)) return fuzz::replace_input(data, size_max, valid_request(random));
+    return fuzz::JsonMutator(random.next(), "params").mutate(data, size, size_max);
+}
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size);
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     read_as_jwt(text_of({data, size}));
-    static TinyBackend backend;
+    static FrozenBackend backend;
     const auto loop = std::make_shared<InlineLoop>();
     api::ServerConfig config;
     config.request_timeout_ms = 1000;
@@ -106,20 +134,18 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
                              .consistency = api::Consistency::linearizable,
                              .subscriber = sink};
     int responses = 0;
-    std::string response;
-    api::serve_rpc(*service, text_of({data, size}), caller, [&](std::string text) {
-        ++responses;
-        response = std::move(text);
-    });
+    serve(*service, backend.populated->fill(text_of({data, size})), caller,
+          [&](const api::RestResponse& response) {
+              ++responses;
+              if (response.body.empty() || response.content_type != "application/json") return;
+              CHECK(fuzz::read_json(response.body).has_value(), "a response is JSON");
+          });
     loop->drain();
     // Synchronous sends wait for a block that never comes.
     loop->time += std::chrono::seconds(10);
     service->tick();
     loop->drain();
-    if (responses != 1 || !service->live().empty()) std::abort();
-    boost::system::error_code error;
-    if (!response.empty()) boost::json::parse(response, error);
-    if (error) std::abort();
+    CHECK(responses == 1 && service->live().empty(), "each request gets one response");
     service->hub().drop(*sink);
     service->abandon();
     return 0;

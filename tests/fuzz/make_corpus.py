@@ -8,6 +8,7 @@ import hashlib
 import os
 import struct
 
+from json_seeds import engine_geneses, requests
 from link_seeds import linked_lives
 
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -463,7 +464,8 @@ def record_seeds():
 def main():
     subjects = {"rlp": rlp_seeds, "transaction": transaction_seeds, "payload": payload_seeds,
                 "header": header_seeds, "receipt": receipt_seeds,
-                "certificate": certificate_seeds, "genesis": genesis_seeds, "proof": proof_seeds,
+                "certificate": certificate_seeds, "proof": proof_seeds, "jsonrpc": requests,
+                "genesis": lambda: genesis_seeds() | engine_geneses(GENESIS),
                 "lanes": lanes_seeds, "ethereum_block": ethereum_block_seeds,
                 "bft_message": bft_message_seeds, "bundle": bundle_seeds,
                 "node_message": node_message_seeds, "source_map": source_map_seeds,

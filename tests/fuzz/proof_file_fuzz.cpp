@@ -6,6 +6,7 @@
 #include "app/proposals/proposal_report.h"
 #include "base/check.h"
 #include "chain/proofs/proof.h"
+#include "json_mutator.h"
 #include "ledger/testing/test_cast.h"
 #include "private/auditor/auditor_card.h"
 #include "private/auditor/run_checker.h"
@@ -75,4 +76,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     CHECK(!chain::check_proof(*proof, other).has_value(), "a proof is of one ledger");
     CHECK(good == chain::check_proof(*again, genesis).has_value(), "and says the same twice");
     return 0;
+}
+
+extern "C" size_t LLVMFuzzerCustomMutator(uint8_t* data, size_t size, size_t size_max,
+                                          unsigned seed) {
+    return holdfast::fuzz::JsonMutator(seed).mutate(data, size, size_max);
 }
