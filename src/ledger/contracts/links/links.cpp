@@ -82,8 +82,8 @@ bool Links::takes_from_caller(const Bundle& bundle) const {
     });
 }
 
-bool Links::has_consent(const Hash32& bundle, const Address& account) {
-    return account == caller_ || store_.consent(bundle, account) == Consent::given;
+bool Links::has_consent(const Hash32& bundle, const Address& payer) {
+    return (payer == caller_ || store_.consent(bundle, payer) == Consent::given) && can_pay(payer);
 }
 
 Reason Links::hold(BundleContext& it) {

@@ -74,6 +74,7 @@ Reason Links::on_approve(abi::Decoder& in) {
     const Address spender = in.address();
     const U256 amount = in.number();
     if (!in.done()) return malformed;
+    if (!can_pay(caller_)) return links::native_payer;
     store_.storage().write(allowance_slot(asset, caller_, spender), amount);
     store_.storage().emit(allowed_event, asset, abi::word_of(caller_),
                           abi::Encoder().address(spender).word(amount).take());

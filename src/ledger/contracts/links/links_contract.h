@@ -12,6 +12,7 @@ namespace holdfast::ledger {
 namespace links {
 inline constexpr std::string_view malformed = "malformed arguments";
 inline constexpr std::string_view own_money = "send this ledger's own money as always";
+inline constexpr std::string_view native_payer = "a native contract cannot pay";
 /// No transaction is larger.
 inline constexpr size_t argument_bytes_max = chain::transaction_bytes_max;
 }  // namespace links
@@ -146,7 +147,11 @@ class Links {
     [[nodiscard]] bool may_be_over(uint64_t deadline);
     /// A lost payment arrives again. The operators may just be about to pay it out themselves.
     void void_releases(const chain::Bundle& bundle);
-    bool has_consent(const Hash32& bundle, const Address& account);
+    bool has_consent(const Hash32& bundle, const Address& payer);
+    /// Native contracts rely on their balance. They never call, except in a simulation.
+    [[nodiscard]] bool can_pay(const Address& account) const {
+        return find_native(account, rules_) == nullptr;
+    }
     Reason hold(BundleContext& it);
     /// Ends the bundle here, except for money that comes with another ledger's own statement.
     void decide(BundleContext& it, chain::BundleStatus status);

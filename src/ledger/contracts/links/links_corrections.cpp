@@ -139,6 +139,7 @@ Reason Links::on_repay(abi::Decoder& in) {
     Correction it = read_correction(in);
     it.amount = in.number();
     if (!in.done()) return links::malformed;
+    if (!can_pay(caller_)) return links::native_payer;
     if (const Reason why = use_number(store_, it, Total::repayments)) return why;
     store_.storage().emit(repaid_event, it.ledger, it.asset,
                           abi::Encoder().address(caller_).word(it.amount).take());
