@@ -174,6 +174,20 @@ TEST_F(DevMethods, TheTerminalNamesTheLineOfAFailure) {
     EXPECT_TRUE(rpc("hardhat_addCompilationResult", input).contains("invalid argument 2"));
 }
 
+TEST_F(DevMethods, FailingLinesOfAnEndlessLoopRunOutOfGas) {
+    EXPECT_EQ(rpc("holdfast_failingLines", R"({"data":"0x5b600056","gas":"0x7fffffffffffffff"})"),
+              R"(["<UnrecognizedContract>.constructor"])");
+}
+
+TEST_F(DevMethods, AnOverrideLeavesRoomForBalancesThatWereSet) {
+    const U256 large = U256(1) << 223, rest = U256{} - large;
+    rpc("hardhat_setBalance", fmt::format(R"({},"{}")", first, large.to_hex_quantity()));
+    const std::string payment =
+        fmt::format(R"({{"from":{0},"to":{1},"value":"{2}"}},"latest",{{{1}:{{"balance":"{3}"}}}})",
+                    first, someone, large.to_hex_quantity(), rest.to_hex_quantity());
+    EXPECT_TRUE(rpc("eth_call", payment).contains("ledger.override_too_large"));
+}
+
 TEST_F(DevMethods, ATransactionThatCannotBeMinedIsNamedAtOnce) {
     const std::string hash =
         rpc("eth_sendTransaction", fmt::format(R"({{"to":{},"nonce":"0x5"}})", someone));

@@ -65,8 +65,9 @@ ledger::LedgerView with_money(ledger::LedgerView reader, const api::Call& call, 
 
 /// Runs the call again to see what it logs, and why it fails. The parameters were read once, so
 /// they are good.
-void report_call(Network& network, const api::Call& call, const StateRead& read,
-                 const ledger::LedgerView& reader, const RpcResult& response) {
+void report_call(const api::Service& service, Network& network, const api::Call& call,
+                 const StateRead& read, const ledger::LedgerView& reader,
+                 const RpcResult& response) {
     Report& report = network.report();
     auto requested = call.params().call(0, network.genesis().chain_id);
     auto overrides = call.params().overrides(2);
@@ -81,9 +82,11 @@ void report_call(Network& network, const api::Call& call, const StateRead& read,
     if (const auto block = call.params().block_override(3)) requested->call.block = *block;
     const auto height = api::state_height(call, read.block_at, reader);
     ConsoleTracer tracer = report.tracer(!response);
-    if (height)
+    if (height) {
+        api::limit_gas(service, requested->call, reader, *height);
         std::ignore =
             ledger::simulate(reader, network.genesis(), *height, requested->call, &tracer);
+    }
     std::string failure = response ? "" : failure_text(tracer);
     if (!response && failure.empty()) failure = response.error().message;
     report.call(tracer.logged, failure);
@@ -143,8 +146,9 @@ RpcResult checked(RpcResult response) {
 // Test suites expect many failures, so only the test that fails asks for its lines.
 RpcResult failing_lines(const Request& request) {
     Network& network = request.context.network;
-    const auto requested = TRY(request.params.call(0, network.genesis().chain_id));
+    auto requested = TRY(request.params.call(0, network.genesis().chain_id));
     const ledger::LedgerView reader = network.reader();
+    api::limit_gas(request.service, requested.call, reader, reader.head());
     ConsoleTracer tracer(network.report().compilations);
     const auto done =
         ledger::simulate(reader, network.genesis(), reader.head(), requested.call, &tracer);
@@ -172,7 +176,7 @@ void add_reads(api::OwnMethods& methods, DevContext& context) {
             // Hardhat's matcher `reverted` wants to see what a failed call has returned.
             if (!response && response.error().halted) response.error().data_json = R"("0x")";
             if (read.name == call_name || read.name == estimate_name)
-                report_call(network, call, read, reader, response);
+                report_call(service, network, call, read, reader, response);
             return response;
         });
     for (const BlockRead& read : block_reads)

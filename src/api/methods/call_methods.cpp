@@ -38,6 +38,17 @@ void set_price(CallRequest& request, const ledger::LedgerView& reader, Height he
         call.gas_price = base_fee + std::min(*request.tip, call.gas_price - base_fee);
 }
 
+uint64_t limit_gas(const Service& service, ledger::Call& call, const ledger::LedgerView& reader,
+                   Height height) {
+    const uint64_t block_gas = reader.header(height).value_or(chain::Header{}).gas_limit;
+    const uint64_t most =
+        std::max(call_gas_max, std::min(block_gas, service.tx_rules().gas_limit_max));
+    const uint64_t wanted =
+        call.gas_limit != 0 ? call.gas_limit : call.block.gas_limit.value_or(block_gas);
+    if (wanted > most) call.gas_limit = most;
+    return std::min(wanted, most);
+}
+
 namespace method {
 
 namespace {
@@ -61,7 +72,7 @@ std::expected<Simulation, RpcError> simulation_of(Service& service, const Call& 
         if (request.call.gas_price.is_zero()) request.call.block.base_fee.reset();
     }
     set_price(request, reader, height);
-    request.call.gas_limit = std::min(request.call.gas_limit, call_gas_max);
+    limit_gas(service, request.call, reader, height);
     return Simulation{std::move(request.call), height};
 }
 

@@ -161,7 +161,7 @@ RpcResult member_history(Service& service, const Call& call, const LedgerView& r
 
 namespace holdfast::api {
 
-/// The most gas of a simulated call, even if the block allows more. [geth --rpc.gascap]
+/// The most gas of a simulation, even if the block allows more: see limit_gas. [geth --rpc.gascap]
 inline constexpr uint64_t call_gas_max = 50'000'000;
 /// A topic for subscriptions.
 struct NamedTopic {
@@ -175,6 +175,10 @@ std::expected<Height, RpcError> state_height(const Call& call, size_t index,
 /// Sets the price that the code of a call sees: the base fee and the tip, at most what the client
 /// would pay. [EIP-1559]
 void set_price(CallRequest& request, const ledger::LedgerView& reader, Height height);
+/// Lowers the gas of a call, its own or its block's, to call_gas_max, or to the limit of a
+/// transaction if that is higher. Returns the gas that the call runs with.
+uint64_t limit_gas(const Service& service, ledger::Call& call, const ledger::LedgerView& reader,
+                   Height height);
 /// The error for a reverted call. If `reason` is empty, it is read from `output`.
 RpcError reverted(ByteView output, std::string reason);
 /// Switches mining, if `on` has a value, and returns its state. Errors: node.no_work.

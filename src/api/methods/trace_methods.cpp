@@ -99,7 +99,7 @@ RpcResult trace_call(Service& service, const Call& call, const ledger::LedgerVie
     request.call.overrides = std::move(options.accounts);
     request.call.block = options.block;
     set_price(request, reader, height);
-    request.call.gas_limit = std::min(request.call.gas_limit, call_gas_max);
+    const uint64_t gas = limit_gas(service, request.call, reader, height);
     Tracing tracing(options);
     const chain::Header header = reader.header(height).value_or(chain::Header{});
     tracing.begin(options.block.beneficiary.value_or(header.beneficiary), request.call.from,
@@ -107,7 +107,6 @@ RpcResult trace_call(Service& service, const Call& call, const ledger::LedgerVie
     const auto result = ledger::simulate(reader, service.backend().genesis(), height, request.call,
                                          &tracing.tracer(), tracing.look());
     if (!result) return rpc_fail(result.error());
-    const uint64_t gas = request.call.gas_limit != 0 ? request.call.gas_limit : header.gas_limit;
     JsonOut out;
     if (!tracing.write(out, {.gas = gas, .gas_used = result->gas_used, .logs = result->logs}))
         return trace_too_large();

@@ -22,6 +22,7 @@ class TestClock final : public env::Clock {
 inline chain::Genesis make_genesis() {
     chain::Genesis genesis = led::make_genesis();
     genesis.rules = chain::newest_rules;
+    genesis.dev = true;
     genesis.transaction_gas_max = genesis.gas_limit;  // as `holdfast dev` has it
     return genesis;
 }

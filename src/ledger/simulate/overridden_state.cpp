@@ -115,6 +115,9 @@ MoneySupply::MoneySupply(const chain::Genesis& genesis) : most_(genesis.supply()
     // What was or can be issued in addition to the genesis supply.
     if (most_ && (genesis.has_stakes() || genesis.traits().is_mined))
         most_ = checked_add(*most_, U256(1) << chain::stake_bits_max);
+    // Developers set balances, and forks fetch them: room for millions of the largest.
+    constexpr unsigned dev_supply_bits = 250;
+    if (most_ && genesis.dev) most_ = checked_add(*most_, U256(1) << dev_supply_bits);
 }
 
 Status MoneySupply::add(const std::vector<AccountOverride>& overrides) {
