@@ -175,10 +175,7 @@ RunResult run_call(Host& host, const Address& from, const Address& to, const U25
                    ByteView data, uint64_t gas, const Rules& rules) {
     if (const NativeContract* native = find_native(to, rules))
         return native->run(host, {.caller = from, .value = value, .data = data, .gas = gas}, rules);
-    if (host.account(from).balance < value) return {};
-    host.take_balance(from, value);
-    host.add_balance(to, value);
-    return {.success = true, .gas_used = 0, .output = {}};
+    return {.success = move_money(host, from, to, value), .gas_used = 0, .output = {}};
 }
 
 void begin_block(JournaledState& state, const chain::Header& header, const Rules& rules,

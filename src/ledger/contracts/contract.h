@@ -41,6 +41,15 @@ inline constexpr std::array<uint8_t, 1> native_code_marker{0xfe};
 /// For a contract that came with later rules: it exists from the first block under them.
 void put_native_code(Host& host, const Address& contract);
 
+/// False: `from` has too little, and nothing changes.
+[[nodiscard]] inline bool move_money(Host& host, const Address& from, const Address& to,
+                                     const U256& amount) {
+    if (host.account(from).balance < amount) return false;
+    host.take_balance(from, amount);
+    host.add_balance(to, amount);
+    return true;
+}
+
 /// The result of a call. Its intrinsic gas is not included.
 struct RunResult {
     bool success = false;
@@ -142,11 +151,9 @@ RunResult run_contract(Host& host, const Address& address, const NativeCall& cal
         why = "not payable";
     } else if (method == nullptr) {
         why = unknown_function;
-    } else if (host.account(call.caller).balance < call.value) {
+    } else if (!move_money(host, call.caller, address, call.value)) {
         why = "insufficient funds";
     } else {
-        host.take_balance(call.caller, call.value);
-        host.add_balance(address, call.value);
         abi::Decoder arguments(call.data.subspan(4));
         why = (contract.*method->run)(arguments);
     }

@@ -14,13 +14,6 @@ constexpr unsigned supply_bits_max = 255;
 /// Two cold accounts, and a payment that creates one of them. [EIP-2929], [YP §App. G]
 constexpr uint64_t money_send_gas = 2 * 2'600 + 9'000 + 25'000;
 
-Reason move_money(Host& host, const Address& from, const Address& to, const U256& amount) {
-    if (host.account(from).balance < amount) return "insufficient funds";
-    host.take_balance(from, amount);
-    host.add_balance(to, amount);
-    return std::nullopt;
-}
-
 bool is_reserved_early(const chain::Bundle& bundle, const chain::Move& move, bool is_late) {
     return !is_late || move.from_ledger == bundle.coordinator();
 }
@@ -87,8 +80,8 @@ void LinkAccounts::list_exchange(const Hash32& ledger, const chain::Move& move) 
 
 Reason LinkAccounts::hold_debit(const chain::Move& move) {
     if (move.asset == money_) {
-        if (const Reason why = move_money(store_.host(), move.from, links_address(), move.amount))
-            return why;
+        if (!move_money(store_.host(), move.from, links_address(), move.amount))
+            return "insufficient funds";
         store_.put_owed(store_.owed() + move.amount);
         return std::nullopt;
     }
@@ -278,7 +271,8 @@ Reason LinkAccounts::send(const Hash32& asset, const Address& from, const Addres
                           const U256& amount) {
     if (asset == money_) {
         store_.storage().meter().charge(money_send_gas);
-        return move_money(store_.host(), from, to, amount);
+        if (!move_money(store_.host(), from, to, amount)) return "insufficient funds";
+        return std::nullopt;
     }
     if (const Reason why = take_tokens(asset, from, amount)) return why;
     give_tokens(asset, to, amount);
