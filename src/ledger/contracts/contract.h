@@ -145,6 +145,8 @@ RunResult run_contract(Host& host, const Address& address, const NativeCall& cal
     Meter meter(call.gas);
     meter.charge(contract_gas::call);
     Contract contract(host, meter, call, rules);
+    // A contract can repeat a call without gas almost for free, so it must cause no work.
+    if (meter.out_of_gas()) return {.success = false, .gas_used = call.gas, .output = {}};
     const auto* method = find_method<Contract>(Contract::methods(), call.data);
     Reason why;
     if (!call.value.is_zero() && (method == nullptr || !method->payable)) {
