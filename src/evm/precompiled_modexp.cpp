@@ -72,8 +72,10 @@ int64_t price_of_modexp(ByteView input, Revision revision) {
 std::optional<Bytes> modexp(ByteView input) {
     const Lengths lengths = lengths_of(input);
     if (lengths.base == 0 && lengths.modulus == 0) return Bytes{};
-    Bytes operands = to_bytes(input.subspan(std::min<size_t>(96, input.size())));
-    operands.resize(lengths.base + lengths.exponent + lengths.modulus);
+    // Input after the operands costs no gas, so it is not copied.
+    Bytes operands(lengths.base + lengths.exponent + lengths.modulus);
+    const ByteView given = input.subspan(std::min<size_t>(96, input.size()));
+    std::ranges::copy(given.first(std::min(given.size(), operands.size())), operands.begin());
     const ByteView all = operands;
     const Number base(all.first(lengths.base));
     const Number exponent(all.subspan(lengths.base, lengths.exponent));
