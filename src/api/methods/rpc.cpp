@@ -61,6 +61,14 @@ RpcError as_shown_to(const Caller& caller, std::string_view method, RpcError err
     return error;
 }
 
+/// Towards response_bytes_max. A revert can have megabytes of data. Short errors are always sent.
+size_t counted_bytes(const RpcResult& rpc_result) {
+    constexpr size_t short_error_bytes = 4096;
+    if (rpc_result) return rpc_result->size();
+    const size_t bytes = rpc_result.error().message.size() + rpc_result.error().data_json.size();
+    return bytes > short_error_bytes ? bytes : 0;
+}
+
 size_t counter_index(const Method* method) {
     return method == nullptr ? Metrics::unknown_method
                              : static_cast<size_t>(method - methods().data());
@@ -305,9 +313,8 @@ bool Exchange::respond(size_t index, RpcResult rpc_result, bool is_page) {
     service_->metrics().count_request(counter_index(counted),
                                       rpc_result ? Outcome::ok : Outcome::error,
                                       service_->now() - started_);
-    if (rpc_result &&
-        response_bytes_.fetch_add(rpc_result->size()) + (is_page ? 0 : rpc_result->size()) >
-            response_bytes_max)
+    const size_t bytes = counted_bytes(rpc_result);
+    if (bytes > 0 && response_bytes_.fetch_add(bytes) + (is_page ? 0 : bytes) > response_bytes_max)
         rpc_result = rpc_fail(rpc_code::server_error, too_large);
     if (!slot.id.empty())
         slot.response = rpc_result ? result_response(slot.id, std::move(*rpc_result))

@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "api/testing/test_server.h"
+#include "ledger/testing/test_code.h"
 
 namespace holdfast::api::testing {
 namespace {
@@ -98,6 +99,20 @@ TEST_F(Rpc, batches_are_bounded) {
     EXPECT_EQ(json::parse(post("[" + one + "," + one + "]").body).as_array().size(), 2U);
     EXPECT_EQ(error_of(json::parse(post("[" + one + "," + one + "," + one + "]").body)),
               "-32600 batch too large: 3 requests, the limit is 2");
+}
+
+class RpcWithContracts : public ServerTest {
+  protected:
+    RpcWithContracts() : ServerTest(led::genesis_with_contracts()) {}
+};
+
+TEST_F(RpcWithContracts, the_data_of_reverts_counts_towards_the_size_of_a_response) {
+    // Each reverts with 2 MiB, which are 4 MiB of text.
+    const json::value call = json::parse(
+        R"({"jsonrpc":"2.0","id":1,"method":"eth_call","params":[{"data":"0x622000006000fd"}]})");
+    const json::value all = json::parse(post(json::serialize(json::array(17, call))).body);
+    EXPECT_EQ(std::ranges::count(all.as_array(), "3 execution reverted", &error_of), 15);
+    EXPECT_EQ(std::ranges::count(all.as_array(), "-32000 response too large", &error_of), 2);
 }
 
 TEST_F(Rpc, notifications_run_and_are_not_answered) {
