@@ -74,9 +74,11 @@ std::optional<RpcError> LogSearch::look_at(const ledger::Executed& executed) {
     found_ += write_matching(out_, executed, filter_);
     const Height height = executed.block.header.number;
     // A client cannot ask for less than a block.
-    if (found_ <= logs_max || height == from_) return std::nullopt;
-    return suggest_smaller_range(fmt::format("query returned more than {} results", logs_max),
-                                 {from_, height.previous()})
+    if ((found_ <= logs_max && out_.size() < logs_bytes_max) || height == from_)
+        return std::nullopt;
+    const std::string limit = found_ > logs_max ? fmt::format("{} results", logs_max)
+                                                : fmt::format("{} MiB", logs_bytes_max >> 20);
+    return suggest_smaller_range("query returned more than " + limit, {from_, height.previous()})
         .error();
 }
 

@@ -14,6 +14,7 @@ class Service;
 
 inline constexpr uint64_t log_range_blocks_max = 10'000;  ///< only those that are not indexed
 inline constexpr size_t logs_max = 20'000;
+inline constexpr size_t logs_bytes_max = 64 * 1024 * 1024;  ///< as JSON; no response is larger
 
 struct BlockRange {
     Height from, to;

@@ -49,6 +49,17 @@ TEST_F(LogLimits, NameARangeThatWorks) {
               (blocks - 1) * logs_each);
 }
 
+TEST_F(LogLimits, NameARangeThatFitsIntoAResponse) {
+    const Bytes logs_one_mib = from_hex("621000005fa0").value();
+    for (uint64_t i = 0; i < 33; ++i) {
+        backend.submit(
+            led::make_transaction({.nonce = i, .data = logs_one_mib, .gas_limit = 12'000'000}), {});
+        backend.mine();
+    }
+    EXPECT_EQ(error("eth_getLogs", logs_since(0)),
+              "-32005 query returned more than 64 MiB. Try with this block range [0x0, 0x1f]");
+}
+
 TEST_F(LogLimits, NameTheBlocksThatOneRequestMayCover) {
     const NothingKnown places;
     start({.log_locator = &places});
