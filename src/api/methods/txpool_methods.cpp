@@ -64,16 +64,37 @@ RpcResult whole_pool(const BySender& senders, Write write) {
     return out.end_object().take();
 }
 
-void reply_with_whole_pool(Service& service, const Call& call, Write write) {
-    service.backend().pooled(
-        [call, write, self = service.shared_from_this()](Result<BySender> found) {
+RpcResult pool_of_one(const Mempool::SenderQueue& of) {
+    JsonOut out;
+    out.object();
+    for (const bool is_ready : {true, false})
+        write_by_nonce(out.key(is_ready ? "pending" : "queued"), part_of(of, is_ready),
+                       &write_content);
+    if (out.size() > pool_bytes_max)
+        return rpc_fail({errc::pool_too_large, fmt::format("more than {} MiB: use txpool_inspect",
+                                                           pool_bytes_max >> 20)});
+    return out.end_object().take();
+}
+
+/// A callback for the backend, whose thread has more important work than to write JSON.
+template <class Found>
+auto reply_on_worker(Service& service, const Call& call,
+                     std::function<RpcResult(const Found&)> write) {
+    return
+        [call, write = std::move(write), self = service.shared_from_this()](Result<Found> found) {
             if (!found) return call.reply(rpc_fail(found.error()));
-            // Not on the backend's thread, which has more important work.
-            const auto senders = std::make_shared<const BySender>(std::move(*found));
-            const bool accepted = self->run(
-                Work::read, [call, write, senders] { call.reply(whole_pool(*senders, write)); });
+            const auto kept = std::make_shared<const Found>(std::move(*found));
+            const bool accepted = self->run(Work::read, [call, write, kept] {
+                if (call.is_over()) return call.reply(rpc_fail({errc::timeout, "no client waits"}));
+                call.reply(write(*kept));
+            });
             if (!accepted) call.reply(rpc_fail({errc::overloaded, "reads"}));
-        });
+        };
+}
+
+void reply_with_whole_pool(Service& service, const Call& call, Write write) {
+    service.backend().pooled(reply_on_worker<BySender>(
+        service, call, [write](const BySender& senders) { return whole_pool(senders, write); }));
 }
 
 }  // namespace
@@ -100,15 +121,8 @@ void pool_inspect(Service& service, const Call& call) {
 void pool_content_from(Service& service, const Call& call) {
     const auto address = call.params().address(0);
     if (!address) return call.reply(std::unexpected(address.error()));
-    service.backend().pooled_of(*address, [call](const Result<Mempool::SenderQueue>& found) {
-        if (!found) return call.reply(rpc_fail(found.error()));
-        JsonOut out;
-        out.object();
-        for (const bool is_ready : {true, false})
-            write_by_nonce(out.key(is_ready ? "pending" : "queued"), part_of(*found, is_ready),
-                           &write_content);
-        call.reply(out.end_object().take());
-    });
+    service.backend().pooled_of(*address,
+                                reply_on_worker<Mempool::SenderQueue>(service, call, &pool_of_one));
 }
 
 }  // namespace holdfast::api::method

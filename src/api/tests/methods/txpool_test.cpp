@@ -48,6 +48,14 @@ TEST_F(Pool, IsShownWholeOrNotAtAll) {
     EXPECT_EQ(result("txpool_inspect").at("pending").as_object().size(), 4U);
 }
 
+TEST_F(Pool, OfOneSenderIsShownWholeOrNotAtAll) {
+    const Bytes large(120'000, 1);
+    for (uint64_t i = 0; i < 220; ++i)
+        put({.nonce = i, .to = led::plain_address(1), .data = large, .gas_limit = 6'000'000});
+    EXPECT_EQ(error("txpool_contentFrom", param(named(0))).substr(0, 200),
+              "-32000 api.pool_too_large: more than 48 MiB: use txpool_inspect api.pool_too_large");
+}
+
 TEST_F(Pool, IsNotGuessedByAnOverloadedNode) {
     backend.overloaded = true;
     for (const char* method : {"txpool_content", "txpool_inspect"})
