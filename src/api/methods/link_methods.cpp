@@ -160,7 +160,7 @@ RpcResult member_steps(Service&, const Call& call, const ledger::LedgerView& rea
     return out.end_array().take();
 }
 
-RpcResult encoded_genesis(Service& service, const Call&) {
+RpcResult encoded_genesis(Service& service, const Call&, const ledger::LedgerView&) {
     const auto genesis = service.backend().whole_genesis();
     if (!genesis) return rpc_fail(genesis.error());
     JsonOut out;

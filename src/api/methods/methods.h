@@ -126,7 +126,7 @@ RpcResult certificate(Service& service, const Call& call, const LedgerView& read
 RpcResult members(Service& service, const Call& call, const LedgerView& reader);
 void rules(Service& service, const Call& call);
 RpcResult faults(Service& service, const Call& call);
-RpcResult genesis(Service& service, const Call& call);
+RpcResult genesis(Service& service, const Call& call, const ledger::LedgerView& reader);
 RpcResult genesis_hash(Service& service, const Call& call);
 RpcResult recoveries(Service& service, const Call& call);
 void mine(Service& service, const Call& call);
@@ -139,7 +139,7 @@ void old_blocks(Service& service, const Call& call);
 // link_methods.cpp
 RpcResult bundle(Service& service, const Call& call, const LedgerView& reader);
 RpcResult member_steps(Service& service, const Call& call, const LedgerView& reader);
-RpcResult encoded_genesis(Service& service, const Call& call);
+RpcResult encoded_genesis(Service& service, const Call& call, const ledger::LedgerView& reader);
 RpcResult open_bundles(Service& service, const Call& call, const LedgerView& reader);
 RpcResult linked_ledgers(Service& service, const Call& call, const LedgerView& reader);
 RpcResult confirming_work(Service& service, const Call& call, const LedgerView& reader);

@@ -140,14 +140,14 @@ RpcResult members(Service&, const Call& call, const ledger::LedgerView& reader) 
     return out.take();
 }
 
-RpcResult genesis(Service& service, const Call&) {
+RpcResult genesis(Service& service, const Call&, const ledger::LedgerView& reader) {
     const auto genesis = service.backend().whole_genesis();
     if (!genesis) return rpc_fail(genesis.error());
     JsonOut out;
     out.object().key("hash").data(service.backend().genesis_hash());
     out.key("engine").text(chain::to_string(genesis->engine));
     out.key("genesis").raw(chain::genesis_to_json(*genesis));
-    if (const Buffer recoveries = ledger::greeting(service.backend().reader().view()))
+    if (const Buffer recoveries = ledger::greeting(reader.view()))
         out.key("continuations").data(*recoveries);
     return out.end_object().take();
 }
