@@ -78,9 +78,9 @@ class ReadAccess : public ServerTest {
     }
     /// Creates a filter of logs, and then one more log.
     std::string make_filter_with_news() {
-        Socket reader(server->port());
+        Socket client(server->port());
         const ReceivedResponse made =
-            reader.request("POST", "/?pass=" + populated->pass(),
+            client.request("POST", "/?pass=" + populated->pass(),
                            R"({"jsonrpc":"2.0","id":1,"method":"eth_newFilter","params":[{}]})");
         populated->add_log();
         return json::parse(made.body).at("result").as_string().c_str();
