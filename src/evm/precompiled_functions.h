@@ -9,12 +9,17 @@ namespace holdfast::evm {
 /// More gas than any call has.
 inline constexpr int64_t unaffordable = INT64_MAX;
 
+/// Copies the bytes from `at` on, as many as there are and fit.
+inline void copy_part(ByteView input, size_t at, std::span<uint8_t> into) {
+    if (at >= input.size()) return;
+    std::ranges::copy(input.subspan(at, std::min(into.size(), input.size() - at)), into.begin());
+}
+
 /// Bytes from `at` on, with zeros behind the end.
 template <size_t size>
 std::array<uint8_t, size> part(ByteView input, size_t at) {
     std::array<uint8_t, size> bytes{};
-    if (at < input.size())
-        std::ranges::copy(input.subspan(at, std::min(size, input.size() - at)), bytes.begin());
+    copy_part(input, at, bytes);
     return bytes;
 }
 

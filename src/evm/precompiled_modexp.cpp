@@ -74,8 +74,7 @@ std::optional<Bytes> modexp(ByteView input) {
     if (lengths.base == 0 && lengths.modulus == 0) return Bytes{};
     // Input after the operands costs no gas, so it is not copied.
     Bytes operands(lengths.base + lengths.exponent + lengths.modulus);
-    const ByteView given = input.subspan(std::min<size_t>(96, input.size()));
-    std::ranges::copy(given.first(std::min(given.size(), operands.size())), operands.begin());
+    copy_part(input, 96, operands);
     const ByteView all = operands;
     const Number base(all.first(lengths.base));
     const Number exponent(all.subspan(lengths.base, lengths.exponent));
