@@ -126,5 +126,37 @@ TEST(Bounds, WhoDestroysItselfOftenIsRemovedOnce) {
     EXPECT_EQ(host.removals, 1U);
 }
 
+/// Each account has another contract of 1 MiB.
+struct LargeContracts final : ledger::StateSource {
+    chain::Account account(const Hash32& key) override {
+        chain::Account account = chain::new_account();
+        account.code_hash = key;
+        return account;
+    }
+    U256 slot(const Hash32& /*account_key*/, const Hash32& /*slot_key*/) override { return {}; }
+    Bytes code(const Hash32& /*code_hash*/) override {
+        ++reads;
+        Bytes pushes(1024 * 1024, 0x7f);
+        return pushes;
+    }
+    size_t reads = 0;
+};
+
+TEST(Bounds, ATransactionReadsEachContractOnce) {
+    LargeContracts source;
+    ledger::JournaledState state(source, {});
+    CodeCache codes;
+    const auto reads_of_transaction = [&](uint8_t contracts) {
+        Execution execution(state, codes, {});
+        source.reads = 0;
+        for (int round = 0; round < 3; ++round)
+            for (uint8_t i = 0; i < contracts; ++i) execution.codes().of(state, Address{{i}});
+        return source.reads;
+    };
+    EXPECT_EQ(reads_of_transaction(80), 80U);
+    EXPECT_EQ(reads_of_transaction(10), 10U) << "so much code does not stay";
+    EXPECT_EQ(reads_of_transaction(10), 0U);
+}
+
 }  // namespace
 }  // namespace holdfast::evm

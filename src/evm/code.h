@@ -30,12 +30,16 @@ class Code {
 };
 using CodePointer = std::shared_ptr<const Code>;
 
-/// The code that ran recently, by its hash.
+/// The code that ran recently, by its hash. A transaction pays to read a contract only once, so
+/// much more is kept during a transaction than after it. [EIP-2929]
 class CodeCache {
   public:
     CodePointer of(ledger::Host& host, const Address& address);
+    void begin_transaction();
 
   private:
+    void clear_above(size_t bytes_max);
+
     std::unordered_map<Hash32, CodePointer> codes_;
     size_t bytes_ = 0;
 };

@@ -32,7 +32,9 @@ struct TransactionContext {
 class Execution {
   public:
     Execution(ledger::Host& host, CodeCache& codes, TransactionContext context)
-        : host_(host), codes_(codes), context_(std::move(context)) {}
+        : host_(host), codes_(codes), context_(std::move(context)) {
+        codes_.begin_transaction();
+    }
 
     /// Runs a message with all its calls. A failure restores the state, except for the nonce of a
     /// contract's creator.
