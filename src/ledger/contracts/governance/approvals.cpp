@@ -2,7 +2,7 @@
 #include "ledger/contracts/governance/approvals.h"
 
 #include "chain/members/operator_approval.h"
-#include "ledger/contracts/members/validators.h"
+#include "ledger/contracts/members/validators_store.h"
 
 namespace holdfast::ledger {
 
@@ -19,8 +19,8 @@ Reason refuse_approvals(Storage& storage, const Rules& rules, ByteView approvals
     for (size_t at = 0; at < approvals.size(); at += chain::approval_bytes)
         signatures.push_back(*chain::decode_approval(approvals.subspan(at, chain::approval_bytes)));
     storage.meter().charge(signatures.size() * contract_gas::signature);
+    const chain::MemberSet members = members_for_call(storage, rules.set.limits_by_effect());
     if (storage.out_of_gas()) return "out of gas";
-    const chain::MemberSet members = load_members(storage.host());
     const auto operators =
         chain::approving_operators(chain::digest_of_text(text), signatures, members);
     if (chain::is_operator_quorum(operators, members, chain::quorum_rule_of(rules.engine)))

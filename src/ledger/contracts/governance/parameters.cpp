@@ -10,7 +10,7 @@
 #include "chain/members/operator_approval.h"
 #include "ledger/contracts/governance/approvals.h"
 #include "ledger/contracts/governance/decision_risks.h"
-#include "ledger/contracts/members/validators.h"
+#include "ledger/contracts/members/validators_store.h"
 
 namespace holdfast::ledger {
 namespace {
@@ -84,7 +84,7 @@ Reason refuse_harm(Storage& storage, const Rules& rules, const std::vector<Decis
     const DecisionRisks harm = harm_of(rules.first, earlier, decision, rules.engine);
     if (!harm.excesses.empty()) return "a value is beyond its limit";
     if (harm.raised_fee.is_zero()) return std::nullopt;
-    const chain::MemberSet members = load_members(storage.host());
+    const chain::MemberSet members = members_for_call(storage, rules.set.limits_by_effect());
     const U256 reserve = chain::vote_reserve(harm.raised_fee, members.members.size());
     for (const Address& account : chain::operators_of(members)) {
         storage.meter().charge(contract_gas::slot_read);

@@ -90,7 +90,7 @@ Reason Links::hold(BundleContext& it) {
     const auto does_not_agree = [&](const chain::Move& move) {
         if (move.from_ledger != here_) return false;
         if (rules_.set.moves_money_to_code())
-            if (const auto has_code = resolve_code_query(store_, move)) return !*has_code;
+            if (const auto has_code = resolve_code_query(store_, rules_, move)) return !*has_code;
         return !has_consent(it.name, move.from);
     };
     if (std::ranges::any_of(it.bundle.moves, does_not_agree) &&
@@ -168,7 +168,7 @@ void Links::notify_consenting(const BundleContext& it, BundleStatus status) {
             return one.from_ledger == here_ && one.from == move.from && one.amount.is_zero();
         });
         const bool waits = rules_.set.ends_consents() && has_failed(status) &&
-                           is_own_code(store_.host().code(move.from));
+                           has_own_code(store_, rules_, move.from);
         const bool is_notified = (queries_code || waits) && consent == Consent::given;
         if (is_notified && status == BundleStatus::held)
             continue;  // another ledger has not paid yet

@@ -5,13 +5,17 @@
 
 #include "chain/members/operator_approval.h"
 #include "ledger/contracts/governance/approvals.h"
-#include "ledger/contracts/members/validators.h"
+#include "ledger/contracts/members/validators_store.h"
 
 namespace holdfast::ledger {
 namespace {
 
 /// The owners are not asked, so their money may not be away for longer.
 constexpr uint64_t home_seconds_max = 600;
+
+bool has_any_code(LinksStore& store, const Address& account) {
+    return store.host().account(account).code_hash != chain::new_account().code_hash;
+}
 
 /// The account's next nonce here after its home has changed. Call it before `move` is noted.
 uint64_t nonce_after(LinksStore& store, const Rules& rules, const chain::Move& move) {
@@ -79,9 +83,17 @@ chain::Move code_query(const Hash32& part, const Address& contract) {
             .amount = {}};
 }
 
-std::optional<bool> resolve_code_query(LinksStore& store, const chain::Move& move) {
+std::optional<bool> resolve_code_query(LinksStore& store, const Rules& rules,
+                                       const chain::Move& move) {
     if (move != code_query(move.to_ledger, move.from)) return std::nullopt;
-    return is_own_code(store.host().code(move.from));
+    return has_own_code(store, rules, move.from);
+}
+
+bool has_own_code(LinksStore& store, const Rules& rules, const Address& account) {
+    if (store.storage().out_of_gas()) return false;
+    const Bytes code = store.host().code(account);
+    if (rules.set.limits_by_effect()) store.storage().meter().charge(code.size() / abi::word_bytes);
+    return is_own_code(code);
 }
 
 bool only_moves_home(LinksStore& store, const LinkAccounts& accounts, const Rules& rules,
@@ -91,9 +103,9 @@ bool only_moves_home(LinksStore& store, const LinkAccounts& accounts, const Rule
     const bool is_for_code = decides != rules.ledger;
     if (is_for_code && !(rules.set.moves_money_to_code() && is_part(read, decides))) return false;
     const chain::MemberSet payers =
-        store.host().block().base_fee.is_zero() ? chain::MemberSet{} : load_members(store.host());
-    if (rules.set.charges_links_by_size())
-        store.storage().meter().charge(payers.members.size() * contract_gas::slot_read);
+        store.host().block().base_fee.is_zero()
+            ? chain::MemberSet{}
+            : members_for_call(store.storage(), rules.set.charges_links_by_size());
     const auto is_at_home = [&](const chain::Move& move) {
         if (!is_for_code) return belongs_to(read, move.from) == move.to_ledger;
         return move.to_ledger == decides &&
@@ -106,8 +118,7 @@ bool only_moves_home(LinksStore& store, const LinkAccounts& accounts, const Rule
                return move.from_ledger == rules.ledger && move.to_ledger != rules.ledger &&
                       move.from == move.to && !move.amount.is_zero() &&
                       move.asset == accounts.money() && is_at_home(move) &&
-                      !chain::is_operator(payers, move.from) &&
-                      store.host().account(move.from).code_hash == chain::new_account().code_hash;
+                      !chain::is_operator(payers, move.from) && !has_any_code(store, move.from);
            });
 }
 
@@ -141,7 +152,7 @@ void record_move(LinksStore& store, const LinkAccounts& accounts, const Rules& r
     // The same address can have a contract on each of two parts.
     const bool is_code_query =
         rules.set.moves_money_to_code() && move == code_query(move.to_ledger, move.from);
-    if (is_code_query && !store.host().code(move.from).empty()) return;
+    if (is_code_query && has_any_code(store, move.from)) return;
     const bool skips = rules.set.skips_nonces_on_moves();
     const uint64_t nonce = skips ? nonce_after(store, rules, move) : 0;
     const auto is_leaving = [&] {
@@ -157,7 +168,7 @@ void record_move(LinksStore& store, const LinkAccounts& accounts, const Rules& r
     else if (is_leaving())
         is_new = homes.move_away(move.from);
     // Contracts skip none: they have no key, and can be created only at an address with nonce 0.
-    if (!skips || !is_new || is_code_query || is_own_code(store.host().code(move.from))) return;
+    if (!skips || !is_new || is_code_query || has_own_code(store, rules, move.from)) return;
     store.storage().meter().charge(contract_gas::slot_write);
     store.host().set_nonce(move.from, nonce);
 }

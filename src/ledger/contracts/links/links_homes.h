@@ -28,7 +28,10 @@ bool only_moves_home(LinksStore& store, const LinkAccounts& accounts, const Rule
 /// only if it has. Then all parts in the bundle know that the address belongs there.
 chain::Move code_query(const Hash32& part, const Address& contract);
 /// Null: the move is no such question. Otherwise whether the answer is yes here.
-std::optional<bool> resolve_code_query(LinksStore& store, const chain::Move& move);
+std::optional<bool> resolve_code_query(LinksStore& store, const Rules& rules,
+                                       const chain::Move& move);
+/// Reads all of the account's code. From rules 8 on, each word of it costs one gas.
+bool has_own_code(LinksStore& store, const Rules& rules, const Address& account);
 
 /// False for an account that has moved so often that its nonces on this part could run out.
 bool has_nonces_for_move(LinksStore& store, const Rules& rules, const chain::Move& move);

@@ -48,6 +48,15 @@ chain::MemberSet ValidatorsStore::members() {
     return set;
 }
 
+chain::MemberSet members_for_call(Storage& storage, bool is_charged) {
+    const U256 count =
+        storage.host().storage(validators_address(), slot_key(globals, 0, member_count_field));
+    if (is_charged) storage.meter().charge(count.low64() * contract_gas::slot_read);
+    if (storage.out_of_gas()) return {};
+    Meter paid(unlimited_gas);
+    return ValidatorsStore(storage.host(), paid).members();
+}
+
 bool ValidatorsStore::was_used(NodeId id) {
     return member_was_used(read(slot_key(member_area, id.value, 0)));
 }

@@ -81,4 +81,8 @@ class ValidatorsStore {
     Storage storage_;
 };
 
+/// The members, for a call that needs their keys or operators. If `is_charged`, each costs one slot
+/// read, before it is read. Empty if the gas has run out.
+chain::MemberSet members_for_call(Storage& storage, bool is_charged);
+
 }  // namespace holdfast::ledger
