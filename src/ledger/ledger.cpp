@@ -218,7 +218,10 @@ Status Ledger::check_attested(const chain::CertifiedHeader& block) const {
 
 Status Ledger::import_chunk(ByteView chunk) {
     if (import_ == nullptr) return fail(errc::bad_snapshot, "no import has begun");
-    return import_->add(chunk);
+    Status added = import_->add(chunk);
+    // A part of the chunk may be hashed, but none of it is staged.
+    if (!added) import_.reset();
+    return added;
 }
 
 Status Ledger::finish_import(const chain::CertifiedHeader& block, const chain::MemberSet& members,

@@ -289,6 +289,19 @@ TEST(Snapshot, LiesAreRefusedAndTheOldStateStays) {
     target.expect_sound();
 }
 
+// All items of that piece are hashed before the byte too many is seen.
+TEST(Snapshot, CannotBeFinishedAfterARefusedPiece) {
+    TestChain source, target;
+    grow(source, 8);
+    grow(target, 2);
+    Offer offer(source);
+    offer.pieces.back().push_back(0);
+    ASSERT_FALSE(import_into(target.ledger(), offer));
+    EXPECT_FALSE(target.ledger().finish_import(offer.block, offer.members, {}));
+    grow(target, 1);
+    target.expect_sound();
+}
+
 TEST(Snapshot, SurvivesACrashBetweenAnyTwoWrites) {
     TestChain source, target;
     grow(source, 5);
