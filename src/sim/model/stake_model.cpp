@@ -13,6 +13,7 @@ constexpr size_t open_withdrawals_max = 64;
 constexpr uint64_t turns_counted_max = 1024;
 /// From these rules on, a candidate has to arrive, and only a long silence is an absence.
 constexpr uint64_t rules_with_arrivals = 6;
+constexpr uint64_t rules_with_limited_cuts = 8;
 constexpr uint64_t arrival_blocks_max = 256;
 constexpr uint64_t two_minutes = 120, one_turn_max = 20;
 
@@ -62,6 +63,7 @@ struct Candidate {
     std::map<Address, std::map<uint64_t, U256>> withdrawals;  ///< shares of it, by owner
     bool listed = false, jailed = false, is_excluded = false;
     uint64_t jailed_until = 0;
+    std::vector<uint64_t> lied_in;  ///< epochs; 0 for a lie that older rules punished
     bool has_to_arrive = false;
     Height expected_since;
     uint64_t duty_epoch = 0, proposed = 0, missed = 0;
@@ -276,13 +278,21 @@ void StakeModel::send_to_jail(Candidate& candidate, uint64_t epoch) {
 
 StakeModel::Effect StakeModel::punish(NodeId offender, uint64_t offence_epoch, const Call& call) {
     Candidate& candidate = candidates_.at(offender);
-    U256 lost = candidate.share_pool.lose(rules().slash_per_mille);
+    const bool is_limited = call.rules >= rules_with_limited_cuts;
+    candidate.lied_in.push_back(is_limited ? offence_epoch : 0);
+    const auto slash = [&](SharePool& pool, uint64_t staked_until) {
+        const auto lies = std::ranges::count_if(
+            candidate.lied_in, [&](uint64_t epoch) { return epoch <= staked_until; });
+        if (is_limited && std::cmp_greater(lies, rules().offences_max)) return U256{};
+        return pool.lose(rules().slash_per_mille);
+    };
+    U256 lost = slash(candidate.share_pool, epoch_of(call.height));
     if (call.rules >= rules_with_arrivals && candidate.share_pool.coins.is_zero()) {
         candidate.share_pool = {};
         candidate.held.clear();
     }
     for (auto& [epoch, share_pool] : candidate.leaving)
-        if (epoch >= offence_epoch) lost += share_pool.lose(rules().slash_per_mille);
+        if (epoch >= offence_epoch) lost += slash(share_pool, epoch);
     const U256 reward = lost * U256(rules().accuser_per_mille) / U256(1000);
     send_to_jail(candidate, epoch_of(call.height));
     candidate.is_excluded =

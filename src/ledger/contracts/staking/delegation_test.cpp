@@ -128,6 +128,38 @@ TEST_F(DelegationTest, DelegatorsLoseTheirShareOfASlash) {
     chain.chain.expect_sound();
 }
 
+TEST_F(DelegationTest, NoStakeIsSlashedMoreOftenThanItTakesToExcludeTheCandidate) {
+    for (const chain::RuleSet rules : {chain::RuleSet{7}, chain::RuleSet{8}}) {
+        chain::Genesis made = epoch_genesis(chain::Policy::dpos);
+        made.rules = rules;
+        EpochChain stakes(made);
+        const auto leaving = [&](uint64_t owner) {
+            const Bytes call = encode_withdrawals_call(NodeId(3), account_address(owner));
+            return stakes.view(staking_address(), call).at(3);
+        };
+        const auto after_cuts = [&](int by_rules_7, int by_rules_8) {
+            U256 rest = ether;
+            for (int i = 0; i < (rules.number == 7 ? by_rules_7 : by_rules_8); ++i)
+                rest -= rest / U256(10);
+            return rest;
+        };
+        for (const uint64_t owner : {9U, 10U}) ASSERT_TRUE(stakes.stake(owner, delegate(3), ether));
+        ASSERT_TRUE(stakes.stake(3, undelegate(3, all)));
+        stakes.end_epoch();
+        ASSERT_TRUE(stakes.accuse(3, stakes.lie(3, 1, 1)));
+        ASSERT_TRUE(stakes.stake(10, undelegate(3, all)));
+        for (const uint64_t view : {2U, 3U}) ASSERT_TRUE(stakes.accuse(3, stakes.lie(3, 1, view)));
+        EXPECT_EQ(leaving(3), ether);
+        // The later lies do not protect what the operator took back before them.
+        for (const uint64_t view : {1U, 2U, 3U})
+            ASSERT_TRUE(stakes.accuse(11, stakes.lie(3, 0, view)));
+        EXPECT_EQ(leaving(3), after_cuts(3, 2));
+        EXPECT_EQ(leaving(10), after_cuts(6, 2));
+        EXPECT_EQ(stakes.worth(3, 9), after_cuts(6, 2));
+        stakes.chain.expect_sound();
+    }
+}
+
 TEST(CommitteeByVotes, StandbysComeInOrder) {
     chain::BftParameters rules;
     rules.committee_max = 2;

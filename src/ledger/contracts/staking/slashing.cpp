@@ -11,18 +11,26 @@ constexpr std::string_view jailed_event = "Jailed(uint64,address,uint64,uint64)"
 
 /// Under older rules, a pool that lost everything kept its shares, and they had no price.
 constexpr chain::RuleSet restarting_rules{6};
+constexpr chain::RuleSet rules_with_limited_cuts{8};
 
+// Stake that left in an epoch answers for the offences up to that epoch. So the walk goes from the
+// pool back in time, and counts only these.
 U256 cut_everything(StakingStore& store, NodeId id, uint64_t from_epoch, uint64_t upto_epoch,
-                    const Rules& rules) {
-    const uint64_t per_mille = rules.bft.slash_per_mille;
+                    uint64_t offences, const Rules& rules) {
+    const bool is_limited = rules.set >= rules_with_limited_cuts;
+    const auto per_mille = [&] {
+        return is_limited && offences > rules.bft.offences_max ? 0 : rules.bft.slash_per_mille;
+    };
+    if (is_limited) store.count_offence(id, from_epoch);
     Pool pool = store.pool(id);
-    U256 lost = cut(pool, per_mille);
+    U256 lost = cut(pool, per_mille());
     if (rules.set >= restarting_rules) restart_if_empty(pool);
     store.set_pool(id, pool);
-    for (uint64_t epoch = from_epoch; epoch <= upto_epoch; ++epoch) {
+    for (uint64_t epoch = upto_epoch + 1; epoch-- > from_epoch;) {
         Pool leaving = store.leaving(id, epoch);
-        lost += cut(leaving, per_mille);
+        lost += cut(leaving, per_mille());
         store.set_leaving(id, epoch, leaving);
+        if (is_limited) offences -= store.offences_in(id, epoch);
     }
     return lost;
 }
@@ -41,7 +49,7 @@ void punish_candidate(StakingStore& store, const Rules& rules, NodeId id, uint64
     Storage& storage = store.storage();
     Host& host = storage.host();
     const uint64_t epoch = rules.epoch_of(host.block().number);
-    const U256 lost = cut_everything(store, id, offence_epoch, epoch, rules);
+    const U256 lost = cut_everything(store, id, offence_epoch, epoch, offences, rules);
     const U256 paid = lost * U256(rules.bft.accuser_per_mille) / U256(1000);
     store.set_slashed(store.slashed() + (lost - paid));
     // Without gas, the sums are wrong, and the call fails anyway.

@@ -155,6 +155,14 @@ void StakingStore::set_leaving(NodeId id, uint64_t epoch, const Pool& pool) {
     write(slot_key(leaving_area, id.value, epoch, 1), pool.shares);
 }
 
+uint64_t StakingStore::offences_in(NodeId id, uint64_t epoch) {
+    return read(slot_key(leaving_area, id.value, epoch, 2)).low64();
+}
+
+void StakingStore::count_offence(NodeId id, uint64_t epoch) {
+    write(slot_key(leaving_area, id.value, epoch, 2), offences_in(id, epoch) + 1);
+}
+
 U256 StakingStore::holding(NodeId id, const Address& holder, uint64_t era) {
     return read(holding_slot(id, holder, era));
 }

@@ -7,7 +7,8 @@
 //   candidate  by id: field 0.. as in member_slots.h (its weight is 1), 16 {expected since, place
 //              in the list + 1, flags: 1 jailed, 2 tombstoned, 4 expected; jailed until},
 //              17 stake, 18 {era, shares}
-//   leaving    by id and epoch: field 0 stake, 1 shares, of what was taken back in that epoch
+//   leaving    by id and epoch: field 0 stake, 1 shares, of what was taken back in that epoch;
+//              from rules 8 on, 2 count of proven lies of that epoch
 //   holding    by account and id (`account_slot_key`): field 0 shares of the candidate, 1 count of
 //              withdrawals, 2.. withdrawals {epoch, shares of what leaves in that epoch}
 //   later      by account and id: in the field of its number, the shares of a later era
@@ -74,6 +75,8 @@ class StakingStore {
 
     Pool leaving(NodeId id, uint64_t epoch);
     void set_leaving(NodeId id, uint64_t epoch, const Pool& pool);
+    uint64_t offences_in(NodeId id, uint64_t epoch);
+    void count_offence(NodeId id, uint64_t epoch);
     /// Shares of the given era of the pool.
     U256 holding(NodeId id, const Address& holder, uint64_t era);
     void set_holding(NodeId id, const Address& holder, uint64_t era, const U256& shares);
