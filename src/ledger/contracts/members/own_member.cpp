@@ -23,6 +23,7 @@ Reason put_own(ValidatorsStore& store, const Rules& rules, const PendingChange& 
     if (rules.has_stakes()) {
         StakingStore staking(store.host(), store.storage().meter());
         staking.put_candidate(member);
+        store.retire_replaced_key(rules, member.id);
         // A member with a seat keeps it, because all members may change their keys in one epoch.
         if (expects_candidates(rules) && change.action == Action::change_keys &&
             !store.is_member(member.id))

@@ -46,6 +46,7 @@ void seat_recovered_members(Host& host, const Rules& rules, const chain::Recover
     const uint64_t epoch = rules.epoch_of(host.block().number);
     for (const chain::Member& one : recovery.lost) {
         if (!staking.exists(one.id)) continue;
+        validators.retire_replaced_key(rules, one.id);
         jail(staking, rules, one.id, epoch);
         end_epoch_of_duty(staking, rules, one.id, epoch, true);
     }

@@ -336,6 +336,32 @@ TEST(UntidyMembers, AnswerForEachKeyInTheEpochsThatItWasInForce) {
         }
 }
 
+// Member 2 loses its seat after epoch 0.
+TEST(UntidyMembers, DoNotAnswerForAKeyThatTheyReplacedWithoutASeat) {
+    for (const chain::RuleSet rules : {chain::RuleSet{7}, chain::RuleSet{8}}) {
+        for (const uint64_t changed_in : {0U, 1U}) {
+            chain::Genesis genesis = epoch_genesis(chain::Policy::pos);
+            genesis.rules = rules;
+            EpochChain chain(genesis);
+            ASSERT_TRUE(chain.stake(2, encode_unbond(NodeId(2), ether / U256(2))));
+            chain.end_epochs(changed_in);
+            const crypto::NodeKey voting = member_key(21), transport = member_key(121);
+            ASSERT_TRUE(chain.call(
+                2, validators_address(),
+                encode_change_keys({NodeId(2), voting.public_key(), transport.public_key()},
+                                   chain::prove_keys(NodeId(2), voting, transport))));
+            chain.end_epochs(2 - changed_in);
+            chain.next();
+            ASSERT_EQ(chain.ids(), (Ids{1, 3, 4}));
+            for (const uint64_t epoch : {0U, 1U, 2U})
+                EXPECT_EQ(
+                    chain.reason(0, faults_address(), encode_accuse(chain.lie(2, epoch))),
+                    rules.number == 7 || epoch <= changed_in ? "" : "not signed by the accused")
+                    << "changed in " << changed_in << ", lied in " << epoch;
+        }
+    }
+}
+
 // One account has two candidates, and leaves and returns with both again and again.
 TEST(UntidyOperators, GetEachWithdrawalOnceHoweverOftenTheyUnbond) {
     chain::Genesis genesis = epoch_genesis(chain::Policy::pos);

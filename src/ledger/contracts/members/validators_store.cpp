@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "ledger/contracts/members/retired_keys.h"
+#include "ledger/contracts/staking/staking_store.h"
 
 namespace holdfast::ledger {
 namespace {
@@ -197,6 +198,16 @@ void ValidatorsStore::replace_members(const chain::MemberSet& now, const chain::
             write_member(storage_, member_area, member.id.value, 0, member);
     }
     set_epoch(next.epoch);
+}
+
+void ValidatorsStore::retire_replaced_key(const Rules& rules, NodeId id) {
+    constexpr chain::RuleSet retiring_rules{8};
+    if (rules.set < retiring_rules || is_member(id)) return;
+    const crypto::NodePublicKey former = former_key(id);
+    const crypto::NodePublicKey key = StakingStore(host(), storage_.meter()).member(id).voting_key;
+    if (former.is_zero() || former == key) return;
+    retire_key(storage_, id, former);
+    write(slot_key(former_area, id.value, 0), number_of_bytes(key.view()));
 }
 
 crypto::NodePublicKey ValidatorsStore::former_key(NodeId id) {

@@ -87,7 +87,11 @@ void close_epoch_by_stake(Host& host, Meter& meter, const chain::MemberSet& now,
     const auto applicants = applicants_of(staking, rules, now, epoch);
     const auto seats = committee(applicants, rules.bft);
     const chain::MemberSet next = seated(staking, now, seats);
-    if (next.epoch != now.epoch) ValidatorsStore(host, meter).replace_members(now, next);
+    if (next.epoch != now.epoch) {
+        ValidatorsStore validators(host, meter);
+        validators.replace_members(now, next);
+        for (const chain::Member& one : now.members) validators.retire_replaced_key(rules, one.id);
+    }
     for (const Applicant& applicant : applicants) {
         if (applicant.absent && !applicant.barred && !seats.empty())
             take_seat_of_absent(staking, rules, next, applicant.id, epoch);
