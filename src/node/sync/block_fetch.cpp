@@ -72,6 +72,8 @@ void BlockFetch::on_blocks(BlocksReply& reply) {
 // A block is executed if a quorum has signed for it, or for one above that names it; or, as the
 // newest may have no certificate yet, if a third of the weight has executed it.
 void BlockFetch::examine_blocks(BlocksReply& reply) {
+    if (examined_ == examined_max) return;
+    ++examined_;
     struct Job {
         std::vector<SyncBlock> blocks;
         Height from;
@@ -94,6 +96,7 @@ void BlockFetch::examine_blocks(BlocksReply& reply) {
             job->found = examine(job->blocks, job->from, upto, members, instance, awaited, rule);
         },
         [this, job, rule, source = source_.id()] {
+            --examined_;
             if (!source_.expects_blocks(source) || job->from != pipeline_.next_height()) return;
             if (!job->found.error.empty()) return source_.give_up(job->found.error);
             const auto rest = std::span(job->found.hashes).subspan(job->found.certified);

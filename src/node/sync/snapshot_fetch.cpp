@@ -87,7 +87,7 @@ Status SnapshotFetch::check_offer(const SnapshotOffer& offer) const {
 
 void SnapshotFetch::on_offer(NodeId from, SnapshotOffer& offer) {
     if (!expects(from, Phase::offer)) return;
-    if (!offer.block) return source_.retry_after(pause_without_offer);
+    if (!offer.block) return source_.retry_within(pause_without_offer);
     if (const auto status = check_offer(offer); !status)
         return source_.give_up(describe(status.error()));
     offer_ = std::move(offer);
@@ -186,8 +186,8 @@ void SnapshotFetch::fetch_state() {
 }
 
 void SnapshotFetch::on_chunk(NodeId from, ChunkReply& reply) {
-    if (!expects(from, Phase::chunks) || reply.height != offer_.block->header.number ||
-        reply.cursor != cursor_)
+    if (!expects(from, Phase::chunks) || !source_.is_waiting() ||
+        reply.height != offer_.block->header.number || reply.cursor != cursor_)
         return;
     source_.stop_waiting();
     source_.on_useful_reply();
@@ -228,7 +228,7 @@ void SnapshotFetch::finish_import() {
         [this, job] {
             if (job->is_saved) return import_finished(job->status);
             context_.log().warn("sync", "no room for this node's pieces: the snapshot waits");
-            source_.retry_after(pause_without_space);
+            source_.retry_within(pause_without_space);
         });
 }
 

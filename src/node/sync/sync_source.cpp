@@ -7,6 +7,7 @@ namespace holdfast::node {
 
 void SyncSource::start_with(NodeId id) {
     id_ = id;
+    is_given_up_ = false;
     is_aside_ = false;
     if (context_.members.find(id_) == nullptr && id_.value == 0) next();
 }
@@ -16,6 +17,7 @@ void SyncSource::start_with(NodeId id) {
 // their certificates. And a member that this node does not hear may merely have nothing to send to
 // a node without a seat.
 void SyncSource::next() {
+    is_given_up_ = false;
     const NodeId before = is_aside_ ? last_member_ : id_;
     const NodeId member = context_.next_member(before);
     if (member <= before && !is_aside_) {
@@ -37,6 +39,7 @@ void SyncSource::give_up(std::string_view why) {
     context_.log().warn("sync", "node {} is of no use for catching up: {}; trying another", id_,
                         why);
     if (wanted_ == SyncGoal::snapshot) wanted_ = SyncGoal::blocks;
+    is_given_up_ = true;
     retry_later();  // and then the next one
 }
 

@@ -32,7 +32,7 @@ class SyncSource {
     /// This peer has the blocks; if the id is null, the next one may.
     void start_with(NodeId id);
     void next();
-    /// The source is of no use: another one is asked for blocks later.
+    /// The source is of no use: it is no longer heard, and another one is asked for blocks later.
     void give_up(std::string_view why);
 
     void send_request(const Message& message) {
@@ -42,7 +42,11 @@ class SyncSource {
     void retry_later() {
         next_request_at_ = context_.now() + std::max(retry_interval, retry_.next());
     }
-    void retry_after(Duration delay) { next_request_at_ = context_.now() + delay; }
+    /// Never later than is planned, or a peer could postpone it forever.
+    void retry_within(Duration delay) {
+        const Instant then = context_.now() + delay;
+        next_request_at_ = std::min(then, next_request_at_.value_or(then));
+    }
     /// An answer came, or a lane is busy with it.
     void stop_waiting() { next_request_at_.reset(); }
     [[nodiscard]] bool is_waiting() const { return next_request_at_.has_value(); }
@@ -52,13 +56,16 @@ class SyncSource {
     void on_block() { rounds_ = 0; }
 
   private:
-    [[nodiscard]] bool is_source(NodeId id) const { return id == id_ && !context_.stopped(); }
+    [[nodiscard]] bool is_source(NodeId id) const {
+        return id == id_ && !is_given_up_ && !context_.stopped();
+    }
 
     static constexpr Duration retry_interval = 2s;
     static constexpr unsigned rounds_alone_max = 2;
 
     const Context& context_;
     NodeId id_;
+    bool is_given_up_ = false;
     SyncGoal wanted_ = SyncGoal::nothing;
     std::optional<Instant> next_request_at_;
     Retry retry_{{.first = retry_interval, .cap = 4 * retry_interval}, 0};

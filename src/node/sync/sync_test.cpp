@@ -89,6 +89,39 @@ TEST_F(SyncTest, LeavesAPeerWhoseSnapshotIsOfNoUse) {
     EXPECT_EQ(machine(3).status().head, machine(1).status().head);
 }
 
+// The first peer that offers a snapshot sends only these messages from then on, again and again.
+class InsistentSource : public SyncTest {
+  protected:
+    void expect_to_catch_up_despite(const std::vector<Message>& messages) {
+        leave_behind_the_pruned();
+        NodeId insistent;
+        tamper_ = [&](Wire::Item& item) {
+            if (!std::holds_alternative<SnapshotOffer>(decode_message(*item.bytes).value())) return;
+            if (insistent == NodeId{}) insistent = item.from;
+            if (item.from == insistent) item.to = NodeId(99);
+        };
+        cut_.clear();
+        for (int i = 0; i < 200; ++i) {
+            pass(100ms);
+            if (insistent == NodeId{}) continue;
+            for (const Message& one : messages)
+                machine(3).node->on_message(insistent, encode_message(one));
+        }
+        EXPECT_GE(machine(3).status().head, Height(130));
+        tamper_ = {};
+    }
+};
+
+TEST_F(InsistentSource, IsLeftThoughItRepeatsAnEmptyOffer) {
+    expect_to_catch_up_despite({SnapshotOffer{}});
+}
+
+TEST_F(InsistentSource, IsLeftThoughItBeginsAgainAfterEachBadOffer) {
+    SnapshotOffer bad;
+    bad.block.emplace();
+    expect_to_catch_up_despite({bad, BlocksReply{.lowest = Height(1000)}});
+}
+
 // If the members have changed meanwhile, the present ones send nothing to a node that lost its seat
 // long ago. And all others that it knows may be of no use.
 TEST_F(SyncTest, AlsoAsksWhoSaysNothingByItself) {
