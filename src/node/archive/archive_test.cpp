@@ -201,6 +201,21 @@ TEST_F(ArchivedBlocks, NobodyIsTrustedWithAPiece) {
     EXPECT_EQ(fetched(1, 5).value(), old_);
 }
 
+TEST_F(ArchivedBlocks, WhoSendsAPieceByteByByteIsPassedOver) {
+    size_t parts = 0;
+    tamper_ = [&](Wire::Item& item) {
+        auto message = decode_message(*item.bytes);
+        auto* reply = message ? std::get_if<PieceReply>(&*message) : nullptr;
+        if (reply == nullptr || reply->bytes.empty() || item.from.value > 3) return;
+        ++parts;
+        reply->bytes.resize(1);
+        item.bytes = encode_message(*message);
+    };
+    EXPECT_EQ(fetched(1, 5).value(), old_);
+    EXPECT_GT(parts, 0U);
+    EXPECT_LT(parts, 10U);
+}
+
 TEST_F(ArchivedBlocks, WhoIsAwayForLongIsReplaced) {
     cut_.insert(3);
     execute(20);

@@ -3,6 +3,7 @@
 #include "node/archive/earlier_blocks.h"
 
 #include "archive/range.h"
+#include "base/portion.h"
 #include "base/sometimes.h"
 #include "ledger/history/record_sizes.h"
 #include "node/archive/piece_fetch.h"
@@ -84,7 +85,10 @@ void EarlierBlocks::pass_over() {
 void EarlierBlocks::on_reply(NodeId from, EarlierReply& reply) {
     if (is_busy_ || from != source_ || reply.upto != requested_ || reply.offset != bytes_.size())
         return;
-    if (reply.bytes.empty() || reply.total > bytes_max) {
+    // Each part renews the time-out, so only the last may be short.
+    const bool is_short = reply.bytes.size() < portion(chunk_bytes, 1) &&
+                          reply.offset + reply.bytes.size() < reply.total;
+    if (reply.bytes.empty() || is_short || reply.total > bytes_max) {
         pass_over();
         return look();
     }

@@ -60,6 +60,17 @@ TEST_F(BeganWithASnapshot, GetsTheBlocksBelowIt) {
     EXPECT_EQ(count_, 0U) << "nothing is lacking";
 }
 
+TEST_F(BeganWithASnapshot, PassesOverAPeerThatSendsByteByByte) {
+    begin();
+    on_the_way<EarlierReply>([](const Wire::Item& /*item*/, EarlierReply& it) {
+        it.total = 1000;
+        it.bytes = {0};
+    });
+    pass(40s);
+    EXPECT_GT(count_, 0U);
+    EXPECT_LT(count_, 10U);
+}
+
 TEST_F(BeganWithASnapshot, PassesItOnThoughItHasAllBlocks) {
     begin();
     cut_.clear();

@@ -68,8 +68,10 @@ void PieceFetch::on_reply(NodeId from, PieceReply& reply) {
         return;
     if (reply.bytes.empty() || reply.total > piece_bytes_max) return request_from_next(reply.id);
     append(fetch.bytes, reply.bytes);
-    if (fetch.bytes.size() < reply.total) return send_request(reply.id, fetch);
-    check(reply.id, fetch);
+    if (fetch.bytes.size() >= reply.total) return check(reply.id, fetch);
+    // Each part renews the time-out, so only the last may be short.
+    if (reply.bytes.size() < chunk_bytes) return request_from_next(reply.id);
+    send_request(reply.id, fetch);
 }
 
 void PieceFetch::check(const PieceId& id, Fetch& fetch) {
