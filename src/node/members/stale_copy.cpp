@@ -136,16 +136,25 @@ void StaleCopyDetector::accept(NodeId from, const JournalBoot& reported) {
 
 // The start of a boot, and its first promise, are written to disk at once: this node may restart,
 // too, before the peer needs the answer.
-void StaleCopyDetector::keep(NodeId of, bool durably) const {
+void StaleCopyDetector::keep(NodeId of, bool durably) {
+    constexpr size_t writes_max = 4;  // a peer can report boots faster than a disk syncs
+    PeerHistory& history = histories_.at(of);
+    history.is_unsaved = history.writes == writes_max;
+    if (history.is_unsaved) return;
+    ++history.writes;
     ByteWriter out;
-    out.list(histories_.at(of).journals, journals_max);
+    out.list(history.journals, journals_max);
     context_.ports.lanes.run(
         env::Lane::bulk,
         [this, key = ledger::keys::peer_journals_of(of), record = out.take(), durably] {
             context_.ports.store.write({{env::Column::meta, key, record}});
             if (durably) context_.ports.store.flush();
         },
-        [] {});
+        [this, of] {
+            PeerHistory& written = histories_.at(of);
+            --written.writes;
+            if (written.is_unsaved) keep(of, true);
+        });
 }
 
 bool StaleCopyDetector::has_forgotten(NodeId peer) const {

@@ -47,6 +47,8 @@ class StaleCopyDetector {
         std::optional<consensus::Token> since;
         std::deque<uint64_t> earlier;  ///< boots whose late messages do not count
         bool has_forgotten = false;
+        size_t writes = 0;        ///< that wait in the lane
+        bool is_unsaved = false;  ///< has changed while too many were waiting
     };
 
     [[nodiscard]] bool is_idle() const { return mine_.incarnation == 0 || is_ending_; }
@@ -56,7 +58,7 @@ class StaleCopyDetector {
     void record_notice(NodeId from, const JournalNotice& notice);
     [[nodiscard]] bool is_newest(const PeerHistory& history, const JournalBoot& responded) const;
     void accept(NodeId from, const JournalBoot& reported);
-    void keep(NodeId of, bool durably) const;
+    void keep(NodeId of, bool durably);
     void judge(NodeId from, const JournalBoot& remembered);
     void start_over();
 

@@ -60,6 +60,18 @@ TEST_F(OldCopiesTest, TheStoreKnowsThatTheJournalWentFurther) {
     EXPECT_EQ(machine(1).device.quarantined_files(), 1U);
 }
 
+TEST_F(OldCopiesTest, ManyBootsCauseFewWritesAndTheLastIsKept) {
+    make(3);
+    start_all();
+    run_until_idle();
+    for (uint64_t number = 1; number <= 100; ++number) response_to(boot(number, number, number));
+    EXPECT_LE(machine(2).lanes.waiting(env::Lane::bulk), 4U);
+    while (machine(2).lanes.run_any()) continue;
+    machine(2).crash();
+    machine(2).start();
+    EXPECT_EQ(response_to(boot(101, 1, 1)).value().boot, 100U);
+}
+
 TEST_F(OldCopiesTest, WhoIsAloneGoesOnFromItsStore) {
     make(1);
     put_back_the_journal();
