@@ -1,5 +1,7 @@
 // Nodes that catch up where some of those they ask may lie.
+#include "chain/members/operator_approval.h"
 #include "ledger/history/certificates.h"
+#include "ledger/recovery/recoveries.h"
 #include "node/testing/cluster_test.h"
 
 namespace holdfast::node {
@@ -102,6 +104,36 @@ TEST_F(UntrustedSource, AHeightThatALiarNamesIsNotWaitedFor) {
     pass(20s);
     EXPECT_EQ(machine(4).balance(account(9)), U256(5));
     EXPECT_EQ(machine(4).engine->next(), machine(4).status().head.next()) << "the engine continues";
+}
+
+TEST_F(UntrustedSource, RepeatedBlocksDoNotPileUp) {
+    ByteWriter far;
+    far.ordinal(Height(1000));
+    machine(4).node->on_message(NodeId(2), encode_message(EngineMessage{far.take()}));
+    run_until_idle();
+    const Buffer reply = encode_message(BlocksReply{.blocks = {SyncBlock{}}});
+    for (int i = 0; i < 100; ++i)
+        for (const uint64_t id : {1U, 2U, 3U}) machine(4).node->on_message(NodeId(id), reply);
+    EXPECT_EQ(machine(4).lanes.waiting(env::Lane::bulk), 4U);
+}
+
+TEST_F(UntrustedSource, ASecondRecoveryOfOneInstanceStopsTheNodeOnlyIfItIsApproved) {
+    chain::Recovery recovery{.instance = chain::genesis_hash(genesis_),
+                             .members = genesis_.members,
+                             .lost = {member(6)}};
+    ++recovery.members.epoch;
+    env::Batch batch;
+    ledger::put_recoveries(batch, {recovery});
+    machine(1).store.write(batch);
+    recovery.lost = {member(7)};
+    for (uint8_t id = 1; id <= 3; ++id) {
+        ASSERT_FALSE(machine(1).stopped) << recovery.approvals.size() << " approvals";
+        recovery.approvals.push_back(
+            crypto::sign(chain::digest_of_text(recovery.text()), account_key(id)).value());
+        machine(1).node->on_recovery_notice(NodeId(2), chain::encode_recoveries({recovery}));
+    }
+    ASSERT_TRUE(machine(1).stopped);
+    EXPECT_EQ(machine(1).stopped->code, ledger::errc::histories_conflict);
 }
 
 TEST_F(UntrustedSource, AnEpochsBlocksAreTakenOnceItsMembersAreKnown) {

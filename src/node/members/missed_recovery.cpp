@@ -14,6 +14,19 @@ namespace {
 /// So many different reports are kept.
 constexpr size_t stories_max = 16;
 
+/// Whether operators approved `other` too, in the place of `known[index]`.
+Status check_rival(const Context& context, const chain::Recoveries& known, size_t index,
+                   const chain::Recovery& other) {
+    const auto by = [&](const std::optional<chain::MemberSet>& deciding) {
+        return chain::check_recovery(other, known[index].instance,
+                                     deciding.value_or(context.members),
+                                     context.genesis.quorum_rule());
+    };
+    const ledger::LedgerView reader = context.reader();
+    if (by(ledger::deciding_members(reader.view(), known, index))) return {};
+    return by(reader.members(other.certified));
+}
+
 }  // namespace
 
 Status MissedRecovery::check(NodeId from, const chain::Recoveries& all, size_t next) {
@@ -73,6 +86,11 @@ void MissedRecovery::on_announced(NodeId from, ByteView recoveries) {
         while (good < all->size() && (approved = check(from, *all, good))) ++good;
         if (good == known.size()) return warn(from, (*all)[good], approved.error());
         all->resize(good);
+    } else {
+        size_t index = 0;
+        while (known[index].name() == (*all)[index].name()) ++index;
+        if (const Status approved = check_rival(context_, known, index, (*all)[index]); !approved)
+            return warn(from, (*all)[index], approved.error());
     }
     if (auto way = ledger::check_way(reader, *all); !way) return hooks_.stop(way.error());
     HF_SOMETIMES("node.heard_how_the_ledger_went_on");
