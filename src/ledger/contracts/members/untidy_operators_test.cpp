@@ -307,6 +307,13 @@ TEST(UntidyOperators, ChangeTheMembersWhileOtherChangesAreUnderWay) {
     });
 }
 
+bool give_keys_to_2(EpochChain& chain, uint64_t key) {
+    const crypto::NodeKey voting = member_key(key), transport = member_key(key + 100);
+    return chain.call(2, validators_address(),
+                      encode_change_keys({NodeId(2), voting.public_key(), transport.public_key()},
+                                         chain::prove_keys(NodeId(2), voting, transport)));
+}
+
 TEST(UntidyMembers, AnswerForEachKeyInTheEpochsThatItWasInForce) {
     chain::Genesis genesis = epoch_genesis(chain::Policy::poa);
     genesis.rules = chain::newest_rules;
@@ -316,11 +323,7 @@ TEST(UntidyMembers, AnswerForEachKeyInTheEpochsThatItWasInForce) {
     uint64_t key = 20;
     for (const int changes : {1, 0, 2, 1, 0}) {
         for (int i = 0; i < changes; ++i) {
-            const crypto::NodeKey voting = member_key(++key), transport = member_key(key + 100);
-            ASSERT_TRUE(chain.call(
-                2, validators_address(),
-                encode_change_keys({NodeId(2), voting.public_key(), transport.public_key()},
-                                   chain::prove_keys(NodeId(2), voting, transport))));
+            ASSERT_TRUE(give_keys_to_2(chain, ++key));
         }
         chain.end_epoch();
         key_in.push_back(key);
@@ -345,11 +348,7 @@ TEST(UntidyMembers, DoNotAnswerForAKeyThatTheyReplacedWithoutASeat) {
             EpochChain chain(genesis);
             ASSERT_TRUE(chain.stake(2, encode_unbond(NodeId(2), ether / U256(2))));
             chain.end_epochs(changed_in);
-            const crypto::NodeKey voting = member_key(21), transport = member_key(121);
-            ASSERT_TRUE(chain.call(
-                2, validators_address(),
-                encode_change_keys({NodeId(2), voting.public_key(), transport.public_key()},
-                                   chain::prove_keys(NodeId(2), voting, transport))));
+            ASSERT_TRUE(give_keys_to_2(chain, 21));
             chain.end_epochs(2 - changed_in);
             chain.next();
             ASSERT_EQ(chain.ids(), (Ids{1, 3, 4}));
@@ -360,6 +359,20 @@ TEST(UntidyMembers, DoNotAnswerForAKeyThatTheyReplacedWithoutASeat) {
                     << "changed in " << changed_in << ", lied in " << epoch;
         }
     }
+}
+
+TEST(UntidyMembers, CannotMakeAnAccusationCostlyByManyKeys) {
+    const auto gas_after = [](uint64_t changes) {
+        chain::Genesis genesis = epoch_genesis(chain::Policy::pos);
+        genesis.rules = chain::newest_rules;
+        EpochChain chain(genesis);
+        EXPECT_TRUE(chain.stake(2, encode_unbond(NodeId(2), ether / U256(2))));
+        chain.end_epoch();
+        for (uint64_t key = 21; key < 21 + changes; ++key) EXPECT_TRUE(give_keys_to_2(chain, key));
+        EXPECT_TRUE(chain.accuse(7, chain.lie(2, 0)));
+        return chain.last.receipts.at(0).cumulative_gas_used;
+    };
+    EXPECT_EQ(gas_after(3), gas_after(1));
 }
 
 // One account has two candidates, and leaves and returns with both again and again.

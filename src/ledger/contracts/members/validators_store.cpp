@@ -206,7 +206,9 @@ void ValidatorsStore::retire_replaced_key(const Rules& rules, NodeId id) {
     const crypto::NodePublicKey former = former_key(id);
     const crypto::NodePublicKey key = StakingStore(host(), storage_.meter()).member(id).voting_key;
     if (former.is_zero() || former == key) return;
-    retire_key(storage_, id, former);
+    // Only one for each epoch, or the list could grow until no accusation had the gas to read it.
+    const uint64_t epoch = rules.epoch_of(host().block().number);
+    if (!retired_key(storage_, rules, id, epoch)) retire_key(storage_, id, former);
     write(slot_key(former_area, id.value, 0), number_of_bytes(key.view()));
 }
 
