@@ -229,7 +229,15 @@ Status Ledger::finish_import(const chain::CertifiedHeader& block, const chain::M
     if (import_ == nullptr) return fail(errc::bad_snapshot, "no import has begun");
     const std::unique_ptr<SnapshotImport> import = std::move(import_);
     if (block.header.number <= head()) return fail(errc::bad_snapshot, "not above the head");
-    TRY(import->finish(block, members, checkpoint));
+    // The approval of a recovery proves its block, but not the signatures that came with it.
+    chain::CertifiedHeader kept = block;
+    const Height height = block.header.number;
+    if (chain::last_before(recoveries_, height.next()) != nullptr &&
+        !chain::verify_certificate(
+            chain::certificate_of(block), import->history().members_at(height),
+            chain::instance_at(recoveries_, height, rules_.ledger), genesis_.quorum_rule()))
+        kept.signatures.clear();
+    TRY(import->finish(kept, members, checkpoint));
     return load_head();
 }
 

@@ -295,8 +295,10 @@ TEST_F(ProofsAfterRecovery, ASnapshotOfThatBlockKeepsWhatItBrought) {
     do {
         ASSERT_TRUE(late_.ledger().import_chunk(export_chunk(reader, cursor, 500)));
     } while (!cursor.empty());
-    const Status taken =
-        late_.ledger().finish_import(source.attested(Height(4)), decided_.back().members, {});
+    // The operators' approval proves the block, so a peer can send any signatures with it.
+    chain::CertifiedHeader offered = source.attested(Height(4));
+    offered.signatures.at(0).second.bytes[0] ^= 1;
+    const Status taken = late_.ledger().finish_import(offered, decided_.back().members, {});
     ASSERT_TRUE(taken) << describe(taken.error());
     grow(late_, 6);
     certify(late_, 5, 6);

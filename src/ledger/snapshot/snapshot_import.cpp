@@ -111,8 +111,9 @@ void put_certified(env::Batch& batch, const chain::CertifiedHeader& block) {
 }
 
 /// Stores the blocks that changed the members as if they had been executed here: for proofs, and
-/// for nodes that take a snapshot from here.
-void install_history(env::StateStore& store, uint64_t changes) {
+/// for nodes that take a snapshot from here. Returns the last of them.
+std::optional<chain::Header> install_history(env::StateStore& store, uint64_t changes) {
+    std::optional<chain::Header> last;
     for (uint64_t number = 0; number < changes; ++number) {
         const auto bytes = store.get(Column::meta, keys::import_change_at(number));
         CHECK(bytes.has_value(), "staged changes stay until they are installed");
@@ -122,7 +123,9 @@ void install_history(env::StateStore& store, uint64_t changes) {
         put_certified(batch, change->block);
         put_members(batch, change->block.header.number, change->members);
         store.write(std::move(batch));
+        last = change->block.header;
     }
+    return last;
 }
 
 /// A recovery at the snapshot's own block replaces the members that came with the block. The old
@@ -142,7 +145,7 @@ void install(env::StateStore& store, const Plan& plan) {
     const Height height = plan.block.header.number;
     prune_bodies(store, height);
     install_state(store, plan);
-    install_history(store, plan.changes);
+    const auto last_change = install_history(store, plan.changes);
     keep_deciding_members(store, plan);
     const auto meta = [](std::string_view key, std::optional<Bytes> value) {
         return env::BatchItem{Column::meta, to_bytes(key), std::move(value)};
@@ -160,7 +163,7 @@ void install(env::StateStore& store, const Plan& plan) {
         meta(keys::no_small_nodes, encode_number(keys::of_all_tries)),
         meta(keys::importing, std::nullopt),
     };
-    put_certified(batch, plan.block);
+    if (last_change != plan.block.header) put_certified(batch, plan.block);
     put_members(batch, height, plan.members);
     store.write(std::move(batch));
     erase_staged(store);
