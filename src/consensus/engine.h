@@ -41,8 +41,9 @@ struct Base {
 
 /// What the checkpoint of a block proves.
 struct Proven {
-    Hash32 payload;  ///< payload_digest (proof_of_work.h) of its payload
-    U256 work;       ///< of the chain up to it
+    Hash32 payload;          ///< payload_digest (proof_of_work.h) of its payload
+    U256 work;               ///< of the chain up to it
+    WallMillis time_ms = 0;  ///< as its miner says
 };
 
 struct JournalRecord {

@@ -151,6 +151,26 @@ TEST_F(OpenNodeTest, WhoWasAwayForLongFetchesBlocksAndGivesUpHisOwn) {
     EXPECT_EQ(machine(3).status().state, NodeState::running);
 }
 
+TEST_F(OpenNodeTest, FetchedBlocksWaitForTheirTime) {
+    constexpr WallMillis ahead = 100'000;
+    make_open(3, 1);
+    mine(1, 2);
+    cut_off(3);
+    machine(3).crash();
+    mine(1, 6);
+    clock_.wall_start += ahead;
+    mine(1, 12);
+    clock_.wall_start -= ahead;
+    machine(3).start();
+    heal();
+    pass(30s);
+    EXPECT_GT(machine(3).status().head, Height(2));
+    EXPECT_LE(machine(3).status().head, Height(9));
+    clock_.wall_start += ahead;
+    pass(60s);
+    EXPECT_GE(machine(3).status().head, Height(19));
+}
+
 TEST_F(OpenNodeTest, EachSearchForBlocksAsksAllPeersAgain) {
     make_open(3, 1);
     cut_off(3);

@@ -228,7 +228,8 @@ std::optional<consensus::Proven> Core::prove(ByteView parent, ByteView checkpoin
     if (!before || !next) return std::nullopt;
     if (!follows(config_.rules, parent.empty() ? std::nullopt : std::optional(*before), *next))
         return std::nullopt;
-    return consensus::Proven{.payload = next->header.payload, .work = next->work};
+    return consensus::Proven{
+        .payload = next->header.payload, .work = next->work, .time_ms = next->header.time_ms};
 }
 
 consensus::Probe Core::probe() const {

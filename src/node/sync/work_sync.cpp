@@ -21,6 +21,7 @@ constexpr Duration outweighed_kept = 600s;
 constexpr Duration parted_timeout = 60s;
 
 constexpr std::string_view parted = "its chain parts from what is final here";
+constexpr std::string_view too_early = "it sends a block that is ahead of the clock here";
 constexpr std::string_view too_old = "it keeps no blocks so old";
 
 }  // namespace
@@ -113,6 +114,7 @@ void WorkSync::on_blocks(NodeId from, BlocksReply& reply) {
         if (block.header.number < next_) continue;  // the answer to an earlier, repeated request
         const auto error = take(block);
         if (error == parted && chain_.empty() && step_back()) return;
+        if (error == too_early && is_worth_more()) break;
         if (!error.empty()) return try_next_peer(error);
         if (from_ < first_ && context_.now() > give_up_at_)
             return try_next_peer("it takes long to show a chain that parts below what is final");
@@ -141,6 +143,10 @@ std::string_view WorkSync::take(SyncBlock& block) {
     // one, and the next block's work confirms this one.
     if (proven->payload != consensus::payload_digest(parent_hash_.view(), extra->payload_hash))
         return "it sends work that was done for another block";
+    // A late time lowers the work that later blocks need, and makes earlier ones final.
+    const WallMillis latest =
+        context_.common_time() + context_.genesis.parameters.clock_ahead_max_ms;
+    if (std::max(proven->time_ms, extra->time_ms) > latest) return too_early;
     parent_hash_ = chain::header_hash(block.header);
     parent_checkpoint_ = block.checkpoint;
     ++next_;

@@ -19,10 +19,12 @@ class FakeClock final : public env::Clock {
   public:
     [[nodiscard]] Instant now() const override { return now_; }
     [[nodiscard]] WallMillis wall_millis() const override {
-        return 1'700'000'000'000 +
+        return wall_start +
                static_cast<WallMillis>(now_.time_since_epoch() / std::chrono::milliseconds(1));
     }
     void advance(Duration by) { now_ += by; }
+
+    WallMillis wall_start = 1'700'000'000'000;
 
   private:
     Instant now_{Duration(1'000'000)};
