@@ -89,8 +89,15 @@ void MissedRecovery::on_announced(NodeId from, ByteView recoveries) {
     } else {
         size_t index = 0;
         while (known[index].name() == (*all)[index].name()) ++index;
-        if (const Status approved = check_rival(context_, known, index, (*all)[index]); !approved)
-            return warn(from, (*all)[index], approved.error());
+        if (const Status approved = check_rival(context_, known, index, (*all)[index]); !approved) {
+            if (gate_.pass(context_.now()))
+                context_.log().warn("node",
+                                    "node {} reports another recovery than the one that is known "
+                                    "here: {}. Either it lies, or there are two ledgers: keep this "
+                                    "node's data, and ask the other operators",
+                                    from, describe(approved.error()));
+            return;
+        }
     }
     if (auto way = ledger::check_way(reader, *all); !way) return hooks_.stop(way.error());
     HF_SOMETIMES("node.heard_how_the_ledger_went_on");
