@@ -95,6 +95,16 @@ TEST_F(Backlog, ANodeDoesNotWaitForASnapshotThatNeedsItsOwnAttestation) {
     EXPECT_GE(machine(1).status().certified, Height(10));
 }
 
+TEST_F(Backlog, ALateEmptyOfferDoesNotEndASnapshot) {
+    miss(100, 50);
+    tamper_ = [this](Wire::Item& item) {
+        if (std::holds_alternative<ChunkReply>(decode_message(*item.bytes).value()))
+            machine(3).node->on_message(item.from, encode_message(SnapshotOffer{}));
+    };
+    pass(20s);
+    EXPECT_EQ(machine(3).status().counters.snapshots_synced, 1U);
+}
+
 TEST_F(Backlog, WithoutAGoodSnapshotANodeExecutesEachBlock) {
     miss(100, 50);
     tamper_ = [](Wire::Item& item) {

@@ -114,7 +114,7 @@ TEST_F(UntrustedSource, RepeatedBlocksDoNotPileUp) {
     const Buffer reply = encode_message(BlocksReply{.blocks = {SyncBlock{}}});
     for (int i = 0; i < 100; ++i)
         for (const uint64_t id : {1U, 2U, 3U}) machine(4).node->on_message(NodeId(id), reply);
-    EXPECT_EQ(machine(4).lanes.waiting(env::Lane::bulk), 4U);
+    EXPECT_EQ(machine(4).lanes.waiting(env::Lane::bulk), 1U);
 }
 
 TEST_F(UntrustedSource, ASecondRecoveryOfOneInstanceStopsTheNodeOnlyIfItIsApproved) {

@@ -1,6 +1,8 @@
 // Requesting, checking and executing blocks of one peer after the other.
 #include "node/sync/block_fetch.h"
 
+#include <utility>
+
 #include "base/sometimes.h"
 #include "chain/members/epochs.h"
 
@@ -61,10 +63,12 @@ bool BlockFetch::is_target_suspect() const {
 void BlockFetch::request() {
     is_held_ = members_may_lie() && pipeline_.next_height() > attested_upto();
     if (is_held_) return source_.retry_later();
+    is_requested_ = true;
     source_.send_request(BlocksRequest{pipeline_.next_height()});
 }
 
 void BlockFetch::on_blocks(BlocksReply& reply) {
+    if (!std::exchange(is_requested_, false)) return;
     if (members_may_lie() && !reply.blocks.empty()) return examine_blocks(reply);
     take(reply.blocks);
 }
@@ -72,8 +76,6 @@ void BlockFetch::on_blocks(BlocksReply& reply) {
 // A block is executed if a quorum has signed for it, or for one above that names it; or, as the
 // newest may have no certificate yet, if a third of the weight has executed it.
 void BlockFetch::examine_blocks(BlocksReply& reply) {
-    if (examined_ == examined_max) return;
-    ++examined_;
     struct Job {
         std::vector<SyncBlock> blocks;
         Height from;
@@ -96,7 +98,6 @@ void BlockFetch::examine_blocks(BlocksReply& reply) {
             job->found = examine(job->blocks, job->from, upto, members, instance, awaited, rule);
         },
         [this, job, rule, source = source_.id()] {
-            --examined_;
             if (!source_.expects_blocks(source) || job->from != pipeline_.next_height()) return;
             if (!job->found.error.empty()) return source_.give_up(job->found.error);
             const auto rest = std::span(job->found.hashes).subspan(job->found.certified);

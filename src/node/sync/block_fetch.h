@@ -47,8 +47,6 @@ class BlockFetch {
   private:
     /// Blocks fetched but not executed: enough to keep the executor busy during a round trip.
     static constexpr size_t pipeline_depth_max = 512;
-    /// Answers that wait for their check. More are dropped: they were hardly asked for.
-    static constexpr size_t examined_max = 4;
 
     void examine_blocks(BlocksReply& reply);
     [[nodiscard]] bool may_lack_transactions(const SyncBlock& block) const;
@@ -63,10 +61,10 @@ class BlockFetch {
     SyncSource& source_;
     std::function<void()> arrived_;
     Height target_;
-    bool is_needed_ = false;  ///< the engine has reported that this node is behind
-    bool is_held_ = false;    ///< the next request waits until more blocks are executed
-    size_t in_vain_ = 0;      ///< answers without blocks to execute
-    size_t examined_ = 0;
+    bool is_needed_ = false;     ///< the engine has reported that this node is behind
+    bool is_requested_ = false;  ///< one answer counts for each request
+    bool is_held_ = false;       ///< the next request waits until more blocks are executed
+    size_t in_vain_ = 0;         ///< answers without blocks to execute
     UncertifiedBlocks uncertified_;
     /// The newest accepted block that ends an epoch, and the hash of the members that it names.
     Height epoch_end_;

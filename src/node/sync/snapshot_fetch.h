@@ -23,6 +23,7 @@ class SnapshotFetch {
         : context_(context), ledger_(ledger), source_(source), hooks_(std::move(hooks)) {}
 
     void start();
+    [[nodiscard]] bool expects_offer(NodeId from) const { return expects(from, Phase::offer); }
     void on_offer(NodeId from, SnapshotOffer& offer);
     void on_history(NodeId from, HistoryReply& reply);
     /// With the body of the snapshot's block.

@@ -60,7 +60,7 @@ bool Sync::prefers_snapshot(NodeId from, Height its_head) {
 
 // The blocks are there, and their certificates may be waiting for this node's attestation.
 void Sync::on_offer(NodeId from, SnapshotOffer& offer) {
-    if (is_by_choice_ && !offer.block && source_.expects_snapshot(from))
+    if (is_by_choice_ && !offer.block && snapshot_.expects_offer(from))
         return source_.give_up("it has no snapshot yet");
     snapshot_.on_offer(from, offer);
 }
