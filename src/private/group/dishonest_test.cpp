@@ -225,10 +225,7 @@ TEST(dishonest, many_readers_do_not_stop_the_group) {
     EXPECT_EQ(group[2].transactions(), (Written{"add 4", "b"}));
 }
 
-TEST(dishonest, a_stranger_does_not_keep_out_a_new_member) {
-    TestGroup group{1, 2};
-    group[1].submit("add 4");
-    group.run(8);
+void forge_first_key_for_4(TestGroup& group) {
     // All of this is public: the first key post names the genesis, and member 4 has a card.
     const auto genesis = *Hash32::from(ByteView(group.shared.posts().front().data).subspan(2, 32));
     const GroupKey key(filled_with<Hash32>(5));
@@ -237,6 +234,24 @@ TEST(dishonest, a_stranger_does_not_keep_out_a_new_member) {
     post.resize(post.size() + crypto::NodeSignature::size_bytes);  // no signature
     group.shared.send(stranger, 0, post);
     group.run(2);
+}
+
+TEST(dishonest, a_stranger_does_not_keep_out_a_node_that_starts_before_it_is_added) {
+    TestGroup group{1, 2};
+    group.run(2);
+    forge_first_key_for_4(group);
+    group.join(4);
+    group.run(8);
+    group[1].submit("add 4");
+    group.run(60);
+    EXPECT_EQ(group[4].transactions(), Written{"add 4"});
+}
+
+TEST(dishonest, a_stranger_does_not_keep_out_a_new_member) {
+    TestGroup group{1, 2};
+    group[1].submit("add 4");
+    group.run(8);
+    forge_first_key_for_4(group);
     group.join(4);
     group.run(60);
     EXPECT_EQ(group[4].transactions(), Written{"add 4"});

@@ -173,6 +173,14 @@ Status GroupClient::read(Instant now, Round& round) {
         last_ = {.place = at_, .block = pending_.front().block};
         pending_.pop_front();
     }
+    // The keys that let this node pass the first key post were a stranger's.
+    if (const TxPosition known = keys_known_; !post_validator_.key() && known != TxPosition{}) {
+        TRY(learn_keys(now));
+        if (keys_known_ != known) {
+            at_ = last_->place = {};
+            return {};
+        }
+    }
     seen_ = newest_;
     // At first, clients must not take the old state for the present one.
     has_caught_up_ = has_caught_up_ || setup_.executed() == post_validator_.height();
