@@ -94,6 +94,12 @@ CallResult<std::string> Client::exchange(const std::string& body) {
     parser.body_limit(response_bytes_max);
     http::async_read(connection_->stream, connection_->buffer, parser, take_error);
     connection_->finish();
+    // In the words of Failure::range_too_large: the same request would fail at every node.
+    if (failure == http::error::body_limit) {
+        connection_.reset();
+        return fail(errc::rpc_refused, fmt::format("{}: the answer has more than {} MiB",
+                                                   address.endpoint, response_bytes_max >> 20));
+    }
     if (failure) return broken(failure);
     auto response = parser.release();
     if (!response.keep_alive()) connection_.reset();

@@ -91,6 +91,7 @@ TEST(CallFailures, NamesAndCodesDecide) {
 TEST(CallFailures, TextDecidesWithoutAName) {
     EXPECT_TRUE(unnamed(-32000, "already known").is(Failure::already_known));
     EXPECT_TRUE(unnamed(-32000, "pruned history unavailable").is(Failure::pruned_history));
+    EXPECT_TRUE(unnamed(-32000, "response too large").is(Failure::range_too_large));
     EXPECT_TRUE(unnamed(-32005, "limit exceeded").is(Failure::range_too_large));
     EXPECT_FALSE(unnamed(-32005, "rate limit exceeded").is(Failure::range_too_large));
     EXPECT_TRUE(decode_http_error("", 504, "upstream request timeout").is(Failure::timeout));
