@@ -225,33 +225,36 @@ TEST(dishonest, many_readers_do_not_stop_the_group) {
     EXPECT_EQ(group[2].transactions(), (Written{"add 4", "b"}));
 }
 
-void forge_first_key_for_4(TestGroup& group) {
-    // All of this is public: the first key post names the genesis, and member 4 has a card.
+void forge_first_key(TestGroup& group, uint8_t receiver, uint64_t nonce = 0) {
+    // All of this is public: the first key post names the genesis, and the receiver has a card.
     const auto genesis = *Hash32::from(ByteView(group.shared.posts().front().data).subspan(2, 32));
-    const GroupKey key(filled_with<Hash32>(5));
+    const GroupKey key(filled_with<Hash32>(receiver));
     Bytes post = write_key_post({genesis, key.check(), NodeId(1), {}},
-                                std::vector{sealing_key_of(4).receiver()}, {}, key);
+                                std::vector{sealing_key_of(receiver).receiver()}, {}, key);
     post.resize(post.size() + crypto::NodeSignature::size_bytes);  // no signature
-    group.shared.send(stranger, 0, post);
+    group.shared.send(stranger, nonce, post);
     group.run(2);
 }
 
 TEST(dishonest, a_stranger_does_not_keep_out_a_node_that_starts_before_it_is_added) {
-    TestGroup group{1, 2};
-    group.run(2);
-    forge_first_key_for_4(group);
-    group.join(4);
-    group.run(8);
-    group[1].submit("add 4");
-    group.run(60);
-    EXPECT_EQ(group[4].transactions(), Written{"add 4"});
+    for (const bool waits_at_a_post : {false, true}) {
+        TestGroup group{1, 2};
+        group.run(2);
+        forge_first_key(group, 4);
+        if (waits_at_a_post) forge_first_key(group, 5, 1);
+        group.join(4);
+        group.run(8);
+        group[1].submit("add 4");
+        group.run(60);
+        EXPECT_EQ(group[4].transactions(), Written{"add 4"}) << waits_at_a_post;
+    }
 }
 
 TEST(dishonest, a_stranger_does_not_keep_out_a_new_member) {
     TestGroup group{1, 2};
     group[1].submit("add 4");
     group.run(8);
-    forge_first_key_for_4(group);
+    forge_first_key(group, 4);
     group.join(4);
     group.run(60);
     EXPECT_EQ(group[4].transactions(), Written{"add 4"});

@@ -152,6 +152,15 @@ Status GroupClient::read(Instant now, Round& round) {
         pending_.clear();
         at_ = last_->place;
     }
+    // A stranger's keys can make this node pass the first key post without opening it.
+    const TxPosition known = keys_known_;
+    const auto is_misled = [&] { return !post_validator_.key() && known != TxPosition{}; };
+    const auto rewind_for_new_keys = [&] {
+        if (!is_misled() || keys_known_ == known) return false;
+        pending_.clear();
+        at_ = last_->place = {};
+        return true;
+    };
     while (true) {
         if (pending_.empty()) {
             if (at_ >= end_of(newest_.number)) break;
@@ -168,19 +177,14 @@ Status GroupClient::read(Instant now, Round& round) {
             pending_.assign(posts.begin(), posts.end());
         }
         if (post_validator_.height() - setup_.executed() > ahead_max) return {};
-        if (!TRY(take(now, pending_.front(), round))) return {};
+        const auto taken = take(now, pending_.front(), round);
+        if (rewind_for_new_keys() || !TRY(taken)) return {};
         at_ = pending_.front().place();
         last_ = {.place = at_, .block = pending_.front().block};
         pending_.pop_front();
     }
-    // The keys that let this node pass the first key post were a stranger's.
-    if (const TxPosition known = keys_known_; !post_validator_.key() && known != TxPosition{}) {
-        TRY(learn_keys(now));
-        if (keys_known_ != known) {
-            at_ = last_->place = {};
-            return {};
-        }
-    }
+    if (is_misled()) TRY(learn_keys(now));
+    if (rewind_for_new_keys()) return {};
     seen_ = newest_;
     // At first, clients must not take the old state for the present one.
     has_caught_up_ = has_caught_up_ || setup_.executed() == post_validator_.height();
