@@ -36,7 +36,7 @@ class OldCopiesTest : public NodeTest {
         machine(2).node->on_message(NodeId(1), encode_message(notice));
         for (const Wire::Item& item : wire_.items) {
             const auto message = decode_message(*item.bytes);
-            if (const auto* notice = std::get_if<JournalNotice>(&*message)) return notice->yours;
+            if (const auto* answer = std::get_if<JournalNotice>(&*message)) return answer->yours;
         }
         return std::nullopt;
     }
