@@ -36,7 +36,7 @@ class OldCopiesTest : public NodeTest {
         machine(2).node->on_message(NodeId(1), encode_message(notice));
         for (const Wire::Item& item : wire_.items) {
             const auto message = decode_message(*item.bytes);
-            if (const auto* answer = std::get_if<JournalNotice>(&*message)) return answer->yours;
+            if (const auto* reply = std::get_if<JournalNotice>(&*message)) return reply->yours;
         }
         return std::nullopt;
     }
