@@ -127,23 +127,33 @@ TEST(Speed, WhoIsDeadCostsTheOthersNextToNothing) {
     }
 }
 
-// Their turns are skipped as soon as they come.
-TEST(Speed, ThreeSilentOfTenCostAQuarterAtMost) {
+// Their turns are skipped one view early. But the next leader cannot propose early, so each such
+// turn costs one message delay. With stakes no leader proposes early, and it costs nothing.
+TEST(Speed, ThreeSilentOfTenCostOneDelayEachAtMost) {
     constexpr uint64_t delay_us = 50'000, nodes = 10, alive = 7, calls_per_second = 40;
-    const Plan all = steady(nodes, delay_us, calls_per_second, alive);
-    Plan fewer = all;
-    for (const uint64_t dead : {uint64_t{8}, uint64_t{9}, uint64_t{10}})
-        fewer.faults.push_back(
-            {.at = 1s, .kind = FaultKind::kill, .duration = all.duration, .node = NodeId(dead)});
-    const Figures before = measured(all), after = measured(fewer);
-    const auto median = [](const Figures& it) { return it.latencies[it.latencies.size() / 2]; };
-    ASSERT_GT(before.latencies.size(), 5 * calls_per_second);
-    EXPECT_GE(4 * after.blocks, 3 * before.blocks);
-    EXPECT_GE(4 * after.latencies.size(), 3 * before.latencies.size());
-    EXPECT_LE(median(after), 2 * median(before));
-    RecordProperty("blocks", std::to_string(before.blocks) + " " + std::to_string(after.blocks));
-    RecordProperty("median_us", std::to_string(median(before).count()) + " " +
-                                    std::to_string(median(after).count()));
+    constexpr uint64_t delays = (run_duration - settled_at) / Duration(delay_us);
+    const std::map<std::string, uint64_t> blocks_max{{"poa", delays * alive / nodes},
+                                                     {"pos", delays / 2}};
+    for (const auto& [policy, limit] : blocks_max) {
+        SCOPED_TRACE(policy);
+        Plan all = steady(nodes, delay_us, calls_per_second, alive);
+        all.policy = policy;
+        Plan fewer = all;
+        for (uint64_t dead = alive + 1; dead <= nodes; ++dead)
+            fewer.faults.push_back({.at = 1s,
+                                    .kind = FaultKind::kill,
+                                    .duration = all.duration,
+                                    .node = NodeId(dead)});
+        const Figures before = measured(all), after = measured(fewer);
+        const auto median = [](const Figures& it) { return it.latencies[it.latencies.size() / 2]; };
+        ASSERT_GT(before.latencies.size(), 5 * calls_per_second);
+        EXPECT_GE(100 * after.blocks, 95 * limit);
+        ASSERT_GE(4 * after.latencies.size(), 3 * before.latencies.size());
+        EXPECT_LE(median(after), 2 * median(before));
+        RecordProperty("blocks_" + policy, fmt::format("{} {}", before.blocks, after.blocks));
+        RecordProperty("median_us_" + policy,
+                       fmt::format("{} {}", median(before).count(), median(after).count()));
+    }
 }
 
 // A round trip takes more than three times as long as the time-outs of genesis. With paxos,
