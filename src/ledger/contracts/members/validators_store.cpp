@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "ledger/contracts/members/retired_keys.h"
+#include "ledger/contracts/members/validators.h"
 #include "ledger/contracts/staking/staking_store.h"
 
 namespace holdfast::ledger {
@@ -54,8 +55,7 @@ chain::MemberSet members_for_call(Storage& storage, bool is_charged) {
         storage.host().storage(validators_address(), slot_key(globals, 0, member_count_field));
     if (is_charged) storage.meter().charge(count.low64() * contract_gas::slot_read);
     if (storage.out_of_gas()) return {};
-    Meter paid(unlimited_gas);
-    return ValidatorsStore(storage.host(), paid).members();
+    return load_members(storage.host());
 }
 
 bool ValidatorsStore::was_used(NodeId id) {
