@@ -285,26 +285,30 @@ TEST_F(ProofsAfterRecovery, ASnapshotOfThatBlockKeepsWhatItBrought) {
         source.execute(survivor_.reader().block(height)->transactions);
     certify(source, 1, 4);
     ASSERT_TRUE(source.ledger().adopt(decided_));
-    ASSERT_TRUE(late_.ledger().adopt(decided_));
-    const LedgerView reader = source.reader();
-    late_.ledger().begin_import();
-    const auto changes = member_changes_after(reader, Height(0), Height(4)).value();
-    ASSERT_EQ(changes.size(), 1U);
-    ASSERT_TRUE(late_.ledger().import_history(changes));
-    Bytes cursor;
-    do {
-        ASSERT_TRUE(late_.ledger().import_chunk(export_chunk(reader, cursor, 500)));
-    } while (!cursor.empty());
-    // The operators' approval proves the block, so a peer can send any signatures with it.
-    chain::CertifiedHeader offered = source.attested(Height(4));
-    offered.signatures.at(0).second.bytes[0] ^= 1;
-    const Status taken = late_.ledger().finish_import(offered, decided_.back().members, {});
-    ASSERT_TRUE(taken) << describe(taken.error());
-    grow(late_, 6);
-    certify(late_, 5, 6);
-    const Status proven = prove(late_);
-    EXPECT_TRUE(proven) << describe(proven.error());
-    late_.expect_sound();
+    for (const bool is_damaged : {false, true}) {
+        SCOPED_TRACE(is_damaged);
+        TestChain late(make_genesis(8, members_count));
+        ASSERT_TRUE(late.ledger().adopt(decided_));
+        const LedgerView reader = source.reader();
+        late.ledger().begin_import();
+        const auto changes = member_changes_after(reader, Height(0), Height(4)).value();
+        ASSERT_EQ(changes.size(), 1U);
+        ASSERT_TRUE(late.ledger().import_history(changes));
+        Bytes cursor;
+        do {
+            ASSERT_TRUE(late.ledger().import_chunk(export_chunk(reader, cursor, 500)));
+        } while (!cursor.empty());
+        // The operators' approval proves the block, so a peer can send any signatures with it.
+        chain::CertifiedHeader offered = source.attested(Height(4));
+        if (is_damaged) offered.signatures.at(0).second.bytes[0] ^= 1;
+        const Status taken = late.ledger().finish_import(offered, decided_.back().members, {});
+        ASSERT_TRUE(taken) << describe(taken.error());
+        grow(late, 6);
+        certify(late, 5, 6);
+        const Status proven = prove(late);
+        EXPECT_TRUE(proven) << describe(proven.error());
+        late.expect_sound();
+    }
 }
 
 // All disks were lost. Nodes with a later copy have certificates, proofs and votes from before and
