@@ -22,8 +22,7 @@ std::optional<Context::RecoveryPoint> awaited_by(const env::StateView& store,
     if (!ledger.awaited()) return std::nullopt;
     for (const chain::Recovery& one : ledger::recoveries(store))
         if (one.height == ledger.awaited())
-            return Context::RecoveryPoint{
-                .height = one.height, .block = one.block, .members = one.members.hash()};
+            return Context::RecoveryPoint{.height = one.height, .block = one.block};
     return std::nullopt;
 }
 

@@ -75,6 +75,52 @@ class SnapshotTest : public NodeTest, public ::testing::WithParamInterface<chain
         EXPECT_EQ(changes(6), changes(1));
         EXPECT_TRUE(ledger::verify(reader(6), genesis_, {}).problems.empty());
     }
+    /// The ledger recovers at its newest block, once without each of the `lost` members. While
+    /// node 6 is behind, node 1 alone certifies no later block.
+    void recover_without(std::initializer_list<uint64_t> lost,
+                         std::initializer_list<uint64_t> running = {1, 6}) {
+        const NodeStatus last = machine(1).status();
+        chain::Recovery next{.instance = chain::genesis_hash(genesis_),
+                             .certified = last.head,
+                             .height = last.head,
+                             .block = last.head_hash,
+                             .members = machine(1).node->members()};
+        chain::Recoveries all;
+        for (const uint64_t id : lost) {
+            ++next.members.epoch;
+            next.lost = {*next.members.find(NodeId(id))};
+            std::erase(next.members.members, next.lost.front());
+            all.push_back(next);
+            for (uint8_t voter = 1; voter <= 6; ++voter)
+                all.back().approvals.push_back(
+                    crypto::sign(chain::digest_of_text(next.text()), account_key(voter)).value());
+            next.instance = next.name();
+        }
+        for (auto& one : machines_) one->crash();
+        for (const uint64_t id : running) {
+            Machine& one = machine(id);
+            const Status adopted = ledger::Ledger::open(one.store, genesis_).value()->adopt(all);
+            ASSERT_TRUE(adopted) << describe(adopted.error());
+            one.device.quarantine();
+            ASSERT_TRUE(journal::Journal::create(one.device,
+                                                 {.genesis = next.instance, .node = NodeId(id)},
+                                                 journal::JoinMode::newborn, id));
+            one.start();
+        }
+    }
+    void expect_snapshot_of_the_head() {
+        const Height head = reader(1).head();
+        cut_.clear();
+        for (int step = 0; step < 600 && !machine(6).is_to_start_again; ++step) pass(100ms);
+        ASSERT_TRUE(machine(6).is_to_start_again);
+        machine(6).crash();
+        ASSERT_NO_FATAL_FAILURE(machine(6).start());
+        ASSERT_EQ(reader(6).head(), head);
+        EXPECT_TRUE(ledger::verify(reader(6), genesis_, {}).problems.empty());
+        EXPECT_EQ(reader(6).members(head), reader(1).members(head));
+        EXPECT_EQ(changes(6), changes(1));
+        EXPECT_EQ(reader(6).certificate(head), reader(1).certificate(head).value());
+    }
 
     size_t lies_ = 0;
 };
@@ -92,6 +138,27 @@ TEST_P(SnapshotTest, BringsTheHistoryAndIsPassedOn) {
     EXPECT_EQ(machine(3).status().head, machine(6).status().head);
     EXPECT_EQ(changes(3), changes(6));
     EXPECT_EQ(machine(3).status().members, machine(6).status().members);
+}
+
+// The operators' approval would prove that block without the history.
+TEST_P(SnapshotTest, OfTheBlockOfARecoveryBringsTheHistoryToo) {
+    recover_without({2});
+    expect_snapshot_of_the_head();
+}
+
+TEST_P(SnapshotTest, OfABlockWithTwoRecoveriesHasTheMembersOfTheSecond) {
+    recover_without({2, 3});
+    expect_snapshot_of_the_head();
+}
+
+// Early releases send the members of the recovery as a change of its block.
+TEST_P(SnapshotTest, OfTheBlockOfARecoveryComesFromAnOldProgramToo) {
+    recover_without({2});
+    const chain::MemberChange wrong{.block = ledger::prove_block(reader(1), {}).value().block,
+                                    .members = machine(1).node->members()};
+    lies<HistoryReply>({1}, [&](HistoryReply& reply) { reply.changes.push_back(wrong); });
+    expect_snapshot_of_the_head();
+    EXPECT_GT(lies_, 0U);
 }
 
 TEST_P(SnapshotTest, WhoHandsTheLedgerToHimselfIsNotBelieved) {
@@ -176,6 +243,44 @@ TEST_P(SnapshotTest, AHistoryIsRefusedBeyondItsBounds) {
     EXPECT_FALSE(decode_message(*encode_message(reply)));
 }
 
+/// Under the first rules, a node counts the approvals in the snapshot's block itself. Two operators
+/// are a majority of three members, but not of four.
+class VoteInSnapshot : public SnapshotTest {
+  protected:
+    void vote_with_two_approvals(uint64_t nonce) {
+        ledger::RulesVote vote{.rules = chain::newest_rules, .until = Height(1000)};
+        const Hash32 digest =
+            ledger::approval_digest(chain::genesis_hash(genesis_), vote.rules, vote.until);
+        for (const auto& key : {account_key(1), account_key(2)})
+            vote.approvals.push_back(crypto::sign(digest, key).value());
+        ASSERT_TRUE(machine(1).node->submit(make_transaction(2, nonce, ledger::rules_address(), 0,
+                                                             ledger::encode_rules_vote(vote))));
+    }
+};
+
+TEST_P(VoteInSnapshot, IsCountedByTheMembersBeforeItsBlock) {
+    vote_out(3, 2, {2, 3});
+    // While this payment is executed, the two calls wait for the next block.
+    ASSERT_TRUE(machine(1).node->submit(make_transaction(1, 130, account(9), 1)));
+    vote_with_two_approvals(3);
+    vote_out(3, 0, {6});
+    ASSERT_EQ(reader(1).block(reader(1).head())->transactions.size(), 2U);
+    recover_without({2});
+    expect_snapshot_of_the_head();
+    EXPECT_EQ(machine(6).status().rules, chain::RuleSet{});
+}
+
+TEST_P(VoteInSnapshot, IsCountedByTheMembersOfAnEarlierRecovery) {
+    recover_without({3}, {1, 2, 6});
+    vote_with_two_approvals(2);
+    run_until_idle();
+    machine(2).crash();
+    expect_snapshot_of_the_head();
+    EXPECT_EQ(machine(6).status().rules, chain::newest_rules);
+}
+
+INSTANTIATE_TEST_SUITE_P(Majority, VoteInSnapshot, ::testing::Values(chain::EngineKind::raft),
+                         [](const auto& one) { return std::string(to_string(one.param)); });
 INSTANTIATE_TEST_SUITE_P(Engines, SnapshotTest,
                          ::testing::Values(chain::EngineKind::raft, chain::EngineKind::bft),
                          [](const auto& one) { return std::string(to_string(one.param)); });

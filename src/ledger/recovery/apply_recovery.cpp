@@ -25,7 +25,9 @@ Status Ledger::apply_recoveries() {
         put_recoveries_reached(batch, held + 1);
         put_members(batch, next.height, next.members);
         auto deciding = deciding_members(store_, recoveries_, held);
-        if (deciding == next.members) deciding.reset();  // a snapshot, checked when it came
+        // A snapshot has the members of its block's last recovery, and was checked when it came.
+        if (deciding == chain::last_before(recoveries_, next.height.next())->members)
+            deciding.reset();
         if (deciding)  // the new members can replace them at that block
             batch.push_back({Column::meta, keys::recovery_members_at(held), encoded(*deciding)});
         if (next.height == head()) {

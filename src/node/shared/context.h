@@ -32,7 +32,6 @@ struct Context {
     struct RecoveryPoint {
         Height height;
         Hash32 block;
-        Hash32 members;  ///< hash of the set that follows
     };
     std::optional<RecoveryPoint> awaited = {};
     std::unique_ptr<Signing> signing;

@@ -3,6 +3,7 @@
 
 #include "base/sometimes.h"
 #include "chain/receipt.h"
+#include "ledger/recovery/recoveries.h"
 #include "ledger/rules/rules_vote.h"
 
 namespace holdfast::node {
@@ -32,6 +33,13 @@ std::optional<chain::Block> block_of(const SyncBlock& sent) {
             std::make_shared<const chain::RecoveredTransaction>(std::move(whole)));
     }
     return block;
+}
+
+/// The members of the last change below `height`, unless a recovery has replaced them since.
+chain::MemberSet voters_of(Height height, chain::MemberSet members, const chain::Recoveries& all) {
+    for (const chain::Recovery& one : all)
+        if (one.height < height && one.members.epoch > members.epoch) members = one.members;
+    return members;
 }
 
 }  // namespace
@@ -67,20 +75,21 @@ void SnapshotFetch::on_timeout() {
     request();
 }
 
-// The earlier members certified the offered block. If a recovery starts there, the members that it
-// names decide instead.
+// The earlier members certified the offered block. A recovery replaces the members that the block
+// itself brought, so then only the history has those.
 Height SnapshotFetch::last_of_history() const {
     const Height offered = offer_.block->header.number;
-    return context_.awaited && context_.awaited->height == offered ? offered : offered.previous();
+    return is_at_recovery_ ? offered : offered.previous();
 }
 
-Status SnapshotFetch::check_offer(const SnapshotOffer& offer) const {
+Status SnapshotFetch::check_offer(const SnapshotOffer& offer,
+                                  const chain::Recovery* recovery) const {
     const chain::Header& header = offer.block->header;
     const auto extra = TRY(chain::extra_of(header));
     if (header.number <= context_.head.number)
         return fail(ledger::errc::bad_snapshot, "older than what is here");
-    const bool is_turn = context_.awaited && context_.awaited->height == header.number;
-    if ((is_turn ? context_.awaited->members : extra.next_members_hash) != offer.members.hash())
+    if ((recovery != nullptr ? recovery->members.hash() : extra.next_members_hash) !=
+        offer.members.hash())
         return fail(ledger::errc::bad_snapshot, "members differ from the header's");
     return {};
 }
@@ -88,16 +97,24 @@ Status SnapshotFetch::check_offer(const SnapshotOffer& offer) const {
 void SnapshotFetch::on_offer(NodeId from, SnapshotOffer& offer) {
     if (!expects(from, Phase::offer)) return;
     if (!offer.block) return source_.retry_within(pause_without_offer);
-    if (const auto status = check_offer(offer); !status)
+    const chain::Recoveries all = ledger::recoveries(context_.reader().view());
+    const chain::Recovery* recovery = chain::last_before(all, offer.block->header.number.next());
+    if (const auto status = check_offer(offer, recovery); !status)
         return source_.give_up(describe(status.error()));
     offer_ = std::move(offer);
+    is_at_recovery_ = recovery != nullptr;
     phase_ = Phase::history;
     history_requested_.reset();
     source_.stop_waiting();
     context_.log().info("sync", "node {} offers a snapshot of block {}", from,
                         offer_.block->header.number);
     context_.ports.lanes.run(
-        env::Lane::execute, [this] { ledger_.begin_import(); }, [this] { follow_history({}); });
+        env::Lane::execute,
+        [this] {
+            ledger_.begin_import();
+            members_before_ = ledger_.import_members();
+        },
+        [this] { follow_history({}); });
 }
 
 // No state is requested before the block is known to be certified by the right members: those to
@@ -115,22 +132,37 @@ void SnapshotFetch::follow_history(std::vector<chain::MemberChange> changes) {
     context_.ports.lanes.run(
         env::Lane::execute,
         [this, job] {
-            job->good = ledger_.import_history(job->changes);
+            job->good = import_history(job->changes, job->block.header.number);
             job->attested = ledger_.check_attested(job->block);
             job->at = ledger_.import_history_at();
         },
         [this, job, requested = history_requested_] {
-            if (!job->good) return source_.give_up(describe(job->good.error()));
-            if (job->attested) {
+            // The operators' approval can prove a block before the history has reached it. Early
+            // releases send a recovery as a change, so an invalid one only ends that history.
+            const bool passes_recovery =
+                context_.awaited && context_.awaited->height <= job->block.header.number;
+            if (!job->good && !(passes_recovery && job->attested))
+                return source_.give_up(describe(job->good.error()));
+            const bool has_ended = requested && (job->changes.empty() || !job->good);
+            if (job->attested && (has_ended || !passes_recovery)) {
                 if (!may_hold_vote(job->block.header)) return fetch_state();
                 phase_ = Phase::body;
-            } else if (requested && job->changes.empty()) {
+            } else if (has_ended) {
                 return source_.give_up("its snapshot: " + describe(job->attested.error()));
             } else {
                 history_requested_ = job->at;
             }
             request();
         });
+}
+
+Status SnapshotFetch::import_history(const std::vector<chain::MemberChange>& changes,
+                                     Height offered) {
+    for (const chain::MemberChange& change : changes) {
+        TRY(ledger_.import_history({change}));
+        if (change.block.header.number < offered) members_before_ = change.members;
+    }
+    return {};
 }
 
 void SnapshotFetch::on_history(NodeId from, HistoryReply& reply) {
@@ -167,8 +199,10 @@ void SnapshotFetch::on_blocks(NodeId from, BlocksReply& reply) {
                 job->good = fail(ledger::errc::bad_snapshot, "its block has other transactions");
                 return;
             }
-            const chain::RuleSet next = ledger::rules_after(*block, {}, ledger_.import_members(),
-                                                            context_.reader(), genesis);
+            const ledger::LedgerView reader = context_.reader();
+            const chain::MemberSet voters =
+                voters_of(block->header.number, members_before_, ledger::recoveries(reader.view()));
+            const chain::RuleSet next = ledger::rules_after(*block, {}, voters, reader, genesis);
             if (next == chain::RuleSet{} || !knows_votes) return;
             ledger::put_rules_after(context_.ports.store, block->header.number, next);
         },

@@ -45,8 +45,11 @@ class SnapshotFetch {
 
     void request();
     [[nodiscard]] Height last_of_history() const;
-    [[nodiscard]] Status check_offer(const SnapshotOffer& offer) const;
+    [[nodiscard]] Status check_offer(const SnapshotOffer& offer,
+                                     const chain::Recovery* recovery) const;
     void follow_history(std::vector<chain::MemberChange> changes);
+    /// On the lane.
+    Status import_history(const std::vector<chain::MemberChange>& changes, Height offered);
     void fetch_state();
     void finish_import();
     void import_finished(const Status& status);
@@ -62,8 +65,11 @@ class SnapshotFetch {
     Hooks hooks_;
     Phase phase_ = Phase::offer;
     SnapshotOffer offer_;
+    bool is_at_recovery_ = false;              ///< one starts after the offered block
     std::optional<Height> history_requested_;  ///< changes of members above it
     std::set<NodeId> without_body_;  ///< offered a snapshot, but lack the body of its block
+    /// Of the last change below the offered block. Only the lane uses them.
+    chain::MemberSet members_before_;
     Bytes cursor_;
     unsigned retries_ = 0;
 };
