@@ -29,8 +29,12 @@ void expect_no_violation_in(uint64_t seed, std::initializer_list<const char*> si
 }
 
 TEST(Vaults, AreExactAfterARestartHasDiscardedOne) {
-    expect_no_violation_in(20, {"vault lost with its deposits", "NFT repaid", "NFT proof replayed",
-                                "repeated transfer refused"});
+    expect_no_violation_in(100,
+                           {"vault lost with its deposits", "NFT proof replayed", "money wrapped"});
+}
+
+TEST(Vaults, AreExactAfterRepaymentsAndRepeatedTransfers) {
+    expect_no_violation_in(20, {"NFT repaid", "NFT proof replayed", "repeated transfer refused"});
 }
 
 TEST(Vaults, AreExactWhileAnNftHasTwoOwners) {
