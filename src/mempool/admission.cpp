@@ -105,14 +105,18 @@ Status Mempool::Impl::make_space(const Entry& entry, const chain::AccountFunds& 
                            .tip = entry.tip(),
                            .cap = entry.cap(),
                            .senders_count = 1};
+        bool waits_for_fee = entry.cap() < base_fee;
         if (const Sender* const own = find_sender(address)) {
             const Sender& sender = *own;
+            const auto& [first_nonce, first] = *sender.entries.begin();
+            waits_for_fee |= first_nonce < nonce && first.cap() < base_fee;
             worth.ready = nonce <= sender.nonce + sender.ready;
             worth.senders_count = sender.entries.size() + more;
             if (&victim == &sender && sender.entries.rbegin()->first <= nonce)
                 return fail(errc::pool_full, "only the sender's own transactions are worse");
         }
-        if (!stuck && !victim.tail->below(worth))
+        const bool pays_less = waits_for_fee && victim.tail->ready && victim.tail->cap >= base_fee;
+        if (!stuck && (pays_less || !victim.tail->below(worth)))
             return fail(errc::pool_full, "of those that pay as much or more");
         remove(victim, victim.entries.rbegin()->first,
                Error{errc::pool_full, "made room for a better one"});
