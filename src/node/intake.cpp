@@ -10,6 +10,7 @@
 #include "ledger/contracts/stamp.h"
 #include "ledger/senders.h"
 #include "ledger/validators_slots.h"
+#include "mempool/fee_floor.h"
 #include "node/payloads.h"
 #include "node/shared/stopped.h"
 
@@ -81,6 +82,22 @@ Status check_rights(const Context& context, const ledger::LedgerView& head,
     if (now.quota.gas != 0 && !is_next)
         use.gas_before = pool.gas_waiting(transaction.sender, nonce);
     return ledger::check_rights(view, rules_now(context, head), transaction, use);
+}
+
+Status check_lowest_fee(const Context& context, const chain::Transaction& transaction) {
+    return mempool::check_lowest_fee(transaction.max_fee_per_gas, context.next_base_fee,
+                                     context.genesis.fees);
+}
+
+// No payload may ever contain what new parameters forbid, so no block would drop it. It would hold
+// up the later transactions of its sender.
+void drop_forbidden(const Context& context, mempool::Mempool& pool) {
+    const chain::TxRules rules = context.genesis.tx_rules();
+    for (const TransactionPtr& one : pool.all()) {
+        Status allowed = check_lowest_fee(context, one->transaction);
+        if (allowed) allowed = chain::check_transaction(one->transaction, rules);
+        if (!allowed) pool.drop(one->hash, allowed.error());
+    }
 }
 
 }  // namespace
@@ -162,6 +179,12 @@ Status Intake::add(const TransactionPtr& transaction, mempool::Admit admit,
         return fail(chain::errc::tx_type_refused, "until the ledger's members vote for rules 3");
     if (decision_ != 0) TRY(check_home(*transaction));
     if (!rights_.are_off()) TRY(check_rights(context_, head_reader_, rights_, pool_, *transaction));
+    // One that was executed when fees were lower must fail for its nonce.
+    if (Status pays = check_lowest_fee(context_, transaction->transaction);
+        !pays &&
+        transaction->transaction.nonce >=
+            ledger::next_nonce(head_reader_, transaction->sender, context_.genesis.parameters))
+        return pays;
     const auto funds = funds_now(sender);
     return pool_.add(transaction, context_.next_base_fee, admit, funds ? &*funds : nullptr);
 }
@@ -351,6 +374,7 @@ void Intake::on_executed(const ledger::Executed& executed) {
         for (const TransactionPtr& one : pool_.all()) pool_.read_again(one->sender);
     for (const ledger::SkippedTransaction& left_out : executed.left_out)
         if (!left_out.may_fit_later) pool_.drop(left_out.transaction->hash, left_out.reason);
+    if (executed.next_genesis) drop_forbidden(context_, pool_);
     forget_own_that_left();
 }
 
@@ -372,6 +396,7 @@ void Intake::on_jumped() {
     see_head();
     changes_ = RecentChanges(context_.head.number);
     pool_.jumped(context_.next_base_fee);
+    drop_forbidden(context_, pool_);
     std::erase_if(unsent_, [this](const TransactionPtr& one) { return !pool_.find(one->hash); });
     if (unsent_.empty()) send_at_.reset();
 }

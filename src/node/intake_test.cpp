@@ -1,6 +1,8 @@
-// How gossip gathers: many transactions in one message, and on the workers in one list.
+// What a node admits, and how gossip gathers: many transactions in one message, and in one list.
+#include "chain/errors.h"
 #include "ledger/contracts/governance/rights.h"
 #include "ledger/state/store_layout.h"
+#include "ledger/testing/parameter_votes.h"
 #include "node/testing/cluster_test.h"
 
 namespace holdfast::node {
@@ -80,6 +82,75 @@ TEST_F(IntakeWithQuota, TakesTheTransactionThatLaterOnesWaitFor) {
     EXPECT_TRUE(node.submit(make_transaction(1, 0, account(9), 1)));
     run_until_idle();
     EXPECT_EQ(machine(1).balance(account(9)), U256(2));
+}
+
+/// A transaction that no block can take would hold up the later ones of its sender.
+class IntakeAfterVote : public NodeTest {
+  protected:
+    IntakeAfterVote() {
+        make(3, [](chain::Genesis& genesis) {
+            genesis.rules = chain::newest_rules;
+            genesis.alloc[account(3)] = genesis.alloc.at(account(1));
+        });
+        for (auto& one : machines_) one->start(16);
+        run_until_idle();
+    }
+    static TransactionPtr payment(uint64_t nonce, uint64_t fee_cap, uint64_t gas = 21'000) {
+        chain::Transaction transaction = make_transaction(2, nonce, account(9), 1)->transaction;
+        transaction.max_fee_per_gas = U256(fee_cap);
+        transaction.gas_limit = gas;
+        EXPECT_TRUE(chain::sign_transaction(transaction, account_key(2)));
+        return std::make_shared<const chain::RecoveredTransaction>(
+            chain::recover_transaction(chain::encode_transaction(transaction), {.chain_id = 1337})
+                .value());
+    }
+    void decide(const std::string& name, uint64_t value, uint64_t blocks = 8) {
+        const Bytes call = ledger::testing::approved_decision(
+            chain::genesis_hash(genesis_), 1, {.from = Height(8), .changes = {{name, U256(value)}}},
+            {account_key(1), account_key(2)});
+        EXPECT_TRUE(node().submit(make_transaction(1, 0, ledger::parameters_address(), 0, call)));
+        run_until_idle();
+        execute_each(1, blocks);
+    }
+    Node& node(uint64_t id = 1) { return *machine(id).node; }
+    void expect_dropped(const TransactionPtr& transaction, Errc reason) {
+        const auto dropped = node(3).pool().dropped_because(transaction->hash);
+        ASSERT_TRUE(dropped);
+        EXPECT_EQ(dropped->code, reason);
+    }
+
+    static constexpr uint64_t lowest_fee = 2'000'000'000;
+};
+
+TEST_F(IntakeAfterVote, RefusesLessThanTheLowestBaseFee) {
+    ASSERT_TRUE(node().submit(payment(0, lowest_fee - 1)));
+    decide("baseFeeMin", lowest_fee);
+    for (const auto& [nonce, reason] :
+         {std::pair{0U, mempool::errc::nonce_too_low}, std::pair{1U, mempool::errc::underpriced}}) {
+        const Status sent = node().submit(payment(nonce, lowest_fee - 1));
+        ASSERT_FALSE(sent);
+        EXPECT_EQ(sent.error().code, reason);
+    }
+    EXPECT_TRUE(node().submit(payment(1, lowest_fee)));
+}
+
+TEST_F(IntakeAfterVote, DropsWhatOffersLessThanTheLowestBaseFee) {
+    const TransactionPtr enough = payment(1, lowest_fee), cheap = payment(2, lowest_fee - 1);
+    for (const auto& one : {enough, cheap}) ASSERT_TRUE(node(3).submit(one));
+    decide("baseFeeMin", lowest_fee);
+    expect_dropped(cheap, mempool::errc::underpriced);
+    EXPECT_TRUE(node(3).pool().contains(enough->hash));
+}
+
+TEST_F(IntakeAfterVote, DropsAfterASnapshotWhatTheLeaderWouldRefuse) {
+    cut_.insert(3);
+    const TransactionPtr large = payment(0, lowest_fee, 12'000'000);
+    ASSERT_TRUE(node(3).submit(large));
+    decide("transactionGasMax", 8'000'000, 130);
+    cut_.clear();
+    pass(20s);
+    ASSERT_EQ(machine(3).status().counters.snapshots_synced, 1U);
+    expect_dropped(large, chain::errc::tx_gas_above_limit);
 }
 
 TEST_F(IntakeTest, TheMoreAreWaitingTheMoreAreOfferedTogether) {

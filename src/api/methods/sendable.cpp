@@ -31,6 +31,7 @@ chain::Transaction with_any_signature(const CallRequest& request, uint64_t gas, 
 Status check_payment(Service& service, const ledger::LedgerView& reader, const CallRequest& request,
                      uint64_t gas) {
     const U256 base_fee = upcoming_base_fee(service, reader, reader.head()).value_or(U256{});
+    TRY(mempool::check_lowest_fee(request.fee_cap, base_fee, service.backend().genesis().fees));
     TRY(mempool::check_fee_cap(request.fee_cap, base_fee));
     if (!request.has_from) return {};
     const U256 balance = reader.account_at_head(request.call.from).balance;

@@ -85,6 +85,7 @@ TEST_F(Estimates, AreRefusedAsSendingWouldBe) {
         {zeros(49'153), "init_code_too_large"},
         {fmt::format(R"("to":"{}",{})", other, zeros(140'000)), "transaction.too_large"},
         {fmt::format(R"("from":"{}","to":"{}","maxFeePerGas":"0x1")", rich, other), "underpriced"},
+        {fmt::format(R"("to":"{}","maxFeePerGas":"{:#x}")", other, base_fee - 1), "underpriced"},
         {fmt::format(R"("from":"{}","to":"{}","gasPrice":"0x400")", other, rich),
          "insufficient_funds"},
         {fmt::format(R"("to":"{}","chainId":"0x1")", other), "chainId does not match"},
