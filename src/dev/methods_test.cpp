@@ -350,6 +350,25 @@ TEST_F(DevMethods, WhatPaysTooLittleDoesNotWaitForEver) {
     EXPECT_EQ(head(), 0U);
 }
 
+// A call that names no gas gets that of a whole block, so it fits only as the first of one.
+TEST_F(DevMethods, ACallBehindAWaitingPaymentGetsTheNextBlock) {
+    rpc("evm_setAutomine", "false");
+    rpc("eth_sendTransaction", fmt::format(R"({{"to":{},"value":"0x5"}})", someone));
+    rpc("evm_setAutomine", "true");
+    const std::string hash =
+        rpc("eth_sendTransaction", fmt::format(R"({{"to":{},"data":"0x01"}})", someone));
+    ASSERT_EQ(hash.size(), 68U) << hash;
+    EXPECT_EQ(json::parse(rpc("eth_getTransactionReceipt", hash)).at("blockNumber"), "0x2");
+}
+
+TEST_F(DevMethods, AllCallsBehindAMissingNonceFollowIt) {
+    for (const int nonce : {2, 1, 0})
+        rpc("eth_sendTransaction",
+            fmt::format(R"({{"to":{},"data":"0x01","nonce":"{:#x}"}})", someone, nonce));
+    EXPECT_EQ(rpc("eth_getTransactionCount", first), "\"0x3\"");
+    EXPECT_EQ(head(), 3U);
+}
+
 TEST_F(DevMethods, WhatWaitsCanBeDropped) {
     rpc("evm_setAutomine", "false");
     const std::string payment = fmt::format(R"({{"to":{},"value":"0x5"}})", someone);

@@ -8,6 +8,32 @@
 #include "node/shared/config.h"
 
 namespace holdfast::dev {
+namespace {
+
+/// Makes blocks until nothing is ready, and returns the one with `hash`, if any. After an error,
+/// that transaction is not in the pool: its sender would not expect it to run later.
+Result<std::shared_ptr<const ledger::Executed>> mine_all(Chain& chain, const Hash32& hash) {
+    std::shared_ptr<const ledger::Executed> found;
+    std::optional<Error> refusal;
+    for (bool has_more = true; has_more;) {
+        const auto executed = chain.mine();
+        if (executed == nullptr) {
+            refusal = fork::take_failure();
+            if (found != nullptr) fmt::print(stderr, "No block: {}\n", describe(*refusal));
+            break;
+        }
+        for (const ledger::TransactionPtr& one : executed->block.transactions)
+            if (one->hash == hash) found = executed;
+        for (const ledger::SkippedTransaction& left_out : executed->left_out)
+            if (left_out.transaction->hash == hash) refusal = left_out.reason;
+        has_more = !executed->block.transactions.empty() && chain.pool().has_ready({});
+    }
+    if (found != nullptr || !refusal) return found;
+    chain.pool().drop(hash, *refusal);
+    return std::unexpected(*refusal);
+}
+
+}  // namespace
 
 Network::Network(const chain::Genesis& genesis, Report::Write write)
     : genesis_(genesis), genesis_hash_(chain::genesis_hash(genesis)), report_(std::move(write)) {
@@ -113,16 +139,7 @@ Result<std::shared_ptr<const ledger::Executed>> Network::send(
     if (!mines_at_once) return nullptr;
     report_gap(*transaction);
     if (chain_->pool().ready() == 0) return nullptr;
-    auto executed = chain_->mine();
-    if (executed == nullptr) {
-        const Error failure = *fork::take_failure();
-        chain_->pool().drop(transaction->hash, failure);
-        return std::unexpected(failure);
-    }
-    for (const ledger::SkippedTransaction& left_out : executed->left_out)
-        if (left_out.transaction->hash == transaction->hash)
-            return std::unexpected(left_out.reason);
-    return executed;
+    return mine_all(*chain_, transaction->hash);
 }
 
 // ------------------------------------------------------------------------------------- backend
