@@ -151,6 +151,23 @@ TEST_P(SnapshotTest, OfABlockWithTwoRecoveriesHasTheMembersOfTheSecond) {
     expect_snapshot_of_the_head();
 }
 
+TEST_P(SnapshotTest, AfterARecoveryBringsTheHistoryToo) {
+    recover_without({6}, {1, 2, 3, 6});
+    const Height recovered = reader(1).head();
+    execute_each(130, 132);
+    ASSERT_GT(reader(1).certified(), recovered);
+    for (const uint64_t id : {2U, 3U}) machine(id).crash();
+    expect_snapshot_of_the_head();
+}
+
+TEST_P(SnapshotTest, AnInvalidHistoryBeforeARecoveryIsAskedForAgain) {
+    recover_without({2});
+    lies<HistoryReply>({1}, [&](HistoryReply& reply) {
+        if (lies_ == 1) reply.changes.at(0).block.signatures.clear();
+    });
+    expect_snapshot_of_the_head();
+}
+
 // Early releases send the members of the recovery as a change of its block.
 TEST_P(SnapshotTest, OfTheBlockOfARecoveryComesFromAnOldProgramToo) {
     recover_without({2});

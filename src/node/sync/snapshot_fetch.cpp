@@ -137,12 +137,20 @@ void SnapshotFetch::follow_history(std::vector<chain::MemberChange> changes) {
             job->at = ledger_.import_history_at();
         },
         [this, job, requested = history_requested_] {
-            // The operators' approval can prove a block before the history has reached it. Early
-            // releases send a recovery as a change, so an invalid one only ends that history.
+            // The operators' approval can prove a block before the history has reached it.
             const bool passes_recovery =
                 context_.awaited && context_.awaited->height <= job->block.header.number;
-            if (!job->good && !(passes_recovery && job->attested))
-                return source_.give_up(describe(job->good.error()));
+            if (!job->good) {
+                // Early releases send a recovery as a change. If no peer has a better history,
+                // the valid part must do.
+                const std::string why = describe(job->good.error());
+                if (!passes_recovery || !job->attested ||
+                    with_bad_history_.insert(source_.id()).second)
+                    return source_.give_up(why);
+                context_.log().warn("sync",
+                                    "the members' history from node {} ends at block {}: {}",
+                                    source_.id(), job->at, why);
+            }
             const bool has_ended = requested && (job->changes.empty() || !job->good);
             if (job->attested && (has_ended || !passes_recovery)) {
                 if (!may_hold_vote(job->block.header)) return fetch_state();
@@ -268,6 +276,7 @@ void SnapshotFetch::finish_import() {
 
 void SnapshotFetch::import_finished(const Status& status) {
     if (!status) return source_.give_up(describe(status.error()));
+    with_bad_history_.clear();
     ++context_.counters.snapshots_synced;
     HF_SOMETIMES("node.snapshot_taken");
     hooks_.taken(offer_);

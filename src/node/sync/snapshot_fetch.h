@@ -67,7 +67,8 @@ class SnapshotFetch {
     SnapshotOffer offer_;
     bool is_at_recovery_ = false;              ///< one starts after the offered block
     std::optional<Height> history_requested_;  ///< changes of members above it
-    std::set<NodeId> without_body_;  ///< offered a snapshot, but lack the body of its block
+    std::set<NodeId> without_body_;      ///< offered a snapshot, but lack the body of its block
+    std::set<NodeId> with_bad_history_;  ///< sent an invalid change before a proven block
     /// Of the last change below the offered block. Only the lane uses them.
     chain::MemberSet members_before_;
     Bytes cursor_;
