@@ -130,13 +130,13 @@ async function check_signers({ genesis, history, recoveries, block }, genesis_ha
         weight: members.members.weight,
         membersEpoch: members.members.epoch,
         membersChanges: history.length,
-        // The program prints these only as text.
-        signerIds: block.signatures.map(({ id }) => id),
-        quorum: members.quorum,
         recoveries: recoveries.map(({ height, lost }) => ({
             height,
             lost: lost.all.map(({ id }) => id),
         })),
+        // The program prints these only as text.
+        signerIds: block.signatures.map(({ id }) => id),
+        quorum: members.quorum,
     };
 }
 

@@ -69,6 +69,12 @@ json::object values_of(const chain::Proven& proven) {
     object["weight"] = proven.members.total_weight();
     object["membersEpoch"] = proven.members.epoch;
     object["membersChanges"] = proven.changes;
+    json::array& recoveries = object["recoveries"].emplace_array();
+    for (const chain::Recovery& one : proven.recoveries) {
+        json::array lost;
+        for (const chain::Member& member : one.lost) lost.emplace_back(member.id.value);
+        recoveries.push_back(json::object{{"height", one.height.value}, {"lost", lost}});
+    }
     return object;
 }
 

@@ -45,6 +45,16 @@ TEST(ProvenJson, HasNumbersAndLists) {
     EXPECT_TRUE(receipt.at("logs").is_array());
 }
 
+TEST(ProvenJson, HasEachRecovery) {
+    chain::Proven proven;
+    proven.recoveries.resize(2);
+    proven.recoveries[0].height = Height(4);
+    proven.recoveries[1].height = Height(9);
+    proven.recoveries[1].lost = {chain::testing::proof_member(3, 1)};
+    EXPECT_EQ(json::serialize(values_of(proven).at("recoveries")),
+              R"([{"height":4,"lost":[]},{"height":9,"lost":[3]}])");
+}
+
 TEST(ProofPage, ProvesASlotOfTheValidatorsContract) {
     std::ifstream in(HOLDFAST_SOURCE_DIR "/docs/develop/proofs.md");
     const std::string page(std::istreambuf_iterator<char>(in), {});
