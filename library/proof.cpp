@@ -66,6 +66,9 @@ Checked check(std::string_view file, std::string_view genesis_hash) {
     checked.block = proven->height.value;
     checked.block_hash = hex(proven->block_hash);
     checked.time_ms = proven->time_ms;
+    if (proven->work)
+        checked.work = Work{.blocks_on_top = proven->work->blocks,
+                            .hashes = proven->work->hashes.to_decimal()};
     std::visit(Overload{[&](const chain::ProvenAccount& one) { checked.account = to_public(one); },
                         [&](const chain::ProvenSlot& one) { checked.slot = to_public(one); },
                         [&](const chain::ProvenReceipt& one) { checked.receipt = to_public(one); }},

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "chain/testing/test_proof.h"
+#include "consensus/pow/testing/work_on_top_test.h"
 
 namespace holdfast::proof {
 namespace {
@@ -23,7 +24,7 @@ TEST(Library, TellsAnAccount) {
     const Checked rich = checked(world().account_claim(world().rich));
     ASSERT_TRUE(rich) << rich.problem;
     ASSERT_TRUE(rich.account);
-    EXPECT_FALSE(rich.slot || rich.receipt);
+    EXPECT_FALSE(rich.slot || rich.receipt || rich.work);
     EXPECT_EQ(rich.account->address, "0x1100000000000000000000000000000000000000");
     EXPECT_EQ(rich.account->balance, "1000000");
     EXPECT_EQ(rich.account->nonce, 3U);
@@ -45,6 +46,21 @@ TEST(Library, TellsASlotAndAReceipt) {
     EXPECT_EQ(receipt.receipt->value, "3");
     ASSERT_EQ(receipt.receipt->logs.size(), 1U);
     EXPECT_EQ(receipt.receipt->logs.front().data, "0x0102");
+}
+
+TEST(Library, TellsTheWorkOnTop) {
+    chain::Proof proof = world().proof(world().account_claim(world().rich));
+    proof.history.clear();
+    proof.block.signatures.clear();
+    proof.genesis.engine = chain::EngineKind::pow;
+    proof.genesis.pow.hashes = proof.genesis.pow.hashes_min = 8;
+    proof.genesis.pow.interval_ms = pow::on_top_interval_ms;
+    proof.work = pow::work_on_top(proof.genesis, proof.block.header, 50);
+    const Checked buried =
+        check(chain::proof_to_json(proof), to_hex0x(chain::genesis_hash(proof.genesis).view()));
+    ASSERT_TRUE(buried.work) << buried.problem;
+    EXPECT_EQ(buried.work->blocks_on_top, 50U);
+    EXPECT_EQ(buried.work->hashes, "400");
 }
 
 TEST(Library, NamesWhatIsWrong) {

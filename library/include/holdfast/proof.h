@@ -44,6 +44,12 @@ struct Receipt {
     std::vector<Log> logs;
 };
 
+/// What a false proof would cost. It can be far less than the miners do for as many blocks.
+struct Work {
+    std::uint64_t blocks_on_top = 0;
+    std::string hashes;  ///< a decimal integer
+};
+
 struct Checked {
     std::string problem;  ///< what is wrong with the file; empty: it proves the fields below
 
@@ -55,6 +61,9 @@ struct Checked {
     std::uint64_t block = 0;    ///< as of which this holds
     std::string block_hash;     ///< to compare with another source
     std::uint64_t time_ms = 0;  ///< of the block, since 1970
+
+    /// Only with proof of work. Compare it with the miners' power before you trust the proof.
+    std::optional<Work> work = {};
 
     explicit operator bool() const { return problem.empty(); }
 };

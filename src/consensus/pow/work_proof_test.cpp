@@ -1,8 +1,7 @@
 // What work proves about a block to a reader that has only the genesis, and what it does not.
 #include "consensus/pow/work_proof.h"
 
-#include "consensus/pow/pow.h"
-#include "consensus/pow/testing/chain_test.h"
+#include "consensus/pow/testing/work_on_top_test.h"
 
 namespace holdfast::pow {
 namespace {
@@ -21,27 +20,7 @@ class WorkProofTest : public ::testing::Test {
                         .final_depth = depth,
                         .block_reward = {}};
         block_.number = Height(2);
-        const Bytes rest = to_bytes(std::string_view("what was ordered"));
-        const Hash32 hash = chain::header_hash(block_);
-        work_.payload = crypto::sha256(rest);
-        Bytes names_it = to_bytes(hash.view());
-        names_it.insert(names_it.end(), rest.begin(), rest.end());
-
-        const Rules rules = config_for(genesis_).rules;
-        Checkpoint checkpoint{.header = genesis_header(rules), .work = {}, .times = {}};
-        Hash32 parent = rules.genesis;
-        for (uint64_t height = 1; height <= 8; ++height) {
-            Checkpoint next{.header = sealed_header(rules, parent, checkpoint.header, 900,
-                                                    height == 3 ? names_it : rest, [](Header&) {}),
-                            .work = checkpoint.work,
-                            .times = checkpoint.times};
-            next.work += work_of(next.header.target);
-            next.times.push_back(checkpoint.header.time_ms);
-            if (next.times.size() >= median_blocks) next.times.erase(next.times.begin());
-            checkpoint = std::move(next);
-            parent = hash_of(checkpoint.header);
-            if (height >= 2) work_.checkpoints.push_back(encoded(checkpoint));
-        }
+        work_ = work_on_top(genesis_, block_, 6);
     }
     void expect_refused(std::string_view expected_text) {
         const auto proven = check_work_proof(genesis_, block_, work_);
