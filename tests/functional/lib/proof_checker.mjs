@@ -27,6 +27,14 @@ const plain = (values) =>
         ),
     );
 
+/** With numbers as text: JSON.parse would round the id of a member above 2^53. */
+const parse_exactly = (json) =>
+    JSON.parse(
+        json.replace(/"(?:[^"\\]|\\.)*"|(-?\d[\d.eE+-]*)/g, (all, number) =>
+            number ? `"${number}"` : all,
+        ),
+    );
+
 export class Checkers {
     /** `folder`: for files that the program reads. */
     static async of(node, folder) {
@@ -52,7 +60,7 @@ export class Checkers {
     async program(file, genesis) {
         writeFileSync(this.file, file);
         const done = await holdfast(["verify-proof", this.file, "--genesis", genesis, "--json"]);
-        if (done.code === 0) return { values: plain(JSON.parse(done.out).values) };
+        if (done.code === 0) return { values: parse_exactly(done.out).values };
         assert.equal(done.code, 1, done.error_out);
         return { code: /\b[a-z]+\.[a-z_]+\b/.exec(done.error_out)[0], detail: done.error_out };
     }
