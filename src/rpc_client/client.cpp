@@ -124,6 +124,8 @@ Response Client::post(const std::string& body) {
 }
 
 Response Client::call(const Request& request) {
+    // If `post` repeated it, the refusal of the second copy would hide that the first has arrived.
+    if (request.method == "eth_sendRawTransaction") connection_.reset();
     return decode_response(TRY(post(encode_request(request, next_id_++))));
 }
 

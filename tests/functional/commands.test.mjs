@@ -65,6 +65,24 @@ describe("commands", () => {
         assert.deepEqual(payees, []);
     });
 
+    it("report a payment as made though the connection broke before the answer", async (t) => {
+        const node = await alone(t, "--engine", "raft");
+        const payee = `0x${"ab".repeat(20)}`;
+        let sends = 0;
+        const broken = await filter_api(t, node, async (method, params) => {
+            if (method !== "eth_sendRawTransaction") return null;
+            if (++sends > 1) return refusal("node.stopped: the node is stopping");
+            await node.rpc.call(method, params);
+            throw new Error("breaks the connection");
+        });
+        const paid = await holdfast([
+            ...["transfer", "--value", "7", "--key", operator_key(node)],
+            ...["--to", payee, "--rpc", broken],
+        ]);
+        assert.equal(paid.code, 0, paid.error_out);
+        assert.equal(await node.rpc.call("eth_getBalance", [payee]), "0x7");
+    });
+
     it("sign no payment again for a node that lies about the nonce", async (t) => {
         const node = await alone(t, "--engine", "raft");
         const kept = new Set();

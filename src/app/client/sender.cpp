@@ -80,33 +80,59 @@ Status wait_while_outdated(RpcClient& client, uint64_t wait_ms) {
     return {};
 }
 
+/// The node has answered itself. After any other error, it may have the transaction.
+bool is_refusal(const CallError& error) {
+    constexpr Errc ledger_silent{"gateway.ledger_silent"};
+    const bool is_from_proxy =
+        error.name.empty() ? error.http_status >= 500 : error.name.starts_with("rpc.");
+    return error.code == errc::rpc_refused && !is_from_proxy && !error.is(ledger_silent) &&
+           !error.is(RpcFailure::timeout);
+}
+
+/// Once the node may have the transaction, each error names its hash. Otherwise the user would pay
+/// again.
 CallResult<boost::json::object> send_and_wait(RpcClient& client, const Signed& transaction,
                                               uint64_t wait_ms) {
+    const std::string hash = to_hex0x(transaction.hash.view());
     const auto send = [&] {
         return client.call("eth_sendRawTransaction", {to_hex0x(transaction.raw)});
     };
-    TRY(send());
+    std::optional<CallError> problem;  // why the node may lack it
+    if (const auto sent = send(); !sent) problem = sent.error();
+    if (problem && is_refusal(*problem)) return std::unexpected(*problem);
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(wait_ms);
     Retry retry({.first = 50ms, .cap = 1s}, transaction.hash.bytes[0]);
     int polls = 0;
     while (std::chrono::steady_clock::now() < deadline) {
         auto receipt = fetch_receipt(client, transaction.hash);
         if (receipt && *receipt) return std::move(**receipt);
-        if (receipt) {
-            if (++polls % polls_until_count == 0 && is_used_up(client, transaction))
-                return fail(errc::outrun, to_hex0x(transaction.hash.view()));
+        if (!receipt) problem = receipt.error();
+        if (receipt && ++polls % polls_until_count == 0 && is_used_up(client, transaction))
+            return fail(errc::outrun, hash);
+        if (!problem) {
             std::this_thread::sleep_for(poll_interval);
             continue;
         }
-        // The node is restarting, or unreachable for a moment. It may have lost its pending
-        // transactions, so the same bytes are sent again. They are executed once at most.
-        if (receipt.error().code != errc::rpc_unreachable) return std::unexpected(receipt.error());
+        // A node that restarts may lose its pending transactions, so the same bytes are sent
+        // again. They are executed once at most.
         std::this_thread::sleep_for(retry.next());
-        if (send()) retry.reset();
+        const auto sent = send();
+        const bool is_taken = sent || sent.error().is(RpcFailure::already_known) ||
+                              was_outrun(sent.error());  // by these bytes, or by a rival
+        if (!is_taken) {
+            problem = sent.error();
+        } else if (receipt) {
+            problem.reset();
+            retry.reset();
+        }
     }
+    if (problem)
+        return fail(errc::no_receipt,
+                    fmt::format("{} may still be executed, so do not pay again yet: {}", hash,
+                                describe(*problem)));
     return fail(errc::no_receipt, fmt::format("{} was accepted, but not acknowledged within {} ms; "
                                               "`holdfast status` shows whether the ledger works",
-                                              to_hex0x(transaction.hash.view()), wait_ms));
+                                              hash, wait_ms));
 }
 
 Signed signed_by(const chain::Transaction& transaction, const Address& from) {

@@ -1,4 +1,4 @@
-// Amounts on the command line, signatures that the ledger accepts, and races for a nonce.
+// Amounts on the command line, signatures that the ledger accepts, races, and lost answers.
 #include "app/client/sender.h"
 
 #include <mutex>
@@ -8,6 +8,7 @@
 #include "api/http/server.h"
 #include "api/methods/rpc.h"
 #include "api/testing/test_backend.h"
+#include "api/wire/errors.h"
 #include "app/config/development.h"
 #include "crypto/hash.h"
 #include "mempool/mempool.h"
@@ -91,14 +92,14 @@ class NonceRace : public ::testing::Test {
         rival.to = payer_.address;
         rival_ = sign(rival, payer_.key).value().raw;
     }
-    Result<Sent> pay() {
+    Result<Sent> pay(uint64_t wait_ms = 60'000) {
         api::testing::TestBackend backend;
         const auto server =
             api::Server::start({.listen = "127.0.0.1:0", .own_methods = &methods_}, backend, {})
                 .value();
         RpcClient client(fmt::format("127.0.0.1:{}", server->port()));
         const auto make = [&] { return prepare(client, payer_.address, {}, U256(1), {}); };
-        return build_and_send(client, payer_.key, make, 60'000);
+        return build_and_send(client, payer_.key, make, wait_ms);
     }
 
     const DevelopmentAccount& payer_ = development_accounts()[2];
@@ -139,6 +140,59 @@ TEST_F(NonceRace, IsNotLostBeforeTheRivalIsFinal) {
     });
     ASSERT_TRUE(pay());
     EXPECT_EQ(accepted, 1);
+}
+
+/// A user who reads that the payment was refused pays again.
+class LostResponse : public NonceRace {
+  protected:
+    /// The first call fails.
+    void offer_late(const char* name, Errc first, const std::string& later) {
+        offer(name, [=, calls = 0](Params) mutable -> api::RpcResult {
+            if (++calls == 1) return api::rpc_fail(Error{first, {}});
+            return later;
+        });
+    }
+    static constexpr Errc silent{"gateway.ledger_silent"};
+};
+
+TEST_F(LostResponse, ToAQuestionForTheReceiptIsNoRefusal) {
+    offer("eth_sendRawTransaction", [](Params) { return std::string(R"("0x")"); });
+    for (const Errc error : {silent, api::errc::overloaded}) {
+        offer_late("eth_getTransactionReceipt", error, "{}");
+        EXPECT_TRUE(pay()) << error.name;
+    }
+}
+
+TEST_F(LostResponse, ToThePaymentEndsWithItsHashAndTheCause) {
+    for (const Errc error : {silent, api::errc::timeout, errc::rpc_refused, errc::rpc_malformed}) {
+        offer_late("eth_sendRawTransaction", error, R"("0x")");
+        const auto sent = pay(0);
+        ASSERT_FALSE(sent);
+        EXPECT_EQ(sent.error().code, errc::no_receipt);
+        EXPECT_TRUE(sent.error().detail.starts_with("0x")) << sent.error().detail;
+        EXPECT_TRUE(sent.error().detail.contains(error.name)) << sent.error().detail;
+    }
+}
+
+TEST_F(LostResponse, MakesTheSameBytesGoOutAgain) {
+    std::vector<std::string> seen;
+    offer("eth_sendRawTransaction", [&](Params call) -> api::RpcResult {
+        seen.emplace_back(call.params().at(0)->as_string());
+        ++next_nonce_;
+        return api::rpc_fail(Error{seen.size() < 3 ? silent : mempool::errc::already_known, {}});
+    });
+    offer("eth_getTransactionReceipt",
+          [&](Params) { return std::string(seen.size() < 3 ? "null" : "{}"); });
+    const auto sent = pay();
+    ASSERT_TRUE(sent) << describe(sent.error());
+    EXPECT_EQ(seen, std::vector(3, to_hex0x(sent->transaction.raw)));
+}
+
+TEST_F(LostResponse, IsNotAssumedIfTheNodeRefuses) {
+    offer_late("eth_sendRawTransaction", mempool::errc::pool_full, R"("0x")");
+    const auto sent = pay();
+    ASSERT_FALSE(sent);
+    EXPECT_EQ(sent.error().code, errc::rpc_refused);
 }
 
 }  // namespace
