@@ -64,6 +64,7 @@ Result<ExitCode> transfer_elsewhere(const TransferArguments& options, const Remo
     else
         fmt::print(
             "{} waits for {}{}{}\n"
+            "It may still complete, so running this again can pay twice.\n"
             "If it is not complete {} s after its start, the money is back: holdfast link show "
             "{}\n",
             name, to.ledger, receipt.waits_for.empty() ? "" : ": ", receipt.waits_for,
