@@ -167,19 +167,21 @@ json::array merge_logs(std::vector<json::array> logs) {
 }
 
 uint64_t NewestNumbers::publish(std::span<const uint64_t> numbers, Clock::time_point now) {
-    while (reported_.size() > 1 && reported_.front().until <= now) reported_.pop_front();
-    uint64_t newest = reported_.empty() ? 0 : reported_.back().number;
-    for (const uint64_t number : numbers) newest = std::max(newest, number);
-    if (!reported_.empty() && reported_.back().number == newest) return newest;
-    if (!reported_.empty()) reported_.back().until = now + memory;
-    reported_.push_back({.number = newest, .until = Clock::time_point::max()});
-    return newest;
+    while (!reported_.empty() && reported_.front().until <= now) reported_.pop_front();
+    const uint64_t highest = std::ranges::max(numbers);
+    if (!reported_.empty() && reported_.back().number == highest) reported_.pop_back();
+    if (reported_.empty() || reported_.back().number < highest)
+        reported_.push_back({.number = highest, .until = now + memory});
+    return reported_.back().number;
 }
 
 bool NewestNumbers::means_latest(uint64_t number, Clock::time_point now) const {
     const auto first =
         std::ranges::find_if(reported_, [&](const Reported& one) { return one.until > now; });
-    return first != reported_.end() && number >= first->number;
+    if (first != reported_.end()) return number >= first->number;
+    // `publish` may have returned it until then.
+    return !reported_.empty() && number == reported_.back().number &&
+           now < reported_.back().until + memory;
 }
 
 }  // namespace holdfast::gateway

@@ -79,7 +79,7 @@ class NewestNumbers {
     using Clock = std::chrono::steady_clock;
     static constexpr std::chrono::seconds memory{60};
 
-    /// The highest of `numbers` and of earlier results, so that it never decreases.
+    /// The highest of `numbers`, which are not empty, and of those within `memory`.
     uint64_t publish(std::span<const uint64_t> numbers, Clock::time_point now);
     /// Whether the number was returned as the newest a moment ago, or is newer.
     [[nodiscard]] bool means_latest(uint64_t number, Clock::time_point now) const;
@@ -87,7 +87,7 @@ class NewestNumbers {
   private:
     struct Reported {
         uint64_t number;
-        Clock::time_point until;  ///< `memory` after the next number; for the newest: no limit
+        Clock::time_point until;  ///< `memory` after a ledger last had it
     };
     std::deque<Reported> reported_;  ///< ascending
 };

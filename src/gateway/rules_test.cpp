@@ -173,18 +173,29 @@ TEST(GatewayLogs, ComeByTimeAndEachLedgersInItsOrder) {
     EXPECT_EQ(order, (std::vector<int64_t>{1, 3, 4, 2}));
 }
 
-TEST(GatewayNumbers, NeverGoBackAndMeanLatestForAWhile) {
+TEST(GatewayNumbers, MeanLatestForAMinute) {
     NewestNumbers newest;
     const NewestNumbers::Clock::time_point start{};
     EXPECT_FALSE(newest.means_latest(10, start)) << "no number was returned yet";
     EXPECT_EQ(newest.publish(std::array{uint64_t{3}, uint64_t{10}}, start), 10U);
-    EXPECT_EQ(newest.publish(std::array{uint64_t{4}}, start), 10U);
-    EXPECT_TRUE(newest.means_latest(10, start + 1h)) << "it is still the newest that was told";
     EXPECT_FALSE(newest.means_latest(9, start));
+    EXPECT_EQ(newest.publish(std::array{uint64_t{10}}, start + 30s), 10U);
+    EXPECT_EQ(newest.publish(std::array{uint64_t{12}}, start + 40s), 12U);
+    EXPECT_TRUE(newest.means_latest(10, start + 89s));
+    EXPECT_FALSE(newest.means_latest(10, start + 90s));
+    EXPECT_FALSE(newest.means_latest(15, start + 1h));
     EXPECT_EQ(newest.publish(std::array{uint64_t{20}}, start + 1h), 20U);
-    EXPECT_TRUE(newest.means_latest(10, start + 1h + 30s));
-    EXPECT_FALSE(newest.means_latest(10, start + 1h + 60s));
-    EXPECT_TRUE(newest.means_latest(20, start + 3h));
+    EXPECT_FALSE(newest.means_latest(15, start + 1h));
+}
+
+// The longest ledger is silent, or has restarted from a backup.
+TEST(GatewayNumbers, GoBackOnlyIfNoLedgerHadThemForAMinute) {
+    NewestNumbers newest;
+    const NewestNumbers::Clock::time_point start{};
+    EXPECT_EQ(newest.publish(std::array{uint64_t{10}}, start), 10U);
+    EXPECT_EQ(newest.publish(std::array{uint64_t{4}}, start + 59s), 10U);
+    EXPECT_TRUE(newest.means_latest(10, start + 60s));
+    EXPECT_EQ(newest.publish(std::array{uint64_t{5}}, start + 60s), 5U);
 }
 
 }  // namespace
