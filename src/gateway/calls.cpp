@@ -15,15 +15,29 @@ namespace holdfast::gateway {
 boost::asio::awaitable<CodeLocations> GatewayRouter::code_of(Address address,
                                                              bool is_linearizable) {
     if (is_precompiled(address)) co_return CodeLocations{};
-    const Contract* known = contracts_.find(address);
-    if (known != nullptr && Clock::now() < known->until)
-        co_return CodeLocations{.ledgers = known->ledgers, .unknown = std::nullopt};
-    const View view = co_await look(address, is_linearizable);
-    co_return code_in(view.seen, view.silent);
+    const auto is_cached = [&] {
+        const Contract* known = contracts_.find(address);
+        return known != nullptr && Clock::now() < known->until;
+    };
+    if (!is_cached()) {
+        const View view = co_await look(address, is_linearizable);
+        if (!is_cached()) co_return code_in(view.seen, view.silent);
+    }
+    co_return CodeLocations{.ledgers = contracts_.find(address)->ledgers, .unknown = std::nullopt};
+}
+
+boost::asio::awaitable<CodeLocations> GatewayRouter::running_code_of(Address address,
+                                                                     bool is_linearizable) {
+    CodeLocations places = co_await code_of(address, is_linearizable);
+    if (places.ledgers.empty() || contracts_.find(address) != nullptr) co_return places;
+    const auto home = co_await home_of(address, is_linearizable);
+    if (home) places.ledgers.assign(1, *home);
+    co_return places;
 }
 
 boost::asio::awaitable<std::optional<api::RpcError>> GatewayRouter::refusal(Address to, Hash32 at) {
-    if (is_precompiled(to) || accounts_.find(to) != nullptr) co_return std::nullopt;
+    const bool is_account = accounts_.find(to) != nullptr && contracts_.find(to) == nullptr;
+    if (is_precompiled(to) || is_account) co_return std::nullopt;
     const auto is_there = [&](const std::vector<Hash32>& ledgers) {
         return std::ranges::find(ledgers, at) != ledgers.end();
     };
@@ -33,6 +47,7 @@ boost::asio::awaitable<std::optional<api::RpcError>> GatewayRouter::refusal(Addr
     const CodeLocations contracts = contracts_in(view.seen, view.silent);
     if (contracts.unknown) co_return ledgers_.silence_of(*contracts.unknown);
     if (contracts.ledgers.empty() || is_there(contracts.ledgers)) co_return std::nullopt;
+    if (is_there(view.silent)) co_return ledgers_.silence_of(at);
     const std::string there = ledgers_.name_of(contracts.ledgers.front());
     co_return api::to_rpc_error(
         {errc::contract_elsewhere,
@@ -48,7 +63,7 @@ boost::asio::awaitable<api::RpcResult> GatewayRouter::simulate(RoutedCall routed
     if (block_of(routed) == Block::hashed) co_return co_await by_hash(routed);
     const bool waits = is_linearizable(routed);
     CodeLocations places;
-    if (wanted->call.to) places = co_await code_of(*wanted->call.to, waits);
+    if (wanted->call.to) places = co_await running_code_of(*wanted->call.to, waits);
     if (places.unknown) co_return std::unexpected(ledgers_.silence_of(*places.unknown));
     if (places.ledgers.size() == 1) co_return co_await forward(routed, places.ledgers.front());
     Hash32 home = ledgers_.own();

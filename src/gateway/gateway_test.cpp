@@ -207,6 +207,51 @@ TEST_F(GatewayToTwo, CallsAContractWhereItIsAndLetsNobodyPayItFromElsewhere) {
         EXPECT_NE(method, "eth_sendRawTransaction");
 }
 
+TEST_F(GatewayToTwo, ForgetsNoContractOfASilentLedger) {
+    set_home(other_hash);
+    for (FakePart* part : {&own, &other}) {
+        part->set_result("eth_getCode", R"("0x6001")");
+        part->set_result("eth_getLogs", "[]");
+    }
+    const std::string filter = fmt::format(R"({{"address":{}}})", someone);
+    EXPECT_EQ(query("eth_getLogs", filter), "[]");
+    other.stop();
+    query("eth_getBalance", someone);  // asks all ledgers for the code again
+    const std::string call = fmt::format(R"({{"from":{},"to":{}}})", someone, someone);
+    for (const std::string& result : {query("eth_getLogs", filter), query("eth_call", call)})
+        EXPECT_TRUE(result.contains("gateway.ledger_silent")) << result;
+}
+
+// Money that moves away from a contract's address can leave a nonce there.
+TEST_F(GatewayToTwo, KnowsAContractDespiteANonceOnAnotherLedger) {
+    set_home(own_hash, 1);
+    other.set_result("eth_getCode", R"("0x6001")");
+    EXPECT_EQ(query("eth_getCode", someone), R"("0x6001")");
+    const std::string sent = query("eth_sendRawTransaction", payment(0, payee));
+    EXPECT_TRUE(sent.contains("gateway.contract_elsewhere")) << sent;
+}
+
+TEST_F(GatewayToTwo, AdvisesNoMoveFromASilentLedger) {
+    own.set_result("eth_getCode", R"("0x6001")");
+    other.stop();
+    const std::string sent = query("eth_sendRawTransaction", payment(uint64_t{1} << 40, payee));
+    EXPECT_TRUE(sent.contains("gateway.ledger_silent")) << sent;
+}
+
+// Otherwise, the wallet sends its calls to an account without code, which succeeds.
+TEST_F(GatewayToTwo, ShowsOnlyTheCodeThatAnAccountHasBorrowedAtHome) {
+    const std::string borrowed = fmt::format(R"("0xef0100{:040}")", 1);
+    own.set_result("eth_getCode", borrowed);
+    own.set_result("eth_call", R"("0x01")");
+    other.set_result("eth_call", R"("0x")");
+    const std::string call = fmt::format(R"({{"to":{}}})", someone);
+    EXPECT_EQ(query("eth_getCode", someone), borrowed);
+    EXPECT_EQ(query("eth_call", call), R"("0x01")");
+    set_home(other_hash);
+    EXPECT_EQ(query("eth_getCode", someone), R"("0x")");
+    EXPECT_EQ(query("eth_call", call), R"("0x")");
+}
+
 TEST_F(GatewayToTwo, FindsATransactionWhoeverHasIt) {
     const std::string hash = fmt::format(R"("{}")", hex(other_hash));
     EXPECT_EQ(query("eth_getTransactionReceipt", hash), "null");

@@ -282,7 +282,11 @@ boost::asio::awaitable<GatewayRouter::View> GatewayRouter::look(Address address,
             view.silent.push_back(ledger_result.ledger);
     }
     if (is_account_in(view.seen)) accounts_.put(address, true);
-    const CodeLocations contracts = contracts_in(view.seen, view.silent);
+    CodeLocations contracts = contracts_in(view.seen, view.silent);
+    if (const Contract* known = contracts_.find(address))
+        for (const Hash32& ledger : view.silent)
+            if (std::ranges::count(known->ledgers, ledger) != 0)
+                contracts.ledgers.push_back(ledger);
     if (!contracts.ledgers.empty())
         contracts_.put(address, {contracts.ledgers, Clock::now() + contract_memory});
     co_return view;
@@ -418,7 +422,7 @@ boost::asio::awaitable<api::RpcResult> GatewayRouter::at_code(RoutedCall routed)
     const auto address = routed.call.params().address(0);
     if (!address) co_return std::unexpected(address.error());
     if (block_of(routed) == Block::hashed) co_return co_await by_hash(routed);
-    const CodeLocations places = co_await code_of(*address, is_linearizable(routed));
+    const CodeLocations places = co_await running_code_of(*address, is_linearizable(routed));
     if (places.unknown) co_return std::unexpected(ledgers_.silence_of(*places.unknown));
     if (const auto place = best_of(places.ledgers, ledgers_.own()))
         co_return co_await forward(routed, *place);
