@@ -3,6 +3,7 @@
 #include <openssl/ec.h>
 #include <openssl/evp.h>
 
+#include "base/check.h"
 #include "crypto/hash.h"
 #include "evm/precompiled_functions.h"
 #include "pairing/bls12_381.h"
@@ -52,8 +53,10 @@ Key p256_key(ByteView coordinates) {
         OSSL_PARAM_construct_octet_string(OSSL_PKEY_PARAM_PUB_KEY, point.data(), point.size()),
         OSSL_PARAM_construct_end()};
     EVP_PKEY* key = nullptr;
-    if (!context || EVP_PKEY_fromdata_init(context.get()) != 1 ||
-        EVP_PKEY_fromdata(context.get(), &key, EVP_PKEY_PUBLIC_KEY, parameters.data()) != 1)
+    // A failure of this machine must not become a result, which other members would not share.
+    const bool is_ready = context && EVP_PKEY_fromdata_init(context.get()) == 1;
+    CHECK(is_ready, "evm: OpenSSL offers P-256");
+    if (EVP_PKEY_fromdata(context.get(), &key, EVP_PKEY_PUBLIC_KEY, parameters.data()) != 1)
         return none;
     return {key, &EVP_PKEY_free};
 }
@@ -113,8 +116,9 @@ std::optional<Bytes> verify_p256(ByteView input) {
     if (!key) return Bytes{};
     const Bytes signature = der_of(input.subspan(32, 32), input.subspan(64, 32));
     const KeyContext context(EVP_PKEY_CTX_new(key.get(), nullptr), &EVP_PKEY_CTX_free);
-    if (EVP_PKEY_verify_init(context.get()) != 1 ||
-        EVP_PKEY_verify(context.get(), signature.data(), signature.size(), input.data(), 32) != 1)
+    const bool is_ready = EVP_PKEY_verify_init(context.get()) == 1;
+    CHECK(is_ready, "evm: OpenSSL offers ECDSA");
+    if (EVP_PKEY_verify(context.get(), signature.data(), signature.size(), input.data(), 32) != 1)
         return Bytes{};
     Bytes word(32);
     word.back() = 1;

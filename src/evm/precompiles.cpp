@@ -1,7 +1,7 @@
 // The table of precompiled contracts, and those that hash and recover.
 #include "evm/precompiles.h"
 
-#include <openssl/evp.h>
+#include <openssl/ripemd.h>
 
 #include "crypto/hash.h"
 #include "crypto/secp256k1.h"
@@ -55,13 +55,15 @@ std::optional<Bytes> sha256(ByteView input) {
     return to_bytes(crypto::sha256(input).view());
 }
 
+// OpenSSL's older function. A machine's configuration can forbid the newer one.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
 std::optional<Bytes> ripemd160(ByteView input) {
-    std::array<uint8_t, 20> digest{};
-    if (EVP_Digest(input.data(), input.size(), digest.data(), nullptr, EVP_ripemd160(), nullptr) !=
-        1)
-        return std::nullopt;
+    std::array<uint8_t, RIPEMD160_DIGEST_LENGTH> digest{};
+    RIPEMD160(input.data(), input.size(), digest.data());
     return in_a_word(digest);
 }
+#pragma GCC diagnostic pop
 
 std::optional<Bytes> identity(ByteView input) {
     return to_bytes(input);

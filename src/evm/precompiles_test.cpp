@@ -2,6 +2,7 @@
 #include "evm/precompiles.h"
 
 #include <gtest/gtest.h>
+#include <openssl/evp.h>
 
 #include "chain/testing/test_vectors.h"
 
@@ -86,6 +87,21 @@ TEST(Precompiles, RefuseWhatIsNone) {
         }
     }
     EXPECT_GE(cases, 50U);
+}
+
+/// As on a machine whose openssl.cnf allows only some algorithms.
+class PrecompilesWithoutProvider : public ::testing::Test {
+    void SetUp() override { EVP_set_default_properties(nullptr, "provider=none"); }
+    void TearDown() override { EVP_set_default_properties(nullptr, ""); }
+};
+
+TEST_F(PrecompilesWithoutProvider, StillHash) {
+    EXPECT_EQ(to_hex0x(run_case({"", 3}, {'a', 'b', 'c'}).output),
+              "0x0000000000000000000000008eb208f7e05d987a9b044a8e98c6b087f15a0bfc");
+}
+
+TEST_F(PrecompilesWithoutProvider, CallNoSignatureInvalid) {
+    EXPECT_DEATH(run_case({"", 0x100}, Bytes(160, 1)), "OpenSSL offers P-256");
 }
 
 }  // namespace
