@@ -47,6 +47,10 @@ class AccountReader {
         if (const Json* code = json.find("code")) {
             auto bytes = from_hex(code->text);
             if (!bytes) return refuse(name, "code is not hex");
+            if (age_ == chain::LedgerAge::begins && bytes->size() > chain::code_bytes_most)
+                return refuse(name,
+                              fmt::format("the code has more than {} bytes, so it fits no snapshot",
+                                          chain::code_bytes_most));
             account.code = std::move(*bytes);
         }
         if (const Json* storage = json.find("storage"))

@@ -141,6 +141,8 @@ TEST_F(StateFile, OfALedgerThatBeginsIsUnderstoodCompletely) {
         {with(R"("storage":{"0x1":10})"), "slot 0x1 is a number"},
         {with(R"("storage":{"0x1":"0x2","01":"0x2"})"), "slot 0x1 is there twice"},
         {with(R"("nonce":"0x10000000000000000")"), "more than 64 bits"},
+        {with(fmt::format(R"("code":"{}")", to_hex0x(Bytes(chain::code_bytes_most + 1)))),
+         "the code has more than 1048576 bytes"},
     };
     for (const auto& [text, expected_text] : files) {
         const auto refused = import(text);

@@ -32,6 +32,11 @@ void check_chain(const Genesis& genesis, GenesisDiagnostics& diagnostics) {
     size_t contracts = 0;
     for (const auto& [address, account] : genesis.alloc) {
         if (!account.code.empty()) ++contracts;
+        if (account.code.size() > code_bytes_most)
+            diagnostics.refuse_before_start(
+                "alloc." + to_hex0x(address.view()),
+                fmt::format("the code has more than {} bytes, so it fits no snapshot",
+                            code_bytes_most));
         if (account.nonce == std::numeric_limits<uint64_t>::max())
             diagnostics.invalid("alloc." + to_hex0x(address.view()), "no nonce is left [EIP-2681]");
     }
@@ -62,6 +67,20 @@ void check_parameters(const Parameters& parameters, GenesisDiagnostics& diagnost
                                         parameters.heartbeat_ms, parameters.election_timeout_ms));
 }
 
+/// Without that of contracts. Imported accounts are not known here, so all of them count.
+U256 money_for_gas(const Genesis& genesis) {
+    const auto supply = genesis.supply();
+    if (!supply) return {};
+    U256 money = *supply;
+    for (const auto& [address, account] : genesis.alloc) {
+        const Bytes& code = account.code;
+        const bool has_key =
+            code.empty() ? account.storage.empty() : code[0] == 0xef;  // [EIP-7702]
+        if (!has_key) money = money - account.balance;
+    }
+    return money;
+}
+
 /// A ledger that runs keeps its genesis, whatever is in it. One for development may have any value.
 void check_effects(const Genesis& genesis, GenesisDiagnostics& diagnostics) {
     const auto report = [&](std::string_view place, std::string_view why) {
@@ -73,7 +92,7 @@ void check_effects(const Genesis& genesis, GenesisDiagnostics& diagnostics) {
     for (const LimitViolation& one : excesses_of(terms_of(genesis), genesis.engine))
         report(fmt::format("{}{}", one.object, one.name), one.why);
     const U256 reserve = vote_reserve(idle_base_fee(genesis.fees), genesis.members.members.size());
-    if (genesis.rules.changes_parameters() && !genesis.is_pow() && genesis.supply() < reserve)
+    if (genesis.rules.changes_parameters() && !genesis.is_pow() && money_for_gas(genesis) < reserve)
         report("alloc", fmt::format("a vote needs {} wei for gas, and no account has as much: give "
                                     "the operators money, or make gas free",
                                     reserve.to_decimal()));

@@ -26,6 +26,10 @@ struct Decoder {
 void check_pow(const Genesis& genesis, GenesisDiagnostics& diagnostics) {
     if (genesis.engine != EngineKind::pow) return;
     are_in_range(genesis.pow, diagnostics);
+    if (genesis.timestamp == 0)
+        diagnostics.warn("timestamp",
+                         "is 0, so the schedule of blocks starts in 1970, and the difficulty stays "
+                         "at hashesMin: give a new ledger the time of its start");
     const auto supply = genesis.supply();
     if (!supply || supply->bit_length() > balances_bits_max)
         diagnostics.invalid("holdfast.pow.blockReward",

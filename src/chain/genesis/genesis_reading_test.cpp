@@ -74,6 +74,35 @@ TEST(GenesisByHand, NoNewLedgerStartsWithoutMoneyForAVote) {
     EXPECT_EQ(messages_of(free, LedgerAge::begins), "");
 }
 
+TEST(GenesisByHand, TheMoneyOfAContractPaysForNoVote) {
+    const auto messages_with = [](std::string_view field) {
+        return messages_of(testing::replaced(hand_under(8, ""), R"("nonce": 1)", field),
+                           LedgerAge::begins);
+    };
+    for (const char* field : {R"("code": "0x60")", R"("storage": {"0x1": "0x1"})"})
+        EXPECT_TRUE(messages_with(field).starts_with("genesis.invalid: alloc: a vote")) << field;
+    EXPECT_EQ(messages_with(fmt::format(R"("code": "0xef0100{:040}")", 1)), "");
+}
+
+TEST(GenesisByHand, NoNewLedgerStartsWithCodeThatFitsNoSnapshot) {
+    const auto with_code = [](size_t bytes) {
+        return testing::replaced(hand_under(8, "", R"("fees": "none", )"), R"("nonce": 1)",
+                                 fmt::format(R"("code": "{}")", to_hex0x(Bytes(bytes))));
+    };
+    const std::string large = with_code(code_bytes_most + 1);
+    EXPECT_EQ(messages_of(with_code(code_bytes_most), LedgerAge::begins), "");
+    EXPECT_TRUE(messages_of(large, LedgerAge::begins).starts_with("genesis.invalid: alloc.0x5aa"));
+    EXPECT_TRUE(messages_of(large).starts_with("alloc.0x5aa"));
+}
+
+TEST(GenesisByHand, ProofOfWorkNeedsATimeForItsSchedule) {
+    const auto mined = [](std::string_view top) {
+        return testing::replaced(hand_under(8, top), "bft", "pow");
+    };
+    EXPECT_TRUE(messages_of(mined("")).starts_with("timestamp: ")) << messages_of(mined(""));
+    EXPECT_EQ(messages_of(mined(R"("timestamp": 1700000000, )")), "");
+}
+
 TEST(GenesisByHand, AllMistakesAreToldAtOnce) {
     std::string bad = hand_with("\"chainId\": 7001", "\"chainId\": true");
     bad = testing::replaced(bad, "\"balance\": \"1000\"", "\"balance\": \"a lot\"");
