@@ -92,7 +92,7 @@ def explore(tally: Tally, _: list[str]) -> None:
 def combinations(tally: Tally, _: list[str]) -> None:
     """1,000 simulated runs with features and disasters drawn together, and 12 real ones"""
     holdfast = program(tally)
-    step(tally, "combinations", ["scripts/combinations", holdfast])
+    live_step(tally, "combinations", ["scripts/combinations", holdfast])
     functional(tally, every_run(tags.read_files("tests/functional/combinations.test.mjs")),
                Settings(holdfast, minutes_max=60, variables={"HOLDFAST_COMBINATION_SEEDS": "12"}))
 

@@ -42,19 +42,21 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 constexpr auto redraw_every = std::chrono::milliseconds(100);
+constexpr auto log_every = std::chrono::minutes(5);
 
-/// A line of a terminal that is updated.
+/// A line of a terminal that is updated. A log gets a new line now and then.
 class ProgressLine {
   public:
-    explicit ProgressLine(bool wanted) : shown_(wanted && ::isatty(STDERR_FILENO) == 1) {}
+    explicit ProgressLine(bool wanted) : shown_(wanted) {}
     ~ProgressLine() { clear(); }
     ProgressLine(const ProgressLine&) = delete;
     ProgressLine& operator=(const ProgressLine&) = delete;
 
     void print_line(const std::string& text) {
         const auto now = Clock::now();
-        if (!shown_ || now - drawn_ < redraw_every) return;
+        if (!shown_ || now - drawn_ < (is_terminal_ ? redraw_every : log_every)) return;
         drawn_ = now;
+        if (!is_terminal_) return fmt::print(stderr, "{}\n", text);
         dirty_ = true;
         fmt::print(stderr, "\r\x1b[K{}", text);
         std::fflush(stderr);
@@ -65,7 +67,8 @@ class ProgressLine {
 
   private:
     bool shown_, dirty_ = false;
-    Clock::time_point drawn_;
+    bool is_terminal_ = ::isatty(STDERR_FILENO) == 1;
+    Clock::time_point drawn_ = Clock::now();
 };
 
 std::string progress_text(const sim::Tally& tally, uint64_t seeds) {
