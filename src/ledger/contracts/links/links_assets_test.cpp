@@ -173,6 +173,20 @@ TEST_F(LinkedAssetsTest, OperatorsReleaseWhatIsMissing) {
     EXPECT_EQ(far.listed(AssetList::of_ledger(home.id, true)), std::vector{bond.name()});
 }
 
+TEST_F(LinkedAssetsTest, AnOldProofPaysNothingAfterARelease) {
+    const Bundle bundle = begin_coins();
+    far.describe(coin);
+    ASSERT_EQ(far.prepare(bundle, home), "");
+    home.complete(bundle, far);
+    const Bytes kept = encode_finish(bundle, home.proof(bundle.name()));
+    far.restore();
+    far.pass(2000);
+    far.describe(coin);
+    ASSERT_EQ(far.release(correction(home, coin, 40), 2), "");
+    EXPECT_EQ(far.call(2, kept), "");
+    expect_abroad(coin, 40);
+}
+
 TEST_F(LinkedAssetsTest, AHomeThatLostTheAssetIssuesItAgainAndRepays) {
     ASSERT_EQ(home.transfer(1, far, 2, bond, 1), "");
     home.restore();
