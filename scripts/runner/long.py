@@ -90,7 +90,8 @@ def explore(tally: Tally, _: list[str]) -> None:
 
 
 def combinations(tally: Tally, _: list[str]) -> None:
-    """1,000 simulated runs with features and disasters drawn together, and 12 real ones"""
+    """1,000 simulated runs with features and disasters drawn together, and 12 real ones; takes
+    over two hours of processor time"""
     holdfast = program(tally)
     live_step(tally, "combinations", ["scripts/combinations", holdfast])
     functional(tally, every_run(tags.read_files("tests/functional/combinations.test.mjs")),
