@@ -26,15 +26,6 @@ boost::asio::awaitable<CodeLocations> GatewayRouter::code_of(Address address,
     co_return CodeLocations{.ledgers = contracts_.find(address)->ledgers, .unknown = std::nullopt};
 }
 
-boost::asio::awaitable<CodeLocations> GatewayRouter::running_code_of(Address address,
-                                                                     bool is_linearizable) {
-    CodeLocations places = co_await code_of(address, is_linearizable);
-    if (places.ledgers.empty() || contracts_.find(address) != nullptr) co_return places;
-    const auto home = co_await home_of(address, is_linearizable);
-    if (home) places.ledgers.assign(1, *home);
-    co_return places;
-}
-
 boost::asio::awaitable<std::optional<api::RpcError>> GatewayRouter::refusal(Address to, Hash32 at) {
     const bool is_account = accounts_.find(to) != nullptr && contracts_.find(to) == nullptr;
     if (is_precompiled(to) || is_account) co_return std::nullopt;
@@ -63,8 +54,9 @@ boost::asio::awaitable<api::RpcResult> GatewayRouter::simulate(RoutedCall routed
     if (block_of(routed) == Block::hashed) co_return co_await by_hash(routed);
     const bool waits = is_linearizable(routed);
     CodeLocations places;
-    if (wanted->call.to) places = co_await running_code_of(*wanted->call.to, waits);
+    if (wanted->call.to) places = co_await code_of(*wanted->call.to, waits);
     if (places.unknown) co_return std::unexpected(ledgers_.silence_of(*places.unknown));
+    if (places.borrower_home) co_return co_await forward(routed, *places.borrower_home);
     if (places.ledgers.size() == 1) co_return co_await forward(routed, places.ledgers.front());
     Hash32 home = ledgers_.own();
     if (wanted->has_from) {

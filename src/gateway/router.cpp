@@ -422,8 +422,9 @@ boost::asio::awaitable<api::RpcResult> GatewayRouter::at_code(RoutedCall routed)
     const auto address = routed.call.params().address(0);
     if (!address) co_return std::unexpected(address.error());
     if (block_of(routed) == Block::hashed) co_return co_await by_hash(routed);
-    const CodeLocations places = co_await running_code_of(*address, is_linearizable(routed));
+    const CodeLocations places = co_await code_of(*address, is_linearizable(routed));
     if (places.unknown) co_return std::unexpected(ledgers_.silence_of(*places.unknown));
+    if (places.borrower_home) co_return co_await forward(routed, *places.borrower_home);
     if (const auto place = best_of(places.ledgers, ledgers_.own()))
         co_return co_await forward(routed, *place);
     const auto home = co_await home_of(*address, is_linearizable(routed));

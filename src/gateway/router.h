@@ -102,8 +102,6 @@ class GatewayRouter {
                                                                     bool is_linearizable);
     /// As `code_in`, with a cache.
     Awaitable<CodeLocations> code_of(Address address, bool is_linearizable);
-    /// An account that moves leaves its borrowed code behind, so for an account this is its home.
-    Awaitable<CodeLocations> running_code_of(Address address, bool is_linearizable);
     /// The error for a transaction from that ledger to the address. Null: it can be sent.
     Awaitable<std::optional<api::RpcError>> refusal(Address to, Hash32 at);
 

@@ -124,7 +124,11 @@ bool is_account_in(std::span<const AccountReport> seen) {
 }
 
 CodeLocations code_in(std::span<const AccountReport> seen, std::span<const Hash32> silent) {
-    return places_in(seen, silent, [](CodeKind kind) { return kind != CodeKind::none; });
+    CodeLocations places =
+        places_in(seen, silent, [](CodeKind kind) { return kind != CodeKind::none; });
+    if (std::ranges::count(seen, CodeKind::borrowed, &AccountReport::code) != 0)
+        places.borrower_home = home_in(seen);
+    return places;
 }
 
 CodeLocations contracts_in(std::span<const AccountReport> seen, std::span<const Hash32> silent) {

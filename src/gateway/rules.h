@@ -55,6 +55,8 @@ bool is_account_in(std::span<const AccountReport> seen);
 struct CodeLocations {
     std::vector<Hash32> ledgers;
     std::optional<Hash32> unknown;  ///< none has, but this ledger does not answer
+    /// If the code is borrowed. An account that moves leaves it behind, so only this ledger counts.
+    std::optional<Hash32> borrower_home = std::nullopt;
 };
 /// The code that a call finds there.
 CodeLocations code_in(std::span<const AccountReport> seen, std::span<const Hash32> silent);
