@@ -55,8 +55,11 @@ struct RuleSet {
     /// The links contract follows ledgers with auditors (Member::weight); before, their members
     /// were malformed.
     [[nodiscard]] constexpr bool follows_auditors() const { return number >= 6; }
-    /// A call of the links contract pays for the size of its input.
+    /// A call of the links contract pays for the size of its input, and for the list of members.
     [[nodiscard]] constexpr bool charges_links_by_size() const { return number >= 6; }
+    /// A pool of stakes that has lost everything starts again. Before, it kept its shares, and they
+    /// had no price.
+    [[nodiscard]] constexpr bool restarts_empty_pools() const { return number >= 6; }
 
     /// The members can change parameters of genesis by a vote.
     [[nodiscard]] constexpr bool changes_parameters() const { return number >= 7; }
@@ -80,6 +83,16 @@ struct RuleSet {
     /// Gas, fees, sizes and time-outs have limits that follow from their effect. Before, the limits
     /// only prevented overflow.
     [[nodiscard]] constexpr bool limits_by_effect() const { return number >= 8; }
+    /// Calls of all native contracts pay for the list of members, and for the code that they read.
+    [[nodiscard]] constexpr bool charges_long_reads() const { return number >= 8; }
+    /// A stake is cut for a limited number of offences, however many are proven.
+    [[nodiscard]] constexpr bool limits_stake_cuts() const { return number >= 8; }
+    /// A voting key that a candidate without a seat has replaced ends with the epoch. Before, it
+    /// counted until the next seat.
+    [[nodiscard]] constexpr bool retires_replaced_keys() const { return number >= 8; }
+    /// Each of several recoveries after one block takes effect. Before, only the last did, so
+    /// members that an earlier one gave up returned with their stakes.
+    [[nodiscard]] constexpr bool applies_each_recovery() const { return number >= 8; }
     /// A private ledger refuses a change of members that those who stay cannot certify.
     [[nodiscard]] constexpr bool guards_private_members() const { return number >= 8; }
     /// The posts of a private ledger name the shared ledger's newest recovery, so those from before

@@ -196,7 +196,7 @@ void begin_native_contracts(JournaledState& state, Height height, const Rules& r
     const chain::Recovery* last = chain::last_before(recoveries, height);
     if (last == nullptr) return;
     for (const chain::Recovery& one : recoveries)
-        if (&one == last || (one.height == last->height && rules.set >= first_rules_seating_all))
+        if (&one == last || (one.height == last->height && rules.set.applies_each_recovery()))
             seat_recovered_members(state, rules, one);
     state.end_transaction();
 }

@@ -89,7 +89,7 @@ bool Archive::place(const chain::MemberSet& members, ArchiveCounts& counts) {
 Reason Archive::on_place(abi::Decoder& in) {
     if (!in.done()) return "malformed arguments";
     ArchiveCounts counts = read_archive_counts(reading(storage_));
-    if (!place(members_for_call(storage_, rules_.set.limits_by_effect()), counts))
+    if (!place(members_for_call(storage_, rules_.set.charges_long_reads()), counts))
         return "the keepers are those that there were";
     write_counts(counts);
     return std::nullopt;
@@ -115,7 +115,7 @@ Reason Archive::on_seal(abi::Decoder& in) {
         return "the range does not follow the one before it";
     const auto signatures = chain::decode_member_signatures(signature_bytes);
     storage_.meter().charge(contract_gas::signature * signatures.size());
-    const chain::MemberSet members = members_for_call(storage_, rules_.set.limits_by_effect());
+    const chain::MemberSet members = members_for_call(storage_, rules_.set.charges_long_reads());
     if (storage_.out_of_gas()) return std::nullopt;  // no expensive check without gas
     if (!chain::check_member_signatures(chain::bytes_to_sign(range, rules_.genesis), signatures,
                                         members, chain::quorum_rule_of(rules_.engine)))

@@ -19,7 +19,7 @@ Reason refuse_approvals(Storage& storage, const Rules& rules, ByteView approvals
     for (size_t at = 0; at < approvals.size(); at += chain::approval_bytes)
         signatures.push_back(*chain::decode_approval(approvals.subspan(at, chain::approval_bytes)));
     storage.meter().charge(signatures.size() * contract_gas::signature);
-    const chain::MemberSet members = members_for_call(storage, rules.set.limits_by_effect());
+    const chain::MemberSet members = members_for_call(storage, rules.set.charges_long_reads());
     if (storage.out_of_gas()) return "out of gas";
     const auto operators =
         chain::approving_operators(chain::digest_of_text(text), signatures, members);

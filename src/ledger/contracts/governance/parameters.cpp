@@ -84,7 +84,7 @@ Reason refuse_harm(Storage& storage, const Rules& rules, const std::vector<Decis
     const DecisionRisks harm = harm_of(rules.first, earlier, decision, rules.engine);
     if (!harm.excesses.empty()) return "a value is beyond its limit";
     if (harm.raised_fee.is_zero()) return std::nullopt;
-    const chain::MemberSet members = members_for_call(storage, rules.set.limits_by_effect());
+    const chain::MemberSet members = members_for_call(storage, rules.set.charges_long_reads());
     const U256 reserve = chain::vote_reserve(harm.raised_fee, members.members.size());
     for (const Address& account : chain::operators_of(members)) {
         storage.meter().charge(contract_gas::slot_read);

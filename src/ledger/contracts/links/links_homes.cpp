@@ -92,7 +92,8 @@ std::optional<bool> resolve_code_query(LinksStore& store, const Rules& rules,
 bool has_own_code(LinksStore& store, const Rules& rules, const Address& account) {
     if (store.storage().out_of_gas()) return false;
     const Bytes code = store.host().code(account);
-    if (rules.set.limits_by_effect()) store.storage().meter().charge(code.size() / abi::word_bytes);
+    if (rules.set.charges_long_reads())
+        store.storage().meter().charge(code.size() / abi::word_bytes);
     return is_own_code(code);
 }
 

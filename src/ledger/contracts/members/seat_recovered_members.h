@@ -7,10 +7,6 @@
 
 namespace holdfast::ledger {
 
-/// Several recoveries can follow one block. Under older rules, only the last of them has an effect,
-/// so members that an earlier one gave up return with their stakes.
-inline constexpr chain::RuleSet first_rules_seating_all{8};
-
 /// Replaces the members with those of the recovery. With stakes, members that were given up go to
 /// jail: otherwise the next epoch would seat them again. Approvals and approved changes that are
 /// not in force yet are void. A restart from a backup gives up no member, and approved changes

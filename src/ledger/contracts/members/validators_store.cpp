@@ -201,8 +201,7 @@ void ValidatorsStore::replace_members(const chain::MemberSet& now, const chain::
 }
 
 void ValidatorsStore::retire_replaced_key(const Rules& rules, NodeId id) {
-    constexpr chain::RuleSet retiring_rules{8};
-    if (rules.set < retiring_rules || is_member(id)) return;
+    if (!rules.set.retires_replaced_keys() || is_member(id)) return;
     const crypto::NodePublicKey former = former_key(id);
     const crypto::NodePublicKey key = StakingStore(host(), storage_.meter()).member(id).voting_key;
     if (former.is_zero() || former == key) return;

@@ -68,7 +68,7 @@ class ValidatorsStore {
     /// Writes all differences, with the epoch, and keeps voting keys that are no longer in use.
     void replace_members(const chain::MemberSet& now, const chain::MemberSet& next);
     /// For a candidate that has lost its seat: if it has another voting key by now, the one that it
-    /// had as a member ends with this epoch. Before rules 8, that key counted until the next seat.
+    /// had as a member ends with this epoch.
     void retire_replaced_key(const Rules& rules, NodeId id);
     /// The key of a member in that epoch, or of one that left at a boundary; null if there never
     /// was one.

@@ -9,22 +9,18 @@ namespace {
 constexpr std::string_view slashed_event = "Slashed(uint64,address,uint256,uint256)";
 constexpr std::string_view jailed_event = "Jailed(uint64,address,uint64,uint64)";
 
-/// Under older rules, a pool that lost everything kept its shares, and they had no price.
-constexpr chain::RuleSet restarting_rules{6};
-constexpr chain::RuleSet rules_with_limited_cuts{8};
-
 // Stake that left in an epoch answers for the offences up to that epoch. So the walk goes from the
 // pool back in time, and counts only these.
 U256 cut_everything(StakingStore& store, NodeId id, uint64_t from_epoch, uint64_t upto_epoch,
                     uint64_t offences, const Rules& rules) {
-    const bool is_limited = rules.set >= rules_with_limited_cuts;
+    const bool is_limited = rules.set.limits_stake_cuts();
     const auto per_mille = [&] {
         return is_limited && offences > rules.bft.offences_max ? 0 : rules.bft.slash_per_mille;
     };
     if (is_limited) store.count_offence(id, from_epoch);
     Pool pool = store.pool(id);
     U256 lost = cut(pool, per_mille());
-    if (rules.set >= restarting_rules) restart_if_empty(pool);
+    if (rules.set.restarts_empty_pools()) restart_if_empty(pool);
     store.set_pool(id, pool);
     for (uint64_t epoch = upto_epoch + 1; epoch-- > from_epoch;) {
         Pool leaving = store.leaving(id, epoch);
