@@ -1,4 +1,5 @@
 // CALL and its kin, CREATE and CREATE2, and SELFDESTRUCT: what they cost and what they ask for.
+#include "chain/delegation.h"
 #include "evm/arithmetic.h"
 #include "evm/memory.h"
 #include "evm/rare_instructions.h"
@@ -30,7 +31,7 @@ int64_t new_account_price(Execution& execution, const Address& to, const U256& v
 /// The price of the code that the account points to. [EIP-7702]
 int64_t delegate_price(Execution& execution, const Address& address) {
     if (execution.revision() < Revision::prague) return 0;
-    const auto to = delegate_of(execution.codes().of(execution.host(), address)->bytes());
+    const auto to = chain::delegate_of(execution.codes().of(execution.host(), address)->bytes());
     return to ? access_price(execution, *to, 0, 0) : 0;
 }
 

@@ -6,8 +6,7 @@
 namespace holdfast::evm {
 namespace {
 
-constexpr size_t padding = 33;                                      // the longest PUSH and a STOP
-constexpr std::array<uint8_t, 3> pointer_marker{0xef, 0x01, 0x00};  // [EIP-7702]
+constexpr size_t padding = 33;  // the longest PUSH and a STOP
 constexpr size_t cached_bytes_max = 64 * 1024 * 1024;
 /// With contracts of 24 KiB, a transaction needs 50 million gas to read as much.
 constexpr size_t transaction_bytes_max = 512 * 1024 * 1024;
@@ -47,19 +46,6 @@ void CodeCache::clear_above(size_t bytes_max) {
     if (bytes_ <= bytes_max) return;
     codes_.clear();
     bytes_ = 0;
-}
-
-std::optional<Address> delegate_of(ByteView code) {
-    if (code.size() != pointer_marker.size() + Address::size_bytes ||
-        !equal(code.first(pointer_marker.size()), pointer_marker))
-        return std::nullopt;
-    return Address::from(code.subspan(pointer_marker.size()));
-}
-
-Bytes pointer_to(const Address& code_address) {
-    Bytes code = to_bytes(pointer_marker);
-    append(code, code_address.view());
-    return code;
 }
 
 }  // namespace holdfast::evm

@@ -44,8 +44,4 @@ class CodeCache {
     size_t bytes_ = 0;
 };
 
-/// The address of the account's real code, if the account has only a pointer. [EIP-7702]
-std::optional<Address> delegate_of(ByteView code);
-Bytes pointer_to(const Address& code_address);
-
 }  // namespace holdfast::evm

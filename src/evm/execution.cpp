@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "chain/account.h"
+#include "chain/delegation.h"
 #include "chain/transactions/contract_address.h"
 #include "evm/arithmetic.h"
 
@@ -81,7 +82,7 @@ std::optional<Result> Execution::begin(const Message& message) {
         return result;
     }
     CodePointer code = codes_.of(host_, message.code_address);
-    if (const auto delegate = delegate_of(code->bytes());
+    if (const auto delegate = chain::delegate_of(code->bytes());
         delegate && revision() >= Revision::prague)
         code = precompile_at(*delegate) != nullptr ? std::make_shared<Code>(Bytes{})
                                                    : codes_.of(host_, *delegate);

@@ -3,6 +3,8 @@
 
 #include <limits>
 
+#include "chain/delegation.h"
+
 namespace holdfast::evm {
 namespace {
 
@@ -20,10 +22,11 @@ void set_delegates(Execution& execution, const chain::Transaction& transaction) 
         const CodePointer code = execution.codes().of(host, *authority);
         const chain::Account account = host.account(*authority);
         const uint64_t nonce = account.nonce == 0 ? execution.context().first_nonce : account.nonce;
-        if ((code->size() != 0 && !delegate_of(code->bytes())) || nonce != it.nonce) continue;
+        if ((code->size() != 0 && !chain::delegate_of(code->bytes())) || nonce != it.nonce)
+            continue;
         if (!account.is_empty()) host.set_refund(host.refund() + existing_authority_refund);
         host.set_code(*authority,
-                      it.code_address.is_zero() ? Bytes{} : pointer_to(it.code_address));
+                      it.code_address.is_zero() ? Bytes{} : chain::delegation_to(it.code_address));
         host.set_nonce(*authority, it.nonce + 1);
     }
 }
@@ -36,7 +39,8 @@ void warm_up(Execution& execution, const Address& sender, const chain::Transacti
     host.access(sender);
     if (transaction.to) {
         host.access(*transaction.to);
-        const auto delegate = delegate_of(execution.codes().of(host, *transaction.to)->bytes());
+        const auto delegate =
+            chain::delegate_of(execution.codes().of(host, *transaction.to)->bytes());
         if (delegate && revision >= Revision::prague) host.access(*delegate);
     }
     if (revision >= Revision::shanghai && beneficiary == Beneficiary::warm)

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "api/wire/params_scalar.h"
+#include "chain/delegation.h"
 
 namespace holdfast::gateway {
 namespace {
@@ -66,10 +67,9 @@ std::optional<uint64_t> quantity_in(std::string_view json) {
 }
 
 CodeKind kind_of_code(std::string_view hex) {
-    constexpr size_t pointer_digits = 2 * 23;
     if (hex.size() <= 2) return CodeKind::none;
-    return hex.starts_with("0xef0100") && hex.size() == 2 + pointer_digits ? CodeKind::borrowed
-                                                                           : CodeKind::contract;
+    const auto code = from_hex(hex);
+    return code && chain::delegate_of(*code) ? CodeKind::borrowed : CodeKind::contract;
 }
 
 // A ledger claims an account if consistent hashing puts it there, if it has sent from there, or if

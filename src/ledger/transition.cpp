@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "base/check.h"
+#include "chain/delegation.h"
 #include "chain/errors.h"
 #include "chain/transactions/unsigned_transaction.h"
 #include "ethereum/forks.h"
@@ -57,7 +58,7 @@ bool may_send(JournaledState& state, const chain::RecoveredTransaction& recovere
     const Address& sender = recovered.sender;
     if (chain::is_unsigned(recovered.transaction)) return true;
     if (state.account(sender).code_hash == chain::new_account().code_hash) return true;
-    return rules.set.runs_contracts() && evm::delegate_of(state.code(sender)).has_value();
+    return rules.set.runs_contracts() && chain::delegate_of(state.code(sender)).has_value();
 }
 
 std::expected<void, Refusal> check_against_state(JournaledState& state,

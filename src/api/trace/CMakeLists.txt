@@ -1,1 +1,1 @@
-holdfast_module(api_trace DEPS crypto ledger_state evm api_wire EXCEPTIONS)
+holdfast_module(api_trace DEPS crypto chain ledger_state evm api_wire EXCEPTIONS)

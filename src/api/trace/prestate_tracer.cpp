@@ -1,6 +1,7 @@
 // [geth eth/tracers/native/prestate.go]
 #include "api/trace/prestate_tracer.h"
 
+#include "chain/delegation.h"
 #include "crypto/hash.h"
 #include "evm/arithmetic.h"
 #include "evm/opcode.h"
@@ -101,7 +102,7 @@ void PrestateTracer::finish(const ledger::JournaledState& state, ledger::StateSo
     View view(state, source);
     add_changed(view);
     const auto touch_delegate = [&](const Hash32& code_hash) {
-        if (const auto delegate = evm::delegate_of(view.code(code_hash))) touch(*delegate);
+        if (const auto delegate = chain::delegate_of(view.code(code_hash))) touch(*delegate);
     };
     if (first_called_) touch_delegate(view.look_at(*first_called_, {}).before.code_hash);
     for (const Address& address : called_) {

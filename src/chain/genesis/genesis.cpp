@@ -7,6 +7,7 @@
 #include <set>
 
 #include "base/check.h"
+#include "chain/delegation.h"
 #include "chain/genesis/genesis_bft.h"
 #include "chain/genesis/genesis_lists.h"
 #include "chain/genesis/genesis_pow.h"
@@ -74,8 +75,7 @@ U256 money_for_gas(const Genesis& genesis) {
     U256 money = *supply;
     for (const auto& [address, account] : genesis.alloc) {
         const Bytes& code = account.code;
-        const bool has_key =
-            code.empty() ? account.storage.empty() : code[0] == 0xef;  // [EIP-7702]
+        const bool has_key = code.empty() ? account.storage.empty() : delegate_of(code).has_value();
         if (!has_key) money = money - account.balance;
     }
     return money;

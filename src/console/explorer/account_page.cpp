@@ -2,6 +2,7 @@
 // archive, so the balance is shown even if the archive is out of reach.
 #include <fmt/format.h>
 
+#include "chain/delegation.h"
 #include "console/explorer/asset_panels.h"
 #include "console/explorer/history.h"
 #include "console/explorer/progress.h"
@@ -14,14 +15,6 @@ namespace holdfast::console::explorer {
 namespace {
 
 constexpr size_t tokens_shown = 16;
-
-/// The contract whose code an account has chosen to run. [EIP-7702]
-std::optional<Address> delegate_in(ByteView code) {
-    constexpr std::array<uint8_t, 3> prefix{0xef, 0x01, 0x00};
-    if (code.size() < prefix.size() || !equal(code.first(prefix.size()), prefix))
-        return std::nullopt;
-    return Address::from(code.subspan(prefix.size()));
-}
 
 std::string history_panel(const Context& context, Names& names, const Address& address,
                           const History& past) {
@@ -119,7 +112,7 @@ Page account_page(const Context& context, const Address& address) {
     const Height head = context.reader.head();
     const chain::Account account = context.reader.account_at_head(address);
     const Bytes code = context.reader.code(address, head).value_or(Bytes{});
-    const auto delegate = delegate_in(code);
+    const auto delegate = chain::delegate_of(code);
     const bool is_contract = !code.empty() && !delegate;
     const History past =
         history(context, {.from = Height(context.page_query.from.value_or(head.value)),
