@@ -171,21 +171,20 @@ json::array merge_logs(std::vector<json::array> logs) {
 }
 
 uint64_t NewestNumbers::publish(std::span<const uint64_t> numbers, Clock::time_point now) {
-    while (!reported_.empty() && reported_.front().until <= now) reported_.pop_front();
+    while (!reported_.empty() && reported_.front().seen + memory <= now) reported_.pop_front();
     const uint64_t highest = std::ranges::max(numbers);
-    if (!reported_.empty() && reported_.back().number == highest) reported_.pop_back();
     if (reported_.empty() || reported_.back().number < highest)
-        reported_.push_back({.number = highest, .until = now + memory});
-    return reported_.back().number;
+        reported_.push_back({.number = highest, .seen = now, .returned = now});
+    Reported& newest = reported_.back();
+    if (newest.number == highest) newest.seen = now;
+    newest.returned = now;
+    return newest.number;
 }
 
 bool NewestNumbers::means_latest(uint64_t number, Clock::time_point now) const {
-    const auto first =
-        std::ranges::find_if(reported_, [&](const Reported& one) { return one.until > now; });
-    if (first != reported_.end()) return number >= first->number;
-    // `publish` may have returned it until then.
-    return !reported_.empty() && number == reported_.back().number &&
-           now < reported_.back().until + memory;
+    const auto first = std::ranges::find_if(
+        reported_, [&](const Reported& one) { return one.returned + memory > now; });
+    return first != reported_.end() && number >= first->number;
 }
 
 }  // namespace holdfast::gateway

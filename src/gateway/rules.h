@@ -89,7 +89,8 @@ class NewestNumbers {
   private:
     struct Reported {
         uint64_t number;
-        Clock::time_point until;  ///< `memory` after a ledger last had it
+        Clock::time_point seen;  ///< when a ledger last had it
+        Clock::time_point returned;
     };
     std::deque<Reported> reported_;  ///< ascending
 };

@@ -183,6 +183,8 @@ TEST(GatewayNumbers, MeanLatestForAMinute) {
     EXPECT_EQ(newest.publish(std::array{uint64_t{12}}, start + 40s), 12U);
     EXPECT_TRUE(newest.means_latest(10, start + 89s));
     EXPECT_FALSE(newest.means_latest(10, start + 90s));
+    EXPECT_TRUE(newest.means_latest(12, start + 99s));
+    EXPECT_FALSE(newest.means_latest(12, start + 100s));
     EXPECT_FALSE(newest.means_latest(15, start + 1h));
     EXPECT_EQ(newest.publish(std::array{uint64_t{20}}, start + 1h), 20U);
     EXPECT_FALSE(newest.means_latest(15, start + 1h));
