@@ -16,6 +16,7 @@
 #include "app/config/node_keys.h"
 #include "app/config/testing/test_folder.h"
 #include "app/setup/init_refound.h"
+#include "app/setup/new_genesis.h"
 #include "journal/journal.h"
 #include "ledger/ledger.h"
 #include "storage/files.h"
@@ -36,6 +37,18 @@ class Init : public testing::Test {
     }
     TestFolder folder;
 };
+
+TEST_F(Init, MakesNoGenesisThatFoundersWouldRefuse) {
+    InitOptions given = options();
+    given.dev = false;
+    ASSERT_TRUE(init_ledger(given));
+    const auto members = read_genesis(given.out / "genesis.json").value().members.members;
+    for (const chain::Member& one : members)
+        given.alloc.push_back(to_hex0x(one.operator_account.view()) + "=0");
+    const auto poor = make_genesis(given, members, std::nullopt);
+    ASSERT_FALSE(poor);
+    EXPECT_TRUE(poor.error().detail.contains("a vote needs")) << poor.error().detail;
+}
 
 TEST_F(Init, MakesALedgerThatVerifies) {
     ASSERT_TRUE(init_ledger(options()));

@@ -8,6 +8,7 @@
 #include "app/config/development.h"
 #include "app/config/genesis_file.h"
 #include "app/setup/typed.h"
+#include "chain/genesis/genesis_reading.h"
 #include "ledger/contracts/links/links_store.h"
 
 namespace holdfast::app {
@@ -98,7 +99,8 @@ Status join_family(chain::Genesis& genesis, const InitOptions& options) {
 
 /// A ledger must not start with a genesis that its own nodes refuse.
 Result<chain::Genesis> as_nodes_read(const chain::Genesis& genesis) {
-    return chain::parse_genesis(chain::genesis_to_json(genesis));
+    chain::GenesisDiagnostics diagnostics(chain::LedgerAge::begins);
+    return chain::read_genesis(chain::genesis_to_json(genesis), diagnostics);
 }
 
 }  // namespace
