@@ -24,6 +24,7 @@ std::optional<Hash32> parse_word(std::string_view text) {
 void parse_storage(GenesisFields& account, GenesisAccount& out) {
     const Json* json = account.take("storage", Json::Kind::object);
     if (json == nullptr) return;
+    std::set<Hash32> zeros;
     for (const auto& [name, value] : json->fields) {
         const std::string field = "storage." + name;
         const auto key = parse_word(name);
@@ -33,8 +34,14 @@ void parse_storage(GenesisFields& account, GenesisAccount& out) {
         if (!key || !word) continue;
         if (out.storage.contains(*key))
             account.refuse(field, "is the same key as another", errc::genesis_invalid);
+        // Only a warning: ledgers with such a genesis may be running.
+        if (zeros.contains(*key))
+            account.warn(field, "is the same key as another, and replaces it");
         // Zero is the value of an absent slot, so a trie does not store it.
-        if (!word->is_zero()) out.storage.emplace(*key, *word);
+        if (word->is_zero())
+            zeros.insert(*key);
+        else
+            out.storage.emplace(*key, *word);
     }
 }
 

@@ -79,7 +79,8 @@ TEST(GenesisByHand, TheMoneyOfAContractPaysForNoVote) {
         return messages_of(testing::replaced(hand_under(8, ""), R"("nonce": 1)", field),
                            LedgerAge::begins);
     };
-    for (const char* field : {R"("code": "0x60")", R"("storage": {"0x1": "0x1"})"})
+    for (const char* field :
+         {R"("code": "0x60")", R"("code": "0xef")", R"("storage": {"0x1": "0x1"})"})
         EXPECT_TRUE(messages_with(field).starts_with("genesis.invalid: alloc: a vote")) << field;
     EXPECT_EQ(messages_with(fmt::format(R"("code": "0xef0100{:040}")", 1)), "");
 }
@@ -93,6 +94,12 @@ TEST(GenesisByHand, NoNewLedgerStartsWithCodeThatFitsNoSnapshot) {
     EXPECT_EQ(messages_of(with_code(code_bytes_most), LedgerAge::begins), "");
     EXPECT_TRUE(messages_of(large, LedgerAge::begins).starts_with("genesis.invalid: alloc.0x5aa"));
     EXPECT_TRUE(messages_of(large).starts_with("alloc.0x5aa"));
+}
+
+TEST(GenesisByHand, AStorageKeyThatWasZeroIsNotReplacedInSilence) {
+    const auto twice = hand_with(R"("nonce": 1)", R"("storage": {"0x1": "0x0", "0x01": "0x2"})");
+    EXPECT_TRUE(
+        messages_of(twice).ends_with("0x01: is the same key as another, and replaces it\n"));
 }
 
 TEST(GenesisByHand, ProofOfWorkNeedsATimeForItsSchedule) {
