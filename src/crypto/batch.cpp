@@ -39,9 +39,11 @@ bool can_run(const Lanes& lanes) {
 #ifdef __x86_64__
     // These also check that the operating system supports the registers.
     __builtin_cpu_init();
-    if (&lanes == &ifma_lanes)
-        return __builtin_cpu_supports("avx512f") != 0 && __builtin_cpu_supports("avx512dq") != 0 &&
-               __builtin_cpu_supports("avx512vl") != 0 && __builtin_cpu_supports("avx512ifma") != 0;
+    const bool has_avx512 = __builtin_cpu_supports("avx512f") != 0 &&
+                            __builtin_cpu_supports("avx512dq") != 0 &&
+                            __builtin_cpu_supports("avx512vl") != 0;
+    if (&lanes == &ifma_lanes) return has_avx512 && __builtin_cpu_supports("avx512ifma") != 0;
+    if (&lanes == &wide_fma_lanes) return has_avx512 && can_run(fma_lanes);
     if (&lanes == &fma_lanes)
         return __builtin_cpu_supports("avx2") != 0 && __builtin_cpu_supports("fma") != 0 &&
                obeys_rounding();
@@ -49,18 +51,20 @@ bool can_run(const Lanes& lanes) {
     return &lanes == &plain_lanes;
 }
 
-const Lanes* fast_lanes() {
-    static const Lanes* const fastest = can_run(ifma_lanes)  ? &ifma_lanes
-                                        : can_run(fma_lanes) ? &fma_lanes
-                                                             : nullptr;
-    return fastest;
+const Lanes* fast_lanes(size_t length) {
+    const auto if_it_runs = [](const Lanes& lanes) { return can_run(lanes) ? &lanes : nullptr; };
+    static const std::array fastest_first{if_it_runs(ifma_lanes), if_it_runs(wide_fma_lanes),
+                                          if_it_runs(fma_lanes)};
+    for (const Lanes* lanes : fastest_first)
+        if (lanes != nullptr && length >= lanes->length_min) return lanes;
+    return nullptr;
 }
 
 std::vector<Result<Address>> recover_addresses(std::span<const SignedDigest> items) {
-    const Lanes* const lanes = fast_lanes();
+    const Lanes* const lanes = fast_lanes(items.size());
     std::vector<std::optional<Address>> found(items.size());
     // A cached result is faster still.
-    if (lanes != nullptr && items.size() >= lanes->length_min && !verdicts::has_signature_cache())
+    if (lanes != nullptr && !verdicts::has_signature_cache())
         found = recover_in_lanes(*lanes, items);
     std::vector<Result<Address>> addresses;
     addresses.reserve(items.size());
@@ -71,8 +75,7 @@ std::vector<Result<Address>> recover_addresses(std::span<const SignedDigest> ite
 
 void keccak256_each(std::span<const ByteView> messages, std::span<Hash32> hashes) {
     CHECK(messages.size() == hashes.size(), "a place for each hash");
-    const Lanes* const lanes = fast_lanes();
-    if (lanes != nullptr && messages.size() >= lanes->length_min)
+    if (const Lanes* const lanes = fast_lanes(messages.size()))
         return keccak256_in_lanes(*lanes, messages, hashes);
     for (size_t i = 0; i < messages.size(); ++i) hashes[i] = keccak256(messages[i]);
 }

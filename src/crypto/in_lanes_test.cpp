@@ -16,7 +16,7 @@ namespace {
 
 std::vector<const Lanes*> lanes_here() {
     std::vector<const Lanes*> lanes{&plain_lanes};
-    for (const Lanes* special : {&fma_lanes, &ifma_lanes})
+    for (const Lanes* special : {&fma_lanes, &wide_fma_lanes, &ifma_lanes})
         if (can_run(*special)) lanes.push_back(special);
     return lanes;
 }

@@ -1,6 +1,7 @@
 // The interface of the files lanes_*.h, which process eight signatures or hashes at once: arrays of
-// numbers and two functions. They are compiled three times: with AVX-512 and its multiplication of
-// 52 bits ("IFMA"), with AVX2 and fused multiply-adds ("FMA"), and as plain C++ for tests.
+// numbers and two functions. They are compiled four times: with AVX-512 and its multiplication of
+// 52 bits ("IFMA"), with the fused multiply-adds ("FMA") of AVX-512 and of AVX2, and as plain C++
+// for tests.
 #pragma once
 
 #include <cstddef>
@@ -40,15 +41,15 @@ struct Lanes {
                     const GeneratorTable& generator);
     /// Keccak-f[1600] of eight states, or at least of those with a bit in `wanted`.
     void (*permute)(uint64_t (*state)[lane_count], unsigned wanted);
-    /// For shorter lists, single calls are faster.
+    /// For shorter lists, narrower lanes or single calls are faster.
     size_t length_min;
 };
 
 extern const Lanes plain_lanes;
-extern const Lanes ifma_lanes, fma_lanes;  ///< only if `can_run` says so
+extern const Lanes ifma_lanes, wide_fma_lanes, fma_lanes;  ///< only if `can_run` says so
 /// Whether this processor and its operating system have the instructions.
 bool can_run(const Lanes& lanes);
-/// The fastest that can run; null if single calls are faster.
-const Lanes* fast_lanes();
+/// The fastest that can run, for a list of this length; null if single calls are faster.
+const Lanes* fast_lanes(size_t length = SIZE_MAX);
 
 }  // namespace holdfast::crypto

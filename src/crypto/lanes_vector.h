@@ -18,7 +18,7 @@ constexpr uint64_t limb_mask = (uint64_t{1} << limb_bits) - 1;
 
 /// The lanes in one register. If they are fewer than `lane_count`, the rest follows in turn.
 #ifdef HOLDFAST_LANES_FMA
-constexpr size_t width = 4;
+constexpr size_t width = HOLDFAST_LANES_FMA;
 #else
 constexpr size_t width = lane_count;
 #endif
@@ -73,26 +73,48 @@ using Vector [[gnu::vector_size(width * sizeof(uint64_t))]] = uint64_t;
 // A fused multiply-add computes all 104 bits of a product, and rounds once. Next to 2^104, doubles
 // are 2^52 apart: so a * b + 2^104, rounded toward zero, has the high half in its mantissa. The
 // difference to the product is the low half, and needs no rounding. [Emmart 2018]
-// lanes_fma.cpp sets the rounding. The compiler computes what both halves share only once.
+// lanes_rounding.h sets the rounding. The compiler computes what both halves share only once.
 constexpr uint64_t bits_of_2_52 = 0x4330000000000000, bits_of_2_104 = 0x4670000000000000;
 
-[[gnu::always_inline]] inline __m256d as_double(Vector limb) {
-    return reinterpret_cast<__m256d>((limb & limb_mask) | bits_of_2_52) - 0x1p52;
+using Doubles [[gnu::vector_size(sizeof(Vector))]] = double;
+
+#if HOLDFAST_LANES_FMA == 8
+[[gnu::always_inline]] inline Doubles fused(Doubles a, Doubles b, Doubles sum) {
+    return _mm512_fmadd_pd(a, b, sum);
 }
-[[gnu::always_inline]] inline __m256d high_above_2_104(Vector a, Vector b) {
-    return _mm256_fmadd_pd(as_double(a), as_double(b), _mm256_set1_pd(0x1p104));
+[[gnu::always_inline]] inline Vector product_32(Vector a, Vector b) {
+    return reinterpret_cast<Vector>(
+        _mm512_maskz_mul_epu32(0xff, reinterpret_cast<__m512i>(a), reinterpret_cast<__m512i>(b)));
+}
+#else
+[[gnu::always_inline]] inline Doubles fused(Doubles a, Doubles b, Doubles sum) {
+    return _mm256_fmadd_pd(a, b, sum);
+}
+[[gnu::always_inline]] inline Vector product_32(Vector a, Vector b) {
+    return reinterpret_cast<Vector>(
+        _mm256_mul_epu32(reinterpret_cast<__m256i>(a), reinterpret_cast<__m256i>(b)));
+}
+#endif
+
+[[gnu::always_inline]] inline Doubles as_double(Vector limb) {
+    return reinterpret_cast<Doubles>((limb & limb_mask) | bits_of_2_52) - 0x1p52;
+}
+[[gnu::always_inline]] inline Doubles high_above_2_104(Vector a, Vector b) {
+    return fused(as_double(a), as_double(b), reinterpret_cast<Doubles>(all(bits_of_2_104)));
 }
 [[gnu::always_inline]] inline Vector add_low(Vector sum, Vector a, Vector b) {
-    const __m256d rest = (0x1p104 + 0x1p52) - high_above_2_104(a, b);
-    const __m256d low_above_2_52 = _mm256_fmadd_pd(as_double(a), as_double(b), rest);
+    const Doubles rest = (0x1p104 + 0x1p52) - high_above_2_104(a, b);
+    const Doubles low_above_2_52 = fused(as_double(a), as_double(b), rest);
     return sum + reinterpret_cast<Vector>(low_above_2_52) - bits_of_2_52;
 }
 [[gnu::always_inline]] inline Vector add_high(Vector sum, Vector a, Vector b) {
     return sum + reinterpret_cast<Vector>(high_above_2_104(a, b)) - bits_of_2_104;
 }
-/// Single loads are faster than AVX2's own instruction.
+/// Single loads are faster than the processor's own instruction.
 [[gnu::always_inline]] inline Vector gather(const uint64_t* from, Vector at) {
-    return Vector{from[at[0]], from[at[1]], from[at[2]], from[at[3]]};
+    Vector found{};
+    for (size_t i = 0; i < width; ++i) found[i] = from[at[i]];
+    return found;
 }
 
 #else
@@ -122,8 +144,7 @@ template <uint64_t factor>
 [[gnu::always_inline]] inline Vector add_small(Vector sum, Vector a) {
 #ifdef HOLDFAST_LANES_FMA
     static_assert(factor >> 32 == 1);
-    const __m256i low = _mm256_mul_epu32(reinterpret_cast<__m256i>(a), _mm256_set1_epi64x(factor));
-    return sum + (a << 32) + reinterpret_cast<Vector>(low);
+    return sum + (a << 32) + product_32(a, all(factor));
 #else
     return add_low(sum, a, all(factor));
 #endif
