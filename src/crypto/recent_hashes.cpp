@@ -13,7 +13,7 @@ namespace holdfast::crypto {
 Hash32 keccak256_of_recent(ByteView data) {
     constexpr size_t word_bytes = 32;
     constexpr size_t place_bits = 12;
-    if (data.size() != word_bytes && data.size() != 2 * word_bytes) return keccak256(data);
+    if (data.empty() || data.size() > 2 * word_bytes) return keccak256(data);
     struct Entry {
         std::array<uint64_t, 2 * word_bytes / sizeof(uint64_t)> input{};
         size_t size = 0;

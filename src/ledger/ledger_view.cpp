@@ -3,6 +3,7 @@
 
 #include "chain/trie/trie.h"
 #include "crypto/hash.h"
+#include "crypto/recent_hashes.h"
 #include "ledger/dev_state.h"
 #include "ledger/forked_ledger.h"
 #include "ledger/history/block_records.h"
@@ -247,7 +248,8 @@ Result<U256> LedgerView::slot(const Address& address, const Hash32& key, Height 
     PastState past(*view_, height, head);
     const auto set = set_after(*view_, height, head);
     if (set.empty())
-        return past.slot(crypto::keccak256(address.view()), crypto::keccak256(key.view()));
+        return past.slot(crypto::keccak256_of_recent(address.view()),
+                         crypto::keccak256_of_recent(key.view()));
     JournaledState state(past, {});
     give(state, set);
     return state.storage(address, key);

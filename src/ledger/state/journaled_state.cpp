@@ -16,7 +16,7 @@ JournaledState::JournaledState(StateSource& source, const BlockContext& block, u
 
 JournaledState::AccountEntry& JournaledState::entry(const Address& address) {
     if (AccountEntry* found = accounts_.writable(address)) return *found;
-    return add(address, crypto::keccak256(address.view()));
+    return add(address, crypto::keccak256_of_recent(address.view()));
 }
 
 JournaledState::AccountEntry& JournaledState::add(const Address& address, const Hash32& key) {
