@@ -17,9 +17,11 @@ using env::Column;
 void write_certified(env::StateStore& store, env::Batch batch) {
     std::set<Bytes> added;
     for (const auto& write : batch) added.insert(write.key);
+    // Optimization: no block above the head has one, and a missing key is slow to look up.
+    const Height head(meta_number(store, keys::head).value_or(UINT64_MAX));
     const auto is_certified = [&](Height height) {
         const Bytes key = keys::of_height(height);
-        return added.contains(key) || store.get(Column::certificates, key);
+        return added.contains(key) || (height <= head && store.get(Column::certificates, key));
     };
     const Height before = certified_upto(store);
     Height certified = before;
