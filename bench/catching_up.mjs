@@ -11,6 +11,7 @@ import {
     facts,
     folder,
     here,
+    in_turn,
     machine,
     middle,
     programs,
@@ -65,7 +66,8 @@ function seconds_of(program, words, out) {
 async function in_turns(ways) {
     const took = ways.map(() => []);
     for (let turn = 0; turn < turns; turn++)
-        for (const [index, way] of ways.entries()) took[index].push(await way());
+        for (const [index, way] of in_turn(turn, [...ways.entries()]))
+            took[index].push(await way());
     console.log(took);
     return took;
 }

@@ -10,6 +10,7 @@ import {
     facts,
     folder,
     here,
+    in_turn,
     machine,
     middle,
     ms,
@@ -23,6 +24,7 @@ import { Holdfast } from "./systems.mjs";
 import { deploy_token, fund_holders } from "./tokens.mjs";
 
 const turns = Number(process.env.BENCH_REPETITIONS ?? (quick ? 2 : 9));
+const block_turns = quick ? 2 : 30; // each takes a moment, so they vary more
 const seconds = Number(process.env.BENCH_SECONDS ?? 2);
 const warm = 0.5;
 const in_flight = [1, 60, 1000];
@@ -71,11 +73,9 @@ function rate_table([now, before]) {
 
 async function measure_transfers(systems) {
     for (let turn = 0; turn < turns; turn++) {
-        // No kind and no program always comes first.
-        const in_turn = (list) => (turn % 2 ? list : list.toReversed());
         for (const clients of in_flight)
-            for (const system of in_turn(systems))
-                for (const kind of in_turn(Object.keys(kinds)))
+            for (const system of in_turn(turn, systems))
+                for (const kind of in_turn(turn, Object.keys(kinds)))
                     await measure_once(system, clients, kind);
     }
     return rate_table(systems);
@@ -92,8 +92,8 @@ async function measure_blocks(systems) {
     const rows = [];
     for (const [name, data] of Object.entries(dear_calls)) {
         const took = systems.map(() => []);
-        for (let turn = 0; turn < Math.min(turns, 5); turn++)
-            for (const [index, system] of systems.entries())
+        for (let turn = 0; turn < block_turns; turn++)
+            for (const [index, system] of in_turn(turn, [...systems.entries()]))
                 took[index].push(await time_block(system, data));
         const gain = took.length > 1 ? [ratio_of(took[1], took[0])] : [];
         rows.push([name, ...took.map((list) => middle(list).toFixed(2)), ...gain]);
@@ -123,7 +123,7 @@ ${transfers}
 ## The most expensive blocks
 
 The time of 30 million gas on one core, if one call is repeated with valid input. \`eth_call\` runs
-4 million gas of it, and the rest is computed.
+4 million gas of it in each of ${block_turns} turns, and the rest is computed.
 
 ${blocks}
 `;

@@ -81,3 +81,11 @@ export const row_notes = `- **in flight**: requests that wait for their answers 
 - **processor µs**: processor time of all nodes together for one request.
 
 All figures are medians of the runs.`;
+
+/**
+ * The order for this turn, so that nothing always comes first.
+ * @template T
+ * @param {number} turn
+ * @param {T[]} list
+ */
+export const in_turn = (turn, list) => (turn % 2 ? list : list.toReversed());
