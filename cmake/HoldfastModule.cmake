@@ -60,6 +60,9 @@ function(holdfast_module name)
         foreach(dep ${ARG_TEST_DEPS})
             target_link_libraries(${name}_test PRIVATE holdfast_${dep})
         endforeach()
+        if(name MATCHES "^sim_")  # as in holdfast-sim: long runs spend much time on allocation
+            holdfast_allocator(${name}_test)
+        endif()
         gtest_discover_tests(${name}_test TEST_PREFIX "${name}." DISCOVERY_TIMEOUT 60
                              WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
                              PROPERTIES TIMEOUT 900)  # also for sanitizers, and under qemu
@@ -79,17 +82,21 @@ function(holdfast_link_included program source)
     endforeach()
 endfunction()
 
-# main() is not in a library: the tests have one of their own.
-function(holdfast_program name main library)
-    add_executable(${name} ${main})
-    target_compile_options(${name} PRIVATE ${HOLDFAST_WARNINGS})
-    target_link_libraries(${name} PRIVATE ${library})
-    holdfast_kind(${name} cold)
+function(holdfast_allocator name)
     # conda-forge's jemalloc leaves aligned_alloc to glibc, and crashes when it frees such memory.
     if(NOT HOLDFAST_SANITIZE AND NOT "$ENV{PKG_CONFIG_LIBDIR}" MATCHES "/build/conda/")
         # Many small, short-lived byte strings on many threads: a sixth less time than with glibc's.
         pkg_check_modules(HOLDFAST_JEMALLOC REQUIRED IMPORTED_TARGET jemalloc)
         target_link_libraries(${name} PRIVATE PkgConfig::HOLDFAST_JEMALLOC)
     endif()
+endfunction()
+
+# main() is not in a library: the tests have one of their own.
+function(holdfast_program name main library)
+    add_executable(${name} ${main})
+    target_compile_options(${name} PRIVATE ${HOLDFAST_WARNINGS})
+    target_link_libraries(${name} PRIVATE ${library})
+    holdfast_kind(${name} cold)
+    holdfast_allocator(${name})
     set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 endfunction()
