@@ -116,7 +116,7 @@ def restarts(tally: Tally, _: list[str]) -> None:
 
 def rough(tally: Tally, _: list[str]) -> None:
     """real nodes that are old, untidy, killed or badly connected; all steps of the unit tests
-    that otherwise interrupt a sample; and rates in long simulated runs"""
+    that otherwise interrupt a sample; and long simulated runs"""
     holdfast = program(tally)
     unit(tally, "release", "-R", LONG_SIMULATIONS)
     with temporary_folder(True) as in_memory:

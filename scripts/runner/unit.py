@@ -8,8 +8,9 @@ from runner.steps import CORES, read_log, run_into, tail
 from runner.tally import Skip, Tally
 
 FAILURES_SHOWN = 5
-# They compare rates in long simulated runs, so only `./test --long rough` has them.
-LONG_SIMULATIONS = r"^sim_run\.(Mining|Misled|Speed\.(WhoIsDead|ThreeSilent))"
+# Each takes up to half a minute, so only `./test --long rough` has them.
+LONG_SIMULATIONS = (r"^sim_run\.(Mining|Misled|Speed\.(WhoIsDead|ThreeSilent)|Disasters\.TheFaults)"
+                    r"|^sim_combined\.Vaults\.AreExact(AfterRepayments|WhileAnNft)")
 SKIP_REASON = re.compile(r": Skipped\n(.*)")
 
 
