@@ -43,8 +43,7 @@ bool can_run(const Lanes& lanes) {
                             __builtin_cpu_supports("avx512dq") != 0 &&
                             __builtin_cpu_supports("avx512vl") != 0;
     if (&lanes == &ifma_lanes) return has_avx512 && __builtin_cpu_supports("avx512ifma") != 0;
-    if (&lanes == &wide_fma_lanes) return has_avx512 && can_run(fma_lanes);
-    if (&lanes == &fma_lanes)
+    if (&lanes == &fma_lanes || (&lanes == &wide_fma_lanes && has_avx512))
         return __builtin_cpu_supports("avx2") != 0 && __builtin_cpu_supports("fma") != 0 &&
                obeys_rounding();
 #endif
