@@ -67,7 +67,9 @@ std::optional<uint64_t> quantity_in(std::string_view json) {
 }
 
 CodeKind kind_of_code(std::string_view hex) {
+    constexpr size_t pointer_digits = 2 * (chain::delegation_marker.size() + Address::size_bytes);
     if (hex.size() <= 2) return CodeKind::none;
+    if (hex.size() != 2 + pointer_digits) return CodeKind::contract;
     const auto code = from_hex(hex);
     return code && chain::delegate_of(*code) ? CodeKind::borrowed : CodeKind::contract;
 }
