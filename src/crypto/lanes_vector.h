@@ -62,11 +62,6 @@ using Vector [[gnu::vector_size(width * sizeof(uint64_t))]] = uint64_t;
                                                           reinterpret_cast<__m512i>(a),
                                                           reinterpret_cast<__m512i>(b)));
 }
-/// from[at[i]] in lane i.
-[[gnu::always_inline]] inline Vector gather(const uint64_t* from, Vector at) {
-    return reinterpret_cast<Vector>(_mm512_mask_i64gather_epi64(
-        __m512i{}, 0xff, reinterpret_cast<__m512i>(at), from, sizeof *from));
-}
 
 #elif defined(HOLDFAST_LANES_FMA)
 
@@ -110,12 +105,6 @@ using Doubles [[gnu::vector_size(sizeof(Vector))]] = double;
 [[gnu::always_inline]] inline Vector add_high(Vector sum, Vector a, Vector b) {
     return sum + reinterpret_cast<Vector>(high_above_2_104(a, b)) - bits_of_2_104;
 }
-/// Single loads are faster than the processor's own instruction.
-[[gnu::always_inline]] inline Vector gather(const uint64_t* from, Vector at) {
-    Vector found{};
-    for (size_t i = 0; i < width; ++i) found[i] = from[at[i]];
-    return found;
-}
 
 #else
 
@@ -131,13 +120,20 @@ inline Vector add_high(Vector sum, Vector a, Vector b) {
         sum[i] += static_cast<uint64_t>(Wide52{a[i] & limb_mask} * (b[i] & limb_mask) >> limb_bits);
     return sum;
 }
-inline Vector gather(const uint64_t* from, Vector at) {
+
+#endif
+
+/// from[at[i]] in lane i. Single loads are faster than AVX2's own instruction.
+[[gnu::always_inline]] inline Vector gather(const uint64_t* from, Vector at) {
+#if defined(__AVX512IFMA__) && !defined(HOLDFAST_LANES_FMA)
+    return reinterpret_cast<Vector>(_mm512_mask_i64gather_epi64(
+        __m512i{}, 0xff, reinterpret_cast<__m512i>(at), from, sizeof *from));
+#else
     Vector found{};
     for (size_t i = 0; i < width; ++i) found[i] = from[at[i]];
     return found;
-}
-
 #endif
+}
 
 /// sum + a * factor, if a is below 2^32, and the product below 2^52.
 template <uint64_t factor>
