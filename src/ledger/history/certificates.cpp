@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/codec.h"
+#include "ledger/history/block_records.h"
 #include "ledger/ledger_view.h"
 #include "ledger/state/meta.h"
 #include "ledger/state/store_layout.h"
@@ -18,10 +19,11 @@ void write_certified(env::StateStore& store, env::Batch batch) {
     std::set<Bytes> added;
     for (const auto& write : batch) added.insert(write.key);
     // Optimization: no block above the head has one, and a missing key is slow to look up.
-    const Height head(meta_number(store, keys::head).value_or(UINT64_MAX));
+    const auto head = store.get(Column::meta, view_of(keys::head)).and_then(decode_head);
     const auto is_certified = [&](Height height) {
         const Bytes key = keys::of_height(height);
-        return added.contains(key) || (height <= head && store.get(Column::certificates, key));
+        const bool may_have_one = !head || height <= head->height;
+        return added.contains(key) || (may_have_one && store.get(Column::certificates, key));
     };
     const Height before = certified_upto(store);
     Height certified = before;
