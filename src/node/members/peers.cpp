@@ -13,9 +13,15 @@ bool is_any_of(const Message& message) {
     return (std::holds_alternative<Kinds>(message) || ...);
 }
 
+bool has_id_or_key(std::span<const chain::Member> peers, const chain::Member& one) {
+    return std::ranges::any_of(peers, [&one](const chain::Member& peer) {
+        return peer.id == one.id || peer.transport_key == one.transport_key;
+    });
+}
+
 /// Enough to fetch the block with the change, and short enough for a key that was stolen.
 constexpr Duration former_keys_stay = 3s;
-constexpr Duration removed_observers_stay = 3s;
+constexpr Duration removed_peers_stay = 3s;
 constexpr Duration role_look_interval = 500ms;
 
 }  // namespace
@@ -51,10 +57,9 @@ void Peers::on_members_changed() {
 void Peers::on_tick() {
     part_from_former_members();
     look_at_role();
-    if (!leaving_.empty() && context_.now() >= leaving_until_) {
-        leaving_.clear();
+    if (std::erase_if(leaving_,
+                      [this](const Leaving& one) { return context_.now() >= one.until; }) > 0)
         publish_peers();
-    }
     if (!former_keys_until_ || context_.now() < *former_keys_until_) return;
     former_keys_until_.reset();
     publish_peers();
@@ -76,10 +81,10 @@ void Peers::look_at_role() {
 // key at once, it might never hear of that. Once it has both keys, it proves whichever they expect.
 PeerSet Peers::with_former_keys(PeerSet peers) const {
     for (chain::Member& peer : peers.members.members) {
-        const auto known = transport_keys_.find(peer.id);
-        if (known != transport_keys_.end() && known->second != peer.transport_key) {
+        const chain::Member* known = published_.find(peer.id);
+        if (known != nullptr && known->transport_key != peer.transport_key) {
             HF_SOMETIMES("node.former_key_stays");
-            peer.transport_key = known->second;
+            peer.transport_key = known->transport_key;
         }
     }
     return peers;
@@ -87,9 +92,12 @@ PeerSet Peers::with_former_keys(PeerSet peers) const {
 
 // Former members have blocks too, and perhaps no other peer does.
 void Peers::publish_peers() {
-    const PeerSet peers = former_keys_until_ ? with_former_keys(all()) : all();
-    for (const chain::Member& peer : peers.members.members)
-        transport_keys_.insert_or_assign(peer.id, peer.transport_key);
+    const chain::MemberSet members = counted_members();
+    for (const chain::Member& one : published_.members)
+        if (members.find(one.id) == nullptr) let_leave(one);
+    PeerSet peers = with_outsiders(members);
+    if (former_keys_until_) peers = with_former_keys(std::move(peers));
+    published_ = peers.members;
     outsiders_.former_members.clear();
     for (const chain::Member& peer : peers.members.members)
         if (context_.members.find(peer.id) == nullptr) outsiders_.former_members.push_back(peer.id);
@@ -109,19 +117,29 @@ const chain::Member* Peers::named_self() const {
 }
 
 PeerSet Peers::all() const {
-    PeerSet peers{.members = context_.reader().members_and(counted_()),
-                  .followers = {},
-                  .upstream = upstream_of(context_)};
-    std::vector<chain::Member> others = outsiders_.followers;
-    std::ranges::copy(outsiders_.observers, std::back_inserter(others));
-    std::ranges::copy(leaving_, std::back_inserter(others));
-    for (const chain::Member& one : others)
-        if (one.id != context_.config.self &&
-            std::ranges::none_of(peers.members.members, [&one](const chain::Member& member) {
-                return member.id == one.id || member.transport_key == one.transport_key;
-            }))
+    return with_outsiders(counted_members());
+}
+
+chain::MemberSet Peers::counted_members() const {
+    return context_.reader().members_and(counted_());
+}
+
+PeerSet Peers::with_outsiders(chain::MemberSet members) const {
+    PeerSet peers{
+        .members = std::move(members), .followers = {}, .upstream = upstream_of(context_)};
+    const auto add = [&](const chain::Member& one) {
+        if (one.id != context_.config.self && !has_id_or_key(peers.members.members, one))
             peers.followers.push_back(one);
+    };
+    std::ranges::for_each(outsiders_.followers, add);
+    std::ranges::for_each(outsiders_.observers, add);
+    for (const Leaving& one : leaving_)
+        if (!has_id_or_key(peers.followers, one.peer)) add(one.peer);
     return peers;
+}
+
+void Peers::let_leave(const chain::Member& peer) {
+    leaving_.push_back({.peer = peer, .until = context_.now() + removed_peers_stay});
 }
 
 // They stay until the engine counts its quorums in the newest set. To get there, it may need their
@@ -171,18 +189,17 @@ void Peers::look_for_followers() {
 }
 
 void Peers::take_observers(std::vector<chain::Member> observers, Height at) {
-    for (const chain::Member& one : std::exchange(outsiders_.observers, std::move(observers))) {
-        outsiders_.removed_observers.emplace(one.id, at);
-        leaving_.push_back(one);
-    }
     const auto is_named = [this](NodeId id) {
         return outsiders_.has_observer(id) || outsiders_.has_follower(id) ||
                context_.members.find(id) != nullptr;
     };
+    for (const chain::Member& one : std::exchange(outsiders_.observers, std::move(observers))) {
+        if (is_named(one.id)) continue;
+        outsiders_.removed_observers.emplace(one.id, at);
+        let_leave(one);
+    }
     std::erase_if(outsiders_.removed_observers,
                   [&](const auto& one) { return is_named(one.first); });
-    std::erase_if(leaving_, [&](const chain::Member& one) { return is_named(one.id); });
-    leaving_until_ = context_.now() + removed_observers_stay;
 }
 
 // The attestation of a node without a seat only requests the certificate.

@@ -33,9 +33,12 @@ class Peers {
 
   private:
     void publish_peers();
+    [[nodiscard]] PeerSet with_outsiders(chain::MemberSet members) const;
+    [[nodiscard]] chain::MemberSet counted_members() const;
     /// Null: the ledger does not name this node.
     [[nodiscard]] const chain::Member* named_self() const;
     void part_from_former_members();
+    void let_leave(const chain::Member& peer);
     [[nodiscard]] PeerSet with_former_keys(PeerSet peers) const;
     void look_for_followers();
     void take_observers(std::vector<chain::Member> observers, Height at);
@@ -46,13 +49,15 @@ class Peers {
     std::function<std::vector<NodeId>()> counted_;
     /// A former member is still a peer.
     bool former_members_stay_ = false;
-    /// That peers have been known by. Each stays in use for a moment after the ledger names
-    /// another.
-    std::map<NodeId, crypto::NodePublicKey> transport_keys_;
+    /// As the network was last told. Their keys stay in use for a moment after a change.
+    chain::MemberSet published_;
     std::optional<Instant> former_keys_until_;
-    /// Removed observers stay peers for a moment, to get the block that removed them.
-    std::vector<chain::Member> leaving_;
-    Instant leaving_until_ = {};
+    struct Leaving {
+        chain::Member peer;
+        Instant until;
+    };
+    /// Removed members and observers stay peers for a moment, to get the block that removed them.
+    std::vector<Leaving> leaving_;
     Instant look_at_role_ = {};
     bool looking_ = false;     ///< for followers, on the bulk lane
     bool look_again_ = false;  ///< the head has moved meanwhile

@@ -33,6 +33,21 @@ TEST_F(PeersTest, AFormerKeyIsAcceptedOnlyForAMoment) {
     EXPECT_EQ(expected(), transport.public_key());
 }
 
+TEST_F(PeersTest, ARemovedMemberStaysAPeerLongEnoughToLearnOfIt) {
+    cut_.insert(3);
+    call_validators(1, ledger::encode_remove_member(NodeId(3)));
+    call_validators(2, ledger::encode_remove_member(NodeId(3)));
+    pass(500ms);
+    ASSERT_LT(machine(3).status().head, machine(1).status().head);
+    cut_.clear();
+    pass(2s);
+    EXPECT_EQ(machine(3).node->members().find(NodeId(3)), nullptr);
+    EXPECT_EQ(machine(1).membership->find(NodeId(3)), nullptr);
+    EXPECT_EQ(machine(1).followers, std::vector{member(3)});
+    pass(1s);
+    EXPECT_TRUE(machine(1).followers.empty());
+}
+
 TEST_F(PeersTest, ASnapshotBringsThoseThatWereApprovedMeanwhile) {
     cut_.insert(3);
     call_validators(1, ledger::encode_add_member(member(4)));
