@@ -83,9 +83,12 @@ class Trial:
         self.result = Result()
         self._asked: set[str] = set()
 
-    def by_tests(self) -> Result:
-        """First the judge that the patch names: a test, or the seeds for a rule. Bugs of the
-        exploration score meet the seeds first, because that page compares the two."""
+    def by_tests(self, last: Result | None = None) -> Result:
+        """First what killed the bug last time, then the judge that the patch names: a test, or the
+        seeds for a rule. Bugs of the exploration score meet the seeds first, from the first seed,
+        because that page compares the two."""
+        if last and "Explore" not in self.mutant.fields and self._kills_again(last):
+            return self.result
         checker = self.mutant.checker
         judges = [self._unit_tests, self._seeds, self._scenarios, self._functional_tests]
         if "Explore" in self.mutant.fields:
@@ -106,6 +109,15 @@ class Trial:
         self.result.states = number_in(outcome, "states") or 0
         self._judge_simulation(EXPLORATION, "the exploration", options, outcome)
         return self.result
+
+    def _kills_again(self, last: Result) -> bool:
+        if last.judge == SEEDS:
+            return self._seed(last.seeds)
+        if last.judge == SCENARIO:
+            return self._scenarios(last.by.split(", ")[-1])
+        if last.judge == UNIT:
+            return self._unit_test(*last.by.split())
+        return False
 
     def _kill(self, judge: str, by: str) -> bool:
         self.result.what, self.result.judge, self.result.by = KILLED, judge, by
@@ -174,8 +186,15 @@ class Trial:
             alarms += 1
         return False
 
-    def _scenarios(self) -> bool:
-        for file in sorted((self.workshop.copy / "src/sim/testdata").glob("*.txt")):
+    def _seed(self, seed: int) -> bool:
+        options = self._seed_options(seed, 1)
+        outcome = self._simulate(options, self.settings.seeds_seconds)
+        if self._judge_simulation(SEEDS, f"seed {seed}", options, outcome):
+            self.result.seeds = seed
+        return self.result.is_kill
+
+    def _scenarios(self, pattern: str = "*.txt") -> bool:
+        for file in sorted((self.workshop.copy / "src/sim/testdata").glob(pattern)):
             options = ["--scenario", str(file), "--quiet"]
             outcome = self._simulate(options, self.settings.seeds_seconds)
             if self._judge_simulation(SCENARIO, file.name, options, outcome):
@@ -208,6 +227,16 @@ class Trial:
     def _unit_tests(self) -> bool:
         return any(self._unit_program(one) for one in self._unit_programs())
 
+    def _unit_test(self, target: str, test: str) -> bool:
+        return (target in self._unit_programs() and
+                self._run(target, self._caller([f"--gtest_filter={test}"])).code != 0 and
+                self._judge_unit_test(target, test))
+
+    def _judge_unit_test(self, target: str, test: str) -> bool:
+        name = f"{target} {test}"
+        return (self._is_confirmed(name, name, target, self._caller([f"--gtest_filter={test}"])) and
+                self._kill(UNIT, name))
+
     def _unit_program(self, target: str) -> bool:
         if target in self._asked:
             return False
@@ -219,9 +248,8 @@ class Trial:
             test = failed_test(outcome)
             if outcome.code == 0 or test is None:
                 return outcome.code != 0 and self._note(f"{target} {ending(outcome)}")
-            name = f"{target} {test}"
-            if self._is_confirmed(name, name, target, self._caller([f"--gtest_filter={test}"])):
-                return self._kill(UNIT, name)
+            if self._judge_unit_test(target, test):
+                return True
             left_out.append(test)
         return False
 

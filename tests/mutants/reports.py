@@ -29,8 +29,9 @@ SCORE_COLUMNS = """
 ## All bugs
 
 `judge` is the first one that killed the bug; later ones were not asked. `seeds` has the seed that
-killed it, counted from 1, or else the number of seeds that it survived. `seconds` is the time of
-all judges that were asked, without the compiler.
+killed it, or else the number of seeds that it survived. What killed a bug last time is asked first,
+so a lower seed may kill it too. `seconds` is the time of all judges that were asked, without the
+compiler.
 
 | id | kind | wrong change | result | judge | by | seeds | seconds |
 |---|---|---|---|---|---|---|---|"""
@@ -100,7 +101,7 @@ def score(mutants: list[Mutant], results: dict[str, Result], code: str, settings
     lines += item("Kills by judge: " + ", ".join(
         f"{judge} {judges.count(judge)}" for judge in (SEEDS, SCENARIO, UNIT, FUNCTIONAL)))
     if seeds := [result.seeds for _, result in rows if result.judge == SEEDS]:
-        lines += item(f"Seeds until a kill by seeds: median {statistics.median(seeds):g}, "
+        lines += item(f"Number of the seed that killed: median {statistics.median(seeds):g}, "
                       f"at most {max(seeds)}")
     lines += item(f"Fault profile `{settings.faults}` and {settings.nodes} nodes, unless the patch "
                   "sets others")

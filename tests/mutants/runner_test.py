@@ -82,6 +82,20 @@ class Judges(InFolder):
         self.assertEqual(self.asked[1:], [f"{side}/low_test --gtest_filter=A.b"
                                           for side in ("sound", "bug")])
 
+    def test_the_last_kill_is_tried_first_and_must_happen_again(self) -> None:
+        for last, words in ((Result("killed", "seeds", "agreement", 7), "--seed 7 --seeds 1"),
+                            (Result("killed", "scenario", "agreement, saved.txt"), "saved.txt"),
+                            (Result("killed", "unit test", "high_test A.b"), "filter=A.b")):
+            result = self.trial(self.mutant(), lambda line: (
+                violation(7) if line.startswith("bug") else None)).by_tests(last)
+            self.assertEqual((result.what, result.by, result.seeds),
+                             ("killed", last.by, last.seeds))
+            self.assertTrue(all(words in line for line in self.asked), self.asked)
+            for with_and_without in (PASSES, violation(7)):
+                result = self.trial(self.mutant(), lambda line: (
+                    with_and_without if words in line else None)).by_tests(last)
+                self.assertEqual((result.what, result.seeds), ("survived", 10))
+
     def test_a_test_that_fails_anyway_or_only_once_is_no_kill(self) -> None:
         for failing, note in ((("filter=A.b", "filter=*-"), "without the bug"),
                               (("filter=*-",), "only once")):
