@@ -9,7 +9,7 @@ import path from "node:path";
 import { carrier as relayer_key, LinkedLedgers } from "../tests/functional/lib/linked.mjs";
 import { until } from "../tests/functional/lib/wait.mjs";
 import { command, facts, folder, here, machine, middle, quick } from "./figures.mjs";
-import { ratio_of, table, whole } from "./figures.mjs";
+import { in_turn, ratio_of, table, whole } from "./figures.mjs";
 import { cpu_of } from "./systems.mjs";
 
 const load = createRequire(new URL("../tests/functional/package.json", import.meta.url));
@@ -167,8 +167,7 @@ process.env.TMPDIR = folder;
 /** @type {Record<Kind, Run[]>} */
 const runs = { money: [], tokens: [], NFTs: [] };
 for (let turn = 0; turn < turns; turn++)
-    for (const kind of turn % 2 === 0 ? kinds : kinds.toReversed())
-        runs[kind].push(await measure(kind));
+    for (const kind of in_turn(turn, kinds)) runs[kind].push(await measure(kind));
 
 const rates = (/** @type {Kind} */ kind) => runs[kind].map(({ rate }) => rate);
 const text = page(

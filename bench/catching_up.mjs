@@ -11,7 +11,7 @@ import {
     facts,
     folder,
     here,
-    in_turn,
+    in_turns,
     machine,
     middle,
     programs,
@@ -62,16 +62,6 @@ function seconds_of(program, words, out) {
     return seconds;
 }
 
-/** For each of `ways`, the seconds of all turns. */
-async function in_turns(ways) {
-    const took = ways.map(() => []);
-    for (let turn = 0; turn < turns; turn++)
-        for (const [index, way] of in_turn(turn, [...ways.entries()]))
-            took[index].push(await way());
-    console.log(took);
-    return took;
-}
-
 async function measure(kind) {
     // A newer program reads the settings of an older one, but not the other way round.
     const system = Object.assign(new Holdfast(4), { program: programs.at(-1) });
@@ -84,13 +74,15 @@ async function measure(kind) {
         const payments = (await node.metrics()).get("holdfast_transactions_executed_total");
         const [backup, out] = ["backup", "out"].map((name) => path.join(cluster.folder, name));
         const { bytes } = await back_up(node, backup);
-        const caught = await in_turns(programs.map((one) => () => catch_up(cluster, one, blocks)));
+        const ways = programs.map((one) => () => catch_up(cluster, one, blocks));
+        const caught = await in_turns(turns, ways);
         await cluster.stop();
         const copy = ["-c", 'cp -r "$0" "$1" && find "$1" -type f -exec sync {} +', backup, out];
-        const [copied, ...restored] = await in_turns([
+        const [copied, ...restored] = await in_turns(turns, [
             () => seconds_of("sh", copy, out),
             ...programs.map((one) => () => seconds_of(one, ["restore", backup, "--out", out], out)),
         ]);
+        console.log({ caught, copied, restored });
         return { ...kind, blocks, payments, bytes, caught, copied, restored };
     } finally {
         await system.stop();

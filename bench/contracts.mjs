@@ -11,6 +11,7 @@ import {
     folder,
     here,
     in_turn,
+    in_turns,
     machine,
     middle,
     ms,
@@ -91,10 +92,8 @@ async function time_block({ cluster }, data) {
 async function measure_blocks(systems) {
     const rows = [];
     for (const [name, data] of Object.entries(dear_calls)) {
-        const took = systems.map(() => []);
-        for (let turn = 0; turn < block_turns; turn++)
-            for (const [index, system] of in_turn(turn, [...systems.entries()]))
-                took[index].push(await time_block(system, data));
+        const ways = systems.map((system) => () => time_block(system, data));
+        const took = await in_turns(block_turns, ways);
         const gain = took.length > 1 ? [ratio_of(took[1], took[0])] : [];
         rows.push([name, ...took.map((list) => middle(list).toFixed(2)), ...gain]);
     }

@@ -89,3 +89,18 @@ All figures are medians of the runs.`;
  * @param {T[]} list
  */
 export const in_turn = (turn, list) => (turn % 2 ? list : list.toReversed());
+
+/**
+ * Measures each way once in every turn.
+ * @param {number} turns
+ * @param {(() => number | Promise<number>)[]} ways
+ * @returns {Promise<number[][]>} for each way, the results of all turns
+ */
+export async function in_turns(turns, ways) {
+    /** @type {number[][]} */
+    const results = ways.map(() => []);
+    for (let turn = 0; turn < turns; turn++)
+        for (const [index, way] of in_turn(turn, [...ways.entries()]))
+            results[index].push(await way());
+    return results;
+}

@@ -6,6 +6,7 @@ import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, rmSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { in_turn } from "./figures.mjs";
 
 const ratio_min = 0.97;
 const turns = Number(process.argv[2] ?? 9);
@@ -36,7 +37,7 @@ async function rate_of(program) {
 
 const ratios = [];
 for (let turn = 0; turn < turns; ++turn) {
-    const order = turn % 2 === 0 ? [debian, portable] : [portable, debian];
+    const order = in_turn(turn, [portable, debian]);
     const rates = { [order[0]]: await rate_of(order[0]), [order[1]]: await rate_of(order[1]) };
     ratios.push(rates[portable] / rates[debian]);
     console.log(`Debian ${Math.round(rates[debian])}, portable ${Math.round(rates[portable])}`);
