@@ -19,14 +19,13 @@ add_executable(holdfast_limits limits.cpp)
 target_compile_options(holdfast_limits PRIVATE ${HOLDFAST_WARNINGS})
 target_link_libraries(holdfast_limits PRIVATE holdfast_crypto Threads::Threads)
 
-# With the allocator that `holdfast sim` has.
-pkg_check_modules(JEMALLOC REQUIRED IMPORTED_TARGET jemalloc)
 add_executable(holdfast_sim_speed simulator.cpp engines.cpp)
 target_compile_options(holdfast_sim_speed PRIVATE ${HOLDFAST_WARNINGS})
-target_link_libraries(holdfast_sim_speed PRIVATE holdfast_raft holdfast_sim_campaign holdfast_crypto
-                      PkgConfig::JEMALLOC)
+target_link_libraries(holdfast_sim_speed PRIVATE holdfast_raft holdfast_sim_campaign
+                      holdfast_crypto)
 
-# With the allocator that nodes have.
+# It calls jemalloc itself, to give memory back.
+pkg_check_modules(JEMALLOC REQUIRED IMPORTED_TARGET jemalloc)
 pkg_check_modules(ISAL REQUIRED IMPORTED_TARGET libisal)
 add_executable(holdfast_archive_speed archive.cpp)
 target_compile_options(holdfast_archive_speed PRIVATE ${HOLDFAST_WARNINGS})
@@ -35,12 +34,16 @@ target_link_libraries(holdfast_archive_speed PRIVATE holdfast_archive PkgConfig:
 
 add_executable(holdfast_evm_speed evm.cpp)
 target_compile_options(holdfast_evm_speed PRIVATE ${HOLDFAST_WARNINGS})
-target_link_libraries(holdfast_evm_speed PRIVATE holdfast_evm PkgConfig::JEMALLOC)
+target_link_libraries(holdfast_evm_speed PRIVATE holdfast_evm)
 
 add_executable(holdfast_long_ledger long_ledger.cpp)
 target_compile_options(holdfast_long_ledger PRIVATE ${HOLDFAST_WARNINGS})
 target_link_libraries(holdfast_long_ledger PRIVATE holdfast_app_config holdfast_ledger
-                      holdfast_storage PkgConfig::JEMALLOC)
+                      holdfast_storage)
+
+foreach(name sim_speed evm_speed long_ledger)
+    holdfast_allocator(holdfast_${name})
+endforeach()
 
 if(HOLDFAST_TESTS)
     add_subdirectory(parts)

@@ -20,7 +20,6 @@ if(HOLDFAST_HARDENED)
              $<TARGET_FILE:holdfast>)
 endif()
 
-option(HOLDFAST_BENCH "build the measurements (Google Benchmark)" OFF)
 add_subdirectory(clock)
 add_subdirectory(device)
 add_subdirectory(evm)
