@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "node/shared/withheld_keys.h"
+#include "node/testing/actors_test.h"
 #include "node/testing/doubles_test.h"
 
 namespace holdfast::node {
@@ -105,6 +107,20 @@ TEST_F(SigningTest, SilenceIsReported) {
     EXPECT_FALSE(signing_.deadline()) << "nothing to do but wait";
     respond();
     EXPECT_EQ(signing_.problem(), "");
+}
+
+TEST(WithheldKeys, NeitherThePresentNorAFormerOneSigns) {
+    const crypto::VotingKey present(testing::node_seed(1, 1)), former(testing::node_seed(1, 2));
+    Config config;
+    config.voting_key = present;
+    config.other_voting_keys = {former};
+    const auto signs_as = [&config](const crypto::VotingKey& key) {
+        return config.key_of(key.public_key()).public_key() == key.public_key();
+    };
+    ASSERT_TRUE(signs_as(present) && signs_as(former));
+    withhold_voting_keys(config, testing::node_seed(9, 1));
+    EXPECT_FALSE(signs_as(present));
+    EXPECT_FALSE(signs_as(former));
 }
 
 }  // namespace
