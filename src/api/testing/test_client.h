@@ -2,6 +2,7 @@
 #pragma once
 
 #include <array>
+#include <chrono>
 #include <functional>
 #include <string>
 #include <string_view>
@@ -144,7 +145,9 @@ class WebSocket {
     void send(std::string_view text) const { frame(1, text); }
     /// The next message. Empty if the connection was closed; then `close_code` has the reason.
     std::string receive() {
-        while (true) {
+        // Pings keep the socket's own time-out from ending the wait.
+        const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(1);
+        while (std::chrono::steady_clock::now() < deadline) {
             const std::string head = socket.take(2);
             if (head.size() < 2) return {};
             size_t length = static_cast<uint8_t>(head[1]) & 0x7f;
@@ -166,6 +169,8 @@ class WebSocket {
             pings += opcode == 9 ? 1 : 0;
             if (opcode == 9 && replies_to_ping(pings)) frame(10, payload);
         }
+        ADD_FAILURE() << "only pings came";
+        return {};
     }
     json::value receive_json() { return json::parse(receive()); }
     json::value rpc(std::string_view method, std::string_view params) {
