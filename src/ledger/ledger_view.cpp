@@ -207,11 +207,8 @@ chain::MemberSet LedgerView::members_and(std::span<const NodeId> also) const {
         const auto set = decoded<chain::MemberSet>(value);
         if (!set) return false;
         for (const chain::Member& member : set->members) {
-            const auto same = [&member](const chain::Member& other) {
-                return other.id == member.id || other.transport_key == member.transport_key;
-            };
             if (std::ranges::find(also, member.id) != also.end() &&
-                std::ranges::none_of(all.members, same))
+                !chain::shares_id_or_key(all.members, member))
                 all.members.push_back(member);
         }
         std::ranges::sort(all.members, {}, &chain::Member::id);

@@ -7,6 +7,12 @@
 
 namespace holdfast::chain {
 
+bool shares_id_or_key(std::span<const Member> peers, const Member& one) {
+    return std::ranges::any_of(peers, [&one](const Member& peer) {
+        return peer.id == one.id || peer.transport_key == one.transport_key;
+    });
+}
+
 const Member* MemberSet::find(NodeId id) const {
     const auto at = std::ranges::lower_bound(members, id, {}, &Member::id);
     return at != members.end() && at->id == id ? &*at : nullptr;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -22,6 +23,9 @@ struct Member {
 
     bool operator==(const Member&) const = default;
 };
+
+/// If so, the network could not tell `one` from one of the `peers`.
+bool shares_id_or_key(std::span<const Member> peers, const Member& one);
 
 inline constexpr size_t members_max = 1024;
 inline constexpr size_t endpoint_bytes_max = 255;

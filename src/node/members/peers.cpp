@@ -13,12 +13,6 @@ bool is_any_of(const Message& message) {
     return (std::holds_alternative<Kinds>(message) || ...);
 }
 
-bool has_id_or_key(std::span<const chain::Member> peers, const chain::Member& one) {
-    return std::ranges::any_of(peers, [&one](const chain::Member& peer) {
-        return peer.id == one.id || peer.transport_key == one.transport_key;
-    });
-}
-
 /// Enough to fetch the block with the change, and short enough for a key that was stolen.
 constexpr Duration former_keys_stay = 3s;
 constexpr Duration removed_peers_stay = 3s;
@@ -128,13 +122,13 @@ PeerSet Peers::with_outsiders(chain::MemberSet members) const {
     PeerSet peers{
         .members = std::move(members), .followers = {}, .upstream = upstream_of(context_)};
     const auto add = [&](const chain::Member& one) {
-        if (one.id != context_.config.self && !has_id_or_key(peers.members.members, one))
+        if (one.id != context_.config.self && !chain::shares_id_or_key(peers.members.members, one))
             peers.followers.push_back(one);
     };
     std::ranges::for_each(outsiders_.followers, add);
     std::ranges::for_each(outsiders_.observers, add);
     for (const Leaving& one : leaving_)
-        if (!has_id_or_key(peers.followers, one.peer)) add(one.peer);
+        if (!chain::shares_id_or_key(peers.followers, one.peer)) add(one.peer);
     return peers;
 }
 
