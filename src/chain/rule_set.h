@@ -110,6 +110,8 @@ struct RuleSet {
     [[nodiscard]] constexpr bool has_own_sealing_keys() const { return number >= 8; }
 };
 
+/// From this set on, accounts can have roles and quotas.
+inline constexpr RuleSet first_rules_with_rights{5};
 /// The newest set that this program knows.
 inline constexpr RuleSet newest_rules{8};
 /// The set that new ledgers start with. Once it is released, it never changes. A ledger under newer

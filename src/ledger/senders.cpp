@@ -101,7 +101,7 @@ RightsView rights_view(const LedgerView& reader) {
 
 Status check_roles(const RightsView& view, const Rules& rules, const Address& sender,
                    const std::optional<Address>& to) {
-    if (rules.set < first_rules_with_rights) return {};
+    if (rules.set < chain::first_rules_with_rights) return {};
     return check_demanded(view, rules, read_rights_rules(view.rights).demanded, sender, to);
 }
 
@@ -118,7 +118,7 @@ Status may_send(const LedgerView& reader, const chain::Genesis& genesis, const A
 
 Status check_rights(const RightsView& view, const Rules& rules,
                     const chain::RecoveredTransaction& recovered, const QuotaUse& use) {
-    if (rules.set < first_rules_with_rights) return {};
+    if (rules.set < chain::first_rules_with_rights) return {};
     const RightsRules now = read_rights_rules(view.rights);
     if (now.are_off()) return {};
     const auto& to = recovered.transaction.to;
@@ -131,7 +131,7 @@ Status check_rights(const RightsView& view, const Rules& rules,
 
 void count_gas(Host& host, const Rules& rules, const chain::RecoveredTransaction& recovered,
                uint64_t gas) {
-    if (rules.set < first_rules_with_rights) return;
+    if (rules.set < chain::first_rules_with_rights) return;
     const Quota quota = read_rights_rules([&host](const Hash32& key) {
                             return host.storage(rights_address(), key);
                         }).quota;

@@ -14,7 +14,7 @@ Result<RightsSettings> fetch_rights(RpcClient& client) {
         return fail(errc::no_rights,
                     fmt::format("{}: this ledger has no roles, so all accounts may do everything; "
                                 "roles need rules {}",
-                                client.url(), ledger::first_rules_with_rights.number));
+                                client.url(), chain::first_rules_with_rights.number));
     ledger::abi::Decoder in(response);
     RightsSettings in_force;
     in_force.rules.demanded = in.number64();

@@ -64,7 +64,8 @@ std::span<const NativeContract> native_contracts() {
                        .run = &call_links},
         NativeContract{
             .address = rights_address(),
-            .is_there = [](const Rules& rules) { return rules.set >= first_rules_with_rights; },
+            .is_there =
+                [](const Rules& rules) { return rules.set >= chain::first_rules_with_rights; },
             .run = &call_rights},
         NativeContract{
             .address = parameters_address(),

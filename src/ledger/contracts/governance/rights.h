@@ -18,7 +18,6 @@
 namespace holdfast::ledger {
 
 Address rights_address();
-inline constexpr chain::RuleSet first_rules_with_rights{5};
 
 /// A sum of roles. An administrator has all of them.
 using Roles = uint64_t;

@@ -120,7 +120,8 @@ void ChangeExecutor::make(const chain::AdoptRules& change) {
 }
 
 Reason ChangeExecutor::check(const chain::AppointAdministrator& change) {
-    if (rules_.set < first_rules_with_rights) return "the ledger's rules are too old for that";
+    if (rules_.set < chain::first_rules_with_rights)
+        return "the ledger's rules are too old for that";
     if (change.account.is_zero()) return "account is zero";
     return std::nullopt;
 }
