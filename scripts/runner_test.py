@@ -10,6 +10,7 @@ import sys
 import tempfile
 import unittest
 from pathlib import Path
+from unittest import mock
 
 sys.dont_write_bytecode = True
 from runner import (  # noqa: E402
@@ -89,6 +90,18 @@ class Counting(InFolder):
             await new Promise(() => setInterval(() => {}, 1000));
             it("second", () => {});""")
         self.assertEqual(tally.failed, ["a"])
+
+    def test_a_scratch_folder_outlives_the_hooks_that_end_its_nodes(self):
+        self.enterContext(mock.patch.dict("os.environ", TMPDIR=str(self.folder)))
+        helper = (ROOT / "tests/functional/lib/scratch.mjs").as_uri()
+        tally = self.count_node(f'import {{ scratch_folder }} from "{helper}";' + """
+            import { writeFileSync } from "node:fs";
+            it("writes late", (t) => {
+                const folder = scratch_folder();
+                t.after(() => writeFileSync(`${folder}/log`, ""));
+            });""")
+        self.assertEqual(tally.line(), "1 passed, 0 failed, 0 skipped")
+        self.assertEqual(list(self.folder.glob("holdfast-*")), [])
 
     def test_node_that_fails_outside_a_test(self):
         for text in ("syntax error here", 'describe("group", () => { throw new Error(); });'):

@@ -6,23 +6,24 @@ import { writeFileSync } from "node:fs";
 import { it } from "node:test";
 import Database from "libsql";
 import { mock_world } from "./client/mock_ledger.mjs";
-import { open_database, outcome, payment, temporary_folder } from "./client/paying.mjs";
+import { open_database, outcome, payment } from "./client/paying.mjs";
 import { test_store } from "./client/store_rules.mjs";
 import { client_library } from "./lib/client_package.mjs";
+import { scratch_folder } from "./lib/scratch.mjs";
 import { until } from "./lib/wait.mjs";
 
 const { sqliteStore } = await client_library();
 
 test_store(
     (t, options) => sqliteStore(open_database(t), options),
-    (t) => ({ file: `${temporary_folder(t)}/shared.db` }),
+    () => ({ file: `${scratch_folder()}/shared.db` }),
 );
 
 it("names a database that cannot keep a payment, and works once it can", async (t) => {
     const { client, another, database, ledger } = await mock_world(t);
     const pay = (by) => outcome(by.pay("a", payment(1)));
     const pay_with = (file) => pay(another({ store: sqliteStore(new Database(file)) }));
-    const text = `${temporary_folder(t)}/text`;
+    const text = `${scratch_folder()}/text`;
     writeFileSync(text, "no database ".repeat(100));
     assert.equal(await pay_with(text), "store.failed");
     assert.equal(await pay_with(":memory:"), "store.not_durable");

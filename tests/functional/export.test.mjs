@@ -4,8 +4,7 @@
 // @covers src/app/commands/backup/export
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
@@ -18,15 +17,10 @@ import { check_export, json_in, state_root_of } from "./lib/exported.mjs";
 import { load_alloc, sender, sign_transfer } from "./lib/load.mjs";
 import { refused } from "./lib/printed.mjs";
 import { is_missing, program_of } from "./lib/released.mjs";
+import { scratch_folder } from "./lib/scratch.mjs";
 import { until } from "./lib/wait.mjs";
 
 const word = (number) => `0x${number.toString(16).padStart(64, "0")}`;
-
-function scratch(t) {
-    const folder = mkdtempSync(path.join(tmpdir(), "holdfast-export-"));
-    t.after(() => rmSync(folder, { recursive: true, force: true }));
-    return folder;
-}
 
 /** Returns once its block is certified. */
 async function send(cluster, nonce, fields) {
@@ -102,7 +96,7 @@ describe("an export", () => {
 
     it("needs the file of imported accounts, and leaves nothing after a refusal", async (t) => {
         const at = (name) => path.join(folder, name);
-        const folder = scratch(t);
+        const folder = scratch_folder();
         const contract = `0x${"c0".repeat(20)}`;
         const write = (name, balance) => {
             const account = { balance, code: "0x00", storage: { [word(3)]: word(4) } };
@@ -140,8 +134,8 @@ describe("an export", () => {
     for (const file of readdirSync(stored, { recursive: true }).sort()) {
         if (!file.endsWith(".tar.zst")) continue;
         if (!process.env.HOLDFAST_EVERY_STEP && !sample.test(file)) continue;
-        it(`of the stored ledger ${file} has its hashes`, async (t) => {
-            const folder = scratch(t);
+        it(`of the stored ledger ${file} has its hashes`, async () => {
+            const folder = scratch_folder();
             execFileSync("tar", ["--zstd", "-xf", path.join(stored, file), "-C", folder]);
             const out = path.join(folder, "out");
             await holdfast_ok(["export", path.join(folder, "ledger/node1"), "--out", out]);
@@ -175,8 +169,8 @@ it("the recipes remove what would stop Besu, and add what geth needs", async (t)
     assert.deepEqual(last_two.map((name) => config[name]), Object.values(needed));
 });
 
-it("init prints how many accounts it has imported, and their money", async (t) => {
-    const cwd = scratch(t);
+it("init prints how many accounts it has imported, and their money", async () => {
+    const cwd = scratch_folder();
     const account = { balance: `${10n ** 18n}` };
     const alloc = { ["aa".repeat(20)]: account, ["bb".repeat(20)]: account };
     writeFileSync(path.join(cwd, "state.json"), JSON.stringify({ alloc }));
@@ -185,8 +179,8 @@ it("init prints how many accounts it has imported, and their money", async (t) =
 });
 
 // The lines are those of geth's core/state/dump.go.
-it("geth's dump may have an empty account, and needs --cache.preimages", async (t) => {
-    const cwd = scratch(t);
+it("geth's dump may have an empty account, and needs --cache.preimages", async () => {
+    const cwd = scratch_folder();
     const [state, slots] = [await createMPT(), await createMPT()];
     await slots.put(keccak256(word(1), "bytes"), RLP.encode(42));
     const accounts = [

@@ -4,9 +4,8 @@
 // @covers src/app/setup src/app/commands/setup/genesis src/app/commands/setup/init_command
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, renameSync } from "node:fs";
 import { createServer } from "node:net";
-import { tmpdir } from "node:os";
 import path from "node:path";
 import { describe, it } from "node:test";
 import { find_binary, holdfast, holdfast_ok } from "./lib/binary.mjs";
@@ -14,23 +13,19 @@ import { spawn_owned } from "./lib/children.mjs";
 import { Cluster } from "./lib/cluster.mjs";
 import { NodeProcess } from "./lib/node_process.mjs";
 import { free_port_block } from "./lib/ports.mjs";
+import { scratch_folder } from "./lib/scratch.mjs";
 import { until } from "./lib/wait.mjs";
 
 const ids = [1, 2, 3, 4];
 const payee = `0x${"0".repeat(38)}a1`;
 
-function new_folder(t) {
-    const folder = mkdtempSync(path.join(tmpdir(), "holdfast-founding-"));
-    t.after(() => rmSync(folder, { recursive: true, force: true }));
-    return folder;
-}
 async function json_of(args, options) {
     return JSON.parse(await holdfast_ok([...args, "--json"], options));
 }
 
 describe("founding", () => {
     it("is done by four with commands alone", { timeout: 120_000 }, async (t) => {
-        const folder = new_folder(t);
+        const folder = scratch_folder();
         const port_base = await free_port_block(10 * ids.length);
         const here = { cwd: folder };
         const founders = await Promise.all(
@@ -96,7 +91,7 @@ describe("founding", () => {
     });
 
     it("warns of a port that another node has, before the address is agreed on", async (t) => {
-        const folder = new_folder(t);
+        const folder = scratch_folder();
         const port = await free_port_block(10);
         const other = createServer().listen(port + 1, "127.0.0.1");
         t.after(() => other.close());
@@ -111,7 +106,7 @@ describe("founding", () => {
     });
 
     it("by stake: a newcomer takes a seat with the line that it is given", async (t) => {
-        const folder = new_folder(t);
+        const folder = scratch_folder();
         const port = await free_port_block(20);
         const ledger = ["--policy", "pos", "--stake", "100", "--epoch-blocks", "4", "--nodes", "1"];
         await holdfast_ok(["init", "--out", `${folder}/l`, "--port-base", String(port), ...ledger]);
@@ -147,8 +142,8 @@ describe("founding", () => {
         );
     });
 
-    it("asks at a terminal how the nodes are to agree, and nowhere else", async (t) => {
-        const folder = new_folder(t);
+    it("asks at a terminal how the nodes are to agree, and nowhere else", async () => {
+        const folder = scratch_folder();
         const engine_of = async (name) => {
             const shown = await holdfast_ok(["genesis", "show", `${folder}/${name}/genesis.json`]);
             return /^engine +(\w+)/m.exec(shown)[1];

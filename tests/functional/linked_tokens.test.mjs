@@ -6,12 +6,12 @@ import { readFileSync } from "node:fs";
 import { after, it } from "node:test";
 import { zeroAddress } from "viem";
 import { heading, root } from "../../scripts/compile_contracts.mjs";
-import { temporary_folder } from "./client/paying.mjs";
 import { links_library } from "./lib/bundles.mjs";
+import { scratch_folder } from "./lib/scratch.mjs";
 import { balance_of, bond, coin, contract_at, create } from "./lib/token_ledgers.mjs";
 import { homeward, names_of, outward, token_ledgers } from "./lib/token_ledgers.mjs";
 
-const library = await links_library(temporary_folder({ after }));
+const library = await links_library(scratch_folder());
 const { mailboxOf, tokenLinkAddress, transferToken } = library;
 const { alice, bob } = await token_ledgers({ after });
 const keyless = { address: "0x00000000000000000000000000000000000000AA" };

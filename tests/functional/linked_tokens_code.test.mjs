@@ -6,8 +6,8 @@ import { readFileSync } from "node:fs";
 import { it } from "node:test";
 import { formatAbiItem, formatAbiParams } from "viem/utils";
 import { compile_contracts, root } from "../../scripts/compile_contracts.mjs";
-import { temporary_folder } from "./client/paying.mjs";
 import { links_library } from "./lib/bundles.mjs";
+import { scratch_folder } from "./lib/scratch.mjs";
 
 const signatures = (abi) =>
     abi
@@ -15,10 +15,10 @@ const signatures = (abi) =>
         .map((fn) => `${formatAbiItem(fn)} ${fn.stateMutability} ${formatAbiParams(fn.outputs)}`)
         .sort();
 
-it("the compiled contracts are reproducible", async (t) => {
+it("the compiled contracts are reproducible", async () => {
     const { abi, texts } = compile_contracts();
     for (const [file, text] of Object.entries(texts))
         assert.ok(readFileSync(new URL(file, root), "utf8") === text, `${file} differs`);
-    const { tokenLinkAbi } = await links_library(temporary_folder(t));
+    const { tokenLinkAbi } = await links_library(scratch_folder());
     assert.deepEqual(signatures(tokenLinkAbi), signatures(abi));
 });

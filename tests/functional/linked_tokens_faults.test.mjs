@@ -4,17 +4,17 @@
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import path from "node:path";
-import { after, it } from "node:test";
+import { it } from "node:test";
 import { keccak256, parseAbi, sha256, zeroAddress } from "viem";
-import { temporary_folder } from "./client/paying.mjs";
 import { links_library } from "./lib/bundles.mjs";
 import { carrier } from "./lib/linked.mjs";
+import { scratch_folder } from "./lib/scratch.mjs";
 import { chain_id, SpreadLedger } from "./lib/spread.mjs";
 import { balance_of, bond, coin, contract_at, create, homeward } from "./lib/token_ledgers.mjs";
 import { outward, stop_at, token_ledgers, user_of, watched } from "./lib/token_ledgers.mjs";
 import { until } from "./lib/wait.mjs";
 
-const links = await links_library(temporary_folder({ after }));
+const links = await links_library(scratch_folder());
 const { transferToken } = links;
 const slowly = { within: 90_000, every: 500 };
 const vault_for = (wallet) =>

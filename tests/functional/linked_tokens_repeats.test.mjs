@@ -3,16 +3,16 @@
 // @engines raft
 // @covers src/app/links/token src/ledger/contracts/links/links_arrivals
 import assert from "node:assert/strict";
-import { after, it } from "node:test";
-import { temporary_folder } from "./client/paying.mjs";
+import { it } from "node:test";
 import { links_library } from "./lib/bundles.mjs";
 import { back_up } from "./lib/link_audit.mjs";
 import { carrier, payer } from "./lib/linked.mjs";
+import { scratch_folder } from "./lib/scratch.mjs";
 import { refused, transfer_line } from "./lib/token_commands.mjs";
 import { balance_of, coin, create, outward, token_ledgers } from "./lib/token_ledgers.mjs";
 import { until } from "./lib/wait.mjs";
 
-const { transferToken } = await links_library(temporary_folder({ after }));
+const { transferToken } = await links_library(scratch_folder());
 const unit = 1_000_000n;
 
 /** Alice has 9 coins. `line` and `order` are the same transfer of one to Bob. */

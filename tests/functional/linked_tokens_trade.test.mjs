@@ -4,17 +4,17 @@
 // @engines bft
 // @slow
 import assert from "node:assert/strict";
-import { after, it } from "node:test";
+import { it } from "node:test";
 import { zeroAddress } from "viem";
-import { temporary_folder } from "./client/paying.mjs";
 import { links_library } from "./lib/bundles.mjs";
 import { holdfast_ok } from "./lib/binary.mjs";
 import { Cluster } from "./lib/cluster.mjs";
 import { PrivateGroup } from "./lib/private_group.mjs";
+import { scratch_folder } from "./lib/scratch.mjs";
 import { balance_of, bond, coin, create, outward, user_of, watched } from "./lib/token_ledgers.mjs";
 import { until } from "./lib/wait.mjs";
 
-const links = await links_library(temporary_folder({ after }));
+const links = await links_library(scratch_folder());
 const price = 10n;
 /** The transactions of a trade, with the ledger that gets each. */
 const opening = [

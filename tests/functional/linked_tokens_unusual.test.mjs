@@ -5,13 +5,13 @@ import assert from "node:assert/strict";
 import { after, it } from "node:test";
 import { encodeAbiParameters, encodeFunctionData, parseAbi, stringToHex } from "viem";
 import { toFunctionSelector, zeroAddress } from "viem";
-import { temporary_folder } from "./client/paying.mjs";
 import { links_library, move } from "./lib/bundles.mjs";
+import { scratch_folder } from "./lib/scratch.mjs";
 import { compile } from "./lib/solidity.mjs";
 import { balance_of, bond, coin, contract_at, create, homeward } from "./lib/token_ledgers.mjs";
 import { names_of, outward, stop_at, token_ledgers } from "./lib/token_ledgers.mjs";
 
-const links = await links_library(temporary_folder({ after }));
+const links = await links_library(scratch_folder());
 const { transferToken } = links;
 const { alice, bob } = await token_ledgers({ after });
 const vault = { address: links.tokenLinkAddress, abi: links.tokenLinkAbi };

@@ -2,11 +2,12 @@
 // @engines none
 // @covers library/links
 import assert from "node:assert/strict";
-import { after, it } from "node:test";
-import { hex, temporary_folder } from "./client/paying.mjs";
+import { it } from "node:test";
+import { hex } from "./client/paying.mjs";
 import { links_library, move } from "./lib/bundles.mjs";
+import { scratch_folder } from "./lib/scratch.mjs";
 
-const links = await links_library(temporary_folder({ after }));
+const links = await links_library(scratch_folder());
 const name = hex(1, 32);
 const bundle = { deadline: 100n, salt: 1n, moves: [move(name, hex(1, 20), hex(2, 20), 1n)] };
 const limited = { timeout: 20_000 };

@@ -7,12 +7,12 @@ import { it } from "node:test";
 import { ledger_at } from "../../src/console/stage/moment.js";
 import { read_file } from "../../src/console/stage/read_file.js";
 import { holdfast, holdfast_ok } from "./lib/binary.mjs";
-import { scratch_folder } from "./lib/stage.mjs";
+import { scratch_folder } from "./lib/scratch.mjs";
 
 const usage_exit = 64;
 
 async function record(t, args) {
-    const file = path.join(scratch_folder(t), "run.json");
+    const file = path.join(scratch_folder(), "run.json");
     const out = await holdfast_ok(["sim", ...args, "--quiet", "--trace", "--record", file]);
     const text = readFileSync(file, "utf8");
     assert.ok(out.includes(JSON.parse(text).trace), "the recorded run is the same run");
@@ -20,7 +20,7 @@ async function record(t, args) {
 }
 
 it("a record has the faults of its scenario, and their effects", async (t) => {
-    const scenario = path.join(scratch_folder(t), "plan.txt");
+    const scenario = path.join(scratch_folder(), "plan.txt");
     await holdfast_ok(["sim", "--faults", "none", "--minutes", "0.1", "--save", scenario]);
     const faults = "2.000s kill 2 for 1s\n4.000s isolate 3 for 1s\n";
     writeFileSync(scenario, readFileSync(scenario, "utf8") + faults);
@@ -40,8 +40,8 @@ for (const more of ["--engine pow", "--engine paxos --private 1"])
         assert.equal(run.last("load", run.end).lost, 0);
     });
 
-it("a record that cannot be written is refused before the first run", async (t) => {
-    const file = path.join(scratch_folder(t), "no", "folder");
+it("a record that cannot be written is refused before the first run", async () => {
+    const file = path.join(scratch_folder(), "no", "folder");
     const refused = await holdfast(["sim", "--seeds", "1000000", "--record", file]);
     assert.equal(refused.code, usage_exit);
     assert.match(refused.error_out, /sim\.cannot_save/);

@@ -5,13 +5,13 @@
 import assert from "node:assert/strict";
 import { after, it } from "node:test";
 import { encodeAbiParameters, toFunctionSelector } from "viem";
-import { temporary_folder } from "./client/paying.mjs";
 import { filter_api, refusal } from "./lib/api_filter.mjs";
 import { holdfast_ok } from "./lib/binary.mjs";
 import { links_library } from "./lib/bundles.mjs";
 import { Cluster } from "./lib/cluster.mjs";
 import { LinkedLedgers } from "./lib/linked.mjs";
 import { PrivateGroup } from "./lib/private_group.mjs";
+import { scratch_folder } from "./lib/scratch.mjs";
 import { compile } from "./lib/solidity.mjs";
 import { new_receiver, refused, transfer_line } from "./lib/token_commands.mjs";
 import { WatchedLedgers, withdraw_all } from "./lib/token_commands.mjs";
@@ -19,7 +19,7 @@ import { balance_of, coin, contract_at, create } from "./lib/token_ledgers.mjs";
 import { outward, token_ledgers, user_of } from "./lib/token_ledgers.mjs";
 import { until } from "./lib/wait.mjs";
 
-const library = await links_library(temporary_folder({ after }));
+const library = await links_library(scratch_folder());
 const unusual = compile("Unusual");
 const { linked, alice, bob } = await token_ledgers({ after });
 const watched = await WatchedLedgers.create({ after }, linked);

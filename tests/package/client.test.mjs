@@ -7,14 +7,15 @@ import http from "node:http";
 import path from "node:path";
 import { after, before, describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
-import { key_of, payers, payment, temporary_folder } from "../functional/client/paying.mjs";
+import { key_of, payers, payment } from "../functional/client/paying.mjs";
 import { run } from "../functional/lib/binary.mjs";
 import { Browser, screens } from "../functional/lib/browser.mjs";
 import { Cluster } from "../functional/lib/cluster.mjs";
+import { scratch_folder } from "../functional/lib/scratch.mjs";
 
 const source = fileURLToPath(new URL("../../library/client", import.meta.url));
 const modules = fileURLToPath(new URL("../functional/node_modules", import.meta.url));
-const folder = temporary_folder({ after });
+const folder = scratch_folder();
 const project = path.join(folder, "project");
 const env = {
     npm_config_offline: "true",

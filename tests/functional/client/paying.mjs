@@ -1,9 +1,8 @@
 // What the tests of holdfast-client share: payers, payments, and databases that end with the test.
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import path from "node:path";
 import Database from "libsql";
 import { privateKeyToAccount } from "viem/accounts";
+import { scratch_folder } from "../lib/scratch.mjs";
 
 export const hex = (number, bytes = 0) => `0x${number.toString(16).padStart(2 * bytes, "0")}`;
 export const key_of = (number) => hex(0x5000 + number, 32);
@@ -25,13 +24,7 @@ export const cancellation = (payer = payers[0]) =>
 /** "paid", or the name of the error. */
 export const outcome = (call) => call.then(() => "paid").catch((error) => error.code ?? error);
 
-export function temporary_folder(t) {
-    const folder = mkdtempSync(path.join(tmpdir(), "holdfast-client-"));
-    t.after(() => rmSync(folder, { recursive: true, force: true }));
-    return folder;
-}
-
-export function open_database(t, file = path.join(temporary_folder(t), "payments.db")) {
+export function open_database(t, file = path.join(scratch_folder(), "payments.db")) {
     const database = new Database(file);
     database.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL");
     t.after(() => database.close());

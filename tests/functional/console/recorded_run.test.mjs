@@ -8,7 +8,8 @@ import { holdfast_ok } from "../lib/binary.mjs";
 import { Browser, screens } from "../lib/browser.mjs";
 import { start_local } from "../lib/lab.mjs";
 import { ledger, run_of } from "../lib/runs.mjs";
-import { scratch_folder, Stage } from "../lib/stage.mjs";
+import { scratch_folder } from "../lib/scratch.mjs";
+import { Stage } from "../lib/stage.mjs";
 
 const events_min = 20_000;
 const jumps = 30;
@@ -82,7 +83,7 @@ async function keeps_text_as_text(stage) {
 }
 
 it("a recorded run opens in the page", async (t) => {
-    const file = path.join(scratch_folder(t), "run.json");
+    const file = path.join(scratch_folder(), "run.json");
     const plan = "--engine raft --nodes 5 --seed 5 --minutes 0.5 --load 20";
     await holdfast_ok(["sim", ...plan.split(" "), "--record", file], { within: 600_000 });
     const long = lengthened(JSON.parse(readFileSync(file, "utf8")));

@@ -1,12 +1,11 @@
 // Renews the pictures of the README, docs/images/console*.png: one of four members is killed under
 // load. Takes four minutes, since the plots need a history. Needs what ./test builds and installs.
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { Browser, screens } from "../lib/browser.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { Load, load_alloc } from "../lib/load.mjs";
+import { scratch_folder } from "../lib/scratch.mjs";
 import { until } from "../lib/wait.mjs";
 
 const senders = 4;
@@ -17,8 +16,7 @@ const endings = [];
 const owner = { after: (ending) => endings.unshift(ending) };
 try {
     // The page shows the path of each member's settings.
-    const folder = mkdtempSync(path.join(tmpdir(), "ledger-"));
-    owner.after(() => rmSync(folder, { recursive: true, force: true }));
+    const folder = scratch_folder("ledger-");
     const cluster = await Cluster.create(owner, { nodes: 4, alloc: load_alloc(senders), folder });
     const [node] = cluster.nodes;
     const load = new Load({ cluster, senders, nodes: () => [node] }).start();

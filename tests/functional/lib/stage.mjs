@@ -1,9 +1,7 @@
 // The page "Break it" of `holdfast local`, used by keyboard, and in the page's own words. With
 // STAGE_FROM_DISK=1 the browser gets the page from the source folder, so an edit needs no build.
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import path from "node:path";
+import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { Words } from "../../../src/console/stage/words.js";
 import { check_page, language_of } from "./browser.mjs";
@@ -17,12 +15,6 @@ const literally = (text) => text.replace(/[$()*+.?[\\\]^{|}]/g, "\\$&");
 
 export const words_in = (code) =>
     new Words(code, JSON.parse(readFileSync(`${sources}stage/words-${code}.json`, "utf8")));
-
-export function scratch_folder(t) {
-    const folder = mkdtempSync(path.join(tmpdir(), "holdfast-stage-"));
-    t.after(() => rmSync(folder, { recursive: true, force: true }));
-    return folder;
-}
 
 async function serve_from_disk(route) {
     const { pathname } = new URL(route.request().url());
