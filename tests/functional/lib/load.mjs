@@ -1,6 +1,7 @@
 // A load of signed transfers, and the record of what was acknowledged. Acknowledged means: a
 // receipt was seen by us. Every such transfer must stay for ever, on every node: see check.mjs.
-import { keccak256, toHex } from "viem";
+import secp256k1 from "secp256k1";
+import { hexToBytes, keccak256, serializeTransaction, toHex } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { is_pow } from "./cluster.mjs";
 import { RpcError } from "./rpc.mjs";
@@ -9,7 +10,10 @@ import { pause, until, within } from "./wait.mjs";
 
 /** Well-known test keys; only a test's genesis funds them. */
 export const sender_key = (index) => keccak256(toHex(`functional test sender ${index}`));
-export const sender = (index) => privateKeyToAccount(sender_key(index));
+export function sender(index) {
+    const private_key = sender_key(index);
+    return { ...privateKeyToAccount(private_key), private_key };
+}
 export const recipient = (index) =>
     `0x${(0xfeed0000n + BigInt(index)).toString(16).padStart(40, "0")}`;
 /** So many send in most tests. With proof of work, each waits until its block is buried. */
@@ -29,8 +33,16 @@ export const all_recipients = Array.from({ length: recipient_count }, (_, index)
 export const load_alloc = (count) =>
     Array.from({ length: count }, (_, index) => [sender(index).address, 1_000_000]);
 
+/** Gives the same bytes as viem, several times as fast. */
+function sign_natively(transaction, private_key) {
+    const digest = keccak256(serializeTransaction(transaction), "bytes");
+    const { signature, recid } = secp256k1.ecdsaSign(digest, hexToBytes(private_key));
+    const [r, s] = [0, 32].map((at) => toHex(signature.subarray(at, at + 32)));
+    return serializeTransaction(transaction, { r, s, v: BigInt(27 + recid) });
+}
+
 export async function sign_transfer(account, chain_id, nonce, fields = {}) {
-    return account.signTransaction({
+    const transaction = {
         type: "eip1559",
         chainId: chain_id,
         nonce,
@@ -39,7 +51,9 @@ export async function sign_transfer(account, chain_id, nonce, fields = {}) {
         maxFeePerGas: 100_000_000_000n,
         maxPriorityFeePerGas: 1_000_000_000n,
         ...fields,
-    });
+    };
+    if (account.private_key) return sign_natively(transaction, account.private_key);
+    return account.signTransaction(transaction);
 }
 
 export class Load {
