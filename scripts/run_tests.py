@@ -79,7 +79,7 @@ def run(tally: Tally, arguments: argparse.Namespace) -> None:
     elif arguments.fetch_vectors:
         vectors.fetch(tally, vectors.read_sources(), vectors.home())
     else:
-        modes.usual(tally, arguments.tidy)
+        modes.usual(tally, is_tidy_for_all=arguments.tidy)
 
 
 def main() -> int:

@@ -60,6 +60,14 @@ class Counting(InFolder):
         tally, _ = unit.run_ctest(self.folder / "absent", (), self.folder / "log")
         self.assertEqual(tally.failed, ["ctest"])
 
+    def test_long_tests_count_as_skipped(self):
+        self.write({"CTestTestfile.cmake": """
+            add_test(links.RandomRestarts.One true)
+            add_test(links.Quick true)"""})
+        files = [tags.parse("a.test.mjs", "// @long"), tags.parse("b.test.mjs", "// @slow")]
+        skips = modes.long_skips(functional.every_run(files), self.folder)
+        self.assertEqual([skip.test for skip in skips], ["links.RandomRestarts.One", "bft.a"])
+
     def count_node(self, text):
         self.write({"a.test.mjs": 'import { describe, it } from "node:test";\n' + text})
         log = self.folder / "log"
@@ -169,10 +177,12 @@ class Progress(InFolder):
 
 
 class Workflows(unittest.TestCase):
-    def test_each_long_test_runs_weekly(self):
+    def test_each_long_test_runs_weekly_or_for_each_commit(self):
+        for path in (".github/workflows/commit.yml", ".ci/run"):
+            self.assertIn("--long full", (ROOT / path).read_text())
         text = (ROOT / ".github/workflows/weekly.yml").read_text()
         names = re.search(r"name: \[([^]]*)", text)[1]
-        self.assertCountEqual(re.findall(r"\w+", names), long.TESTS)
+        self.assertCountEqual(["full", *re.findall(r"\w+", names)], long.TESTS)
 
 
 class Threads(unittest.TestCase):

@@ -4,7 +4,7 @@ import re
 from collections.abc import Callable
 from pathlib import Path
 
-from runner import PROGRAM, ROOT, tags
+from runner import PROGRAM, ROOT, modes, tags
 from runner.functional import Run, Settings, every_run, functional, temporary_folder
 from runner.steps import build, install_packages, live_step, step
 from runner.tally import Tally
@@ -25,6 +25,11 @@ def program(tally: Tally) -> Path:
 def by_node(tally: Tally, file: str, arguments: list[str]) -> None:
     program(tally)
     live_step(tally, file, ["nice", "node", file, *arguments])
+
+
+def full(tally: Tally, _: list[str]) -> None:
+    """./test, with the tests that it skips for their time. CI runs this for each commit"""
+    modes.usual(tally, is_full=True)
 
 
 def faults(tally: Tally, arguments: list[str]) -> None:
@@ -150,6 +155,6 @@ def systems(tally: Tally, _: list[str]) -> None:
 
 
 TESTS: dict[str, Callable[[Tally, list[str]], None]] = {
-    test.__name__: test for test in (faults, restore, links, history, payments, endure, console,
-                                     spec, explore, combinations, drills, restarts, rough, arm64,
-                                     reproducible, systems)}
+    test.__name__: test for test in (full, faults, restore, links, history, payments, endure,
+                                     console, spec, explore, combinations, drills, restarts, rough,
+                                     arm64, reproducible, systems)}

@@ -10,13 +10,15 @@ from runner import BUILD, PROGRAM, ROOT, changes, tags, vectors
 from runner.functional import Run, Settings, every_run, functional, temporary_folder
 from runner.lint import lint_all, lint_changed
 from runner.steps import CORES, build, install_packages, read_log, step
-from runner.tally import Tally
-from runner.unit import LONG_SIMULATIONS, unit
+from runner.tally import Skip, Tally
+from runner.unit import LONG_SIMULATIONS, LONG_TESTS, names_of, unit
 
 PROGRAMS = ("all", "holdfast_malicious")
 CHECKED_BY_LINT = r"^scripts\.check_(text|layers|names)$"
 # They compute what a power cut leaves, so a real disk would only make them wait.
 POWER_CUTS = r"^app\.Interrupted"
+# These tests reach no other machine, and node would parse the certificates at each start.
+NO_EXTRA_CERTIFICATES = {"NODE_EXTRA_CA_CERTS": ""}
 
 
 def beside(tally: Tally, background: Callable[[], Tally], work: Callable[[], object]) -> None:
@@ -32,7 +34,12 @@ def check_vectors(tally: Tally) -> None:
     vectors.check(tally, vectors.read_sources(), vectors.home(), bool(os.environ.get("CI")))
 
 
-def usual(tally: Tally, is_tidy_for_all: bool = False) -> None:
+def long_skips(runs: list[Run], folder: Path) -> list[Skip]:
+    names = [*names_of(folder, LONG_TESTS), *(run.name for run in runs if run.file.is_long)]
+    return [Skip("./test --long full runs it", name) for name in names]
+
+
+def usual(tally: Tally, is_full: bool = False, is_tidy_for_all: bool = False) -> None:
     def packages() -> Tally:
         installed = Tally()
         install_packages(installed)
@@ -41,11 +48,16 @@ def usual(tally: Tally, is_tidy_for_all: bool = False) -> None:
     runs = every_run(tags.usual_files())
     check_vectors(tally)
     beside(tally, packages, lambda: build(tally, "release", *PROGRAMS))
+    left_out = f"{CHECKED_BY_LINT}|{LONG_SIMULATIONS}"
+    if not is_full:
+        tally.skipped += long_skips(runs, BUILD / "release")
+        left_out += f"|{LONG_TESTS}"
+        runs = [run for run in runs if not run.file.is_long]
     with temporary_folder(True) as in_memory:
-        unit(tally, "release", "-R", POWER_CUTS, variables=in_memory)
-    unit(tally, "release", "-E", f"{CHECKED_BY_LINT}|{POWER_CUTS}|{LONG_SIMULATIONS}")
+        unit(tally, "release", "-R", POWER_CUTS, "-E", left_out, variables=in_memory)
+    unit(tally, "release", "-E", f"{POWER_CUTS}|{left_out}")
     beside(tally, lambda: lint_all(changes.Tree(ROOT), is_tidy_for_all),
-           lambda: functional(tally, runs))
+           lambda: functional(tally, runs, Settings(variables=NO_EXTRA_CERTIFICATES)))
 
 
 def by_name(tally: Tally, pattern: str) -> None:

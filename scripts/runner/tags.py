@@ -23,6 +23,7 @@ class TestFile:
     covers: tuple[str, ...]
     packages: tuple[str, ...]
     is_slow: bool
+    is_long: bool
 
     @property
     def name(self) -> str:
@@ -45,7 +46,7 @@ def engines_of(path: str, words: list[str]) -> tuple[str, ...]:
 def parse(path: str, text: str) -> TestFile:
     tags: dict[str, list[str]] = {}
     for name, words in TAG.findall(text):
-        if name not in ("run", "engines", "covers", "npm", "slow"):
+        if name not in ("run", "engines", "covers", "npm", "slow", "long"):
             raise BadTag(f"{path}: there is no tag @{name}")
         tags.setdefault(name, []).extend(words.split())
     every_run = engines_of(path, tags.get("run", ["bft"]))
@@ -54,7 +55,7 @@ def parse(path: str, text: str) -> TestFile:
     if not every_run and not others:
         raise BadTag(f"{path}: with these tags it never runs")
     return TestFile(path, every_run, others, tuple(tags.get("covers", ())),
-                    tuple(tags.get("npm", ())), "slow" in tags)
+                    tuple(tags.get("npm", ())), "slow" in tags or "long" in tags, "long" in tags)
 
 
 def read_files(*patterns: str) -> list[TestFile]:

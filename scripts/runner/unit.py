@@ -1,5 +1,6 @@
 """Runs ctest, and counts from its report. Its own last lines count a skipped test as passed."""
 import re
+import subprocess
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -11,6 +12,14 @@ FAILURES_SHOWN = 5
 # Each takes up to half a minute, so only `./test --long rough` has them.
 LONG_SIMULATIONS = (r"^sim_run\.(Mining|Misled|Speed\.(WhoIsDead|ThreeSilent)|Disasters\.TheFaults)"
                     r"|^sim_combined\.Vaults\.AreExact(AfterRepayments|WhileAnNft)")
+# `./test` leaves these to `./test --long full`. Do not add one that the mutation score names.
+LONG_TESTS = "|".join(f"^{re.escape(start)}" for start in (
+    "app.InterruptedCommands", "app.InterruptedOn", "bft.Chaos.ManySeedsWithALiar",
+    "crypto.InLanes.RandomSignatures", "ethereum_chain.StateSuite.General",
+    "ledger_contracts.Each/Policies.BearRandomCalls", "ledger_contracts.LinksAtRandom.Who",
+    "ledger_contracts.LinksWorkAtRandom", "links.RandomRestarts", "sim_campaign.Smoke.No",
+    "sim_combined.Seeds/", "sim_combined.Vaults.AreExactAfterARestart",
+    "sim_payments.ExplorePayments.ARing", "sim_run.Engines/LostQuorum"))
 SKIP_REASON = re.compile(r": Skipped\n(.*)")
 
 
@@ -32,6 +41,12 @@ def count_report(report: str) -> tuple[Tally, list[str]]:
             tally.failed.append(name)
             outputs.append(f"{name}:\n{tail(output or cause, 30)}")
     return tally, outputs
+
+
+def names_of(folder: Path, pattern: str) -> list[str]:
+    listed = subprocess.run(["ctest", "--test-dir", folder, "-N", "-R", pattern],
+                            capture_output=True, text=True, check=True).stdout
+    return re.findall(r"^ *Test +#\d+: (\S+)", listed, re.M)
 
 
 def run_ctest(folder: Path, arguments: tuple[str, ...], log: Path,

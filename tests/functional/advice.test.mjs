@@ -1,5 +1,6 @@
 // What a node prints when it refuses to start is done as it stands there, and mends it: it votes
 // again, and every payment that was acknowledged is there. [docs/reference/errors.md]
+// @long
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
 import { starts } from "./advice/starts.mjs";

@@ -3,6 +3,7 @@
 // The ledger is healthy afterwards, and every payment that was acknowledged is there.
 // @engines voting pow
 // @covers src/app/commands/client/status src/app/commands/client/query_commands
+// @long
 import assert from "node:assert/strict";
 import { cpSync, existsSync, rmSync } from "node:fs";
 import path from "node:path";

@@ -1,6 +1,7 @@
 // Old blocks leave the nodes' stores for pieces on all of them, and everything can be read as
 // before: while disks are lost, members come and go, and the last full copy is long gone.
 // @covers src/archive src/node/archive src/app/commands/backup/archive
+// @long
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { it } from "node:test";

@@ -2,6 +2,7 @@
 // in the archive yet they get from the others: else nobody could ask them for a receipt, and where
 // they are too many for a quorum without them, nothing would be archived any more.
 // @engines bft-pos bft-dpos
+// @long
 import { it } from "node:test";
 import { create_archived, to_be_archived, to_be_whole } from "./lib/archive.mjs";
 import { check_acknowledged, check_everything, wait_for_height } from "./lib/check.mjs";

@@ -2,6 +2,7 @@
 // is gone, and all of them at once.
 // @covers src/app/backup src/app/commands/backup src/app/commands/backup/restore
 // @covers src/app/commands/backup/verify_command
+// @long
 import assert from "node:assert/strict";
 import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import path from "node:path";

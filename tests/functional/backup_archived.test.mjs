@@ -1,5 +1,6 @@
 // Every node has let its old blocks go, so that only their pieces are left: a backup of one node
 // holds them all the same, and brings them back when every disk is gone.
+// @long
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import path from "node:path";

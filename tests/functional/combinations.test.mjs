@@ -2,7 +2,7 @@
 // created, lost or stranded. HOLDFAST_COMBINATION_SEEDS=N runs seeds 1 to N, and writes
 // tests/reports/combinations-real.md. HOLDFAST_COMBINATION_SEED=N repeats one seed.
 // @engines none
-// @slow
+// @long
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { missed_pairs, write_page } from "./combinations/page.mjs";

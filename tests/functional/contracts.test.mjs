@@ -1,6 +1,7 @@
 // A token as most people deploy it, used with viem, ethers and Hardhat while nodes die: nothing of
 // it is lost, all nodes hold the same, and one that begins again by a snapshot has it all.
 // @covers src/evm src/app/commands/develop/contract src/solidity
+// @long
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { fileURLToPath } from "node:url";

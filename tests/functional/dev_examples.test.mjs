@@ -1,6 +1,7 @@
 // What the contracts of examples/ refuse: wrong people, replays, and amounts that are not there.
 // Those that keep records and payments are in dev_examples_records.test.mjs.
 // @engines none
+// @long
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
 import { keccak256, stringToHex, toHex, zeroAddress } from "viem";

@@ -2,7 +2,7 @@
 // start, names the repair, does not vote as a newborn after it, and is a full voter again in the
 // end.
 // @engines voting pow
-// @slow
+// @long
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import path from "node:path";

@@ -2,7 +2,7 @@
 // has nothing else. Each shell block is run as it stands there, in the order of the story below; of
 // those that no story tells, the last test says so.
 // @engines none
-// @slow
+// @long
 import assert from "node:assert/strict";
 import { cpSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";

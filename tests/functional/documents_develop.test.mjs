@@ -1,6 +1,7 @@
 // The manual's pages on a first contract and on linked ledgers, followed as they are written.
 // @engines none
 // @covers docs/start/first-contract docs/develop/linked-ledgers examples/ledger
+// @long
 import assert from "node:assert/strict";
 import { cpSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";

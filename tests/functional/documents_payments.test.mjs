@@ -1,6 +1,7 @@
 // The code of docs/develop/payments.md and the commands of examples/payments, as they are written.
 // @engines none
 // @covers docs/develop/payments examples/payments
+// @long
 import assert from "node:assert/strict";
 import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";

@@ -2,6 +2,7 @@
 // kubectl: this shows that Holdfast's side works, not that those tools accept their arguments.
 // @engines none
 // @covers docs/operate/ docs/reference/write-genesis packaging/kubernetes
+// @long
 import assert from "node:assert/strict";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";

@@ -1,6 +1,7 @@
 // `holdfast drill` next to the ledger that it rehearses, which must not notice it.
 // @run bft raft
 // @covers src/app/commands/backup/drill src/ledger/recovery/stand_ins
+// @long
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";

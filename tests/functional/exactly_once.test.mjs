@@ -2,7 +2,7 @@
 // HOLDFAST_SEED=N takes another seed; `./test --long payments` runs a hundred.
 // @engines voting pow hosted
 // @covers examples/payments library/client src/api/service
-// @slow
+// @long
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { faults_of, name_of } from "./exactly_once/plan.mjs";

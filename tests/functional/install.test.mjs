@@ -2,6 +2,7 @@
 // other projects can take it in. What needs a whole system, or a compiler, is in tests/package.
 // @engines none
 // @covers packaging/ library/ src/app/commands/setup/install src/app/commands/help/manual
+// @long
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";

@@ -1,6 +1,7 @@
 // Members whose voting keys are in signing devices: they commit payments, also while one device
 // hangs or is unplugged, and no secret key is in anything that they write.
 // @covers src/pkcs11
+// @long
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";

@@ -1,5 +1,6 @@
 // Nodes whose keys are encrypted: they start with the passphrase only, and no secret key is in
 // anything that they or the commands write, not even in a core file.
+// @long
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";

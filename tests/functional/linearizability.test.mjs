@@ -1,6 +1,7 @@
 // What concurrent clients see while the leader is cut off is linearizable, with each engine. The
 // same history with plain reads at that node is not. `./test --long history` has all faults.
 // @engines none
+// @long
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { lacking } from "./faults/run_cell.mjs";

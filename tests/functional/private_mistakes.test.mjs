@@ -1,6 +1,7 @@
 // Mistakes with private ledgers that people make, and what the program says then: quickly, by name,
 // and with what to do.
 // @engines none
+// @long
 import assert from "node:assert/strict";
 import { cpSync, renameSync, rmSync } from "node:fs";
 import path from "node:path";

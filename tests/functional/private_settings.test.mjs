@@ -1,4 +1,5 @@
 // Commands for private ledgers, on shared ledgers that demand roles, or delete or archive blocks.
+// @long
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import path from "node:path";

@@ -1,6 +1,7 @@
 // The members of a private ledger cannot sign a change of members. Its operators restart it, and a
 // deposit can leave again.
 // @engines none
+// @long
 import assert from "node:assert/strict";
 import path from "node:path";
 import { it } from "node:test";

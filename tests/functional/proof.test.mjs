@@ -2,6 +2,7 @@
 // genesis: across changes of members, across epochs, with any byte of the file changed.
 // @run bft pow
 // @covers src/app/commands/client/proof src/app/commands/client/verify_proof
+// @slow
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";

@@ -2,6 +2,7 @@
 // values. HOLDFAST_PROOF_ROUNDS=2000 compares more.
 // @engines none
 // @covers library/client/src/proof src/console/proof/
+// @long
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";

@@ -2,6 +2,7 @@
 // page, and a name for whatever cannot be simulated.
 // @engines none
 // @covers src/app/commands/develop/sim_ src/app/sim/ src/app/cli/
+// @long
 import assert from "node:assert/strict";
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, symlinkSync,
          writeFileSync } from "node:fs";

@@ -3,7 +3,7 @@
 // [tests/compat/README.md]
 // @engines none
 // @covers tests/compat src/ledger
-// @slow
+// @long
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";

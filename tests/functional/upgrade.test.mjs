@@ -2,7 +2,7 @@
 // newer rules. A node that still has the old program stops there, and returns with the new one.
 // @run bft pow
 // @covers src/app/commands/governance/rules
-// @slow
+// @long
 import assert from "node:assert/strict";
 import path from "node:path";
 import { it } from "node:test";
