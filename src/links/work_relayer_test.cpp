@@ -101,6 +101,19 @@ TEST_F(WorkRelayerTest, APaymentToWorkArrives) {
     EXPECT_EQ(ledger::decode_status(slot).status, BundleStatus::committed);
 }
 
+TEST_F(WorkRelayerTest, APaymentArrivesAfterTheHeadersOfAnAbandonedBranch) {
+    ledger::testing::MinedLedger abandoned{mined.chain.genesis()};
+    abandoned.mine_many(2);
+    ASSERT_EQ(signing.call(payer, ledger::encode_follow_work(mined.id, encode(abandoned.run()))),
+              "");
+    Ledgers between = ledgers();
+    Relayer relayer(between);
+    const chain::Bundle bundle = payment(mined.id, signing.id);
+    ASSERT_TRUE(mined.call(payer, ledger::encode_begin(bundle)));
+    relay(relayer, 40);
+    EXPECT_EQ(signing.status(bundle.name()), BundleStatus::committed);
+}
+
 // No step needs a proof here, so no headers are sent.
 TEST_F(WorkRelayerTest, ABundleIsClearedThoughTheHeadersOfItsTimeAreUnknown) {
     Ledgers between = ledgers();
