@@ -11,7 +11,7 @@ import { scratch_folder } from "./lib/scratch.mjs";
 
 const usage_exit = 64;
 
-async function record(t, args) {
+async function record(args) {
     const file = path.join(scratch_folder(), "run.json");
     const out = await holdfast_ok(["sim", ...args, "--quiet", "--trace", "--record", file]);
     const text = readFileSync(file, "utf8");
@@ -19,12 +19,12 @@ async function record(t, args) {
     return read_file(new Blob([text]));
 }
 
-it("a record has the faults of its scenario, and their effects", async (t) => {
+it("a record has the faults of its scenario, and their effects", async () => {
     const scenario = path.join(scratch_folder(), "plan.txt");
     await holdfast_ok(["sim", "--faults", "none", "--minutes", "0.1", "--save", scenario]);
     const faults = "2.000s kill 2 for 1s\n4.000s isolate 3 for 1s\n";
     writeFileSync(scenario, readFileSync(scenario, "utf8") + faults);
-    const run = await record(t, ["--scenario", scenario]);
+    const run = await record(["--scenario", scenario]);
     const troubles = (at) => ledger_at(run, 0, at).members.map((it) => it.trouble ?? "-").join();
     assert.deepEqual([1_900, 2_500, 3_900, 4_500, 5_500].map(troubles),
                      ["-,-,-", "-,down,-", "-,-,-", "-,-,cut", "-,-,-"]);
@@ -33,8 +33,8 @@ it("a record has the faults of its scenario, and their effects", async (t) => {
 });
 
 for (const more of ["--engine pow", "--engine paxos --private 1"])
-    it(`a record has the proposer of each block: ${more}`, async (t) => {
-        const run = await record(t, `${more} --faults none --minutes 0.03 --load 3`.split(" "));
+    it(`a record has the proposer of each block: ${more}`, async () => {
+        const run = await record(`${more} --faults none --minutes 0.03 --load 3`.split(" "));
         const blocks = run.track("block 0");
         assert.ok(blocks.length > 0 && blocks.every((it) => [1, 2, 3].includes(it.member)));
         assert.equal(run.last("load", run.end).lost, 0);
