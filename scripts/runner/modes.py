@@ -78,7 +78,7 @@ def changed(tally: Tally, commit: str) -> None:
         print(f"Nothing has changed since {commit}.")
         return
     if any(map(changes.changes_everything, paths)):
-        usual(tally)
+        usual(tally, is_full=True)
         return
     choice = changes.choose(tree, paths, tags.usual_files())
     # Large packages are left to ./test --engines.
