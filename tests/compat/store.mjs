@@ -1,14 +1,17 @@
 // Stores what users of a release have: a small ledger of each engine as it lies on disk, with what
 // its nodes said of it, and plans of the simulator. README.md beside this says when and how.
 //   HOLDFAST=PROGRAM node tests/compat/store.mjs NAME
+// NAME is a folder beside this file, or an absolute path.
 import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { holdfast_ok } from "../functional/lib/binary.mjs";
+import { store_tokens } from "./store_tokens.mjs";
 
-const ledgers = ["raft", "paxos", "bft-poa", "bft-dpos", "pow", "private"];
+const ledgers = ["raft", "paxos", "bft-poa", "bft-dpos", "pow", "private", "tokens"];
+const engine_of = { private: "raft", tokens: "bft" };
 const plan_engines = ["raft", "paxos", "bft", "pow"];
 const ether = (count) => `0x${(BigInt(count) * 10n ** 18n).toString(16)}`;
 const recipients = [1, 2, 3].map((n) => `0x${"0".repeat(38)}a${n}`);
@@ -21,17 +24,19 @@ const rights = "0x000000000000000000000000486f6c6400000005";
 
 const [name, only] = process.argv.slice(2);
 if (!name || !process.env.HOLDFAST) throw new Error("HOLDFAST=PROGRAM node store.mjs NAME");
-const out = path.join(path.dirname(fileURLToPath(import.meta.url)), name);
+const out = path.resolve(path.dirname(fileURLToPath(import.meta.url)), name);
 mkdirSync(out, { recursive: true });
 
 if (only === "private") {
     await store_private_ledger();
+} else if (only === "tokens") {
+    await store_tokens(own_host(), (folder) => pack(folder, only));
 } else if (only) {
     await store_ledger(only);
 } else {
     // How nodes agree is a setting of the process for all that tests/functional/lib does.
     for (const ledger of ledgers) {
-        const [engine, policy = ""] = ledger === "private" ? ["raft"] : ledger.split("-");
+        const [engine, policy = ""] = (engine_of[ledger] ?? ledger).split("-");
         const env = { ...process.env, HOLDFAST_ENGINE: engine, HOLDFAST_POLICY: policy };
         const made = spawnSync(process.execPath, [process.argv[1], name, ledger], {
             env,

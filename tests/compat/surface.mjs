@@ -8,12 +8,14 @@ import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { find_binary, holdfast_ok } from "../functional/lib/binary.mjs";
 import { signal_group, spawn_owned } from "../functional/lib/children.mjs";
+import { start_dev } from "../functional/lib/dev_network.mjs";
 import { free_port_block } from "../functional/lib/ports.mjs";
 import { http_exchange, HttpRpc } from "../functional/lib/rpc.mjs";
 import { until } from "../functional/lib/wait.mjs";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 const unknown_method = -32601;
+const namespaces = "anvil|debug|erigon|eth|evm|hardhat|holdfast|net|ots|personal|trace|txpool|web3";
 
 /** Each command with its options, and all below it. */
 async function commands(words = []) {
@@ -53,7 +55,7 @@ function words(text) {
     for (const file of readdirSync(path.join(root, "src"), { recursive: true })) {
         if (!/\.(h|cpp)$/.test(file)) continue;
         const source = readFileSync(path.join(root, "src", file), "utf8");
-        for (const [, name] of source.matchAll(/\bErrc \w+\{\s*"([a-z_0-9]+\.[a-z_0-9]+)"/g))
+        for (const [, name] of source.matchAll(/\bErrc ?\w*\{\s*"([a-z_0-9]+\.[a-z_0-9]+)"/g))
             if (text.includes(name)) found.push(`word ${name}`);
     }
     const type = "(?:uint\\d+|address|bytes\\d*|string|bool)";
@@ -70,6 +72,30 @@ function keys(prefix, value) {
         const name = `${prefix}.${key.startsWith("0x") ? "*" : key}`;
         return [`key ${name}`, ...keys(name, below)];
     });
+}
+
+/** The names in the program's text that this server knows as methods. */
+async function methods(rpc, text) {
+    const found = [];
+    for (const name of new Set(text.match(new RegExp(`\\b(?:${namespaces})_[a-z]\\w+`, "g")))) {
+        const code = await rpc.call(name).then(
+            () => 0,
+            (error) => error.code,
+        );
+        if (code !== unknown_method) found.push(name);
+    }
+    return found;
+}
+
+async function dev_methods(text) {
+    const { url, stop } = await start_dev();
+    const rpc = new HttpRpc(Number(new URL(url).port));
+    try {
+        return (await methods(rpc, text)).map((name) => `dev-rpc ${name}`);
+    } finally {
+        rpc.close();
+        await stop();
+    }
 }
 
 /** Of a development ledger in which there was one transfer. */
@@ -92,10 +118,15 @@ async function answers(port, text) {
         eth_getTransactionByHash: [hash],
         eth_getTransactionReceipt: [hash],
         holdfast_genesis: [],
+        holdfast_logsAfter: [{}, null],
         holdfast_members: [],
+        holdfast_parameters: [],
         holdfast_peers: [],
+        holdfast_proposals: [],
+        holdfast_rules: [],
         holdfast_status: [],
         holdfast_transactionFate: [hash],
+        holdfast_transactionStatus: [hash],
         txpool_status: [],
     };
     for (const [method, params] of Object.entries(calls))
@@ -110,15 +141,7 @@ async function answers(port, text) {
         for (const verb of Object.keys(verbs)) found.push(`route ${verb.toUpperCase()} ${route}`);
     for (const [, name] of (await get("/metrics")).matchAll(/^# TYPE (\S+)/gm))
         found.push(`metric ${name}`);
-    for (const [name] of text.matchAll(/\b[a-z]+[0-9]?_[a-z]\w+\b/g)) {
-        if (!/^(debug|eth|holdfast|net|txpool|web3)_/.test(name)) continue;
-        if (found.includes(`rpc ${name}`)) continue;
-        const code = await operator.call(name).then(
-            () => 0,
-            (error) => error.code,
-        );
-        if (code !== unknown_method) found.push(`rpc ${name}`);
-    }
+    for (const name of await methods(operator, text)) found.push(`rpc ${name}`);
     rpc.close();
     operator.close();
     return found;
@@ -154,6 +177,7 @@ export async function surface() {
         .join("\0");
     const found = [...(await commands()), ...(await settings()), ...exits(), ...words(text)];
     found.push(...(await with_ledger((port) => answers(port, text))));
+    found.push(...(await dev_methods(text)));
     return [...new Set(found)].sort();
 }
 

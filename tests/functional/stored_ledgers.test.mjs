@@ -7,16 +7,20 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
-import { holdfast_ok } from "./lib/binary.mjs";
+import { createPublicClient, http } from "viem";
+import { find_binary, holdfast_ok, run } from "./lib/binary.mjs";
 import { NodeProcess } from "./lib/node_process.mjs";
 import { free_port_block } from "./lib/ports.mjs";
 import { door } from "./lib/private_restart.mjs";
+import { operator_key } from "./lib/recovery.mjs";
 import { is_missing } from "./lib/released.mjs";
 import { vote_for_newest_rules } from "./lib/rules_vote.mjs";
+import { coin, contract_at } from "./lib/token_ledgers.mjs";
 import { until } from "./lib/wait.mjs";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
@@ -45,9 +49,12 @@ class Stored {
         execFileSync("tar", ["--zstd", "-xf", archive, "-C", this.folder]);
         this.home = path.join(this.folder, "ledger");
         this.known = JSON.parse(readFileSync(path.join(this.home, "known.json"), "utf8"));
-        const folders = readdirSync(this.home).filter((name) => /^node\d+$/.test(name));
+        return this.add_all(this.home);
+    }
+    async add_all(home) {
+        const folders = readdirSync(home).filter((name) => /^node\d+$/.test(name));
         for (const name of folders.sort())
-            await this.add(Number(name.slice("node".length)), path.join(this.home, name));
+            await this.add(Number(name.slice("node".length)), path.join(home, name));
         return this;
     }
     async add(id, folder) {
@@ -96,6 +103,12 @@ class Stored {
     }
 }
 
+/** A ledger of the latest release may have them already, and then refuses a vote. */
+async function ensure_newest_rules(node, keys) {
+    const { rules, known } = await node.rpc.call("holdfast_rules");
+    if (rules !== known) await vote_for_newest_rules(node, keys);
+}
+
 async function withdraw_under_newest_rules(t, archive) {
     const deal = new Stored(t); // first, so that its nodes end before their folders are removed
     const shared = await new Stored(t).unpack(archive);
@@ -116,8 +129,8 @@ async function withdraw_under_newest_rules(t, archive) {
     assert.deepEqual(await json("link", "balance", account), balances);
 
     const keys = (file) => shared.nodes.map(({ folder }) => path.join(folder, file));
-    await vote_for_newest_rules(host, keys("keys/operator.key"));
-    await vote_for_newest_rules(member, keys("private/keys/operator.key"));
+    await ensure_newest_rules(host, keys("keys/operator.key"));
+    await ensure_newest_rules(member, keys("private/keys/operator.key"));
     assert.deepEqual(await json("link", "balance", account), balances);
 
     const deposit = (all) => all.find(({ on, moneyOf }) => on === "deal" && moneyOf === "shared");
@@ -138,6 +151,91 @@ async function withdraw_under_newest_rules(t, archive) {
         await Promise.all(ledger.nodes.map((node) => node.verify()));
     }
 }
+
+/** The environment of a program whose clock continues where the ledger stopped. */
+function clock_of({ folder, known }) {
+    const LD_PRELOAD = path.join(path.dirname(find_binary()), "holdfast_wrong_clock.so");
+    assert.ok(existsSync(LD_PRELOAD), `${LD_PRELOAD} is missing: build it`);
+    const WRONG_CLOCK = path.join(folder, "clock");
+    const ahead_s = Math.ceil((known.stopped_ms - Date.now()) / 1000);
+    writeFileSync(WRONG_CLOCK, BigInt64Array.of(BigInt(ahead_s), 0n));
+    return { LD_PRELOAD, WRONG_CLOCK };
+}
+
+/** `verify` executes no block. An observer without data executes all, and must get their hashes. */
+async function start_and_execute_again(ledger, env) {
+    const observer = ledger.nodes.at(-1);
+    rmSync(observer.data, { recursive: true });
+    await holdfast_ok(["init", "--rejoin", "--config", observer.config], { env });
+    await Promise.all(ledger.nodes.map((node) => node.start({ env })));
+    await ledger.check();
+    assert.equal((await observer.metrics()).get("holdfast_snapshots_synced_total"), 0);
+}
+
+/** tests/compat/store_tokens.mjs explains the amounts. */
+async function bring_tokens_home(home, away, json) {
+    const { owner, origin, wrapper, bundle } = home.known.tokens;
+    const token_on = ({ nodes: [node] }, address) => {
+        const client = createPublicClient({ transport: http(`http://${door(node)}`) });
+        const { read } = contract_at(client, coin, address);
+        const transfer = ["transfer", "--rpc", door(node), "--key", "dev:1", "--token", address];
+        return { read, send: (to, amount) => json(...transfer, "--to", to, "--amount", amount) };
+    };
+    const [coins, wrapped] = [token_on(home, origin), token_on(away, wrapper)];
+    const holdings = async () => ({
+        home: Number(await coins.read("balanceOf", owner)),
+        away: Number(await wrapped.read("balanceOf", owner)),
+        wrapped: Number(await wrapped.read("totalSupply")),
+    });
+    assert.equal((await coins.send(`away:${owner}`, "30")).new, false);
+    assert.deepEqual(await holdings(), { home: 65e6, away: 28e6, wrapped: 28e6 });
+    assert.equal((await coins.send(`away:${owner}`, "7")).bundle, bundle);
+    assert.deepEqual(await holdings(), { home: 65e6, away: 35e6, wrapped: 35e6 });
+    await wrapped.send(`home:${owner}`, "35");
+    assert.deepEqual(await holdings(), { home: 100e6, away: 0, wrapped: 0 });
+}
+
+/** It needs both operators, so the stored approval must count. */
+async function pass_proposal({ nodes: [, node], known }, json) {
+    const which = [known.proposal.id, "--rpc", door(node), "--key", operator_key(node)];
+    const { id, note, deadline, state } = await json("proposals", "show", ...which);
+    assert.deepEqual({ id, note, deadline, state }, { ...known.proposal, state: "open" });
+    assert.equal((await json("proposals", "approve", ...which)).state, "passed");
+    await until("the new gas limit", async () => {
+        return (await node.rpc.call("holdfast_parameters")).now.gasLimit === 40_000_000;
+    });
+}
+
+async function finish_transfers_and_proposal(t, archive) {
+    const away = new Stored(t); // first, so that its nodes end before their folders are removed
+    const home = await new Stored(t).unpack(archive);
+    away.known = home.known.away;
+    await away.add_all(path.join(home.home, "away"));
+    const verify = () => Promise.all([...home.nodes, ...away.nodes].map((node) => node.verify()));
+    await verify();
+    const clock = clock_of(home); // or the stored deadlines would have passed
+    for (const ledger of [home, away]) await start_and_execute_again(ledger, clock);
+
+    const HOLDFAST_LEDGERS = `home=${door(home.nodes[0])},away=${door(away.nodes[0])}`;
+    const env = { ...clock, HOLDFAST_LEDGERS };
+    const json = async (...args) => JSON.parse(await holdfast_ok([...args, "--json"], { env }));
+    await bring_tokens_home(home, away, json);
+    for (const { debts } of await json("link", "list")) assert.deepEqual(debts, []);
+    await pass_proposal(home, json);
+    for (const ledger of [home, away]) await ledger.stop();
+    await verify();
+}
+
+// Otherwise only a release would show that the script is broken.
+it("tokens.tar.zst of the program under test: is stored, opens and goes on", async (t) => {
+    const folder = mkdtempSync(path.join(tmpdir(), "holdfast-tokens-"));
+    t.after(() => rmSync(folder, { recursive: true, force: true }));
+    const store = [path.join(stored, "store.mjs"), folder, "tokens"];
+    const env = { HOLDFAST: find_binary(), HOLDFAST_ENGINE: "bft", HOLDFAST_POLICY: "" };
+    const { code, error_out } = await run(process.execPath, store, { env, within: 300_000 });
+    assert.equal(code, 0, error_out);
+    await finish_transfers_and_proposal(t, path.join(folder, "tokens.tar.zst"));
+});
 
 for (const release of releases) {
     const folder = path.join(stored, release);
@@ -168,6 +266,9 @@ for (const release of releases) {
     for (const archive of files(release, "private.tar.zst"))
         it(`${release}/${archive}: adopts the newest rules, and pays its deposit back`, (t) =>
             withdraw_under_newest_rules(t, path.join(folder, archive)));
+    for (const archive of files(release, "tokens.tar.zst"))
+        it(`${release}/${archive}: executes again, returns its tokens, passes its proposal`, (t) =>
+            finish_transfers_and_proposal(t, path.join(folder, archive)));
 
     // The program itself is too large to be kept here; it lies beside a checkout, if at all.
     const where = `../shared/ledgers/${release}/holdfast.zst`;
