@@ -237,6 +237,10 @@ it("tokens.tar.zst of the program under test: is stored, opens and goes on", asy
     await finish_transfers_and_proposal(t, path.join(folder, "tokens.tar.zst"));
 });
 
+for (const plan of files(".", ".scenario"))
+    it(`${plan} for the next release: every rule holds`, () =>
+        holdfast_ok(["sim", "--quiet", "--scenario", path.join(stored, plan)]));
+
 for (const release of releases) {
     const folder = path.join(stored, release);
     describe(`stored by ${release}`, { concurrency: true }, () => {
