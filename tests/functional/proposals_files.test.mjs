@@ -35,7 +35,9 @@ it("a ledger under rules 7 decides each kind, and adopts rules 8", async (t) => 
     await proposals.json(`show ${id} --out removal.json`);
     await proposals.json("approve removal.json", 2);
     await proposals.run(`transfer --to ${payer_account} --value 1 --key ${proposals.key(2)}`);
-    await assert.rejects(proposals.json("send removal.json"), /Renew the file/);
+    // An operator that only pays does not approve again.
+    for (const key of [payer, 2])
+        await assert.rejects(proposals.json("send removal.json", key), /Renew the file/);
 
     const is_known = async () => !(await proposals.run("rules show")).includes("unknown");
     await until("all members to report their rules", is_known);
@@ -43,7 +45,7 @@ it("a ledger under rules 7 decides each kind, and adopts rules 8", async (t) => 
     assert.match(await proposals.run("proposals list"), /remove member 4/);
     await proposals.json("show removal.json --out removal.json");
     await proposals.json("approve removal.json", 2);
-    assert.equal((await proposals.json("send removal.json")).state, "passed");
+    assert.equal((await proposals.json("send removal.json", 2)).state, "passed");
 });
 
 it("an operator that has lost its seat withdraws", async (t) => {

@@ -99,7 +99,7 @@ Status send_member_approval(RpcClient& rpc, const MemberSubject& subject, const 
     chain::Transaction approval = approval_transaction(subject, response.position.counter);
     approval.signature = response.signature;
     const Address contract = approval.to.value();
-    if (account == account_of(delivery.payer)) {
+    if (delivery.is_payer_responding && account == account_of(delivery.payer)) {
         TRY(send_vote(rpc, delivery, contract, approval.data));
         return {};
     }

@@ -11,6 +11,9 @@ struct Delivery {
     uint64_t wait_ms = 30'000;
     bool is_forced = false;         ///< sends approvals in spite of an objection
     std::vector<uint64_t> without;  ///< nodes that need not know newer rules
+    /// The payer has just given its response, so that may be signed again. One from a file can be
+    /// void, or for another ledger.
+    bool is_payer_responding = false;
 };
 
 /// Sends what the ledgers lack, so it can be repeated. Approvals get a new trial first. Errors:

@@ -174,12 +174,15 @@ Status check_all_counted(const LedgerClients& clients, const ProposalFile& file,
     return {};
 }
 
+Delivery delivery_of(const ProposalsArguments& options, const crypto::AccountKey& payer) {
+    return {.payer = payer,
+            .wait_ms = options.wait_ms,
+            .is_forced = options.force,
+            .without = options.without};
+}
+
 Result<ExitCode> deliver_and_print(const ProposalsArguments& options, const LedgerClients& clients,
-                                   const ProposalFile& file, const crypto::AccountKey& payer) {
-    const Delivery delivery{.payer = payer,
-                            .wait_ms = options.wait_ms,
-                            .is_forced = options.force,
-                            .without = options.without};
+                                   const ProposalFile& file, const Delivery& delivery) {
     const auto progress = TRY(deliver_responses(clients, file, delivery));
     print_proposal(options, clients, file, progress);
     TRY(check_all_counted(clients, file, progress));
@@ -195,7 +198,7 @@ Result<ExitCode> send_proposal_files(const ProposalsArguments& options) {
     file.review = {};
     const auto payer = TRY(read_account_key(options.key));
     const auto clients = TRY(connect_for_file(options, file.subject));
-    return deliver_and_print(options, clients, file, payer);
+    return deliver_and_print(options, clients, file, delivery_of(options, payer));
 }
 
 Result<ExitCode> merge_proposal_files(const ProposalsArguments& options) {
@@ -256,7 +259,9 @@ ExitCode print_proposal(const ProposalsArguments& options, const LedgerClients& 
 Result<ExitCode> respond_online(const ProposalsArguments& options, const LedgerClients& clients,
                                 ProposalFile file, chain::Verdict verdict) {
     const auto key = TRY(sign_after_review(options, clients, file, verdict));
-    return deliver_and_print(options, clients, file, key);
+    Delivery delivery = delivery_of(options, key);
+    delivery.is_payer_responding = true;
+    return deliver_and_print(options, clients, file, delivery);
 }
 
 void add_proposals_command(CLI::App& app, Run& chosen) {
