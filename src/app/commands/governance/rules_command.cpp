@@ -131,7 +131,7 @@ void add_rules_command(CLI::App& app, Run& chosen) {
     CLI::App* approve_verb =
         command->add_subcommand("approve", "Print an operator's approval of newer rules");
     CLI::App* adopt_verb =
-        command->add_subcommand("adopt", "Send the vote, with the approvals of all operators");
+        command->add_subcommand("adopt", "Send the vote, with the approvals of a quorum");
     for (CLI::App* verb : {show, approve_verb, adopt_verb})
         add_rpc_option(*verb, options->connection);
     show->add_flag("--json", options->json, "Print JSON");

@@ -132,7 +132,7 @@ void add_genesis_new_command(CLI::App& app, Run& chosen) {
                         "Chain id, for wallets and signatures (default: a random unused one)");
     command->add_option(
         "--alloc", options->ledger.alloc,
-        "Initial balance, as ADDRESS=ETHER; may be repeated (default: 1000 for each operator)");
+        "Initial balance, as ADDRESS=ETHER; may be repeated (other operators get 1000)");
     command
         ->add_option(
             "--state", options->state,
