@@ -80,6 +80,9 @@ struct RuleSet {
     [[nodiscard]] constexpr bool follows_in_batches() const { return number >= 8; }
     /// An account can take back its consent to a bundle that was never held.
     [[nodiscard]] constexpr bool ends_consents() const { return number >= 8; }
+    /// Only `begin` implies its caller's consent. Before, `prepare` and `finish` did too, so a
+    /// stranger's bundle could take the money of its relayer.
+    [[nodiscard]] constexpr bool protects_relayers() const { return number >= 8; }
     /// Gas, fees, sizes and time-outs have limits that follow from their effect. Before, the limits
     /// only prevented overflow.
     [[nodiscard]] constexpr bool limits_by_effect() const { return number >= 8; }

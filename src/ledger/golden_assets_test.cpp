@@ -24,6 +24,7 @@ TEST(Golden, IssuedAssetsHaveTheirHashes) {
 
     const chain::Bundle sale = home.begin(
         1, {home.move(1, far, 2, coin.name(), 60), far.move(2, home, 1, bond.name(), 1)});
+    EXPECT_EQ(far.call(2, encode_agree(sale.name())), "");
     EXPECT_EQ(far.prepare(sale, home, 2), asset_not_described);
     EXPECT_EQ(far.describe(coin), "");
     EXPECT_EQ(home.describe(bond), "");

@@ -18,6 +18,7 @@ class Restarts : public ::testing::Test, protected testing::RestartingWorld {
     /// The bank holds the bundle, and returns its proof. Then Ann cancels it at the branch.
     chain::StorageProof hold_and_cancel(const chain::Bundle& bundle) {
         EXPECT_TRUE(branch.call(ann, encode_begin(bundle)));
+        EXPECT_TRUE(bank.call(ann, ledger::encode_agree(bundle.name())));
         EXPECT_TRUE(bank.call(ann, encode_prepare(bundle, branch.statement(bundle))));
         chain::StorageProof held = bank.statement(bundle);
         EXPECT_TRUE(branch.call(ann, encode_cancel(bundle)));
@@ -87,6 +88,7 @@ class RestartsWithOldBank : public Restarts {
     void commit_before_and_after_the_vote(const chain::Bundle& bundle, bool replays = false) {
         ASSERT_TRUE(bank.call(ann, encode_begin(bundle)));
         const auto backup = bank.back_up();
+        ASSERT_TRUE(shop.call(ann, ledger::encode_agree(bundle.name())));
         ASSERT_TRUE(shop.call(ann, encode_prepare(bundle, bank.statement(bundle))));
         const auto held = shop.statement(bundle);
         ASSERT_TRUE(bank.call(ann, encode_vote(shop.id, bundle, held)));
@@ -102,6 +104,7 @@ TEST_F(RestartsWithOldBank, APayerThatForgetsItsCommitHasStillPaid) {
     ASSERT_TRUE(pay(bank, branch, ann, bank.id, 1000));
     const chain::Bundle bundle = exchange();
     ASSERT_TRUE(branch.call(ann, encode_begin(bundle)));
+    ASSERT_TRUE(bank.call(ann, ledger::encode_agree(bundle.name())));
     ASSERT_TRUE(bank.call(ann, encode_prepare(bundle, branch.statement(bundle))));
     ASSERT_TRUE(branch.call(ann, encode_vote(bank.id, bundle, bank.statement(bundle))));
     pass(timeout_s);
@@ -205,6 +208,7 @@ TEST_F(RestartsWithOldBank, ADishonestCoordinatorMakesNoMoneySeemMissing) {
                       header.number, chain::header_hash(header))
             .signature;
     for (RestartingLedger* one : {&bank, &shop}) {
+        ASSERT_TRUE(one->call(ann, ledger::encode_agree(bundle.name())));
         ASSERT_TRUE(one->call(ann, encode_prepare(bundle, judge.statement(bundle))));
         ASSERT_TRUE(one->call(ann, encode_finish(bundle, forged)));
     }
@@ -217,6 +221,7 @@ TEST_F(Restarts, APayerKeepsItsCommitForTheCoordinator) {
     ASSERT_TRUE(pay(bank, branch, ann, bank.id, 1000));
     const chain::Bundle bundle = exchange();
     ASSERT_TRUE(branch.call(ann, encode_begin(bundle)));
+    ASSERT_TRUE(bank.call(ann, ledger::encode_agree(bundle.name())));
     ASSERT_TRUE(bank.call(ann, encode_prepare(bundle, branch.statement(bundle))));
     ASSERT_TRUE(branch.call(ann, encode_vote(bank.id, bundle, bank.statement(bundle))));
     EXPECT_TRUE(differences().empty()) << "money in flight is not missing";
@@ -286,6 +291,7 @@ TEST_F(Restarts, ARefundThatWaitsForADebtDoesNotHideIt) {
     const chain::Bundle bundle = bundle_of(
         {move(bank, ben, shop, ben, bank.id, 10), move(shop, ben, bank, ben, shop.id, 1)});
     ASSERT_TRUE(bank.call(ben, encode_begin(bundle)));
+    ASSERT_TRUE(shop.call(ben, ledger::encode_agree(bundle.name())));
     ASSERT_TRUE(shop.call(ben, encode_prepare(bundle, bank.statement(bundle))));
     ASSERT_TRUE(bank.call(ben, encode_vote(shop.id, bundle, shop.statement(bundle))));
     shop.restart_from(backup);

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <set>
 
-#include "crypto/hash.h"
 #include "ledger/contracts/links/links_arrivals.h"
 #include "ledger/contracts/links/links_contract.h"
 #include "ledger/contracts/links/links_homes.h"
@@ -82,16 +81,12 @@ bool Links::takes_from_caller(const Bundle& bundle) const {
     });
 }
 
-bool Links::has_consent(const Hash32& bundle, const Address& payer) {
-    return (payer == caller_ || store_.consent(bundle, payer) == Consent::given) && can_pay(payer);
-}
-
 Reason Links::hold(BundleContext& it) {
     const auto does_not_agree = [&](const chain::Move& move) {
         if (move.from_ledger != here_) return false;
         if (rules_.set.moves_money_to_code())
             if (const auto has_code = resolve_code_query(store_, rules_, move)) return !*has_code;
-        return !has_consent(it.name, move.from);
+        return !has_consent(it, move.from);
     };
     if (std::ranges::any_of(it.bundle.moves, does_not_agree) &&
         !only_moves_home(store_, accounts_, rules_, it.bundle))
@@ -177,64 +172,6 @@ void Links::notify_consenting(const BundleContext& it, BundleStatus status) {
     }
 }
 
-Reason Links::on_agree(abi::Decoder& in) {
-    const Hash32 bundle = in.hash();
-    if (!in.done()) return malformed;
-    const bool is_over = store_.consent(bundle, caller_) > Consent::given;
-    if (is_over || store_.status(bundle).status != BundleStatus::unknown) return "too late";
-    store_.put_consent(bundle, caller_, Consent::given);
-    return std::nullopt;
-}
-
-Reason Links::on_claim(abi::Decoder& in) {
-    const Hash32 bundle = in.hash();
-    if (!in.done()) return malformed;
-    const Consent consent = store_.consent(bundle, caller_);
-    const bool is_over = consent > Consent::given;
-    if (is_over) store_.put_consent(bundle, caller_, Consent::none);
-    output = abi::Encoder().word(is_over ? static_cast<uint64_t>(consent) : 0).take();
-    return std::nullopt;
-}
-
-// A consent that outlives the bundle's end was for no move of it.
-Reason Links::retract(const Hash32& bundle) {
-    if (store_.consent(bundle, caller_) != Consent::given) return std::nullopt;
-    const BundleStatus status = store_.status(bundle).visible_state();
-    if (status == BundleStatus::preparing || status == BundleStatus::held) return "too late";
-    store_.put_consent(bundle, caller_, Consent::refused);
-    return std::nullopt;
-}
-
-Reason Links::on_retract(abi::Decoder& in) {
-    if (!rules_.set.ends_consents()) return unknown_function;
-    const Hash32 bundle = in.hash();
-    return in.done() ? retract(bundle) : malformed;
-}
-
-// Contracts from before rules 8 know only this way to end their consent.
-Reason Links::on_refuse(abi::Decoder& in) {
-    in.expect(abi::word_bytes);
-    const ByteView bundle = in.bytes(argument_bytes_max);
-    if (!in.done()) return malformed;
-    const Reason why = refuse(bundle);
-    if (!rules_.set.ends_consents()) return why;
-    const Hash32 name = crypto::sha256(bundle);
-    return store_.consent(name, caller_) == Consent::given ? retract(name) : why;
-}
-
-Reason Links::refuse(ByteView bundle) {
-    BundleContext it;
-    if (const Reason why = look_up(bundle, it)) return why;
-    if (it.record.status == BundleStatus::refused) return std::nullopt;
-    if (is_coordinator(it) || it.record.status != BundleStatus::unknown) return "too late";
-    if (!takes_from_caller(it.bundle)) return "it takes nothing from the caller";
-    if (now() < it.bundle.deadline)
-        decide(it, BundleStatus::refused);
-    else if (store_.consent(it.name, caller_) == Consent::given)  // it can no longer be held
-        store_.put_consent(it.name, caller_, Consent::refused);
-    return std::nullopt;
-}
-
 Reason Links::on_begin(abi::Decoder& in) {
     BundleContext it;
     if (const Reason why = read_case(in, it)) return why;
@@ -246,7 +183,7 @@ Reason Links::on_begin(abi::Decoder& in) {
     for (const Hash32& ledger : participants)
         if (!store_.link(ledger)) return "a ledger of it is not known here";
     const bool takes_key = rules_.set.counts_link_totals() && is_key_salt(it.bundle.salt);
-    if (takes_key && !has_consent(it.name, it.bundle.moves.front().from)) return no_consent;
+    if (takes_key && !has_consent(it, it.bundle.moves.front().from)) return no_consent;
     if (const Reason why = hold(it)) return why;
     log_moves(it);
     put(it, {.status = BundleStatus::preparing});

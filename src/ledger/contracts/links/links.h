@@ -27,8 +27,8 @@ namespace holdfast::ledger {
 ///   follow(bytes32 ledger, bytes step)           a chain::MemberStep, or a pow::HeaderChain
 ///   followAll(bytes32 ledger, bytes steps)       from rules 8 on: a list of such steps. Those
 ///                           that are followed already are skipped
-///   agree(bytes32 bundle)   the caller agrees to what the bundle takes from it; `begin` and
-///                           `prepare` imply that for their caller
+///   agree(bytes32 bundle)   the caller agrees to what the bundle takes from it; `begin` implies
+///                           that for its caller; before rules 8, so do `prepare` and `finish`
 ///   refuse(bytes bundle)    by an account that it takes from, before it is held here: it never
 ///                           will be
 ///   retract(bytes32 bundle) from rules 8 on: ends the caller's consent, unless the bundle is held

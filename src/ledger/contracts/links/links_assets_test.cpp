@@ -27,6 +27,7 @@ class LinkedAssetsTest : public ::testing::Test {
     Bundle prepare_purchase() {
         Bundle bundle =
             far.begin(2, {far.move(2, home, 1, far.id, 9), home.move(1, far, 2, bond.name(), 1)});
+        EXPECT_EQ(home.call(1, encode_agree(bundle.name())), "");
         EXPECT_EQ(home.prepare(bundle, far, 1), "");
         return bundle;
     }
@@ -229,6 +230,7 @@ TEST_F(LinkedAssetsTest, APeerUnderOlderRulesGetsNoneUntilItsVote) {
     EXPECT_EQ(home.transfer(1, old, 2, coin, 40), returns_too_much);
     const Bundle purchase =
         old.begin(2, {old.move(2, home, 1, old.id, 9), home.move(1, old, 2, coin.name(), 40)});
+    ASSERT_EQ(home.call(1, encode_agree(purchase.name())), "");
     ASSERT_EQ(home.prepare(purchase, old, 1), "");
     old.complete(purchase, home);
     EXPECT_EQ(home.holding(coin, 1), U256(100));

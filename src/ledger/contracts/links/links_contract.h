@@ -147,7 +147,7 @@ class Links {
     [[nodiscard]] bool may_be_over(uint64_t deadline);
     /// A lost payment arrives again. The operators may just be about to pay it out themselves.
     void void_releases(const chain::Bundle& bundle);
-    bool has_consent(const Hash32& bundle, const Address& payer);
+    bool has_consent(const BundleContext& it, const Address& payer);
     /// Native contracts rely on their balance. They never call, except in a simulation.
     [[nodiscard]] bool can_pay(const Address& account) const {
         return find_native(account, rules_) == nullptr;

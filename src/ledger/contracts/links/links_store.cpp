@@ -45,6 +45,9 @@ Hash32 family_slot() {
 Hash32 steward_slot() {
     return slot_key(globals_area, 0, 1);
 }
+Hash32 consent_slot(const Hash32& bundle, const Address& account) {
+    return slot_of_both(consent_area, bundle, account);
+}
 Hash32 status_slot(const Hash32& bundle) {
     return hashed_slot(status_area, bundle);
 }
@@ -194,10 +197,10 @@ void LinksStore::put_released_at(uint64_t time) {
 }
 
 Consent LinksStore::consent(const Hash32& bundle, const Address& account) {
-    return static_cast<Consent>(storage_.read(slot_of_both(consent_area, bundle, account)).low64());
+    return static_cast<Consent>(storage_.read(consent_slot(bundle, account)).low64());
 }
 void LinksStore::put_consent(const Hash32& bundle, const Address& account, Consent consent) {
-    storage_.write(slot_of_both(consent_area, bundle, account), static_cast<uint64_t>(consent));
+    storage_.write(consent_slot(bundle, account), static_cast<uint64_t>(consent));
 }
 
 U256 LinksStore::there(const Hash32& ledger, const Hash32& asset) {

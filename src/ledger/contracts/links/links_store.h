@@ -87,6 +87,7 @@ enum class Consent : uint8_t {
     committed = static_cast<uint8_t>(chain::BundleStatus::committed),
     aborted = static_cast<uint8_t>(chain::BundleStatus::aborted),
 };
+Hash32 consent_slot(const Hash32& bundle, const Address& account);
 
 /// How far another ledger is followed.
 struct Link {

@@ -340,6 +340,7 @@ TEST_F(LinksTest, WhatWasLostTakesNothingAfterItsDeadline) {
     bundle.moves.push_back(from_bob(first, alice, ether));
     const Hash32 name = bundle.name();
     ASSERT_EQ(first.call(alice, encode_begin(bundle)), "");
+    ASSERT_EQ(second.call(bob, encode_agree(name)), "");
     ASSERT_EQ(second.call(bob, encode_prepare(bundle, first.proof(name))), "");
     ASSERT_EQ(first.call(relayer, encode_vote(second.id, bundle, second.proof(name))), "");
     second.chain.restart_from_copy(backup);
@@ -474,6 +475,7 @@ TEST_F(LinksTest, AReservePromisesNothingWithoutGas) {
     bundle.moves[0].from_ledger = later.id;  // and thereby is the coordinator
     bundle.moves[0].amount = {};
     ASSERT_EQ(later.call(alice, encode_begin(bundle)), "");
+    ASSERT_EQ(first.call(alice, encode_agree(bundle.name())), "");
     ASSERT_EQ(first.call(alice, encode_prepare(bundle, later.proof(bundle.name()))), "");
 
     // Another contract forwards the call, with any amount of gas.
