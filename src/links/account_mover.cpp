@@ -45,6 +45,7 @@ Status AccountMover::move_from(LinkedLedger& ledger) {
     Side& side = sides_[ledger.ledger()];
     if (auto ok = read_blocks(ledger, side); !ok || side.decision == 0) return ok;
     TRY(check_again(ledger, side));
+    TRY(spare_sender(ledger, side));
     return begin(ledger, side);
 }
 
@@ -143,6 +144,17 @@ Status AccountMover::check_again(LinkedLedger& ledger, Side& side) {
         if (!has_code) misplaced.home = now.home;
         misplaced.balance = now.balance;
     }
+    return {};
+}
+
+// `begin` implies its sender's consent, so no ledger checks where that account's money goes, and
+// another ledger's node could choose it. With a fee, the whole balance cannot move anyway.
+Status AccountMover::spare_sender(LinkedLedger& ledger, Side& side) {
+    const auto sender = ledger.sender();
+    const auto own = sender ? side.misplaced.find(*sender) : side.misplaced.end();
+    if (own == side.misplaced.end()) return {};
+    const bool is_safe = ledgers_.is_own(ledger.ledger()) || ledgers_.is_own(own->second.home);
+    if (!is_safe || !TRY(ledger.is_gas_free())) side.misplaced.erase(own);
     return {};
 }
 

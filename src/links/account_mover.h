@@ -57,6 +57,7 @@ class AccountMover {
     void look_for_contracts();
     Status look_for_contracts_at(LinkedLedger& ledger,
                                  const std::vector<std::pair<Address, Hash32>>& some);
+    Status spare_sender(LinkedLedger& ledger, Side& side);
     /// Accounts that can be moved now.
     Result<std::vector<Address>> due_accounts(LinkedLedger& ledger, const Side& side);
     Status drop_disputed(LinkedLedger& ledger, Side& side, std::vector<Address>& due);

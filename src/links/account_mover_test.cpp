@@ -49,6 +49,42 @@ TEST_F(AccountMoverTest, MovesEachAccountToItsLedger) {
     EXPECT_EQ(moves.move(now += 10s).misplaced, 0U);
 }
 
+TEST_F(AccountMoverTest, MovesItsOwnMoneyOnlyFromOrToItsOwnLedger) {
+    spread_all({1, 1, 1});
+    const uint64_t sender = account_of_part(1);
+    places[0] = testing::place_of("0", *parts[0], sender, queries[0]);
+    const auto backup = env::copy_of(*parts[0]->chain.store);
+    for (const std::string own : {"0", "1", "2"}) {
+        Ledgers between(places, own);
+        AccountMover moves(between, seed());
+        for (int i = 0; i < 2; ++i) moves.move(now += neighbours_wait);
+        EXPECT_EQ(misplaced(), own == "2" ? 1U : 0U) << own;
+        parts[0]->chain.restart_from_copy(env::copy_of(*backup));
+    }
+}
+
+TEST_F(AccountMoverTest, BelievesNoOtherNodeAboutItsOwnLedger) {
+    spread_all({1, 1, 1});
+    QueryCounts of_twin;
+    places.push_back(testing::place_of("twin", *parts[0], mover, of_twin));
+    Ledgers between(places, "0");
+    std::vector<Problem> problems;
+    between.connect(now, problems);
+    EXPECT_TRUE(problems.empty()) << "all parts may have the same list of ledgers";
+    queries[0].is_away = true;
+    AccountMover moves(between, seed());
+    for (int i = 0; i < 3; ++i) EXPECT_EQ(moves.move(now += 1min).moved, 0U);
+}
+
+TEST_F(AccountMoverTest, LeavesItsOwnMoneyWhereItPaysForGas) {
+    spread_all({1, 1, 1});
+    places[0] = testing::place_of("0", *parts[0], account_of_part(1), queries[0]);
+    queries[0].reports_a_fee = true;
+    Ledgers between(places);
+    EXPECT_EQ(AccountMover(between, seed()).move(now).misplaced, 0U);
+    EXPECT_EQ(misplaced(), 1U);
+}
+
 TEST_F(AccountMoverTest, ReadsAllBlocksAgainAfterARestartFromABackup) {
     spread_all({1, 1, 1});
     const size_t all = misplaced();

@@ -23,17 +23,18 @@ std::vector<Hash32> Ledgers::connect(Instant now, std::vector<Problem>& problems
         if (slot.ledger) continue;
         if (now >= slot.try_at) {
             auto ledger = slot.place.connect();
-            if (ledger) {
+            if (ledger && slot.place.name == own_) own_ledger_ = (*ledger)->ledger();
+            if (ledger && (slot.place.name == own_ || (*ledger)->ledger() != own_ledger_)) {
                 slot.ledger = std::move(*ledger);
                 slot.pause = {};
                 back.push_back(slot.ledger->ledger());
                 continue;
             }
-            slot.reason = ledger.error();
+            slot.reason = ledger ? std::nullopt : std::optional(ledger.error());
             slot.pause = std::clamp(2 * slot.pause, first_pause, longest_pause);
             slot.try_at = now + slot.pause;
         }
-        problems.push_back({slot.place.name, *slot.reason});
+        if (slot.reason) problems.push_back({slot.place.name, *slot.reason});
     }
     return back;
 }
@@ -62,9 +63,7 @@ LinkedLedger* Ledgers::find(const Hash32& ledger) const {
 }
 
 bool Ledgers::is_own(const Hash32& ledger) const {
-    return own_.empty() || std::ranges::any_of(slots_, [&](const Slot& one) {
-               return one.place.name == own_ && one.ledger && one.ledger->ledger() == ledger;
-           });
+    return own_.empty() || (ledger == own_ledger_ && find(ledger) != nullptr);
 }
 
 }  // namespace holdfast::links

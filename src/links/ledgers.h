@@ -15,6 +15,7 @@ class Ledgers {
         std::function<Result<std::unique_ptr<LinkedLedger>>()> connect;
     };
     /// `own`: name of the place whose bundles this relayer looks after first; empty: all are equal.
+    /// Later places that name its ledger are ignored: they could lie about it.
     explicit Ledgers(std::vector<Connector> places, std::string own = {});
 
     /// Tries those that are away. Returns those that have come back.
@@ -37,6 +38,7 @@ class Ledgers {
     };
     std::vector<Slot> slots_;
     std::string own_;
+    std::optional<Hash32> own_ledger_;
 };
 
 }  // namespace holdfast::links

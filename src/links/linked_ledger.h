@@ -70,6 +70,7 @@ class LinkedLedger : public Books {
     /// Of its newest block, in seconds.
     virtual Result<uint64_t> time() = 0;
     virtual Result<chain::RuleSet> rules() = 0;
+    virtual Result<bool> is_gas_free() = 0;
 
     // Accounts that are spread over several ledgers.
     /// Number of the decision about it; 0: they are not.
@@ -85,6 +86,8 @@ class LinkedLedger : public Books {
     Result<U256> contract_balance() final;
     Result<std::vector<ledger::BundlePart>> parts(const std::vector<Hash32>& bundles) final;
 
+    /// The account that signs the calls of `send`, if there is one.
+    [[nodiscard]] virtual std::optional<Address> sender() const = 0;
     /// One transaction for each call of the links contract, without waiting for receipts. A call
     /// that would revert is not sent, and its reason is returned in its place. Errors of a call:
     /// errc::outrun, and why the ledger refused it.

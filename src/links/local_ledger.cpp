@@ -162,6 +162,13 @@ Result<uint64_t> LocalLedger::time() {
     return header->timestamp;
 }
 
+Result<bool> LocalLedger::is_gas_free() {
+    const auto reader = TRY(read());
+    const auto header = reader.header(reader.head());
+    if (!header) return fail(errc::no_response);
+    return header->base_fee_per_gas.is_zero();
+}
+
 Result<chain::RuleSet> LocalLedger::rules() {
     const auto reader = TRY(read());
     return ledger::rules_after(reader.head(), reader, genesis_);

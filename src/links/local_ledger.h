@@ -43,6 +43,7 @@ class LocalLedger : public LinkedLedger {
     Result<chain::MemberSet> members() override;
     Result<std::vector<chain::MemberStep>> member_steps(const ledger::Link& known) override;
     Result<Bytes> encoded_genesis() override;
+    Result<bool> is_gas_free() override;
     Result<ConfirmingWork> confirming_work(Height height, uint64_t headers_max) override;
     Result<uint64_t> time() override;
     Result<chain::RuleSet> rules() override;
@@ -55,6 +56,7 @@ class LocalLedger : public LinkedLedger {
         return access_.are_sending(accounts);
     }
     Result<std::vector<U256>> slots(std::span<const Hash32> keys) override;
+    [[nodiscard]] std::optional<Address> sender() const override { return access_.payer; }
     Result<std::vector<Status>> send(const std::vector<Bytes>& calls) override;
 
   private:

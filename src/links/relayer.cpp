@@ -280,6 +280,14 @@ void Relayer::add_step(const Hash32& name, const chain::Bundle& bundle,
     LinkedLedger* at = ledgers_.find(step.at);
     LinkedLedger* source = step.proof_from.is_zero() ? nullptr : ledgers_.find(step.proof_from);
     if (at == nullptr || (source == nullptr && !step.proof_from.is_zero())) return;
+    if (step.act == ledger::RelayAction::prepare && lacks_own_consent(name, bundle, *at)) return;
+    if (step.act == ledger::RelayAction::finish && lacks_own_consent(name, bundle, *at)) {
+        if (reports_.at(step.at).at(name).newest.time < bundle.deadline)
+            round_.problems.push_back(
+                {fmt::format("{}, finish of {}", at->name(), to_hex0x(name.view())),
+                 {errc::refused, "it takes from the relayer, whose consent is not on the ledger"}});
+        return;
+    }
     if (step.act == ledger::RelayAction::prepare || step.act == ledger::RelayAction::acknowledge)
         introduce_sources(bundle, *at);
     // Only a step with a proof can credit.
@@ -293,6 +301,20 @@ void Relayer::add_step(const Hash32& name, const chain::Bundle& bundle,
     }
     calls_[step.at].push_back({.step = StepKey{name, step.act, step.at, step.proof_from},
                                .data = ledger::encode_step(step, bundle, statement)});
+}
+
+// Before rules 8, the ledger would take the step itself as consent.
+bool Relayer::lacks_own_consent(const Hash32& name, const chain::Bundle& bundle, LinkedLedger& at) {
+    if (reports_.at(at.ledger()).at(name).newest.record.status != chain::BundleStatus::unknown)
+        return false;
+    const auto sender = at.sender();
+    const auto own = std::ranges::find_if(bundle.moves, [&](const chain::Move& move) {
+        return move.from_ledger == at.ledger() && move.from == sender;
+    });
+    if (own == bundle.moves.end()) return false;
+    const auto consent = at.slot(ledger::consent_slot(name, own->from));
+    if (!consent) round_.problems.push_back({at.name(), consent.error()});
+    return !consent || *consent != U256(static_cast<uint64_t>(ledger::Consent::given));
 }
 
 void Relayer::introduce_sources(const chain::Bundle& bundle, LinkedLedger& at) {

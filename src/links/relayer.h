@@ -73,6 +73,8 @@ class Relayer {
     /// The coordinator has not accepted the vote of `of` for long.
     [[nodiscard]] bool is_vote_stuck(const Hash32& name, const Hash32& at, const Hash32& of);
     void add_step(const Hash32& name, const chain::Bundle& bundle, const ledger::LinkStep& step);
+    /// A step at this participant would hold money of the relayer, which has not called `agree`.
+    bool lacks_own_consent(const Hash32& name, const chain::Bundle& bundle, LinkedLedger& at);
     /// Participants need each other's statements, so they have to know each other.
     void introduce_sources(const chain::Bundle& bundle, LinkedLedger& at);
     /// False: `at` cannot credit an asset of the bundle yet. Its description is sent.

@@ -1,8 +1,9 @@
 // The steps of a bundle, for any program that can reach its ledgers: a relayer needs no trust and
 // no permission.
 import type { Address, Hex } from "viem";
-import { parseAbi, zeroHash } from "viem";
-import { type Bundle, bundleName, coordinatorOf, encodeBundle, participantsOf } from "./bundle.js";
+import { concat, isAddressEqual, parseAbi, sha256, slice, zeroHash } from "viem";
+import { type Bundle, bundleName, coordinatorOf, participantsOf } from "./bundle.js";
+import { decodeBundle, encodeBundle } from "./bundle.js";
 import { type Ledger, revertOf, transact } from "./ledger.js";
 import { type Abortable, abortable, pause } from "./waiting.js";
 
@@ -115,6 +116,22 @@ async function describe(asset: Hex, payer: Ledger, receiver: Ledger, options: Ab
     if (description) await call(receiver, ["describe", [...description]], options);
 }
 
+/** Before rules 8, a ledger takes `prepare` and `finish` as their caller's consent. */
+async function lacksOwnConsent(ledger: Ledger, id: Hex, bytes: Hex, options: Abortable) {
+    const { address } = ledger.account;
+    const pays = decodeBundle(bytes).moves.some(
+        ({ fromLedger, from }) => fromLedger === id && isAddressEqual(from, address),
+    );
+    if (!pays) return false;
+    // No function returns it. The layout is in src/ledger/contracts/links/links_store.h.
+    const key = sha256(concat([sha256(bytes), address]));
+    const slot = concat(["0x06", slice(key, 0, 29), "0x0000"]);
+    const consent = await abortable(options, () =>
+        ledger.getStorageAt({ address: linksAddress, slot }),
+    );
+    return BigInt(consent ?? 0) !== 1n;
+}
+
 /**
  * Takes every step that is due, and returns the state on the deciding ledger. What another program
  * did first is no error, and what cannot be done yet is left for the next time.
@@ -139,22 +156,36 @@ export async function carryOnce(
                 await describe(asset, at(fromLedger).ledger, ledger, options);
         await call(ledger, step, options);
     };
+    const prepare = async (id: Hex, word: Hex) => {
+        const { ledger } = at(id);
+        if (await lacksOwnConsent(ledger, id, bytes, options)) return;
+        await take(ledger, ["prepare", [bytes, word]]);
+    };
+    const finishLost = async (id: Hex, word: Hex) => {
+        const { ledger, part } = at(id);
+        if (!(await lacksOwnConsent(ledger, id, bytes, options)))
+            return take(ledger, ["finish", [bytes, word]]);
+        // A consent also ends with the commit, which may be newer than `part`.
+        const newest = await abortable(options, () =>
+            ledger.readContract({ ...links, functionName: "fateOf", args: [name] }),
+        );
+        if (fates[Number(newest)] === "unknown" && part.time < Number(bundle.deadline))
+            throw new Error(`the ledger ${id} lacks the bundle ${name}, and your consent to it`);
+    };
     const decides = at(coordinatorOf(bundle));
     const { fate } = decides.part;
     for (const [place, id] of participantsOf(bundle).entries()) {
         const { ledger, part } = at(id);
         const isHeard = ((decides.part.heard >> place) & 1) === 1;
         if (fate === "preparing" && part.fate === "unknown")
-            await take(ledger, ["prepare", [bytes, decides.part.word]]).catch(() =>
-                options.signal?.throwIfAborted(),
-            );
+            await prepare(id, decides.part.word).catch(() => options.signal?.throwIfAborted());
         else if (fate === "preparing" && !isHeard)
             await take(decides.ledger, ["vote", [id, bytes, part.word]]);
         else if (isDecided(fate) && part.fate === "held")
             await take(ledger, ["finish", [bytes, decides.part.word]]);
         // A ledger that held the bundle and no longer knows it has lost that.
         else if (fate === "committed" && part.fate === "unknown")
-            await take(ledger, ["finish", [bytes, decides.part.word]]);
+            await finishLost(id, decides.part.word);
         // Its money arrives only with its own proof.
         const isGone = part.fate === "unknown" && part.time >= Number(bundle.deadline);
         if (!isGone && !["committed", "aborted", "refused"].includes(part.fate)) continue;

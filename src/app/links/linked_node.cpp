@@ -11,6 +11,7 @@
 #include "app/client/recoveries.h"
 #include "app/client/sender.h"
 #include "app/config/keys.h"
+#include "crypto/hash.h"
 #include "ledger/bundle_logs.h"
 #include "ledger/contracts/links/links.h"
 #include "ledger/queries/link_proof.h"
@@ -301,7 +302,12 @@ Result<Bytes> LinkedNode::encoded_genesis() {
     auto bytes =
         genesis.is_string() ? from_hex(std::string_view(genesis.get_string())) : std::nullopt;
     if (!bytes) return malformed(client_, "no encoded genesis");
+    if (crypto::sha256(*bytes) != ledger_) return malformed(client_, "another ledger's genesis");
     return std::move(*bytes);
+}
+
+Result<bool> LinkedNode::is_gas_free() {
+    return TRY(fetch_quantity(client_, "eth_gasPrice")).is_zero();
 }
 
 Result<links::ConfirmingWork> LinkedNode::confirming_work(Height height, uint64_t headers_max) {
@@ -403,6 +409,11 @@ Result<Executed> LinkedNode::transact(const crypto::AccountKey& payer, Bytes cal
                                       uint64_t wait_ms) {
     return execute(client_, payer,
                    {.to = ledger::links_address(), .data = std::move(call), .wait_ms = wait_ms});
+}
+
+std::optional<Address> LinkedNode::sender() const {
+    if (!place_.key) return std::nullopt;
+    return account_of(*place_.key);
 }
 
 // A node that estimates the gas of a call also returns why it would revert.

@@ -64,6 +64,7 @@ class LinkedNode final : public links::LinkedLedger {
     Result<chain::MemberSet> members() override;
     Result<std::vector<chain::MemberStep>> member_steps(const ledger::Link& known) override;
     Result<Bytes> encoded_genesis() override;
+    Result<bool> is_gas_free() override;
     Result<links::ConfirmingWork> confirming_work(Height height, uint64_t headers_max) override;
     Result<uint64_t> time() override { return time_at("latest"); }
     /// Of the newest block, or of "finalized".
@@ -77,6 +78,7 @@ class LinkedNode final : public links::LinkedLedger {
     Result<bool> has_code(const Address& account) override;
     Result<std::vector<bool>> are_sending(const std::vector<Address>& accounts) override;
     Result<std::vector<U256>> slots(std::span<const Hash32> keys) override;
+    [[nodiscard]] std::optional<Address> sender() const override;
     Result<std::vector<Status>> send(const std::vector<Bytes>& calls) override;
     /// Its changes of members and its recoveries after that block, as many as fit one answer.
     Result<std::vector<chain::MemberStep>> steps_after(Height after);

@@ -27,6 +27,7 @@ struct QueryCounts {
     size_t reports = 0;  ///< bundles
     size_t links = 0;    ///< its own list of others, and its members
     bool is_away = false;
+    bool reports_a_fee = false;
 };
 
 class CountedLedger final : public LocalLedger {
@@ -48,6 +49,9 @@ class CountedLedger final : public LocalLedger {
         ++queries_.links;
         return LocalLedger::members();
     }
+    Result<bool> is_gas_free() override {
+        return queries_.reports_a_fee ? false : LocalLedger::is_gas_free();
+    }
 
   private:
     QueryCounts& queries_;
@@ -57,7 +61,7 @@ class CountedLedger final : public LocalLedger {
 inline Ledgers::Connector place_of(std::string name, const chain::Genesis& genesis,
                                    std::function<ledger::LedgerView()> read,
                                    std::function<std::string(Bytes call)> call,
-                                   QueryCounts& queries) {
+                                   QueryCounts& queries, uint64_t caller = relayer_key) {
     const auto connect = [=, &queries]() -> Result<std::unique_ptr<LinkedLedger>> {
         if (queries.is_away) return fail(errc::no_response);
         LocalLedger::Access access{
@@ -66,7 +70,7 @@ inline Ledgers::Connector place_of(std::string name, const chain::Genesis& genes
                 return read();
             },
             .whole_genesis = [=]() -> Result<chain::Genesis> { return genesis; },
-            .payer = {},
+            .payer = ledger::testing::account_address(caller),
             .pay = [=](const std::vector<PaidCall>& calls) -> Result<std::vector<Status>> {
                 std::vector<Status> done;
                 for (const PaidCall& one : calls) {
@@ -92,7 +96,8 @@ inline Ledgers::Connector place_of(std::string name, TestLedger& ledger, uint64_
             ledger.chain.certify_head();
             return ledger.chain.reader();
         },
-        [&ledger, payer](Bytes call) { return ledger.call(payer, std::move(call)); }, queries);
+        [&ledger, payer](Bytes call) { return ledger.call(payer, std::move(call)); }, queries,
+        payer);
 }
 
 }  // namespace holdfast::links::testing
