@@ -87,8 +87,8 @@ inline Ledgers::Connector place_of(std::string name, const chain::Genesis& genes
     return {.name = name, .connect = connect};
 }
 
-/// Its transactions are paid by `payer`.
-inline Ledgers::Connector place_of(std::string name, TestLedger& ledger, uint64_t payer,
+/// Its transactions are paid by `caller`.
+inline Ledgers::Connector place_of(std::string name, TestLedger& ledger, uint64_t caller,
                                    QueryCounts& queries) {
     return place_of(
         std::move(name), ledger.chain.genesis(),
@@ -96,8 +96,8 @@ inline Ledgers::Connector place_of(std::string name, TestLedger& ledger, uint64_
             ledger.chain.certify_head();
             return ledger.chain.reader();
         },
-        [&ledger, payer](Bytes call) { return ledger.call(payer, std::move(call)); }, queries,
-        payer);
+        [&ledger, caller](Bytes call) { return ledger.call(caller, std::move(call)); }, queries,
+        caller);
 }
 
 }  // namespace holdfast::links::testing
