@@ -194,8 +194,8 @@ void Hub::dial_addresses() {
 void Hub::own_key_seen(Connection& connection, const Peer* called) {
     const ClientRandom random = connection.random();
     const bool is_dialed = connection.side() == Side::dialed;
-    if (is_dialed && listener_.is_in_handshake(random)) {
-        own_dials_.push_back(random);  // the other side will arrive in a moment
+    if (is_dialed && listener_.has_seen(random)) {
+        own_dials_.push_back(random);  // the other side may arrive in a moment
         if (own_dials_.size() > own_dials_max) own_dials_.pop_front();
         if (called != nullptr && shared_.is_own(*called)) return;
         shared_.logger.warn("net", "a peer's endpoint leads back to this node at {}: correct it",

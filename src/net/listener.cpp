@@ -39,7 +39,7 @@ void Listener::stop() {
         std::ignore = bound.acceptor.close(ignored);
         bound.retry.cancel();
     }
-    for (const Pending& guest : pending_) guest.connection->close();
+    for (const Pending& guest : pending_) drop(*guest.connection);
     pending_.clear();
 }
 
@@ -98,7 +98,7 @@ void Listener::make_space(const boost::asio::ip::address& address) {
         leaving = pending_.begin();
     if (leaving == pending_.end()) return;
     log_refusal(leaving->connection->remote(), "too many unfinished handshakes");
-    leaving->connection->close();
+    drop(*leaving->connection);
     pending_.erase(leaving);
 }
 
@@ -120,10 +120,20 @@ void Listener::on_bytes(Connection& /*connection*/, ByteView /*bytes*/) {}
 void Listener::on_written(Connection& /*connection*/) {}
 
 void Listener::on_ended(Connection& connection, const std::string& why) {
-    if (const auto guest = remove(connection)) log_refusal(guest->remote(), why);
+    const auto guest = remove(connection);
+    if (!guest) return;
+    log_refusal(guest->remote(), why);
+    drop(*guest);
 }
 
-bool Listener::is_in_handshake(const ClientRandom& random) const {
+void Listener::drop(Connection& connection) {
+    dropped_.push_back(connection.random());
+    if (dropped_.size() > dropped_handshakes_max) dropped_.pop_front();
+    connection.close();
+}
+
+bool Listener::has_seen(const ClientRandom& random) const {
+    if (std::ranges::find(dropped_, random) != dropped_.end()) return true;
     return std::ranges::any_of(
         pending_, [&](const Pending& guest) { return guest.connection->random() == random; });
 }

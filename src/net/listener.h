@@ -2,6 +2,7 @@
 // strangers cost a limited number of handshakes a second.
 #pragma once
 
+#include <deque>
 #include <functional>
 #include <list>
 #include <map>
@@ -17,6 +18,8 @@ inline constexpr unsigned accept_burst = 256;
 inline constexpr unsigned accepts_per_second = 128;
 /// The number of addresses whose rate is remembered; above it, all are forgotten.
 inline constexpr size_t accept_addresses_max = 1024;
+/// The number of unfinished handshakes whose random is remembered.
+inline constexpr size_t dropped_handshakes_max = 1024;
 
 class Listener final : public Connection::Handler {
   public:
@@ -29,8 +32,9 @@ class Listener final : public Connection::Handler {
     Status listen(const std::string& endpoint);
     void stop();
     [[nodiscard]] uint16_t port() const { return port_; }
-    /// Whether a connection that is still in its handshake has this random.
-    [[nodiscard]] bool is_in_handshake(const ClientRandom& random) const;
+    /// Whether an unfinished handshake has this random. One that was dropped here counts too: its
+    /// dialer can still finish.
+    [[nodiscard]] bool has_seen(const ClientRandom& random) const;
 
   private:
     struct Port {
@@ -56,6 +60,7 @@ class Listener final : public Connection::Handler {
     bool within_rate(const boost::asio::ip::address& address);
     void make_space(const boost::asio::ip::address& address);
     std::shared_ptr<Connection> remove(const Connection& connection);
+    void drop(Connection& connection);
     void log_refusal(const std::string& remote, std::string_view why);
 
     LinkContext& shared_;
@@ -63,6 +68,7 @@ class Listener final : public Connection::Handler {
     std::list<Port> ports_;  ///< one for each address
     uint16_t port_ = 0;
     std::list<Pending> pending_;  ///< oldest first
+    std::deque<ClientRandom> dropped_;
     std::map<boost::asio::ip::address, Bucket> buckets_;
     LogGate log_gate_;
 };

@@ -336,6 +336,30 @@ TEST(OwnKey, an_endpoint_that_leads_back_to_us_is_no_copy) {
     EXPECT_TRUE(a.own_keys().empty());
 }
 
+// A stop, a time-out or too many guests end the listener's side first.
+TEST(OwnKey, our_own_late_handshake_is_no_copy) {
+    namespace asio = boost::asio;
+    const auto loopback = asio::ip::address_v4::loopback();
+    asio::io_context io;
+    tcp::acceptor proxy(io, {loopback, 0});
+    TestNode a(1), b(2);
+    a.start({b.as_peer("127.0.0.1:" + std::to_string(proxy.local_endpoint().port()))});
+    tcp::socket dialer = proxy.accept(), listener(io);
+    listener.connect({loopback, a.network->port()});
+    std::string hello(16 << 10, 0), response;
+    asio::write(listener, asio::buffer(hello, dialer.read_some(asio::buffer(hello))));
+    listener.wait(tcp::socket::wait_read);
+    listener.shutdown(tcp::socket::shutdown_send);
+    boost::system::error_code closed;
+    asio::read(listener, asio::dynamic_buffer(response), closed);
+    asio::write(dialer, asio::buffer(response));
+    EXPECT_TRUE(a.wait_info(b, [](const auto& info) {
+        return info.last_error == "the endpoint answers with this node's own key";
+    }));
+    a.stop();
+    EXPECT_TRUE(a.own_keys().empty());
+}
+
 // This is so from the block that changes a node's keys until the node restarts.
 TEST(OwnKey, our_next_key_at_our_own_endpoint_is_no_copy) {
     TestNode a(1), b(2);
