@@ -20,6 +20,7 @@ import { door } from "./lib/private_restart.mjs";
 import { operator_key } from "./lib/recovery.mjs";
 import { is_missing } from "./lib/released.mjs";
 import { vote_for_newest_rules } from "./lib/rules_vote.mjs";
+import { scratch_folder } from "./lib/scratch.mjs";
 import { coin, contract_at } from "./lib/token_ledgers.mjs";
 import { until } from "./lib/wait.mjs";
 
@@ -227,9 +228,8 @@ async function finish_transfers_and_proposal(t, archive) {
 }
 
 // Otherwise only a release would show that the script is broken.
-it("tokens.tar.zst of the program under test: is stored, opens and goes on", async (t) => {
-    const folder = mkdtempSync(path.join(tmpdir(), "holdfast-tokens-"));
-    t.after(() => rmSync(folder, { recursive: true, force: true }));
+it("tokens.tar.zst of the program under test: is stored, opens and keeps working", async (t) => {
+    const folder = scratch_folder("holdfast-tokens-");
     const store = [path.join(stored, "store.mjs"), folder, "tokens"];
     const env = { HOLDFAST: find_binary(), HOLDFAST_ENGINE: "bft", HOLDFAST_POLICY: "" };
     const { code, error_out } = await run(process.execPath, store, { env, within: 300_000 });
