@@ -345,24 +345,6 @@ TEST_F(Restarts, OperatorsReleaseALostCreditOnce) {
     EXPECT_FALSE(branch.call(ann, ledger::encode_release(it, to, approvals)));
 }
 
-TEST_F(Restarts, ALostCreditThatArrivesAgainVoidsItsRelease) {
-    const auto backup = branch.back_up();
-    const chain::Bundle bundle = bundle_of({move(bank, ann, branch, ann, bank.id, 500)});
-    ASSERT_TRUE(bank.call(ann, encode_begin(bundle)));
-    relay_all();
-    const chain::StorageProof committed = bank.statement(bundle);
-    rest();
-    branch.restart_from(backup);
-    ASSERT_EQ(only_difference().amount, U256(500));
-    const ledger::Correction it{.ledger = bank.id, .asset = bank.id, .number = 0, .amount = 500};
-    const Address to = ledger::testing::account_address(ann);
-    const auto approvals =
-        RestartingLedger::approvals_of(ledger::release_text(branch.instance(), it, to));
-    ASSERT_TRUE(branch.call(ann, encode_finish(bundle, committed)));
-    EXPECT_FALSE(branch.call(ben, ledger::encode_release(it, to, approvals)));
-    EXPECT_EQ(branch.holding(bank.id, ann), U256(500));
-}
-
 TEST_F(Restarts, AnAmountThatNoPayerHoldsChangesNoDifference) {
     const auto backup = branch.back_up();
     ASSERT_TRUE(pay(bank, branch, ann, bank.id, 500));

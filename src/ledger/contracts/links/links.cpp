@@ -290,10 +290,8 @@ uint64_t Links::believed(const Bundle& bundle, uint64_t counting) {
     return counting;
 }
 
-// The operators may have paid it out themselves.
-bool Links::may_be_over(uint64_t deadline) {
-    return store_.may_have_forgotten(deadline) ||
-           (rules_.set.counts_link_totals() && deadline <= store_.released_at());
+bool Links::may_be_over(const Bundle& bundle) {
+    return store_.may_have_forgotten(bundle.deadline) || is_left_to_operators(bundle);
 }
 
 Reason Links::on_finish(abi::Decoder& in) {
@@ -305,7 +303,7 @@ Reason Links::on_finish(abi::Decoder& in) {
         return std::nullopt;
     const bool is_unknown = it.record.status == BundleStatus::unknown;
     const bool is_late = now() >= it.bundle.deadline;
-    if (is_unknown && is_late && may_be_over(it.bundle.deadline)) return std::nullopt;
+    if (is_unknown && is_late && may_be_over(it.bundle)) return std::nullopt;
     ForeignStatus peer;
     if (const Reason why =
             read_status(store_, rules_, it.bundle.coordinator(), it.name, proof, peer))
@@ -343,7 +341,7 @@ Reason Links::on_acknowledge(abi::Decoder& in) {
     // it.
     const bool is_lost = rules_.set.verifies_each_source() && is_coordinator(it) &&
                          it.record.status == BundleStatus::unknown && now() >= it.bundle.deadline;
-    if (is_lost && may_be_over(it.bundle.deadline)) return std::nullopt;
+    if (is_lost && may_be_over(it.bundle)) return std::nullopt;
     if (!is_over && !is_lost) return "it is not decided";
     const uint64_t bit = participant_bit(it.bundle, participant);
     if (bit == 0) return "that ledger has no part in it";

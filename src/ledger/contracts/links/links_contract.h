@@ -143,8 +143,10 @@ class Links {
     Reason retract(const Hash32& bundle);
     /// The bits of the coordinator's StatusRecord::counting that this ledger can confirm.
     [[nodiscard]] uint64_t believed(const chain::Bundle& bundle, uint64_t counting);
-    /// False: a bundle with this deadline that is unknown here has had no effect here.
-    [[nodiscard]] bool may_be_over(uint64_t deadline);
+    /// For an unknown bundle after its deadline. False: it has had no effect here, and may arrive.
+    [[nodiscard]] bool may_be_over(const chain::Bundle& bundle);
+    /// Only `release` may pay what this late bundle brings.
+    [[nodiscard]] bool is_left_to_operators(const chain::Bundle& bundle);
     /// A lost payment arrives again. The operators may just be about to pay it out themselves.
     void void_releases(const chain::Bundle& bundle);
     bool has_consent(const BundleContext& it, const Address& payer);

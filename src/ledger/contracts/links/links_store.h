@@ -13,7 +13,7 @@
 //   7 supply   by asset: of a token. At its home, that includes what is on other ledgers
 //   8 balance  by SHA-256 of {asset, account}
 //   9 open     index i < count: a bundle that is not forgotten, in no order
-//   10 to 12: see homes.h; 13: links_work.h
+//   10 to 12: see homes.h; 13: links_work.h; 20: links_corrections.cpp
 //   14 second  256 to a slot: 1 if a bundle with that deadline was forgotten
 //   15 total   by SHA-256 of {ledger, asset}: the fields are those of Total
 //   16 descriptions, 17 allowances, 18 lists of assets: see issued_assets.h; 19: links_arrivals.h

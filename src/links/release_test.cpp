@@ -1,0 +1,103 @@
+// A lost payment arrives by its old proof, or the operators release it, but never both.
+#include <gtest/gtest.h>
+
+#include "links/testing/restarting_world.h"
+
+namespace holdfast::links {
+namespace {
+
+using ledger::encode_begin, ledger::encode_finish;
+using testing::RestartingLedger;
+
+constexpr uint64_t window_s = uint64_t{3} * 86'400;
+
+/// Ann has paid 500 from the bank to the branch, and the branch has lost that.
+class Release : public ::testing::Test, protected testing::RestartingWorld {
+  protected:
+    Release() {
+        arrival = pay_for_proof(500);
+        for (Bytes& one : small_arrivals) one = pay_for_proof(1);
+        rest();
+        timely_arrival = pay_for_proof(1, 2 * window_s);
+        branch.restart_from(backup);
+    }
+
+    /// Returns the call that credits the payment.
+    Bytes pay_for_proof(const U256& amount, uint64_t within_s = timeout_s) {
+        const auto bundle = bundle_of({move(bank, ann, branch, ann, bank.id, amount)}, within_s);
+        EXPECT_TRUE(bank.call(ann, encode_begin(bundle)));
+        relay_all();
+        return encode_finish(bundle, bank.statement(bundle));
+    }
+    Bytes approved_release() {
+        const U256 number = branch.slot(total_slot(bank.id, bank.id, ledger::Total::releases));
+        const ledger::Correction it{
+            .ledger = bank.id, .asset = bank.id, .number = number.low64(), .amount = 500};
+        const Address to = ledger::testing::account_address(ann);
+        return encode_release(
+            it, to, RestartingLedger::approvals_of(release_text(branch.instance(), it, to)));
+    }
+
+    U256 received() { return branch.holding(bank.id, ann); }
+
+    RestartingLedger::Backup backup = branch.back_up();
+    Bytes arrival;
+    /// Any account can make as many of these as it likes, with a dishonest ledger of its own.
+    std::array<Bytes, 2> small_arrivals;
+    Bytes timely_arrival;
+};
+
+TEST_F(Release, IsVoidIfThePaymentArrivesFirst) {
+    const Bytes release = approved_release();
+    ASSERT_TRUE(branch.call(ann, arrival));
+    EXPECT_FALSE(branch.call(ben, release));
+    EXPECT_EQ(received(), U256(500));
+}
+
+TEST_F(Release, IsVoidedForThreeDaysAtMost) {
+    ASSERT_TRUE(branch.call(ben, small_arrivals[0]));
+    pass(window_s - 1);
+    const Bytes early = approved_release();
+    ASSERT_TRUE(branch.call(ben, small_arrivals[1]));
+    EXPECT_FALSE(branch.call(ann, early));
+
+    pass(1);
+    const Bytes release = approved_release();
+    ASSERT_TRUE(branch.call(ben, arrival));
+    EXPECT_EQ(received(), U256(2)) << "only the operators can pay it now";
+    EXPECT_EQ(differences().at(0).amount, U256(500));
+    ASSERT_TRUE(branch.call(ben, timely_arrival));
+    EXPECT_EQ(received(), U256(3));
+    EXPECT_TRUE(branch.call(ann, release));
+    EXPECT_EQ(received(), U256(503));
+    EXPECT_TRUE(differences().empty());
+}
+
+TEST_F(Release, IsNotVoidedLaterThroughALostCoordinator) {
+    const auto bundle = bundle_of(
+        {move(branch, ann, bank, ann, bank.id, 0), move(bank, ann, branch, ann, bank.id, 7)});
+    ASSERT_TRUE(bank.call(ann, ledger::encode_agree(bundle.name())));
+    ASSERT_TRUE(branch.call(ann, encode_begin(bundle)));
+    relay_all();
+    const Bytes paid = ledger::encode_acknowledge(bank.id, bundle, bank.statement(bundle));
+    branch.restart_from(backup);
+    ASSERT_TRUE(branch.call(ben, small_arrivals[0]));
+    pass(window_s);
+
+    const Bytes release = approved_release();
+    ASSERT_TRUE(branch.call(ben, paid));
+    EXPECT_TRUE(branch.call(ann, release));
+    EXPECT_EQ(received(), U256(501));
+}
+
+TEST_F(Release, IsNotNeededAfterTheNextRestart) {
+    ASSERT_TRUE(branch.call(ben, small_arrivals[0]));
+    pass(window_s);
+    branch.restart_from(branch.back_up());
+    pass(window_s);
+    ASSERT_TRUE(branch.call(ann, arrival));
+    EXPECT_EQ(received(), U256(501));
+}
+
+}  // namespace
+}  // namespace holdfast::links
