@@ -93,8 +93,8 @@ struct RuleSet {
     /// A voting key that a candidate without a seat has replaced ends with the epoch. Before, it
     /// counted until the next seat.
     [[nodiscard]] constexpr bool retires_replaced_keys() const { return number >= 8; }
-    /// Each of several recoveries after one block takes effect. Before, only the last did, so
-    /// members that an earlier one gave up returned with their stakes.
+    /// Each of several recoveries after one block takes effect, and standbys must arrive again.
+    /// Before, only the last did, and lost members or standbys got seats with their stakes.
     [[nodiscard]] constexpr bool applies_each_recovery() const { return number >= 8; }
     /// A private ledger refuses a change of members that those who stay cannot certify.
     [[nodiscard]] constexpr bool guards_private_members() const { return number >= 8; }

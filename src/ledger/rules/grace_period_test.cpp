@@ -6,7 +6,7 @@
 #include "ledger/contracts/members/arrivals.h"
 #include "ledger/contracts/members/own_member.h"
 #include "ledger/queries/followers.h"
-#include "ledger/testing/epoch_chain.h"
+#include "ledger/testing/candidate_arrivals.h"
 #include "ledger/testing/golden_test.h"
 
 namespace holdfast::ledger {
@@ -21,18 +21,6 @@ chain::Genesis grace_genesis(chain::Policy policy) {
     return genesis;
 }
 
-/// The arrival of candidate `id` for the block before the head, signed with the key `by`.
-Bytes arrival_of(EpochChain& chain, uint64_t id, const crypto::NodeKey& by) {
-    const LedgerView reader = chain.chain.reader();
-    const Height height = reader.head().previous();
-    const chain::Arrival arrival{
-        .id = NodeId(id), .height = height, .block = *reader.block_hash(height)};
-    return encode_arrive(arrival, chain::sign(arrival, by, reader.genesis()));
-}
-bool arrive(EpochChain& chain, uint64_t id) {
-    chain.next();  // an arrival must be for a block since it was expected
-    return chain.call(0, validators_address(), arrival_of(chain, id, member_key(id)));
-}
 bool is_expected(const EpochChain& chain, uint64_t id) {
     return expected_member(chain.chain.reader(), chain.chain.genesis(), NodeId(id)).has_value();
 }

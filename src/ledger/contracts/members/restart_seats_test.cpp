@@ -4,7 +4,7 @@
 
 #include "ledger/contracts/members/validators.h"
 #include "ledger/recovery/recoveries.h"
-#include "ledger/testing/epoch_chain.h"
+#include "ledger/testing/candidate_arrivals.h"
 
 namespace holdfast::ledger {
 namespace {
@@ -70,6 +70,37 @@ TEST(RestartSeats, AMemberThatWasJustGivenUpDoesNotReturn) {
     restart(chain);
     chain.end_epochs(2);
     EXPECT_EQ(chain.ids(), (Ids{1, 2, 3}));
+}
+
+/// Member 4 is given up while candidate 5 waits for a seat.
+void recover_with_standby(EpochChain& chain) {
+    ASSERT_TRUE(chain.stake(5, bond_of(5), chain.stake_of(4)));
+    ASSERT_TRUE(arrive(chain, 5));
+    chain.end_epochs(2);
+    ASSERT_EQ(chain.ids(), (Ids{1, 2, 3, 4}));
+    restart(chain, NodeId(4));
+    chain.end_epochs(2);
+}
+
+TEST(RestartSeats, AStandbyMustArriveAgainAfterARecovery) {
+    for (const chain::Policy policy : {chain::Policy::pos, chain::Policy::dpos}) {
+        chain::Genesis genesis = epoch_genesis(policy);
+        genesis.rules = chain::newest_rules;
+        EpochChain chain(genesis);
+        recover_with_standby(chain);
+        EXPECT_EQ(chain.ids(), (Ids{1, 2, 3}));
+        EXPECT_TRUE(arrive(chain, 5));
+        chain.end_epoch();
+        EXPECT_EQ(chain.ids(), (Ids{1, 2, 3, 5}));
+    }
+}
+
+TEST(RestartSeats, UnderRulesSevenAStandbyGetsTheFreeSeatAtOnce) {
+    chain::Genesis genesis = epoch_genesis(chain::Policy::pos);
+    genesis.rules = {7};
+    EpochChain chain(genesis);
+    recover_with_standby(chain);
+    EXPECT_EQ(chain.ids(), (Ids{1, 2, 3, 5}));
 }
 
 void decide_to_remove(EpochChain& chain, NodeId member) {

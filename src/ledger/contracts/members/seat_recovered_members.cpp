@@ -3,6 +3,7 @@
 
 #include "chain/members/recovery_restart.h"
 #include "ledger/contracts/faults/duty.h"
+#include "ledger/contracts/members/arrivals.h"
 #include "ledger/contracts/members/validators_store.h"
 #include "ledger/contracts/staking/slashing.h"
 
@@ -22,6 +23,13 @@ void keep_addresses(StakingStore& staking, const chain::MemberSet& before,
         candidate.endpoint = member.endpoint;
         staking.put_candidate(candidate);
     }
+}
+
+/// They may be lost too. If they got the free seats, the ledger could stop again.
+void expect_standbys(StakingStore& staking, const Rules& rules, const chain::MemberSet& now) {
+    for (const NodeId id : staking.listed())
+        if (now.find(id) == nullptr && !staking.standing(id).is_barred())
+            expect_arrival(staking, rules, id);
 }
 
 }  // namespace
@@ -50,6 +58,7 @@ void seat_recovered_members(Host& host, const Rules& rules, const chain::Recover
         jail(staking, rules, one.id, epoch);
         end_epoch_of_duty(staking, rules, one.id, epoch, true);
     }
+    if (rules.set.applies_each_recovery()) expect_standbys(staking, rules, recovery.members);
 }
 
 }  // namespace holdfast::ledger
