@@ -45,6 +45,14 @@ bool is_forgotten(const ledger::StatusRecord& record) {
     return record.status == chain::BundleStatus::unknown || record.is_kept;
 }
 
+/// After its deadline, a ledger may accept a bundle's step without an effect, and a stranger can
+/// keep that step due for ever. Each call costs gas, so the pause doubles, up to about a day.
+int pause_factor(const ledger::BundlePart& at, const chain::Bundle& bundle, unsigned accepted) {
+    constexpr unsigned quick_repeats = 3, doublings_max = 14;
+    if (at.record.status != chain::BundleStatus::unknown || at.time < bundle.deadline) return 1;
+    return 1 << std::min(accepted - std::min(accepted, quick_repeats), doublings_max);
+}
+
 }  // namespace
 
 Relayer::Round Relayer::relay(Instant now) {
@@ -190,7 +198,9 @@ void Relayer::look_at(const Hash32& name, PendingBundle& open) {
         seen_.insert(key);
         const SendTimer& due =
             due_.try_emplace(key, SendTimer{.since = now_, .sent = {}}).first->second;
-        const bool is_in_flight = due.sent && now_ < *due.sent + timeout_for(step.at);
+        const int factor =
+            pause_factor(reports_.at(step.at).at(name).newest, open.bundle, due.accepted);
+        const bool is_in_flight = due.sent && now_ < *due.sent + factor * timeout_for(step.at);
         if (!is_in_flight && now_ >= due.since + wait) add_step(name, open.bundle, step);
     }
 }
@@ -463,6 +473,7 @@ void Relayer::send() {
             if (taken) ++round_.sent;
             const auto& step = calls[i].step;
             if (step) due_.at(*step).sent = now_;
+            if (step && taken) ++due_.at(*step).accepted;
             if (!taken)
                 round_.problems.push_back(
                     {step ? fmt::format("{}, {} of {}", at->name(), to_string(std::get<1>(*step)),

@@ -53,6 +53,7 @@ class Relayer {
     struct SendTimer {
         Instant since;
         std::optional<Instant> sent;
+        unsigned accepted = 0;  ///< how often the ledger has taken the call
     };
     struct Call {
         std::optional<StepKey> step;  ///< null: it only prepares for others

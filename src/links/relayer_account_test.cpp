@@ -101,6 +101,29 @@ TEST_P(RelayersMoney, IsSafeFromItsOwnFinishFromRulesEightOn) {
               implies_consent() ? "" : "somebody does not agree");
 }
 
+// A third ledger of the stranger's never reports, so the bank cannot forget the bundle.
+TEST_P(RelayersMoney, SeldomPaysForAStepWithoutEffect) {
+    TestLedger silent{genesis_of(2002)};
+    ASSERT_EQ(bank.admit(silent), "");
+    ASSERT_EQ(silent.admit(bank), "");
+    bundle.moves = {to_stranger(bank, payer), to_stranger(shop, payer), to_stranger(silent, payer)};
+    const Hash32 name = bundle.name();
+    ASSERT_EQ(bank.call(payer, ledger::encode_begin(bundle)), "");
+    for (TestLedger* one : {&shop, &silent})
+        ASSERT_EQ(one->call(payer, ledger::encode_agree(name)), "");
+    ASSERT_EQ(silent.call(payer, ledger::encode_prepare(bundle, bank.proof(name))), "");
+    ASSERT_EQ(bank.call(payer, ledger::encode_vote(silent.id, bundle, silent.proof(name))), "");
+    relay();
+    ASSERT_EQ(shop.status(name), BundleStatus::committed);
+    for (TestLedger* one : {&bank, &shop}) one->pass(2 * within_s);
+    ASSERT_EQ(shop.call(payer, ledger::encode_forget(bundle)), "");
+
+    const auto calls = [this] { return shop.chain.account(account_address(relayer_key)).nonce; };
+    const uint64_t before = calls();
+    relay(120);
+    EXPECT_EQ(calls() - before, 7U);
+}
+
 INSTANTIATE_TEST_SUITE_P(Rules, RelayersMoney, ::testing::Values(5, 6, 7, 8));
 
 }  // namespace
