@@ -14,6 +14,9 @@ constexpr uint64_t merged_per_erased_max = 3;
 /// Otherwise, small stores would be merged and synced every few blocks.
 constexpr uint64_t erased_bytes_min = 1 << 20;
 constexpr size_t ranges_max = 64;
+constexpr uint64_t small_table_bytes = 8 << 20;
+/// Of one merge.
+constexpr size_t small_tables_min = 16, small_tables_max = 256;
 
 }  // namespace
 
@@ -30,6 +33,16 @@ void Reclaimer::erased(rocksdb::ColumnFamilyHandle* column, const rocksdb::Slice
                     .to = to.ToString(),
                     .erased_at = database_.GetLatestSequenceNumber(),
                     .since = Clock::now()});
+    wake();
+}
+
+void Reclaimer::tidy(rocksdb::ColumnFamilyHandle* column) {
+    const MutexLock lock(mutex_);
+    untidy_ = column;
+    wake();
+}
+
+void Reclaimer::wake() {
     if (!thread_.joinable()) {
         thread_ = std::jthread([this](const std::stop_token& stop) { run(stop); });
         ::pthread_setname_np(thread_.native_handle(), "reclaim");
@@ -41,15 +54,19 @@ void Reclaimer::run(const std::stop_token& stop) {
     UniqueLock lock(mutex_);
     while (!stop.stop_requested()) {
         if (waiting_.empty() && !logs_hold_erased_)
-            changed_.wait(lock.native(), stop, [this]() REQUIRES(mutex_) { return !new_.empty(); });
+            changed_.wait(lock.native(), stop, [this]() REQUIRES(mutex_) {
+                return !new_.empty() || untidy_ != nullptr;
+            });
         // Ranges that are erased together are handled together.
         changed_.wait_for(lock.native(), stop, pace_.check_every, [] { return false; });
         if (stop.stop_requested()) return;
         const auto taken = std::exchange(new_, {});
+        auto* untidy = std::exchange(untidy_, nullptr);
         lock.unlock();
         for (const Range& range : taken) take(range);
         std::erase_if(waiting_, [this](const Range& range) { return reclaim(range); });
         free_logs();
+        if (untidy != nullptr) join_small_tables(untidy);
         lock.lock();
     }
 }
@@ -84,14 +101,37 @@ bool Reclaimer::reclaim(const Range& range) {
     database_.GetIntProperty(rocksdb::DB::Properties::kOldestSnapshotSequence, &oldest_snapshot);
     if (oldest_snapshot != 0 && oldest_snapshot < range.erased_at) return false;
 
+    merge(range.column, range.from, range.to);
+    logs_hold_erased_ = true;
+    return true;
+}
+
+void Reclaimer::join_small_tables(rocksdb::ColumnFamilyHandle* column) {
+    rocksdb::ColumnFamilyMetaData levels;
+    database_.GetColumnFamilyMetaData(column, &levels);
+    std::vector<const rocksdb::SstFileMetaData*> tables, adjacent;
+    for (const rocksdb::LevelMetaData& level : levels.levels)
+        for (const rocksdb::SstFileMetaData& table : level.files) tables.push_back(&table);
+    std::ranges::sort(tables, {}, &rocksdb::SstFileMetaData::smallestkey);
+    for (const auto* table : tables) {
+        if (table->size < small_table_bytes && adjacent.size() < small_tables_max)
+            adjacent.push_back(table);
+        else if (adjacent.size() < small_tables_min)
+            adjacent.clear();
+        else
+            break;
+    }
+    if (adjacent.size() >= small_tables_min)
+        merge(column, adjacent.front()->smallestkey, adjacent.back()->largestkey);
+}
+
+void Reclaimer::merge(rocksdb::ColumnFamilyHandle* column, const rocksdb::Slice& from,
+                      const rocksdb::Slice& to) {
     rocksdb::CompactRangeOptions options;
     options.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForceOptimized;
     options.canceled = &canceled_;
-    const rocksdb::Slice from = range.from, to = range.to;
     // The store's listener also gets every file error.
-    database_.CompactRange(options, range.column, &from, &to).PermitUncheckedError();
-    logs_hold_erased_ = true;
-    return true;
+    database_.CompactRange(options, column, &from, &to).PermitUncheckedError();
 }
 
 /// A merge writes the tables of only one column. So the memory for writes fills later, and the

@@ -1,5 +1,6 @@
 // The disk space of erased data is freed, even if nothing is written later. And a store that loses
 // small amounts is not rewritten each time.
+#include <algorithm>
 #include <chrono>
 #include <fstream>
 #include <thread>
@@ -156,6 +157,29 @@ TEST(Reclaim, AStoreThatLosesALittleAtATimeIsNotWrittenAnewEachTime) {
     }
     const double times = static_cast<double>(bytes_written() - before) / (more * block_bytes);
     EXPECT_LT(times, 8) << "each block goes to the log, to a table, and is moved now and then";
+}
+
+TEST(Reclaim, CertificatesDoNotLeaveATableForEachFlush) {
+    const TemporaryFolder folder;
+    RocksOptions options = quick();
+    options.write_buffer_bytes = 1 << 20;
+    constexpr uint64_t heights = 40;
+    // Each opening puts the log into a table.
+    for (uint64_t i = 0; i < heights; ++i)
+        open(folder, options)->write({{Column::certificates, key_of(i), key_of(i)}});
+    const auto tables = [&] {
+        return std::ranges::count_if(
+            std::filesystem::directory_iterator(folder.path() / "state"),
+            [](const auto& file) { return file.path().extension() == ".sst"; });
+    };
+    const auto store = open(folder, options);
+    store->write({{Column::meta, to_bytes("large"), Bytes(options.write_buffer_bytes)}});
+    const auto until = std::chrono::steady_clock::now() + 30s;
+    while (tables() > 10 && std::chrono::steady_clock::now() < until)
+        std::this_thread::sleep_for(10ms);
+    EXPECT_LE(tables(), 10);
+    for (uint64_t i = 0; i < heights; ++i)
+        EXPECT_EQ(store->get(Column::certificates, key_of(i)), key_of(i));
 }
 
 }  // namespace

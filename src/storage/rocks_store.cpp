@@ -245,10 +245,11 @@ Result<uint64_t> read_flushed(const std::filesystem::path& folder) {
 class RocksStore final : public env::StateStore, public ViewWriter {
   public:
     RocksStore(std::filesystem::path folder, std::shared_ptr<Database> database,
-               const ReclaimPace& pace)
+               const RocksOptions& options)
         : folder_(std::move(folder)),
           database_(std::move(database)),
-          reclaimer_(database_->db(), database_->columns(), pace) {}
+          tidy_every_bytes_(options.write_buffer_bytes),
+          reclaimer_(database_->db(), database_->columns(), options.reclaim) {}
 
     [[nodiscard]] std::optional<Bytes> get(Column column, ByteView key) const override {
         return database_->get(nullptr, column, key);
@@ -281,6 +282,9 @@ class RocksStore final : public env::StateStore, public ViewWriter {
             if (!status.ok()) store_failed("prepare a write to", database_->path(), status);
         }
         write(writes);
+        if ((untidy_bytes_ += bytes) < tidy_every_bytes_) return;
+        untidy_bytes_ = 0;
+        reclaimer_.tidy(database_->column(Column::certificates));
     }
 
     void flush() override {
@@ -339,6 +343,8 @@ class RocksStore final : public env::StateStore, public ViewWriter {
     std::shared_ptr<Database> database_;
     Mutex flushed_mutex_;
     uint64_t flushed_ GUARDED_BY(flushed_mutex_) = 0;
+    const size_t tidy_every_bytes_;
+    std::atomic<size_t> untidy_bytes_ = 0;
     Reclaimer reclaimer_;  ///< stops before the database is closed
 };
 
@@ -464,7 +470,7 @@ Result<std::unique_ptr<env::StateStore>> open_rocks_store(const std::filesystem:
     if (wanted.check_tables)
         if (const auto good = database->db().VerifyChecksum(); !good.ok())
             return std::unexpected(open_error(folder.native(), good));
-    return std::make_unique<RocksStore>(folder, std::move(database), wanted.reclaim);
+    return std::make_unique<RocksStore>(folder, std::move(database), wanted);
 }
 
 }  // namespace holdfast::storage
