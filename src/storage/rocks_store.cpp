@@ -392,6 +392,9 @@ rocksdb::Options options_for(const std::filesystem::path& folder, const RocksOpt
 rocksdb::ColumnFamilyOptions options_of(Column column, const rocksdb::Options& common) {
     rocksdb::ColumnFamilyOptions options(common);
     if (is_of_hashes(column)) options.compression = rocksdb::kNoCompression;
+    // The index of hashes only grows, so more levels waste no space. With RocksDB's factor of 10,
+    // merges rewrite a third more records.
+    if (column == Column::hashes) options.max_bytes_for_level_multiplier = 4;
     // Execution has cached what it wrote last, so its reads seldom find their key in the memtable.
     if (column == Column::accounts || column == Column::slots) {
         options.memtable_whole_key_filtering = true;
