@@ -24,6 +24,20 @@ constexpr Duration contracts_interval = 5s;
 /// Parts learn of a new home one after the other.
 constexpr Duration dispute_timeout = 30s;
 
+/// Whether the part `next` is `start`, or would pass the account's money on until it is there. A
+/// part that does not answer passes nothing on.
+bool leads_back(const Ledgers& ledgers, const Address& account, Hash32 next, const Hash32& start) {
+    for (std::set<Hash32> seen; next != start;) {
+        LinkedLedger* part = ledgers.find(next);
+        if (part == nullptr || !seen.insert(next).second) return false;
+        const auto there = part->accounts({account});
+        if (!there || there->front().home == next || part->has_code(account).value_or(true))
+            return false;
+        next = there->front().home;
+    }
+    return true;
+}
+
 }  // namespace
 
 AccountMover::Round AccountMover::move(Instant now) {
@@ -176,7 +190,7 @@ Result<std::vector<Address>> AccountMover::due_accounts(LinkedLedger& ledger, co
 }
 
 // A part that has gone back can lack a decision, or an account's choice. Its mover would send the
-// money back at once, without end.
+// money back at once, or round a circle of parts, without end.
 Status AccountMover::drop_disputed(LinkedLedger& ledger, Side& side, std::vector<Address>& due) {
     std::map<Hash32, std::vector<Address>> by_home;
     for (const Address& account : due)
@@ -188,7 +202,8 @@ Status AccountMover::drop_disputed(LinkedLedger& ledger, Side& side, std::vector
         bool is_reported = false;
         for (size_t i = 0; i < accounts.size(); ++i) {
             std::optional<Instant>& since = side.misplaced.at(accounts[i]).disputed_since;
-            if (there[i].home != ledger.ledger())
+            if (there[i].home == name ||
+                !leads_back(ledgers_, accounts[i], there[i].home, ledger.ledger()))
                 since.reset();
             else if (!since && !TRY(home.has_code(accounts[i])))  // a contract stays anyway
                 since = now_;
@@ -197,7 +212,7 @@ Status AccountMover::drop_disputed(LinkedLedger& ledger, Side& side, std::vector
             round_.problems.push_back(
                 {fmt::format("{} and {}", ledger.name(), home.name()),
                  {errc::no_home,
-                  fmt::format("each says that {} belongs to the other. If `holdfast link parts` "
+                  fmt::format("each says that {} belongs elsewhere. If `holdfast link parts` "
                               "shows different decisions, repeat `holdfast link spread`. Otherwise "
                               "the account runs `holdfast link home`",
                               to_hex0x(accounts[i].view()))}});

@@ -23,6 +23,11 @@ class AccountMoverTest : public ledger::testing::HomesTest {
         for (const auto& part : parts) count += misplaced_accounts(*part).size();
         return count;
     }
+    chain::Bundle choice(uint64_t owner, size_t from, size_t to) {
+        return homeward_bundle(*parts[from], {.account = ledger::testing::account_address(owner),
+                                              .balance = {},
+                                              .home = parts[to]->id});
+    }
 
     std::vector<QueryCounts> queries;
     std::vector<Ledgers::Connector> places;
@@ -110,14 +115,9 @@ TEST_F(AccountMoverTest, ReportsAnAccountThatTwoPartsSendToEachOther) {
     spread_all({1, 1, 1});
     bring_all_home();
     const uint64_t owner = account_of_part(0);
-    const auto choice = [&](size_t from, size_t to) {
-        return homeward_bundle(*parts[from], {.account = ledger::testing::account_address(owner),
-                                              .balance = {},
-                                              .home = parts[to]->id});
-    };
     ledger::testing::TestChain& second = parts[1]->chain;
     const auto backup = env::copy_of(*second.store);
-    const chain::Bundle lost = choice(0, 1);
+    const chain::Bundle lost = choice(owner, 0, 1);
     ASSERT_EQ(parts[0]->call(owner, ledger::encode_begin(lost)), "");
     ASSERT_EQ(relay_bundle(lost), "");
     testing::restart_from(second, backup, 1);
@@ -129,10 +129,31 @@ TEST_F(AccountMoverTest, ReportsAnAccountThatTwoPartsSendToEachOther) {
     ASSERT_EQ(later.problems.size(), 1U);
     EXPECT_EQ(later.problems.front().error.code, errc::no_home);
 
-    ASSERT_EQ(parts[1]->call(owner, ledger::encode_begin(choice(1, 1))), "");
+    ASSERT_EQ(parts[1]->call(owner, ledger::encode_begin(choice(owner, 1, 1))), "");
     const AccountMover::Round repaired = moves.move(now += 1s);
     EXPECT_TRUE(repaired.problems.empty());
     EXPECT_EQ(repaired.moved, 1U);
+}
+
+TEST_F(AccountMoverTest, ForwardsMoneyButNotInACircleOfThreeParts) {
+    spread_all({1, 1, 1});
+    bring_all_home();
+    const uint64_t owner = account_of_part(0);
+    ledger::testing::TestChain& third = parts[2]->chain;
+    const auto backup = env::copy_of(*third.store);
+    for (const size_t from : {0U, 1U}) {
+        const chain::Bundle next = choice(owner, from, from + 1);
+        ASSERT_EQ(parts[from]->call(owner, ledger::encode_begin(next)), "");
+        ASSERT_EQ(relay_bundle(next), "");
+    }
+    testing::restart_from(third, backup, 1);
+    Ledgers between(places);
+    AccountMover moves(between, seed());
+    EXPECT_EQ(moves.move(now).moved, 0U);
+    EXPECT_EQ(moves.move(now += 1min).problems.size(), 1U);
+
+    ASSERT_EQ(parts[2]->call(owner, ledger::encode_begin(choice(owner, 2, 2))), "");
+    EXPECT_EQ(moves.move(now += 1s).moved, 1U);
 }
 
 TEST_F(AccountMoverTest, LeavesOthersTheirTimeAndWaitsForLedgersThatAreAway) {
