@@ -46,11 +46,15 @@ bool is_forgotten(const ledger::StatusRecord& record) {
 }
 
 /// After its deadline, a ledger may accept a bundle's step without an effect, and a stranger can
-/// keep that step due for ever. Each call costs gas, so the pause doubles, up to about a day.
-int pause_factor(const ledger::BundlePart& at, const chain::Bundle& bundle, unsigned accepted) {
-    constexpr unsigned quick_repeats = 3, doublings_max = 14;
-    if (at.record.status != chain::BundleStatus::unknown || at.time < bundle.deadline) return 1;
-    return 1 << std::min(accepted - std::min(accepted, quick_repeats), doublings_max);
+/// keep that step due without end. Each call costs gas, so the pause doubles, up to a day.
+Duration pause_after(unsigned accepted, Duration usual, const ledger::BundlePart& at,
+                     const chain::Bundle& bundle) {
+    constexpr unsigned quick_repeats = 3;
+    constexpr Duration longest = 24h;
+    if (at.record.status != chain::BundleStatus::unknown || at.time < bundle.deadline) return usual;
+    Duration pause = usual;
+    for (unsigned i = quick_repeats; i < accepted && pause < longest; ++i) pause *= 2;
+    return std::min(pause, longest);
 }
 
 }  // namespace
@@ -198,9 +202,9 @@ void Relayer::look_at(const Hash32& name, PendingBundle& open) {
         seen_.insert(key);
         const SendTimer& due =
             due_.try_emplace(key, SendTimer{.since = now_, .sent = {}}).first->second;
-        const int factor =
-            pause_factor(reports_.at(step.at).at(name).newest, open.bundle, due.accepted);
-        const bool is_in_flight = due.sent && now_ < *due.sent + factor * timeout_for(step.at);
+        const Duration pause = pause_after(due.accepted, timeout_for(step.at),
+                                           reports_.at(step.at).at(name).newest, open.bundle);
+        const bool is_in_flight = due.sent && now_ < *due.sent + pause;
         if (!is_in_flight && now_ >= due.since + wait) add_step(name, open.bundle, step);
     }
 }
@@ -332,9 +336,10 @@ void Relayer::introduce_sources(const chain::Bundle& bundle, LinkedLedger& at) {
     const uint64_t sources = ledger::sources_of(bundle, at.ledger(), true);
     for (size_t i = 0; i < all.size(); ++i) {
         LinkedLedger* source = (sources >> i & 1) == 0 ? nullptr : ledgers_.find(all[i]);
-        if (source == nullptr || followed(at, all[i]) != nullptr ||
-            !updated_pairs_.emplace(at.ledger(), all[i]).second)
-            continue;
+        if (source == nullptr || followed(at, all[i]) != nullptr) continue;
+        // A ledger that takes part follows another one. So an empty list may be a failed read.
+        if (followed_.at(at.ledger()).empty()) return;
+        if (!updated_pairs_.emplace(at.ledger(), all[i]).second) continue;
         if (const auto genesis = source->encoded_genesis())
             calls_[at.ledger()].push_back({.step = {}, .data = ledger::encode_admit(*genesis, {})});
         else

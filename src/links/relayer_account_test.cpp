@@ -124,6 +124,19 @@ TEST_P(RelayersMoney, SeldomPaysForAStepWithoutEffect) {
     EXPECT_EQ(calls() - before, 7U);
 }
 
+TEST_P(RelayersMoney, DoesNotAdmitALedgerThatMayBeKnown) {
+    TestLedger third{genesis_of(2002)};
+    for (TestLedger* one : {&bank, &shop}) ASSERT_EQ(one->admit(third), "");
+    bundle.moves = {to_stranger(bank, payer), to_stranger(third, payer)};
+    bundle.moves.back().to_ledger = shop.id;
+    ASSERT_EQ(bank.call(payer, ledger::encode_begin(bundle)), "");
+    QueryCounts queries{.fails_to_list_links = true};
+    Ledgers all({place_of("bank", bank, relayer_key, queries),
+                 place_of("shop", shop, relayer_key, queries),
+                 place_of("third", third, relayer_key, queries)});
+    EXPECT_EQ(Relayer(all).relay(Instant{1h}).sent, 0U);
+}
+
 INSTANTIATE_TEST_SUITE_P(Rules, RelayersMoney, ::testing::Values(5, 6, 7, 8));
 
 }  // namespace

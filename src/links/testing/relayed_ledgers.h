@@ -28,6 +28,7 @@ struct QueryCounts {
     size_t links = 0;    ///< its own list of others, and its members
     bool is_away = false;
     bool reports_a_fee = false;
+    bool fails_to_list_links = false;
 };
 
 class CountedLedger final : public LocalLedger {
@@ -43,6 +44,7 @@ class CountedLedger final : public LocalLedger {
     }
     Result<std::map<Hash32, FollowStatus>> followed() override {
         ++queries_.links;
+        if (queries_.fails_to_list_links) return fail(errc::no_response);
         return LocalLedger::followed();
     }
     Result<chain::MemberSet> members() override {
