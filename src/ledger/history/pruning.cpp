@@ -5,7 +5,6 @@
 #include "ledger/bundle_logs.h"
 #include "ledger/history/block_records.h"
 #include "ledger/state/meta.h"
-#include "ledger/state/past.h"
 #include "ledger/state/store_layout.h"
 
 namespace holdfast::ledger {
@@ -37,9 +36,8 @@ void prune_bodies(env::StateStore& store, Height keep_from) {
         store.write(std::move(batch));
     }
     for (const BlockPart part : {BlockPart::body, BlockPart::receipts, BlockPart::checkpoint}) {
-        // With proof of work, checkpoints replace certificates in proofs of old states.
-        if (part == BlockPart::checkpoint && past_from(store) && meta_number(store, keys::final))
-            continue;
+        // With proof of work, checkpoints replace certificates in proofs, and for linked ledgers.
+        if (part == BlockPart::checkpoint && meta_number(store, keys::final)) continue;
         store.erase_range(Column::blocks, keys::block_part(part, Height(pruned)),
                           keys::block_part(part, keep_from));
     }

@@ -6,8 +6,8 @@
 
 namespace holdfast::ledger {
 
-/// Erases bodies, receipts and checkpoints below `keep_from`. The index of hashes stays: it finds
-/// transactions in the archive, and shows that an old payment was made. Safe to interrupt.
+/// Erases bodies, receipts and unmined checkpoints below `keep_from`. The index of hashes stays: it
+/// finds archived transactions, and shows that an old payment was made. Safe to interrupt.
 void prune_bodies(env::StateStore& store, Height keep_from);
 
 /// The deleted block that had this transaction, if any.
