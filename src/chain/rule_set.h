@@ -76,7 +76,7 @@ struct RuleSet {
     /// An account with storage gets a nonce when its money is moved home. Before, it was deleted
     /// without its storage, and later results depended on what a node had cached.
     [[nodiscard]] constexpr bool keeps_storage_owners() const { return number >= 8; }
-    /// The links contract follows several changes of members in one call.
+    /// A link follows several changes of members in one call, and mined blocks 1,000 at a time.
     [[nodiscard]] constexpr bool follows_in_batches() const { return number >= 8; }
     /// An account can take back its consent to a bundle that was never held.
     [[nodiscard]] constexpr bool ends_consents() const { return number >= 8; }

@@ -63,7 +63,7 @@ Reason admit_ledger(LinksStore& store, const Rules& rules, ByteView genesis, Has
 Reason follow_ledger(LinksStore& store, const Rules& rules, const Hash32& ledger, ByteView step) {
     const auto link = store.link(ledger);
     if (!link) return unknown_ledger;
-    if (chain::traits_of(link->engine).is_mined) return follow_work(store, ledger, step);
+    if (chain::traits_of(link->engine).is_mined) return follow_work(store, rules.set, ledger, step);
     const auto decoded = chain::decode_member_step(step);
     if (!decoded || !is_known_form(*decoded, rules)) return "malformed step";
     if (decoded->members.hash() != link->members) return other_members;

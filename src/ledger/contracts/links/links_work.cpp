@@ -14,6 +14,11 @@ constexpr uint8_t work_area = 13;
 constexpr uint16_t total_field = 2, milestones_field = 3;
 /// How far the clocks of two ledgers may differ. A block from the future makes the next one easy.
 constexpr uint64_t ahead_ms_max = 60'000;
+/// A milestone's waiting time starts when it is at most so far above the final one.
+constexpr uint64_t trial_headers_max = pow::run_headers_max / 2;
+constexpr uint64_t fixed_every = trial_headers_max / 2;
+static_assert(linked_depth_max <= fixed_every &&
+              pow::run_headers_max / fixed_every + 2 < milestones_max);
 
 Hash32 work_slot(const Hash32& ledger, uint16_t field) {
     return hashed_slot(work_area, ledger, field);
@@ -60,8 +65,26 @@ std::optional<TrackedChain> tracked_chain_of(LinksStore& store, const Hash32& le
     return tracked;
 }
 
+/// These heights always get a milestone, which stays until it is final. So the time at which it
+/// becomes final is known in advance.
+bool is_fixed(chain::RuleSet rules, Height height) {
+    return rules.follows_in_batches() && height.value % fixed_every == 0;
+}
+
+void append_milestone(TrackedChain& tracked, chain::RuleSet rules, TrackedBlock next) {
+    auto& all = tracked.milestones;
+    const auto is_near = [&](const TrackedBlock& one) {
+        return next.height - one.height <= trial_headers_max;
+    };
+    const auto awaited = std::ranges::find_if(
+        all, [&](const TrackedBlock& one) { return is_near(one) && is_fixed(rules, one.height); });
+    if (!is_near(all[tracked.final]) && awaited != all.end())
+        next.since = std::max(next.since, awaited->since + tracked.trial_s());
+    all.push_back(next);
+}
+
 /// Keeps some older milestones if relayers submit each block, and not only the newest ones.
-void thin_out(TrackedChain& tracked) {
+void thin_out(TrackedChain& tracked, chain::RuleSet rules) {
     auto& all = tracked.milestones;
     constexpr uint64_t parts = 3;
     const uint64_t apart = (tracked.pow.final_depth + parts - 1) / parts;
@@ -69,7 +92,8 @@ void thin_out(TrackedChain& tracked) {
         all.erase(all.begin() + static_cast<std::ptrdiff_t>(place));
     };
     const size_t last = all.size() - 1;
-    if (last > tracked.final + 1 && all[last].height - all[last - 2].height <= apart)
+    if (last > tracked.final + 1 && all[last].height - all[last - 2].height <= apart &&
+        !is_fixed(rules, all[last - 1].height))
         erase(last - 1);
     while (all.size() > milestones_max) {
         // An older final one is kept as long as possible, for proofs in flight.
@@ -77,7 +101,9 @@ void thin_out(TrackedChain& tracked) {
             erase(0);
             --tracked.final;
         } else {
-            erase(all.size() - 2);
+            size_t place = all.size() - 2;
+            while (is_fixed(rules, all[place].height)) --place;
+            erase(place);
         }
     }
 }
@@ -154,7 +180,7 @@ void restart_work(LinksStore& store, const Hash32& ledger, Height height,
     put_tracked_chain(store, ledger, *tracked);
 }
 
-Reason follow_work(LinksStore& store, const Hash32& ledger, ByteView run) {
+Reason follow_work(LinksStore& store, chain::RuleSet rule_set, const Hash32& ledger, ByteView run) {
     auto tracked = tracked_chain_of(store, ledger);
     const auto decoded = pow::decode_run(run);
     if (!decoded) return "malformed step";
@@ -170,7 +196,8 @@ Reason follow_work(LinksStore& store, const Hash32& ledger, ByteView run) {
     const pow::Rules rules = tracked->rules(ledger);
     pow::HeaderVerifier header_verifier(rules, decoded->from);
     const Height end_at = header_verifier.checkpoint().header.height + decoded->headers.size();
-    TrackedBlock buried;  // by the end of the run, so that a long run leaves one to become final
+    // With the block that the end buries, so that a long run leaves one to become final.
+    std::vector<TrackedBlock> inner;
     for (const pow::Sealed& next : decoded->headers) {
         if (!header_verifier.verify_next(next)) return "nobody worked for that block";
         if (next.time_ms > now * 1000 + ahead_ms_max) return "a block from the future";
@@ -180,21 +207,23 @@ Reason follow_work(LinksStore& store, const Hash32& ledger, ByteView run) {
                               above->checkpoint == name_of_checkpoint(header_verifier.checkpoint());
         if (is_known)
             known = above;
-        else if (at + tracked->pow.final_depth == end_at)
-            buried = {.height = at,
-                      .since = now,
-                      .checkpoint = name_of_checkpoint(header_verifier.checkpoint())};
+        else if (at + tracked->pow.final_depth == end_at || (at < end_at && is_fixed(rule_set, at)))
+            inner.push_back({.height = at,
+                             .since = now,
+                             .checkpoint = name_of_checkpoint(header_verifier.checkpoint())});
     }
     const pow::Checkpoint& end = header_verifier.checkpoint();
     if (end.work <= tracked->work) return "as much work is known already";
     if (end_at - all[tracked->final].height > pow::run_headers_max)
         return "what is known has to become final first";
     all.erase(std::next(known), all.end());
-    if (buried.height > all.back().height) all.push_back(buried);
-    all.push_back({.height = end_at, .since = now, .checkpoint = name_of_checkpoint(end)});
+    for (const TrackedBlock& one : inner)
+        if (one.height > all.back().height) append_milestone(*tracked, rule_set, one);
+    append_milestone(*tracked, rule_set,
+                     {.height = end_at, .since = now, .checkpoint = name_of_checkpoint(end)});
     tracked->work = end.work;
     tracked->advance_finality(now);
-    thin_out(*tracked);
+    thin_out(*tracked, rule_set);
     put_tracked_chain(store, ledger, *tracked);
     return std::nullopt;
 }

@@ -9,7 +9,9 @@
 // back a block that has counted: see links_corrections.h.
 //
 // The ledger stores some milestones of a chain. The part that is not final is never too long for
-// one step to replace. In storage, by ledger:
+// one step to replace. So while it is full, the true chain cannot show that it is longer, and a few
+// heavier blocks at the end could stay. From rules 8 on, a milestone's time therefore starts only
+// when half a step has room above it. In storage, by ledger:
 //   13 work    field 0 {timestamp, hashes, hashesMin, intervalMs} and 1 {halfLifeMs, finalDepth,
 //              count of milestones, place of the newest that is final}: from its genesis; 2 the
 //              work up to the last one; from 3 on for each {seconds of standstill at its last
@@ -29,7 +31,7 @@ inline constexpr size_t milestones_max = 10;
 
 struct TrackedBlock {
     Height height;
-    uint64_t since = 0;  ///< when it became known here, in seconds, plus each standstill since
+    uint64_t since = 0;  ///< when its waiting time starts, in seconds, plus each standstill since
     Hash32 checkpoint;   ///< its SHA-256; for genesis the ledger's name
     bool operator==(const TrackedBlock&) const = default;
 };
@@ -59,7 +61,7 @@ Bytes encode_follow_work(const Hash32& ledger, ByteView run);
 Reason admit_work(LinksStore& store, const Hash32& ledger, const chain::TrustAnchor& founding);
 /// Forgets all milestones. From now on, only chains through this block count.
 void restart_work(LinksStore& store, const Hash32& ledger, Height height, const Hash32& checkpoint);
-Reason follow_work(LinksStore& store, const Hash32& ledger, ByteView run);
+Reason follow_work(LinksStore& store, chain::RuleSet rule_set, const Hash32& ledger, ByteView run);
 /// Whether the proven block counts.
 Reason check_work(LinksStore& store, const Hash32& ledger, const chain::StorageProof& proof);
 

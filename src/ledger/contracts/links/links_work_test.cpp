@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/random.h"
 #include "chain/members/operator_approval.h"
 #include "ledger/contracts/links/links_corrections.h"
 #include "ledger/contracts/links/links_standstill.h"
@@ -84,6 +85,22 @@ class LinksWorkTest : public ::testing::Test {
             approvals.push_back(crypto::sign(digest, secret_key(key)).value());
         return encode_reopen(mined.id, next, approvals);
     }
+    /// Headers without blocks, on top of `tip`, which moves to the last one.
+    pow::HeaderChain extend(std::optional<pow::Checkpoint>& tip, uint64_t count,
+                            uint64_t after_ms = 1000) {
+        pow::HeaderChain run{.from = tip, .headers = {}};
+        pow::HeaderVerifier verifier(mined.rules(), tip);
+        while (run.headers.size() < count) {
+            pow::Sealed next{.payload = {},
+                             .miner = {},
+                             .time_ms = verifier.checkpoint().header.time_ms + after_ms,
+                             .nonce = 0};
+            while (!verifier.verify_next(next)) ++next.nonce;
+            run.headers.push_back(next);
+        }
+        tip = verifier.checkpoint();
+        return run;
+    }
     /// Long enough for the chain to count.
     void wait() { home.pass(depth); }
 
@@ -129,6 +146,46 @@ TEST_F(LinksWorkTest, AHeavierChainReplacesALighterOneThatDoesNotCountYet) {
     EXPECT_EQ(follow(mined.run()), "as much work is known already");
     wait();
     EXPECT_EQ(final(), mined.chain.ledger().head() - depth);
+}
+
+// While 2,000 headers wait, the true chain cannot show that it is longer.
+TEST_F(LinksWorkTest, AFalseEndOfAFullStepCanBeReplacedBeforeItCounts) {
+    home.pass(5000);
+    std::optional<pow::Checkpoint> fork;
+    ASSERT_EQ(follow(extend(fork, 1990)), "");
+    auto forged = fork, honest = fork;
+    ASSERT_EQ(follow(extend(forged, 10, 500)), "");
+    const pow::HeaderChain truth = extend(honest, 100);
+    ASSERT_EQ(follow(truth), "what is known has to become final first");
+    wait();
+    EXPECT_EQ(final(), Height(1000));
+    EXPECT_EQ(follow(truth), "");
+}
+
+TEST_F(LinksWorkTest, AtMostAThousandBlocksBecomeFinalInOneWait) {
+    home.pass(50'000);
+    Random random(1);
+    std::optional<pow::Checkpoint> tip;
+    for (int round = 0; round < 20; ++round) {
+        const Height before = final();
+        const uint64_t room = pow::run_headers_max - (tracked().milestones.back().height - before);
+        if (room > 0) {
+            ASSERT_EQ(follow(extend(tip, room - random.next() % (room / 2 + 1))), "");
+        }
+        home.pass(1);
+        EXPECT_LE(final() - before, 1000U) << round;
+        EXPECT_LE(tracked().milestones.size(), milestones_max);
+    }
+    for (int i = 0; i < 3; ++i) wait();
+    EXPECT_LE(tracked().milestones.back().height - final(), 500 + depth);
+}
+
+// The follower may restart from a backup, and need old headers again.
+TEST_F(LinksWorkTest, ALedgerCanBeFollowedFromBlocksThatItHasDeleted) {
+    mined.mine_many(20);
+    mined.chain.ledger().prune(Height(15));
+    ASSERT_GT(mined.chain.reader().lowest_block(), Height(1));
+    EXPECT_EQ(follow(mined.run()), "");
 }
 
 // No relayer could replace the false chain while the ledger made no blocks.
