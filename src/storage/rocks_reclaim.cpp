@@ -3,6 +3,7 @@
 #include "storage/rocks_reclaim.h"
 
 #include <algorithm>
+#include <system_error>
 
 #include <pthread.h>
 
@@ -44,7 +45,11 @@ void Reclaimer::tidy(rocksdb::ColumnFamilyHandle* column) {
 
 void Reclaimer::wake() {
     if (!thread_.joinable()) {
-        thread_ = std::jthread([this](const std::stop_token& stop) { run(stop); });
+        try {
+            thread_ = std::jthread([this](const std::stop_token& stop) { run(stop); });
+        } catch (const std::system_error&) {
+            return;  // at a limit of threads; the next request tries again
+        }
         ::pthread_setname_np(thread_.native_handle(), "reclaim");
     }
     changed_.notify_all();
