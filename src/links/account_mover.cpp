@@ -25,15 +25,15 @@ constexpr Duration contracts_interval = 5s;
 constexpr Duration dispute_timeout = 30s;
 
 /// Whether the part `next` is `start`, or would pass the account's money on until it is there. A
-/// part that does not answer passes nothing on.
-bool leads_back(const Ledgers& ledgers, const Address& account, Hash32 next, const Hash32& start) {
+/// part that is away passes nothing on.
+Result<bool> leads_back(const Ledgers& ledgers, const Address& account, Hash32 next,
+                        const Hash32& start) {
     for (std::set<Hash32> seen; next != start;) {
         LinkedLedger* part = ledgers.find(next);
         if (part == nullptr || !seen.insert(next).second) return false;
-        const auto there = part->accounts({account});
-        if (!there || there->front().home == next || part->has_code(account).value_or(true))
-            return false;
-        next = there->front().home;
+        const Hash32 home = TRY(part->accounts({account})).front().home;
+        if (home == next || TRY(part->has_code(account))) return false;
+        next = home;
     }
     return true;
 }
@@ -203,7 +203,7 @@ Status AccountMover::drop_disputed(LinkedLedger& ledger, Side& side, std::vector
         for (size_t i = 0; i < accounts.size(); ++i) {
             std::optional<Instant>& since = side.misplaced.at(accounts[i]).disputed_since;
             if (there[i].home == name ||
-                !leads_back(ledgers_, accounts[i], there[i].home, ledger.ledger()))
+                !TRY(leads_back(ledgers_, accounts[i], there[i].home, ledger.ledger())))
                 since.reset();
             else if (!since && !TRY(home.has_code(accounts[i])))  // a contract stays anyway
                 since = now_;
