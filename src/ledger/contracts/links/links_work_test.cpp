@@ -168,9 +168,9 @@ TEST_F(LinksWorkTest, AtMostAThousandBlocksBecomeFinalInOneWait) {
     std::optional<pow::Checkpoint> tip;
     for (int round = 0; round < 20; ++round) {
         const Height before = final();
-        const uint64_t room = pow::run_headers_max - (tracked().milestones.back().height - before);
-        if (room > 0) {
-            ASSERT_EQ(follow(extend(tip, room - random.next() % (room / 2 + 1))), "");
+        const uint64_t space = pow::run_headers_max - (tracked().milestones.back().height - before);
+        if (space > 0) {
+            ASSERT_EQ(follow(extend(tip, space - random.next() % (space / 2 + 1))), "");
         }
         home.pass(1);
         EXPECT_LE(final() - before, 1000U) << round;
