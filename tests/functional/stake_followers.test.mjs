@@ -4,7 +4,7 @@
 // @engines bft-pos bft-dpos
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { createPublicClient, http } from "viem";
+import { createPublicClient, http, toEventSelector } from "viem";
 import { check_everything, wait_for_height } from "./lib/check.mjs";
 import { Cluster, few, has_stakes, policy } from "./lib/cluster.mjs";
 import { staking_abi, staking_address } from "./lib/contracts.mjs";
@@ -17,6 +17,7 @@ import {
     to_be_a_voter,
     unjail,
 } from "./lib/operators.mjs";
+import { in_touch_without, let_go_on, plan_way_back } from "./lib/recovery.mjs";
 import { check_account_proof } from "./lib/trie_proof.mjs";
 import { until } from "./lib/wait.mjs";
 
@@ -156,4 +157,29 @@ describe("a standby", { skip: skip("dpos") }, () => {
         await to_follow(silent, first);
         await check_everything(cluster, [load, through_it, needed]);
     });
+});
+
+it("after a recovery, a standby gets a seat only once its node is back", async (t) => {
+    const epoch_blocks = 8;
+    const cluster = await begin(t, epoch_blocks, { committeeMax: few });
+    const [first, second, ...lost] = cluster.nodes;
+    const left = [first, second];
+    const { node: standby, out } = await cluster.join(few + 1);
+    await fund_operator(cluster, standby);
+    await bond(cluster, first, standby, out, 1);
+    await standby.start();
+    const topics = [toEventSelector("MemberArrived(uint64,address)")];
+    const arrivals = () => first.rpc.call("eth_getLogs", [{ fromBlock: "0x0", topics }]);
+    await until("the standby to arrive", async () => (await arrivals()).length > 0);
+    for (const node of [standby, ...lost, ...left]) await node.kill();
+
+    const { file, newest } = await plan_way_back(cluster, left, lost);
+    await let_go_on({ nodes: [...left, ...lost] }, file, newest);
+    for (const node of left) await node.start();
+    await in_touch_without(first, lost);
+    await wait_for_height(left, (await first.height()) + epoch_blocks + 1);
+    assert.deepEqual(await member_ids(first), [1, 2]);
+
+    await standby.start();
+    await to_be_a_voter(standby);
 });
