@@ -109,11 +109,7 @@ TEST(Prove, OldStatesKeepTheirWork) {
         put_final(*chain.store, Height(14));
         chain.ledger().prune(Height(10));
         const auto prove = [&] { return prove_account(chain.reader(), {}, Height(3)); };
-        ASSERT_EQ(prove().has_value(), keeps_past);
-        if (!keeps_past) {
-            EXPECT_EQ(prove().error().code, errc::history_unknown);
-            continue;
-        }
+        ASSERT_TRUE(prove());
         EXPECT_EQ(prove()->work->checkpoints.size(), 7U);
         ASSERT_TRUE(chain.ledger().roll_back(Height(14)));  // as a backup does
         EXPECT_EQ(prove()->work->checkpoints.size(), 12U);
