@@ -282,7 +282,8 @@ class RocksStore final : public env::StateStore, public ViewWriter {
             if (!status.ok()) store_failed("prepare a write to", database_->path(), status);
         }
         write(writes);
-        if ((untidy_bytes_ += bytes) < tidy_every_bytes_) return;
+        untidy_bytes_ += bytes;
+        if (untidy_bytes_ < tidy_every_bytes_) return;
         untidy_bytes_ = 0;
         reclaimer_.tidy(database_->column(Column::certificates));
     }
