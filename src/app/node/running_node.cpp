@@ -16,6 +16,7 @@
 #include "app/node/report_key.h"
 #include "app/node/restored.h"
 #include "app/node/service_manager.h"
+#include "app/node/unused_memory.h"
 #include "gateway/gateway.h"
 #include "ledger/queries/followers.h"
 #include "ledger/recovery/recoveries.h"
@@ -108,6 +109,7 @@ Result<std::unique_ptr<RunningNode>> RunningNode::start(Config config, Logger lo
     TRY(running->open_storage());
     TRY(running->open_network());
     TRY(running->open_node(maker));
+    return_unused_memory();  // the whole journal was in memory
     TRY(running->open_api());
     return running;
 }
@@ -435,7 +437,11 @@ std::optional<Error> RunningNode::run() {
     std::optional<SpaceWatch> watch(
         std::in_place, config_.path(config_.data), space_needed_bytes(),
         SpaceWatch::Hooks{.full = [this](const Error& full) { stop_for(full); },
-                          .space = [this](const auto&... found) { on_free_space(found...); }});
+                          .space =
+                              [this](const auto&... found) {
+                                  on_free_space(found...);
+                                  return_idle_memory();
+                              }});
     monitor_->start({.backend = *adapter_,
                      .transport = *network_,
                      .lanes = *core_,
