@@ -76,8 +76,10 @@ struct RuleSet {
     /// An account with storage gets a nonce when its money is moved home. Before, it was deleted
     /// without its storage, and later results depended on what a node had cached.
     [[nodiscard]] constexpr bool keeps_storage_owners() const { return number >= 8; }
-    /// A link follows several changes of members in one call, and mined blocks 1,000 at a time.
+    /// A link follows several changes of members in one call.
     [[nodiscard]] constexpr bool follows_in_batches() const { return number >= 8; }
+    /// A link that catches up with mined blocks needs the work of 1,000 to make one final.
+    [[nodiscard]] constexpr bool has_fixed_milestones() const { return number >= 8; }
     /// An account can take back its consent to a bundle that was never held.
     [[nodiscard]] constexpr bool ends_consents() const { return number >= 8; }
     /// Only `begin` implies its caller's consent. Before, `prepare` and `finish` did too, so a
@@ -93,9 +95,11 @@ struct RuleSet {
     /// A voting key that a candidate without a seat has replaced ends with the epoch. Before, it
     /// counted until the next seat.
     [[nodiscard]] constexpr bool retires_replaced_keys() const { return number >= 8; }
-    /// Each of several recoveries after one block takes effect, and standbys must arrive again.
-    /// Before, only the last did, and lost members or standbys got seats with their stakes.
+    /// Each of several recoveries after one block takes effect. Before, only the last did, and lost
+    /// members got seats with their stakes.
     [[nodiscard]] constexpr bool applies_each_recovery() const { return number >= 8; }
+    /// Standbys must arrive again after a recovery. Before, lost ones got seats.
+    [[nodiscard]] constexpr bool expects_standbys_again() const { return number >= 8; }
     /// A private ledger refuses a change of members that those who stay cannot certify.
     [[nodiscard]] constexpr bool guards_private_members() const { return number >= 8; }
     /// The posts of a private ledger name the shared ledger's newest recovery, so those from before

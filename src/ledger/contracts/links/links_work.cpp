@@ -68,7 +68,7 @@ std::optional<TrackedChain> tracked_chain_of(LinksStore& store, const Hash32& le
 /// These heights always get a milestone, which stays until it is final. So the time at which it
 /// becomes final is known in advance.
 bool is_fixed(chain::RuleSet rules, Height height) {
-    return rules.follows_in_batches() && height.value % fixed_every == 0;
+    return rules.has_fixed_milestones() && height.value % fixed_every == 0;
 }
 
 void append_milestone(TrackedChain& tracked, chain::RuleSet rules, TrackedBlock next) {

@@ -2,7 +2,8 @@
 // first *expected*. It follows the ledger until the contract has its node's signature of a recent
 // block (chain/arrival.h). From rules 6 on, that also applies to a candidate with stake: after
 // `bond`, after `unjail`, after a change of keys without a seat, and with dpos after it lost its
-// seat for absence. Earlier signatures of its node do not count then.
+// seat for absence. From rules 8 on, it applies to each standby after a recovery. Earlier
+// signatures of its node do not count then.
 //
 // Slots by area: 9 index 0: field 0 their number; 10 by index: the member. Candidates have a flag
 // in the staking contract instead (staking_store.h).

@@ -58,7 +58,7 @@ void seat_recovered_members(Host& host, const Rules& rules, const chain::Recover
         jail(staking, rules, one.id, epoch);
         end_epoch_of_duty(staking, rules, one.id, epoch, true);
     }
-    if (rules.set.applies_each_recovery()) expect_standbys(staking, rules, recovery.members);
+    if (rules.set.expects_standbys_again()) expect_standbys(staking, rules, recovery.members);
 }
 
 }  // namespace holdfast::ledger
