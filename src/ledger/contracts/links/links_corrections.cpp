@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 
 #include "chain/members/operator_approval.h"
-#include "crypto/hash.h"
 #include "ledger/contracts/governance/approvals.h"
 #include "ledger/contracts/links/links_contract.h"
 #include "ledger/contracts/links/links_work.h"
@@ -18,23 +17,14 @@ constexpr std::string_view repaid_event = "Repaid(bytes32,bytes32,address,uint25
                            released_event = "Released(bytes32,bytes32,address,uint256)",
                            reopened_event = "Reopened(bytes32,bytes32)";
 
-constexpr uint8_t window_area = 20;
 /// A lost payment that arrives again voids a release, and any account can imitate one with a ledger
 /// of its own. So after each restart, the first one from a ledger opens a window of this length.
 /// Later, only those before their deadline arrive. They void nothing, since they count as in
 /// flight, not as missing.
 constexpr uint64_t window_seconds = uint64_t{3} * 86'400;
 
-/// It has the time at which the window closes; 0: it has not opened.
-Hash32 window_slot(const Rules& rules, const Hash32& payer) {
-    ByteWriter both;
-    both.fixed(rules.genesis);
-    both.fixed(payer);
-    return hashed_slot(window_area, crypto::sha256(both.take()));
-}
-
-bool is_window_closed(const U256& end, uint64_t now) {
-    return !end.is_zero() && end <= U256(now);
+bool is_window_closed(uint64_t end, uint64_t now) {
+    return end != 0 && end <= now;
 }
 
 bool is_incoming(const chain::Move& move, const Hash32& here) {
@@ -156,8 +146,7 @@ bool Links::is_left_to_operators(const chain::Bundle& bundle) {
     if (bundle.deadline <= store_.released_at()) return true;
     return std::ranges::any_of(bundle.moves, [this](const chain::Move& move) {
         return is_incoming(move, here_) &&
-               is_window_closed(store_.storage().read(window_slot(rules_, move.from_ledger)),
-                                now());
+               is_window_closed(store_.window_end(rules_.genesis, move.from_ledger), now());
     });
 }
 
@@ -165,10 +154,10 @@ void Links::void_releases(const chain::Bundle& bundle) {
     if (!rules_.set.counts_link_totals()) return;
     for (const chain::Move& move : bundle.moves) {
         if (!is_incoming(move, here_)) continue;
-        const Hash32 slot = window_slot(rules_, move.from_ledger);
-        const U256 end = store_.storage().read(slot);
+        const uint64_t end = store_.window_end(rules_.genesis, move.from_ledger);
         if (is_window_closed(end, now())) continue;
-        if (end.is_zero()) store_.storage().write(slot, now() + window_seconds);
+        if (end == 0)
+            store_.put_window_end(rules_.genesis, move.from_ledger, now() + window_seconds);
         store_.add_total(move.from_ledger, move.asset, Total::releases, 1);
     }
 }

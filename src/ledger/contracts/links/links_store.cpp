@@ -9,7 +9,7 @@ namespace {
 
 constexpr uint8_t globals_area = 1, link_area = 2, link_list_area = 3, there_area = 4,
                   status_area = 5, consent_area = 6, supply_area = 7, token_area = 8, open_area = 9,
-                  second_area = 14, total_area = 15;
+                  second_area = 14, total_area = 15, window_area = 20;
 constexpr uint16_t owed_field = 2, links_field = 3, open_field = 4, released_field = 6;
 
 /// Bits of a StatusRecord. Before rules 6, it has only a status and `reporters`.
@@ -194,6 +194,13 @@ uint64_t LinksStore::released_at() {
 }
 void LinksStore::put_released_at(uint64_t time) {
     storage_.write(slot_key(globals_area, 0, released_field), time);
+}
+
+uint64_t LinksStore::window_end(const Hash32& instance, const Hash32& payer) {
+    return storage_.read(slot_of_both(window_area, instance, payer)).low64();
+}
+void LinksStore::put_window_end(const Hash32& instance, const Hash32& payer, uint64_t time) {
+    storage_.write(slot_of_both(window_area, instance, payer), time);
 }
 
 Consent LinksStore::consent(const Hash32& bundle, const Address& account) {

@@ -13,10 +13,11 @@
 //   7 supply   by asset: of a token. At its home, that includes what is on other ledgers
 //   8 balance  by SHA-256 of {asset, account}
 //   9 open     index i < count: a bundle that is not forgotten, in no order
-//   10 to 12: see homes.h; 13: links_work.h; 20: links_corrections.cpp
+//   10 to 12: see homes.h; 13: links_work.h
 //   14 second  256 to a slot: 1 if a bundle with that deadline was forgotten
 //   15 total   by SHA-256 of {ledger, asset}: the fields are those of Total
 //   16 descriptions, 17 allowances, 18 lists of assets: see issued_assets.h; 19: links_arrivals.h
+//   20 window  by SHA-256 of {instance, paying ledger}: see links_corrections.cpp
 #pragma once
 
 #include <functional>
@@ -137,6 +138,9 @@ class LinksStore {
     /// In seconds; 0: the operators have never released lost money.
     uint64_t released_at();
     void put_released_at(uint64_t time);
+    /// From then on, late lost payments of `payer` need a release. 0: none has arrived yet.
+    uint64_t window_end(const Hash32& instance, const Hash32& payer);
+    void put_window_end(const Hash32& instance, const Hash32& payer, uint64_t time);
 
     Consent consent(const Hash32& bundle, const Address& account);
     void put_consent(const Hash32& bundle, const Address& account, Consent consent);
