@@ -48,6 +48,7 @@ class Release : public ::testing::Test, protected testing::RestartingWorld {
 };
 
 TEST_F(Release, IsVoidIfThePaymentArrivesFirst) {
+    ASSERT_EQ(differences().at(0).amount, U256(502));
     const Bytes release = approved_release();
     ASSERT_TRUE(branch.call(ann, arrival));
     EXPECT_FALSE(branch.call(ben, release));

@@ -113,6 +113,13 @@ TEST(Prove, OldStatesKeepTheirWork) {
         EXPECT_EQ(prove()->work->checkpoints.size(), 7U);
         ASSERT_TRUE(chain.ledger().roll_back(Height(14)));  // as a backup does
         EXPECT_EQ(prove()->work->checkpoints.size(), 12U);
+        // Older releases have pruned these too.
+        chain.store->erase_range(env::Column::blocks,
+                                 keys::block_part(keys::BlockPart::checkpoint, Height{}),
+                                 keys::block_part(keys::BlockPart::checkpoint, Height(10)));
+        const auto pruned = prove();
+        ASSERT_FALSE(pruned);
+        EXPECT_EQ(pruned.error().code, errc::history_unknown);
     }
 }
 
