@@ -14,18 +14,18 @@ namespace {
 constexpr const char* purge_all_arenas = "arena.4096.purge";
 constexpr const char* decay_all_arenas = "arena.4096.decay";
 
-void tell_allocator(const char* command) {
+void call_allocator(const char* command) {
     if (mallctl != nullptr) mallctl(command, nullptr, nullptr, nullptr, 0);
 }
 
 }  // namespace
 
 void return_unused_memory() {
-    tell_allocator(purge_all_arenas);
+    call_allocator(purge_all_arenas);
 }
 
 void return_idle_memory() {
-    tell_allocator(decay_all_arenas);
+    call_allocator(decay_all_arenas);
 }
 
 }  // namespace holdfast::app
