@@ -169,12 +169,11 @@ const FollowStatus* Relayer::followed(LinkedLedger& at, const Hash32& other) {
     if (known == followed_.end()) {
         auto all = at.followed();
         if (!all) round_.problems.push_back({at.name(), all.error()});
-        known =
-            followed_.emplace(at.ledger(), all ? std::move(*all) : std::map<Hash32, FollowStatus>())
-                .first;
+        known = followed_.emplace(at.ledger(), std::move(all)).first;
     }
-    const auto found = known->second.find(other);
-    return found == known->second.end() ? nullptr : &found->second;
+    if (!known->second) return nullptr;
+    const auto found = known->second->find(other);
+    return found == known->second->end() ? nullptr : &found->second;
 }
 
 void Relayer::read_work() {
@@ -337,8 +336,7 @@ void Relayer::introduce_sources(const chain::Bundle& bundle, LinkedLedger& at) {
     for (size_t i = 0; i < all.size(); ++i) {
         LinkedLedger* source = (sources >> i & 1) == 0 ? nullptr : ledgers_.find(all[i]);
         if (source == nullptr || followed(at, all[i]) != nullptr) continue;
-        // A ledger that takes part follows another one. So an empty list may be a failed read.
-        if (followed_.at(at.ledger()).empty()) return;
+        if (!followed_.at(at.ledger())) return;
         if (!updated_pairs_.emplace(at.ledger(), all[i]).second) continue;
         if (const auto genesis = source->encoded_genesis())
             calls_[at.ledger()].push_back({.step = {}, .data = ledger::encode_admit(*genesis, {})});
@@ -394,6 +392,7 @@ bool Relayer::is_followed(LinkedLedger& at, LinkedLedger& of, const Hash32& memb
 }
 
 void Relayer::report_unknown(const LinkedLedger& at, const LinkedLedger& other) {
+    if (!followed_.at(at.ledger())) return;  // that error is reported already
     round_.problems.push_back(
         {at.name(), {errc::no_link, other.name() + " is unknown: holdfast link add"}});
 }

@@ -110,8 +110,8 @@ class Relayer {
     Instant now_;
     Round round_;
     std::set<StepKey> seen_;
-    std::map<Hash32, std::map<Hash32, Report>> reports_;         ///< by ledger and bundle
-    std::map<Hash32, std::map<Hash32, FollowStatus>> followed_;  ///< by ledger
+    std::map<Hash32, std::map<Hash32, Report>> reports_;                 ///< by ledger and bundle
+    std::map<Hash32, Result<std::map<Hash32, FollowStatus>>> followed_;  ///< by ledger
     std::map<Pair, WorkRelayer::View> views_;
     std::set<Pair> updated_pairs_;
     std::set<AssetAt> described_;  ///< not kept longer: a restart from a backup loses descriptions

@@ -134,7 +134,10 @@ TEST_P(RelayersMoney, DoesNotAdmitALedgerThatMayBeKnown) {
     Ledgers all({place_of("bank", bank, relayer_key, queries),
                  place_of("shop", shop, relayer_key, queries),
                  place_of("third", third, relayer_key, queries)});
-    EXPECT_EQ(Relayer(all).relay(Instant{1h}).sent, 0U);
+    const auto round = Relayer(all).relay(Instant{1h});
+    EXPECT_EQ(round.sent, 0U);
+    EXPECT_FALSE(round.problems.empty());
+    for (const auto& [ledger, why] : round.problems) EXPECT_NE(why.code, errc::no_link) << ledger;
 }
 
 INSTANTIATE_TEST_SUITE_P(Rules, RelayersMoney, ::testing::Values(5, 6, 7, 8));
