@@ -16,13 +16,14 @@ import {
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { describe, it } from "node:test";
-import { find_binary, holdfast, holdfast_ok, type } from "./lib/binary.mjs";
+import { holdfast, holdfast_ok, type } from "./lib/binary.mjs";
 import { Cluster, few, has_stakes, is_bft, is_pow, voter_again } from "./lib/cluster.mjs";
 import { ask_doctor, examine, mend } from "./lib/doctor.mjs";
 import { NodeProcess } from "./lib/node_process.mjs";
 import { free_port_block } from "./lib/ports.mjs";
 import { live_through } from "./lib/situations.mjs";
 import { until } from "./lib/wait.mjs";
+import { clock_file, restart_ahead, wrong_clock } from "./lib/wrong_clock.mjs";
 
 const key_of = (node) => path.join(node.folder, "keys/operator.key");
 const about = async (cluster, node, subject) =>
@@ -207,28 +208,18 @@ describe("holdfast doctor, and founders", { skip: is_pow && "nobody has to found
     });
 });
 
-/** Written by a stand-in for `timedatectl`, and read by the node: tests/clock/wrong_clock.cpp. */
-const wrong_clock = path.join(path.dirname(find_binary()), "holdfast_wrong_clock.so");
-function set_clock(file, seconds) {
-    const bytes = Buffer.alloc(8);
-    bytes.writeBigInt64LE(BigInt(seconds));
-    writeFileSync(file, bytes, { flag: existsSync(file) ? "r+" : "w" });
-}
 const skip = (is_pow && "no clocks are compared") || (!existsSync(wrong_clock) && "not built");
 it("holdfast doctor, and a wrong clock", { skip }, async (t) => {
     const cluster = await Cluster.create(t, { nodes: few });
     const node = cluster.node(2);
-    await node.stop();
-    const file = path.join(node.folder, "clock");
-    set_clock(file, 3600);
-    await node.start({ env: { LD_PRELOAD: wrong_clock, WRONG_CLOCK: file } });
+    await restart_ahead(node, 3600);
     const ill = await until("the doctor to see it", async () =>
         (await ask_doctor(cluster, node)).find(({ command }) => command.includes("timedatectl")),
     );
     const programs = path.join(cluster.folder, "machine");
     mkdirSync(programs);
     const stand_in = path.join(programs, "timedatectl");
-    const zero = `head -c 8 /dev/zero | dd of=${file} conv=notrunc status=none`;
+    const zero = `head -c 8 /dev/zero | dd of=${clock_file(node)} conv=notrunc status=none`;
     writeFileSync(stand_in, `#!/bin/sh\n[ "$*" = "set-ntp true" ] && ${zero}\n`, { mode: 0o755 });
     await type(ill.command, { programs });
     await until("nothing to be wrong", async () =>

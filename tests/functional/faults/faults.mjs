@@ -1,9 +1,8 @@
 // The faults of the matrix: how each begins and ends, for the nodes that it befalls. `isolates`:
 // whom it befalls takes no part while it lasts, so the others must notice it; `stops`: it does not
 // even run.
-import { closeSync, constants, existsSync, openSync, writeSync } from "node:fs";
-import path from "node:path";
-import { find_binary } from "../lib/binary.mjs";
+import { existsSync } from "node:fs";
+import { set_clock, write_clock, wrong_clock } from "../lib/wrong_clock.mjs";
 import { broken, full, power, rot } from "./disks.mjs";
 import { from, lost, to } from "./network.mjs";
 
@@ -11,7 +10,6 @@ const lost_percent = 30;
 const slow_milliseconds = 100;
 const flap_milliseconds = 500;
 const clock_seconds = 3_600;
-const wrong_clock = path.join(path.dirname(find_binary()), "holdfast_wrong_clock.so");
 
 const each = (nodes, action) => Promise.all(nodes.map(action));
 const pairs = (nodes) =>
@@ -25,15 +23,6 @@ function one_way({ victims, leader, system }) {
     return victims.map((node) => (node === leader ? to(node.id) : from(node.id)));
 }
 
-/** In place, since a running node has the file mapped: tests/clock/wrong_clock.cpp. */
-function write_clock(node, position, number) {
-    const file = openSync(path.join(node.folder, "clock"), constants.O_WRONLY | constants.O_CREAT);
-    const bytes = Buffer.alloc(8);
-    bytes.writeBigInt64LE(BigInt(number));
-    writeSync(file, bytes, 0, bytes.length, position);
-    closeSync(file);
-}
-const set_clock = (node, seconds) => write_clock(node, 0, seconds);
 /** For nodes that were prepared for "clock off". At 0 nanoseconds, the clock runs again. */
 export const stop_clock = (node, nanoseconds) => write_clock(node, 8, nanoseconds);
 
