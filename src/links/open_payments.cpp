@@ -136,4 +136,21 @@ Result<std::optional<OpenPayments>> open_payments(std::span<Books* const> ledger
     return found;
 }
 
+Result<uint64_t> seconds_until_forgotten_expire(Books& payer, uint64_t payer_time,
+                                                uint64_t receiver_time) {
+    constexpr uint64_t searched_seconds_max = 86'400;
+    Hash32 key;
+    U256 slot;
+    for (uint64_t deadline = payer_time; deadline > receiver_time; --deadline) {
+        if (const Hash32 next = ledger::forgotten_slot(deadline); next != key) {
+            key = next;
+            slot = TRY(payer.slot(key));
+        }
+        if (ledger::is_forgotten_in(slot, deadline) ||
+            payer_time - deadline == searched_seconds_max)
+            return deadline - receiver_time;
+    }
+    return 0;
+}
+
 }  // namespace holdfast::links

@@ -48,4 +48,9 @@ Result<std::optional<OpenPayments>> open_payments(std::span<Books* const> ledger
                                                   const std::set<Hash32>& assets,
                                                   uint64_t open_max);
 
+/// A payer forgets a bundle at its deadline, by its own clock. If the receiver has lost it and has
+/// an earlier time, the payment seems missing but can still arrive. Returns for how many seconds.
+Result<uint64_t> seconds_until_forgotten_expire(Books& payer, uint64_t payer_time,
+                                                uint64_t receiver_time);
+
 }  // namespace holdfast::links

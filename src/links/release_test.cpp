@@ -1,6 +1,7 @@
 // A lost payment arrives by its old proof, or the operators release it, but never both.
 #include <gtest/gtest.h>
 
+#include "links/open_payments.h"
 #include "links/testing/restarting_world.h"
 
 namespace holdfast::links {
@@ -98,6 +99,34 @@ TEST_F(Release, IsNotNeededAfterTheNextRestart) {
     pass(window_s);
     ASSERT_TRUE(branch.call(ann, arrival));
     EXPECT_EQ(received(), U256(501));
+}
+
+TEST_F(Release, MustWaitForWhatAFastPayerHasForgotten) {
+    const auto wait_s = [this] {
+        return seconds_until_forgotten_expire(comparison_of(bank, branch).one, bank.now(),
+                                              branch.now())
+            .value();
+    };
+    relay_all();
+    const auto before = branch.back_up();
+    const Bytes late = pay_for_proof(7);
+    bank.clock_ahead_s = 1000;
+    pass(0);
+    EXPECT_EQ(wait_s(), 0U) << "the bundle is still open";
+    relay_all();
+    branch.restart_from(before);
+    EXPECT_EQ(differences().at(0).amount, U256(509)) << "with 7 that can still arrive";
+    EXPECT_EQ(wait_s(), timeout_s);
+    pass(timeout_s - 1);
+    EXPECT_EQ(wait_s(), 1U);
+    pass(1);
+    EXPECT_EQ(wait_s(), 0U);
+    ASSERT_TRUE(correct(differences().at(0)));
+    ASSERT_TRUE(branch.call(ann, late));
+    EXPECT_EQ(received(), U256(1));
+
+    bank.clock_ahead_s = uint64_t{1} << 60;
+    EXPECT_GT(wait_s(), 0U) << "the search ends";
 }
 
 }  // namespace

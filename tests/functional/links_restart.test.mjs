@@ -2,13 +2,14 @@
 // with the commands that `link list` prints.
 // @engines none
 import assert from "node:assert/strict";
-import { rmSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import path from "node:path";
 import { describe, it } from "node:test";
 import { filter_api, refusal } from "./lib/api_filter.mjs";
 import { holdfast } from "./lib/binary.mjs";
 import { carrier, LinkedLedgers, payer } from "./lib/linked.mjs";
 import { until } from "./lib/wait.mjs";
+import { restart_ahead, wrong_clock } from "./lib/wrong_clock.mjs";
 
 const user = "0x70997970C51812dc3A010C7d01b50e0d17dc79C8"; // the account of `payer`
 
@@ -99,6 +100,25 @@ describe("a linked ledger that restarts from a backup", () => {
         assert.equal((await linked.json(...send)).state, "superseded");
         assert.equal((await linked.balances(user))["bank/shop"], 3);
         assert.doesNotMatch(await linked.ok("link", "list"), /owes/);
+    });
+
+    const skip = !existsSync(wrong_clock) && "not built";
+    it("releases what can still arrive only with --unchecked", { skip }, async (t) => {
+        const { linked, restart, pay, carry, advice } = await with_backup(t);
+        const [bank, shop] = linked.ledgers;
+        await pay(shop, bank, "3ether", "--within", 600);
+        await restart_ahead(shop.nodes[0], 3_600);
+        await until("the shop to forget the payment", async () => {
+            await carry();
+            const [, { open, done }] = await linked.json("link", "list");
+            return open.length + done === 0;
+        });
+        await restart();
+
+        const release = await advice("release");
+        await assert.rejects(linked.ok(...release), /clock of shop is \d+ s ahead of bank/);
+        await linked.ok(...release.with(release.indexOf("--value") + 1, "4ether"), "--unchecked");
+        assert.equal((await linked.balances(user))["bank/shop"], 4);
     });
 
     it("is followed after a second restart, when the other operators reopen", async (t) => {

@@ -15,7 +15,7 @@ struct LinkArguments {
     std::vector<std::string> parts, keys, approvals;
     std::string to, here, other, money_of, value, asset, token, item;
     uint64_t wait_ms = 30'000, assets_max = 0;
-    bool once = false, json = false, prints_approval = false;
+    bool once = false, json = false, prints_approval = false, is_unchecked = false;
 };
 
 namespace errc {

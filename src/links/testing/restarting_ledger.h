@@ -9,21 +9,25 @@
 
 namespace holdfast::links::testing {
 
-/// `number` makes it differ from other restarts.
+/// `number` makes it differ from other restarts. It calls the last `uncertified` blocks so.
 inline void restart_from(ledger::testing::TestChain& chain,
-                         const std::shared_ptr<env::MemoryStore>& backup, uint8_t number) {
+                         const std::shared_ptr<env::MemoryStore>& backup, uint8_t number,
+                         uint64_t uncertified = 0) {
     chain.restart_from_copy(env::copy_of(*backup));
     const ledger::LedgerView reader = chain.reader();
     chain::Recoveries all = ledger::recoveries(reader.view());
     chain::Recovery next{.instance = chain.ledger().instance(),
-                         .certified = reader.head(),
+                         .certified = Height(reader.head().value - uncertified),
                          .height = reader.head(),
                          .block = reader.block_hash(reader.head()).value(),
-                         .between = {Hash32{{number}}},
+                         .between = {},
                          .members = chain.ledger().members(),
                          .lost = {},
                          .approvals = {}};
     ++next.members.epoch;
+    for (Height height = next.certified.next(); height < next.height; ++height)
+        next.between.push_back(reader.block_hash(height).value());
+    next.between.push_back(Hash32{{number}});
     for (const chain::Member& member : next.members.members)
         next.approvals.push_back(crypto::sign(chain::digest_of_text(next.text()),
                                               ledger::testing::secret_key(member.id.value))
@@ -79,8 +83,8 @@ class RestartingLedger {
     }
 
     [[nodiscard]] Backup back_up() const { return env::copy_of(*chain.store); }
-    void restart_from(const Backup& backup) {
-        testing::restart_from(chain, backup, ++restarts);
+    void restart_from(const Backup& backup, uint64_t uncertified = 0) {
+        testing::restart_from(chain, backup, ++restarts, uncertified);
         execute({});
     }
     [[nodiscard]] Hash32 instance() const {
@@ -91,7 +95,9 @@ class RestartingLedger {
         return {crypto::sign(chain::digest_of_text(text), ledger::testing::secret_key(1)).value()};
     }
 
-    [[nodiscard]] uint64_t now() const { return chain.genesis().timestamp + seconds_; }
+    [[nodiscard]] uint64_t now() const {
+        return chain.genesis().timestamp + seconds_ + clock_ahead_s;
+    }
     [[nodiscard]] U256 slot(const Hash32& key) const {
         return ledger::links_slots(chain.reader())(key);
     }
@@ -114,6 +120,7 @@ class RestartingLedger {
     ledger::testing::TestChain chain;
     Hash32 id;
     uint8_t restarts = 0;
+    uint64_t clock_ahead_s = 0;
 
   private:
     const uint64_t& seconds_;

@@ -1,9 +1,10 @@
 // holdfast link repay, release and reopen: correct what a restart from a backup has left half done.
-// They never send more than the two ledgers' totals show.
+// Without --unchecked, they never send more than the two ledgers' totals show.
 #include <algorithm>
 
 #include <fmt/format.h>
 
+#include "app/client/json_at.h"
 #include "app/commands/links/link_decisions.h"
 #include "app/config/keys.h"
 #include "app/links/asset_text.h"
@@ -12,6 +13,7 @@
 #include "crypto/typed_address.h"
 #include "ledger/contracts/links/links_corrections.h"
 #include "ledger/contracts/links/links_stock.h"
+#include "links/open_payments.h"
 
 namespace holdfast::app {
 namespace {
@@ -61,6 +63,40 @@ Result<U256> corrected_amount(const LinkArguments& options, const KnownAsset& as
     return *amount;
 }
 
+Status check_shown(const std::vector<Difference>& all, Difference::Kind kind, const U256& amount,
+                   const LinkedNode& debtor) {
+    const auto found = std::ranges::find(all, kind, &Difference::kind);
+    if (found == all.end())
+        return fail(
+            errc::link_argument,
+            fmt::format("{} owes nothing of this kind: see `holdfast link list`", debtor.name()));
+    if (found->amount < amount)
+        return fail(errc::link_argument, "--value is too high: " + difference_text(*found));
+    return {};
+}
+
+/// In seconds. The newest block of an idle ledger is older than its members' clocks.
+Result<uint64_t> time_of_next_block(LinkedNode& node) {
+    const uint64_t newest = TRY(node.time());
+    const auto status = TRY(node.client().call("holdfast_status"));
+    const uint64_t clock_ms = number_at(status, "/clockMs");
+    const auto ahead_ms =
+        static_cast<uint64_t>(std::max<int64_t>(signed_number_at(status, "/clockAheadMs"), 0));
+    return std::max(newest, (clock_ms - std::min(clock_ms, ahead_ms)) / 1000);
+}
+
+Status check_none_can_arrive(LinkedNode& payer, LinkedNode& receiver) {
+    // In this order, equal clocks never seem apart.
+    const uint64_t there = TRY(payer.time());
+    const uint64_t here = TRY(time_of_next_block(receiver));
+    const uint64_t wait_s = TRY(links::seconds_until_forgotten_expire(payer, there, here));
+    if (wait_s == 0) return {};
+    return fail(errc::link_argument,
+                fmt::format("the clock of {} is {} s ahead of {}, so money that seems missing can "
+                            "still arrive. Correct the clocks, and repeat the command in {} s",
+                            payer.name(), there - here, receiver.name(), wait_s));
+}
+
 Result<PlannedCorrection> plan_correction(const LinkArguments& options, const LinkedNodes& nodes,
                                           Difference::Kind kind) {
     const KnownAsset known = TRY(corrected_asset(options, nodes));
@@ -79,13 +115,10 @@ Result<PlannedCorrection> plan_correction(const LinkArguments& options, const Li
     std::erase_if(all, [&](const Difference& one) {
         return one.debtor().ledger != debtor->ledger() || one.asset.name != asset;
     });
-    const auto found = std::ranges::find(all, kind, &Difference::kind);
-    if (found == all.end())
-        return fail(
-            errc::link_argument,
-            fmt::format("{} owes nothing of this kind: see `holdfast link list`", debtor->name()));
-    if (found->amount < amount)
-        return fail(errc::link_argument, "--value is too high: " + difference_text(*found));
+    if (!options.is_unchecked) {
+        TRY(check_shown(all, kind, amount, *debtor));
+        if (kind == Difference::Kind::missing) TRY(check_none_can_arrive(*other, *debtor));
+    }
     U256 opposite;
     for (const Difference& one : all)
         if (one.kind != kind) opposite = one.amount;

@@ -47,6 +47,9 @@ void add_release_options(CLI::App& verb, LinkArguments& options) {
             "--to", options.to,
             "Address of the account that gets it; or `debt`, to pay the debt in the same asset")
         ->required();
+    verb.add_flag(
+        "--unchecked", options.is_unchecked,
+        "Take --value as given, where `link list` cannot show it. Too much creates money");
 }
 
 void add_reopen_options(CLI::App& verb, LinkArguments& options) {

@@ -27,9 +27,6 @@ Hash32 slot_of_both(uint8_t area, const First& first, const Second& second, uint
 }
 
 constexpr uint64_t seconds_in_slot = 256;
-Hash32 seconds_slot(uint64_t time) {
-    return slot_key(second_area, time / seconds_in_slot, 0);
-}
 /// The limb of its slot, and the bit in that limb.
 std::pair<size_t, uint64_t> place_of_second(uint64_t time) {
     constexpr uint64_t limb_bits = 64;
@@ -50,6 +47,14 @@ Hash32 consent_slot(const Hash32& bundle, const Address& account) {
 }
 Hash32 status_slot(const Hash32& bundle) {
     return hashed_slot(status_area, bundle);
+}
+
+Hash32 forgotten_slot(uint64_t deadline) {
+    return slot_key(second_area, deadline / seconds_in_slot, 0);
+}
+bool is_forgotten_in(const U256& slot, uint64_t deadline) {
+    const auto [limb, bit] = place_of_second(deadline);
+    return (slot.limbs[limb] & bit) != 0;
 }
 
 Hash32 remote_balance_slot(const Hash32& ledger, const Hash32& asset) {
@@ -162,10 +167,10 @@ void LinksStore::put_status(const Hash32& bundle, const StatusRecord& next) {
 
 // The last open bundle takes the free place.
 void LinksStore::forget(const Hash32& bundle, uint64_t deadline, bool is_kept) {
-    U256 seconds = storage_.read(seconds_slot(deadline));
+    U256 seconds = storage_.read(forgotten_slot(deadline));
     const auto [limb, bit] = place_of_second(deadline);
     seconds.limbs[limb] |= bit;
-    storage_.write(seconds_slot(deadline), seconds);
+    storage_.write(forgotten_slot(deadline), seconds);
     const uint64_t last = storage_.read(open_count_slot()).low64() - 1;
     const StatusRecord old = status(bundle);
     const uint64_t place = old.place;
@@ -185,8 +190,7 @@ void LinksStore::forget(const Hash32& bundle, uint64_t deadline, bool is_kept) {
 }
 
 bool LinksStore::may_have_forgotten(uint64_t deadline) {
-    const auto [limb, bit] = place_of_second(deadline);
-    return (storage_.read(seconds_slot(deadline)).limbs[limb] & bit) != 0;
+    return is_forgotten_in(storage_.read(forgotten_slot(deadline)), deadline);
 }
 
 uint64_t LinksStore::released_at() {

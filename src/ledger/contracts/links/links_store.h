@@ -105,6 +105,10 @@ struct Link {
 Hash32 link_members_slot(const Hash32& ledger);
 Hash32 link_instance_slot(const Hash32& ledger);
 
+/// Together they give LinksStore::may_have_forgotten. Neighbouring deadlines share a slot.
+Hash32 forgotten_slot(uint64_t deadline);
+bool is_forgotten_in(const U256& slot, uint64_t deadline);
+
 /// Null: the ledger was not admitted.
 std::optional<Link> read_link(const ReadSlot& read, const Hash32& ledger);
 std::vector<Hash32> read_linked_ledgers(const ReadSlot& read);
