@@ -80,6 +80,8 @@ struct RuleSet {
     [[nodiscard]] constexpr bool follows_in_batches() const { return number >= 8; }
     /// A link that catches up with mined blocks needs the work of 1,000 to make one final.
     [[nodiscard]] constexpr bool has_fixed_milestones() const { return number >= 8; }
+    /// A link follows a restart that keeps the members it knows, also if it calls them uncertified.
+    [[nodiscard]] constexpr bool follows_kept_members() const { return number >= 8; }
     /// An account can take back its consent to a bundle that was never held.
     [[nodiscard]] constexpr bool ends_consents() const { return number >= 8; }
     /// Only `begin` implies its caller's consent. Before, `prepare` and `finish` did too, so a
@@ -102,8 +104,10 @@ struct RuleSet {
     [[nodiscard]] constexpr bool expects_standbys_again() const { return number >= 8; }
     /// A private ledger refuses a change of members that those who stay cannot certify.
     [[nodiscard]] constexpr bool guards_private_members() const { return number >= 8; }
+    /// A member of a private ledger cannot change its keys so often that no other post counts.
+    [[nodiscard]] constexpr bool limits_key_changes() const { return number >= 8; }
     /// The posts of a private ledger name the shared ledger's newest recovery, so those from before
-    /// it no longer count.
+    /// it no longer count. The group key is replaced after each recovery.
     [[nodiscard]] constexpr bool binds_posts_to_restarts() const { return number >= 8; }
     /// On a ledger founded under these rules, only cards that a member's operator has sent count.
     [[nodiscard]] constexpr bool needs_approved_cards() const { return number >= 8; }

@@ -33,6 +33,7 @@ class Restarts : public ::testing::Test, protected testing::RestartingWorld {
     void change_members_of_branch() {
         const auto call = ledger::testing::make_transaction(
             {.from = 1,
+             .nonce = branch.chain.account(ledger::testing::account_address(1)).nonce,
              .to = ledger::validators_address(),
              .data = ledger::encode_move_member(NodeId(1), "elsewhere.example:7000"),
              .gas_limit = 1'000'000,
@@ -421,6 +422,19 @@ TEST_F(Restarts, OperatorsReopenALinkIfALostChangeOfMembersWasOvertaken) {
     EXPECT_EQ(reopen_links(), 2U);
     EXPECT_TRUE(pay(branch, bank, ann, bank.id, 500));
     EXPECT_EQ(reopen_links(), 0U);
+}
+
+// One member of a private ledger can cause that: it claims to lack the certificate.
+TEST_F(Restarts, ALinkFollowsARestartThatCallsAKnownChangeUncertified) {
+    for (const uint64_t later_blocks : {0U, 2U}) {
+        change_members_of_branch();
+        relay_all();
+        ASSERT_EQ(bank.link(branch.id)->height, branch.chain.reader().head());
+        for (uint64_t i = 0; i < later_blocks; ++i) branch.execute({});
+        branch.restart_from(branch.back_up(), later_blocks + 1);
+        EXPECT_EQ(reopen_links(), 0U);
+        EXPECT_TRUE(pay(bank, branch, ann, bank.id, 500));
+    }
 }
 
 TEST_F(Restarts, OneRoundFollowsManyChangesOfMembers) {

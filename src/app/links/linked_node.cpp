@@ -274,10 +274,7 @@ Result<chain::MemberSet> LinkedNode::members() {
 // A node of an earlier version names no recovery after a change of members in the same answer.
 Result<std::vector<chain::MemberStep>> LinkedNode::member_steps(const ledger::Link& known) {
     const auto from_known = [&](Height after) -> Result<std::vector<chain::MemberStep>> {
-        auto steps = TRY(steps_after(after));
-        const auto members_of = [](const chain::MemberStep& one) { return one.members.hash(); };
-        steps.erase(steps.begin(), std::ranges::find(steps, known.members, members_of));
-        return steps;
+        return ledger::steps_from(TRY(steps_after(after)), known.members);
     };
     auto steps = TRY(from_known(ledger::steps_query_start(known.height)));
     return steps.empty() && known.height != Height{} ? from_known(known.height) : steps;

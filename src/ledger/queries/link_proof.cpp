@@ -1,11 +1,13 @@
 // The same proofs as `holdfast proof` has, in the encoding for a transaction.
 #include "ledger/queries/link_proof.h"
 
+#include <functional>
 #include <map>
 
 #include "ledger/bundle_logs.h"
 #include "ledger/contracts/links/links.h"
 #include "ledger/contracts/links/links_corrections.h"
+#include "ledger/contracts/links/links_follow.h"
 #include "ledger/ledger.h"
 #include "ledger/queries/next_steps.h"
 #include "ledger/queries/pow_link_proof.h"
@@ -39,6 +41,17 @@ class BegunBundles {
     const LedgerView& reader_;
     std::map<Height, Bundles> blocks_;
 };
+
+void start_from(const Hash32& members, auto& steps, const auto& step_of) {
+    auto next = steps.begin();
+    for (; next != steps.end(); ++next) {
+        chain::MemberStep& step = std::invoke(step_of, *next);
+        if (const auto* restart = std::get_if<chain::Recovery>(&step.next))
+            if (auto kept = step_from_kept_members(*restart, members)) step = std::move(*kept);
+        if (step.members.hash() == members) break;
+    }
+    steps.erase(steps.begin(), next);
+}
 
 }  // namespace
 
@@ -91,12 +104,16 @@ Result<std::vector<MemberStepAt>> member_steps(const LedgerView& reader, Height 
     return steps;
 }
 
+std::vector<chain::MemberStep> steps_from(std::vector<chain::MemberStep> steps,
+                                          const Hash32& members) {
+    start_from(members, steps, std::identity{});
+    return steps;
+}
+
 Result<std::vector<MemberStepAt>> member_steps_from(const LedgerView& reader, Height height,
                                                     const Hash32& members) {
     auto steps = TRY(member_steps(reader, steps_query_start(height)));
-    const auto next = std::ranges::find(
-        steps, members, [](const MemberStepAt& one) { return one.step.members.hash(); });
-    steps.erase(steps.begin(), next);
+    start_from(members, steps, &MemberStepAt::step);
     return steps;
 }
 

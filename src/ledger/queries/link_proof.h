@@ -26,6 +26,9 @@ Result<std::vector<MemberStepAt>> member_steps(const LedgerView& reader, Height 
 inline Height steps_query_start(Height height) {
     return height == Height{} ? height : height.previous();
 }
+/// The rest of `steps` for a link that knows the members with this hash.
+std::vector<chain::MemberStep> steps_from(std::vector<chain::MemberStep> steps,
+                                          const Hash32& members);
 /// The steps from the members with this hash, which are in force after `height`.
 Result<std::vector<MemberStepAt>> member_steps_from(const LedgerView& reader, Height height,
                                                     const Hash32& members);

@@ -8,6 +8,7 @@
 #include "chain/members/operator_approval.h"
 #include "ledger/contracts/governance/approvals.h"
 #include "ledger/contracts/links/links_contract.h"
+#include "ledger/contracts/links/links_follow.h"
 #include "ledger/contracts/links/links_work.h"
 
 namespace holdfast::ledger {
@@ -85,6 +86,15 @@ bool has_other_history(const Link& known, std::span<const chain::MemberStep> ste
     return false;
 }
 
+bool can_follow(const Link& known, const chain::Recovery& next,
+                std::span<const chain::MemberStep> steps) {
+    if (next.certified >= known.height) return !has_other_history(known, steps);
+    const auto step = step_from_kept_members(next, known.members);
+    return step && next.height >= known.height &&
+           chain::check_recovery(next, known.instance, step->members,
+                                 chain::quorum_rule_of(known.engine));
+}
+
 }  // namespace
 
 std::string release_text(const Hash32& instance, const Correction& correction, const Address& to) {
@@ -115,9 +125,7 @@ std::optional<Link> reopened_link(const Link& known, const chain::Recoveries& re
                                   std::span<const chain::MemberStep> steps) {
     if (recoveries.empty() || recoveries.back().name() == known.instance) return std::nullopt;
     const auto after = std::ranges::find(recoveries, known.instance, &chain::Recovery::instance);
-    if (after != recoveries.end() && after->certified >= known.height &&
-        !has_other_history(known, steps))
-        return std::nullopt;
+    if (after != recoveries.end() && can_follow(known, *after, steps)) return std::nullopt;
     Link next = known;
     next.height = recoveries.back().height;
     next.members = recoveries.back().members.hash();
