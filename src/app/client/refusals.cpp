@@ -61,6 +61,7 @@ constexpr std::array repairs{
     Repair{"the members that stay could not sign the removal",
            "first admit another member to this private ledger"},
     Repair{ledger::still_signing, "keep its node running, and try again in two minutes"},
+    Repair{ledger::keys_changed_too_often, "try again in ten minutes"},
     Repair{"too many members", "first remove one: holdfast member remove --id ID --key FILE"},
     Repair{"too many open proposals",
            "approve some, or wait until they expire: `holdfast member proposals` shows them"},

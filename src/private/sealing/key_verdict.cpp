@@ -54,7 +54,7 @@ std::optional<Ignored> check_outside(const KeyPost& post, uint64_t shared_time_s
         return ignored(errc::bad_signature, "the key post is not signed by its member");
     if (facts.height < group.changed || facts.height > group.head) {
         Ignored late = ignored(errc::late, "the key post was made for another member list");
-        // Only after a change of the members, so no member can repeat it.
+        // Only after a change of the members, and the ledger limits those that need no vote.
         late.shows_key = facts.height >= now.height && facts.height < group.changed;
         return late;
     }

@@ -1,6 +1,7 @@
 // Earlier sets of a private ledger follow from the present one and its recent changes.
 #include "ledger/contracts/members/member_guards.h"
 
+#include <algorithm>
 #include <ranges>
 #include <vector>
 
@@ -89,6 +90,17 @@ void note_private_change(Storage& storage, const Rules& rules, Action action,
         storage.write(recent_change_slot(++index), U256(static_cast<uint64_t>(one.action),
                                                         one.time_s, one.id.value, one.weight));
     while (index < before && !storage.out_of_gas()) storage.write(recent_change_slot(++index), {});
+}
+
+Reason count_private_key_change(Storage& storage, const Rules& rules, NodeId id) {
+    constexpr uint64_t changes_max = 5, seconds_each = 600;
+    if (!rules.traits().is_private || !rules.set.limits_key_changes()) return std::nullopt;
+    const Hash32 slot = slot_key(recent_change_area, id.value, 1);
+    const uint64_t now = storage.host().block().timestamp;
+    const uint64_t used_until = std::max(storage.read(slot).low64(), now) + seconds_each;
+    if (used_until > now + changes_max * seconds_each) return keys_changed_too_often;
+    storage.write(slot, used_until);
+    return std::nullopt;
 }
 
 }  // namespace holdfast::ledger

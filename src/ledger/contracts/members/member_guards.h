@@ -1,7 +1,8 @@
 // Changes of members that the validators contract refuses.
 //
 // Slots by area 17: index 0: the number of recent changes of a private ledger's voters; from 1 on:
-// {action, time in seconds, id, weight}, the oldest first.
+// {action, time in seconds, id, weight}, the oldest first. Field 1, by id: the time until which
+// that member has used up its changes of keys.
 #pragma once
 
 #include "ledger/contracts/members/validators_store.h"
@@ -31,5 +32,11 @@ Reason refuse_private_removal(Storage& storage, const Rules& rules, const chain:
 /// Call it for each member that was added or removed.
 void note_private_change(Storage& storage, const Rules& rules, Action action,
                          const chain::Member& member);
+
+inline constexpr std::string_view keys_changed_too_often =
+    "this member has changed its keys too often";
+/// Each change of keys voids the other members' posts in flight, also votes to remove this one. So
+/// a member of a private ledger has five changes, and gets one back every ten minutes.
+Reason count_private_key_change(Storage& storage, const Rules& rules, NodeId id);
 
 }  // namespace holdfast::ledger

@@ -131,6 +131,7 @@ Reason change_own_keys(ValidatorsStore& store, const Rules& rules, chain::Member
     if (store.storage().out_of_gas()) return std::nullopt;  // no expensive check without gas
     const auto both = chain::KeyProof::from(proof);
     if (!both || !chain::verify(change, *both)) return "not signed by both new keys";
+    if (const Reason why = count_private_key_change(store.storage(), rules, member.id)) return why;
     return put_own(store, rules, {Action::change_keys, std::move(member)});
 }
 

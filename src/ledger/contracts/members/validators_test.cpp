@@ -7,6 +7,7 @@
 #include "base/random.h"
 #include "ledger/contracts/abi.h"
 #include "ledger/contracts/members/member_guards.h"
+#include "ledger/contracts/members/own_member.h"
 #include "ledger/simulate/simulate.h"
 #include "ledger/testing/test_chain.h"
 
@@ -173,15 +174,38 @@ class GuardedValidatorsTest : public ValidatorsTest {
     void decide(const Bytes& change, const Ids& approving) {
         for (const uint64_t from : approving) EXPECT_TRUE(call(from, change)) << from;
     }
-    void let_members_sign() {
+    void let_members_sign() { pass(signing_time_s); }
+    void pass(uint64_t seconds) {
         OrderedPayload later = chain.payload({});
-        later.time_ms = (chain.ledger().head_block().header.timestamp + signing_time_s) * 1000;
+        later.time_ms = (chain.ledger().head_block().header.timestamp + seconds) * 1000;
         chain.ledger().execute(later);
+    }
+    /// As often as the contract accepts it, and ten times at most.
+    int change_keys_of(uint64_t id) {
+        int count = 0;
+        for (; count < 10; ++count) {
+            const uint64_t seed = 40 * id + 2 * nonces[id];
+            const crypto::NodeKey voting = member_key(seed), transport = member_key(seed + 1);
+            if (!call(id,
+                      encode_change_keys({NodeId(id), voting.public_key(), transport.public_key()},
+                                         chain::prove_keys(NodeId(id), voting, transport))))
+                break;
+        }
+        return count;
     }
     static Bytes removal(uint64_t id) { return encode_remove_member(NodeId(id)); }
     static constexpr std::string_view too_early =
         "the last change of members may still need this member's signature";
 };
+
+TEST_F(GuardedValidatorsTest, AMemberCannotKeepChangingItsKeys) {
+    EXPECT_EQ(change_keys_of(3), 5);
+    EXPECT_EQ(change_keys_of(2), 5);
+    pass(600);
+    EXPECT_EQ(change_keys_of(3), 1);
+    pass(86'400);
+    EXPECT_EQ(change_keys_of(3), 5);
+}
 
 TEST_F(GuardedValidatorsTest, OfTwoMembersNoneCanLeave) {
     decide(removal(3), {1, 2});
@@ -223,6 +247,10 @@ TEST_F(UnguardedValidatorsTest, Rules7RemoveWhatNoCertificateCanConfirm) {
     decide(removal(3), {1, 2});
     decide(removal(2), {1, 2});
     EXPECT_EQ(ids(), Ids{1});
+}
+
+TEST_F(UnguardedValidatorsTest, Rules7AcceptEachChangeOfKeys) {
+    EXPECT_EQ(change_keys_of(3), 10);
 }
 
 TEST_F(ValidatorsTest, RemovesButNotTheLast) {
