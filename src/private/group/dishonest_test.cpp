@@ -131,6 +131,36 @@ TEST(dishonest, who_has_left_gets_nothing_from_a_member_that_is_cut_off) {
     EXPECT_FALSE(can_read(group, sealing_key_of(3), "secret"));
 }
 
+/// Whether the newest payload is sealed with a key that one of these posts has brought.
+bool is_sealed_for_any(const TestGroup& group, std::span<const Post> posts) {
+    const Bytes newest = group.shared.posts().back().data;
+    return std::ranges::any_of(posts, [&](const Post& one) {
+        return equal(ByteView(newest).subspan(2, Hash32::size_bytes), id_of(one.data).view());
+    });
+}
+
+// Its key opens all earlier ones, and it can send the discarded key posts again.
+TEST(dishonest, who_was_a_member_only_in_lost_blocks_reads_nothing_new) {
+    for (const size_t kept_posts : {0U, 1U, 2U, 3U}) {
+        TestGroup group{1, 2, 3};
+        for (const char* label : {"remove 3", "add 4"}) {
+            group[1].submit(label);
+            group.run(8);
+        }
+        const std::vector<Post> old = group.shared.posts();
+        group.shared.recover(old.at(kept_posts).block.number - 1, true);
+        uint64_t nonce = 0;
+        for (const Post& post : std::span(old).subspan(kept_posts))
+            group.shared.send(stranger, nonce++, post.data);
+        for (const uint64_t id : {1U, 2U}) group[id].lose_disk();
+        group[1].submit("secret");
+        group.run(8, {3});
+        EXPECT_EQ(group[2].transactions(),
+                  kept_posts < 2 ? Written{"secret"} : (Written{"remove 3", "secret"}));
+        EXPECT_FALSE(is_sealed_for_any(group, old)) << kept_posts;
+    }
+}
+
 /// A payload that member 3 sealed with this key.
 Bytes payload_by_3(const KeyInForce& key, uint64_t nonce, const Written& transactions) {
     ByteWriter payload;

@@ -100,7 +100,7 @@ TEST(going_back, a_discarded_post_that_a_stranger_sends_again_does_not_count) {
         ASSERT_TRUE(group[2].host.records().keep_recoveries(group.shared.recoveries));
         group[2].start();
         group[2].submit("new");
-        group.run(4, {1});
+        group.run(8, {1});
         EXPECT_EQ(group[2].transactions(),
                   rules == 8 ? AllTransactions{"new"} : (AllTransactions{"deposit", "new"}));
         group[1].lose_disk();

@@ -9,6 +9,15 @@
 #include "private/sealing/key_layout.h"
 
 namespace holdfast::group {
+namespace {
+
+Hash32 bound_to(const SharedRecovery& recovery, ByteView name) {
+    Bytes both = to_bytes(recovery.name.view());
+    append(both, name);
+    return crypto::sha256(both);
+}
+
+}  // namespace
 
 void PostValidator::begin() {
     key_.reset();
@@ -40,6 +49,7 @@ Status PostValidator::resume(const Checkpoint& checkpoint, Height height, const 
                                           .is_shown = checkpoint.is_key_shown},
                                .key = *opened};
     key_place_ = checkpoint.key;
+    is_first_key_ = layout.facts.previous == setup_.genesis;
     key_height_ = checkpoint.key_height;
     height_ = height;
     unconfirmed_from_ = joined(height);
@@ -76,7 +86,9 @@ PostValidator::Outcome PostValidator::take(const Post& post) {
 
 void PostValidator::use(sealing::KeyInForce key, const Post& post) {
     if (!sealing::open_key(post.data, setup_.sealing_keys)) unconfirmed_from_ = height_;
+    is_first_key_ = !key_;
     key_ = std::move(key);
+    key_->record.genesis = setup_.genesis;  // see key_to_replace
     key_place_ = post.place();
     key_height_ = height_;
 }
@@ -100,7 +112,8 @@ PostValidator::Outcome PostValidator::take_first_key(const Post& post) {
 PostValidator::Outcome PostValidator::take_key(const Post& post) {
     const auto group = setup_.group_after(height_);
     if (!group) return Later{};
-    auto verdict = sealing::judge_key_post(post.data, post.block.time_s, *key_, *group, own_keys());
+    auto verdict = sealing::judge_key_post(post.data, post.block.time_s,
+                                           key_to_replace(post.block.number), *group, own_keys());
     return std::visit(
         Overload{[&](sealing::KeyInForce& key) -> Outcome {
                      if (!key.record.readers.empty())
@@ -120,11 +133,26 @@ PostValidator::Outcome PostValidator::take_key(const Post& post) {
         verdict);
 }
 
-std::optional<sealing::SenderNonce> PostValidator::sealed_for(
-    const sealing::SenderNonce& transaction, uint64_t block) {
+const SharedRecovery* PostValidator::recovery_before(uint64_t block) const {
     const SharedRecovery* recovery = nullptr;
     for (const SharedRecovery& one : recoveries_)
         if (one.height < block) recovery = &one;
+    return recovery;
+}
+
+sealing::KeyInForce PostValidator::key_to_replace(uint64_t block) const {
+    sealing::KeyInForce key = *key_;
+    const SharedRecovery* recovery = recovery_before(block);
+    if (recovery == nullptr || !setup_.rules_after(height_).value().binds_posts_to_restarts())
+        return key;
+    key.record.genesis = bound_to(*recovery, setup_.genesis.view());
+    if (is_first_key_ || key_place_.block <= recovery->height) key.record.is_shown = true;
+    return key;
+}
+
+std::optional<sealing::SenderNonce> PostValidator::sealed_for(
+    const sealing::SenderNonce& transaction, uint64_t block) {
+    const SharedRecovery* recovery = recovery_before(block);
     if (recovery == nullptr) return transaction;
     // Rules never become older, so later posts need not wait for the blocks before them.
     if (!names_restarts_after_ || height_ < *names_restarts_after_) {
@@ -133,9 +161,7 @@ std::optional<sealing::SenderNonce> PostValidator::sealed_for(
         if (!rules->binds_posts_to_restarts()) return transaction;
         names_restarts_after_ = height_;
     }
-    Bytes both = to_bytes(recovery->name.view());
-    append(both, transaction.sender.view());
-    const Hash32 hash = crypto::sha256(both);
+    const Hash32 hash = bound_to(*recovery, transaction.sender.view());
     return sealing::SenderNonce{.sender = *Address::from(hash.view().first(Address::size_bytes)),
                                 .nonce = transaction.nonce};
 }

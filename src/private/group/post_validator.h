@@ -81,6 +81,11 @@ class PostValidator {
     std::optional<sealing::SenderNonce> sealed_for(const sealing::SenderNonce& transaction,
                                                    uint64_t block = UINT64_MAX);
 
+    /// The key in force, as the next key post follows it. From rules 8 on, that post is signed for
+    /// the newest recovery too. A key that may be older counts as shown: discarded blocks can have
+    /// given it to other readers. Needs a key, and that the newest private block is executed.
+    [[nodiscard]] sealing::KeyInForce key_to_replace(uint64_t block = UINT64_MAX) const;
+
     /// The post after the last one.
     Outcome take(const Post& post);
 
@@ -92,6 +97,7 @@ class PostValidator {
     [[nodiscard]] sealing::OwnKeys own_keys() const;
     /// The block that made this node a member. Null: it has been one since genesis.
     [[nodiscard]] std::optional<Height> joined(Height height) const;
+    [[nodiscard]] const SharedRecovery* recovery_before(uint64_t block) const;
     void use(sealing::KeyInForce key, const Post& post);
     Outcome take_first_key(const Post& post);
     Outcome take_key(const Post& post);
@@ -101,6 +107,7 @@ class PostValidator {
     std::vector<sealing::KnownKey> known_;
     std::optional<sealing::KeyInForce> key_;
     TxPosition key_place_;
+    bool is_first_key_ = false;  ///< its post names no recovery, so it may be a discarded one
     Height key_height_;
     Height height_;  ///< of the newest payload
     std::optional<Height> unconfirmed_from_;

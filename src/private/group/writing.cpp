@@ -50,8 +50,9 @@ bool GroupClient::has_to_write(Instant now) const {
     if (sent_) return now >= sent_->at + send_again_after;
     if (!waiting_.empty() || outbox_.are_due(now)) return true;
     const auto group = setup_.post_validator.group_after(post_validator_.height());
-    const sealing::KeyRecord& key = post_validator_.key()->record;
-    return group && (key.is_shown || group->members != key.members);
+    if (!group) return false;
+    const sealing::KeyRecord key = post_validator_.key_to_replace().record;
+    return key.is_shown || group->members != key.members;
 }
 
 Result<bool> GroupClient::is_newest_old(uint64_t clock_s) {
@@ -62,9 +63,9 @@ Result<bool> GroupClient::is_newest_old(uint64_t clock_s) {
 Status GroupClient::write(Instant now) {
     if (refused_ && now < refused_->until) return std::unexpected(refused_->why);
     refused_.reset();
-    const auto& key = *post_validator_.key();
     const auto group = setup_.post_validator.group_after(post_validator_.height());
     if (!group || !may_write()) return {};
+    const auto key = post_validator_.key_to_replace();
     // Until there is another key, nothing else is sealed: a member that has left could read it. A
     // member that only changed its keys may have to wait for that.
     const bool is_right = group->members == key.record.members && !key.record.is_shown;
@@ -92,7 +93,7 @@ Result<crypto::NodeSignature> GroupClient::sign(const std::vector<sealing::Group
 
 Status GroupClient::write_key(Instant now, const sealing::Group& group) {
     if (!key_differs_since_) key_differs_since_ = now;
-    const auto& key = *post_validator_.key();
+    const auto key = post_validator_.key_to_replace();
     const auto* self = sealing::find_member(group.members, setup_.post_validator.self);
     if (self == nullptr) return {};
     // Those that have the former key take turns.
