@@ -39,6 +39,7 @@ struct SharedRecovery {
     Hash32 name;
     uint64_t height = 0;
     bool is_restart = false;  ///< from a backup
+    bool operator==(const SharedRecovery&) const = default;
 };
 
 class Host {

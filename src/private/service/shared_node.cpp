@@ -115,9 +115,10 @@ Result<std::vector<group::SharedRecovery>> SharedNode::recoveries() {
     if (std::chrono::steady_clock::now() < retry_older_node_at_) return recoveries_;
     const auto names = TRY(fetch_recovery_names(calls_of(*this)));
     if (names.is_of_older_node) retry_older_node_at_ = std::chrono::steady_clock::now() + interval;
-    recoveries_.clear();
+    const auto before = std::exchange(recoveries_, {});
     for (const auto& [name, height, is_restart] : names.all)
         recoveries_.push_back({.name = name, .height = height, .is_restart = is_restart});
+    if (recoveries_ != before) read_upto_.block = UINT64_MAX;  // no search continues
     return recoveries_;
 }
 
@@ -201,7 +202,11 @@ Result<std::vector<group::Post>> SharedNode::posts(const group::TxPosition& afte
                 if (log.place() > after) found_.push_back(log);
             found_upto_ = end;
         }
-        if (found_.empty()) return std::vector<group::Post>{};
+        if (found_.empty()) {
+            read_upto_ =
+                std::max(after, group::TxPosition{.block = found_upto_, .index = UINT64_MAX});
+            return std::vector<group::Post>{};
+        }
         const size_t count = std::min(found_.size(), posts_at_once);
         const std::vector<Log> next(found_.begin(), found_.begin() + static_cast<ptrdiff_t>(count));
         auto read_now = TRY(read(next));

@@ -79,7 +79,7 @@ class SharedNode final : public group::Host {
     Address account_;
 
     PostLogs logs_;
-    group::TxPosition read_upto_;  ///< where the last search began
+    group::TxPosition read_upto_;  ///< the caller has all posts up to here
     std::deque<Log> found_;        ///< after that
     uint64_t found_upto_ = 0;      ///< there are no others up to the end of this block
     std::optional<LastPost> own_;
