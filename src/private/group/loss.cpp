@@ -37,6 +37,15 @@ bool has_missed_restart(const ledger::LedgerView& reader, std::span<const Shared
     return !records.recoveries().value_or(std::set<Hash32>{}).contains(cause);
 }
 
+std::vector<NodeId> removed_in(const ledger::LedgerView& reader, Height height) {
+    const auto before = reader.members(height.previous()), after = reader.members(height);
+    std::vector<NodeId> removed;
+    if (!before || !after) return removed;
+    for (const chain::Member& member : before->members)
+        if (after->find(member.id) == nullptr) removed.push_back(member.id);
+    return removed;
+}
+
 }  // namespace
 
 Result<Checkpoint> stored_checkpoint(const ledger::LedgerView& reader, Height height) {
@@ -55,6 +64,14 @@ bool Loss::is_settled_by(const chain::Recoveries& restarts) const {
         return one.height >= kept && cause_of(one) == cause &&
                std::ranges::find(earlier, one.name()) == earlier.end();
     });
+}
+
+void Loss::include(const Loss& before) {
+    was_linked = was_linked || before.was_linked;
+    for (const Hash32& name : before.earlier)
+        if (std::ranges::find(earlier, name) == earlier.end() &&
+            earlier.size() < chain::recoveries_max)
+            earlier.push_back(name);
 }
 
 Result<LossReport> find_damage(const ledger::LedgerView& reader, NodeId self,
@@ -79,9 +96,12 @@ Result<LossReport> find_damage(const ledger::LedgerView& reader, NodeId self,
     for (const chain::Recovery& one : restarts)
         if (one.height < reader.head()) damage.loss->earlier.push_back(one.name());
     const Height first = std::max(damage.kept.next(), reader.lowest_block());
-    for (Height height = first; height <= reader.head(); ++height)
+    for (Height height = first; height <= reader.head(); ++height) {
         if (auto block = reader.block(height))
             std::ranges::move(block->transactions, std::back_inserter(damage.transactions));
+        for (const NodeId id : removed_in(reader, height))
+            damage.removals.push_back({.member = id, .after = damage.transactions.size()});
+    }
     return damage;
 }
 

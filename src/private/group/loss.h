@@ -26,6 +26,8 @@ struct Loss {
     bool was_linked = false;      ///< with the shared ledger, perhaps only in lost blocks
 
     [[nodiscard]] bool is_settled_by(const chain::Recoveries& restarts) const;
+    /// Keeps what an earlier search found in blocks that this node has discarded since.
+    void include(const Loss& before);
 };
 void fields(auto& codec, Like<Loss> auto& it) {
     codec(it.kept, it.cause);
@@ -33,12 +35,19 @@ void fields(auto& codec, Like<Loss> auto& it) {
     codec(it.was_linked);
 }
 
+struct LostRemoval {
+    NodeId member;
+    size_t after = 0;  ///< so many of the lost transactions
+    bool operator==(const LostRemoval&) const = default;
+};
+
 struct LossReport {
     Height kept;              ///< the newest private block that the shared ledger still has
     bool is_auditor = false;  ///< which signs and sends nothing
     /// Null: no member can have lost a block, or this one is an auditor. Without `was_linked`.
     std::optional<Loss> loss;
     std::vector<ledger::TransactionPtr> transactions;  ///< of the lost blocks, if there is a loss
+    std::vector<LostRemoval> removals;                 ///< the oldest first
     /// The node has deleted blocks that may be lost. `kept` is then 0: it reads all posts again.
     bool may_lack_transactions = false;
     bool needs_new_store = false;  ///< see copy_kept_blocks

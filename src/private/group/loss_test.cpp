@@ -27,6 +27,12 @@ TEST(loss, needs_a_new_restart_with_its_cause_above_the_kept_blocks) {
     EXPECT_FALSE(loss.is_settled_by({restart_after(9, cause)}));
     EXPECT_FALSE(loss.is_settled_by({restart_after(11, Hash32{})}));
     EXPECT_TRUE(loss.is_settled_by({earlier, restart_after(11, cause)}));
+
+    Loss repeated{.kept = Height(10), .cause = cause, .earlier = {}};
+    EXPECT_TRUE(repeated.is_settled_by({earlier})) << "the new store has no block with that name";
+    repeated.include(loss);
+    repeated.include(loss);
+    EXPECT_EQ(repeated.earlier, loss.earlier);
 }
 
 TEST(loss, is_found_in_a_pruned_store_or_named_as_unknown) {
@@ -52,6 +58,24 @@ TEST(loss, is_found_in_a_pruned_store_or_named_as_unknown) {
     const LossReport beyond = after_restart_from(14).value();
     EXPECT_TRUE(beyond.may_lack_transactions && beyond.needs_new_store && beyond.loss);
     EXPECT_EQ(beyond.kept, Height{});
+}
+
+TEST(loss, names_the_transaction_after_which_a_member_has_left) {
+    SharedLedger shared;
+    MemoryHost host(shared, {});
+    ledger::testing::TestChain own;
+    for (const uint64_t from : {1U, 2U, 3U}) {
+        ledger::OrderedPayload payload = own.payload(
+            {ledger::testing::make_transaction({.from = from,
+                                                .to = ledger::validators_address(),
+                                                .data = ledger::encode_remove_member(NodeId(3)),
+                                                .gas_limit = 1'000'000})});
+        payload.checkpoint = encoded(Checkpoint{.place = {.block = from}});
+        own.ledger().execute(payload);
+    }
+    const LossReport lost = find_damage(own.reader(), NodeId(1), {}, host, {}).value();
+    EXPECT_EQ(lost.transactions.size(), 3U);
+    EXPECT_EQ(lost.removals, (std::vector<LostRemoval>{{.member = NodeId(3), .after = 2}}));
 }
 
 }  // namespace

@@ -34,10 +34,20 @@ bool knows_shared_ledger(const ledger::LedgerView& reader, const Hash32& shared)
     return members && !members->is_zero();
 }
 
+std::string lines_of(const group::LossReport& damage) {
+    std::string lines;
+    auto removal = damage.removals.begin();
+    for (size_t count = 0; count <= damage.transactions.size(); ++count) {
+        if (count > 0) lines += to_hex0x(damage.transactions[count - 1]->raw) + "\n";
+        for (; removal != damage.removals.end() && removal->after == count; ++removal)
+            lines += fmt::format("{}{}\n", removal_prefix, removal->member);
+    }
+    return lines;
+}
+
 Status note_loss(const Config& config, const ledger::LedgerView& reader,
                  const group::LossReport& damage, SharedNode& shared) {
-    std::string lines;
-    for (const auto& transaction : damage.transactions) lines += to_hex0x(transaction->raw) + "\n";
+    std::string lines = lines_of(damage);
     const auto before = TRY(read_loss(config));
     const auto name = shared.call("holdfast_genesisHash");
     if (!name && !name.error().is(RpcFailure::unknown_method)) return std::unexpected(name.error());
@@ -45,8 +55,8 @@ Status note_loss(const Config& config, const ledger::LedgerView& reader,
                           ? fixed_from_hex<Hash32>(std::string_view(name->get_string()))
                           : std::nullopt;
     group::Loss loss = *damage.loss;
-    loss.was_linked =
-        (before && before->was_linked) || (hash && knows_shared_ledger(reader, *hash));
+    loss.was_linked = hash && knows_shared_ledger(reader, *hash);
+    if (before) loss.include(*before);
     // The deleted blocks may have had the removal of a member, which must be sent before these.
     if (damage.may_lack_transactions)
         TRY(prepend_transactions(left_transactions_file(config), std::exchange(lines, {})));

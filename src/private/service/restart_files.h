@@ -20,7 +20,9 @@ std::filesystem::path displaced_data(const std::filesystem::path& data);
 /// False for the settings that `holdfast install` leaves behind: no node uses them any more.
 bool has_data(const Config& config);
 
-/// One in hex a line. It may be empty.
+/// With a member's id, a line that says that it must not read the transactions below.
+inline constexpr std::string_view removal_prefix = "removed ";
+/// Each line has a transaction in hex, or a removal. It may be empty.
 std::filesystem::path lost_transactions_file(const Config& config);
 /// Whether `--send` has yet to run. Until then, clients must not send transactions: these could
 /// have the nonces of lost ones, be posted for a member that a lost one removed, or have proofs

@@ -6,6 +6,7 @@
 #include <set>
 #include <thread>
 #include <utility>
+#include <variant>
 
 #include <fmt/format.h>
 
@@ -20,7 +21,6 @@
 #include "ledger/contracts/links/links.h"
 #include "ledger/contracts/members/member_guards.h"
 #include "ledger/contracts/members/validators.h"
-#include "ledger/contracts/proposals/proposals.h"
 #include "private/group/approvals.h"
 #include "private/service/inbox_claims.h"
 #include "private/service/private_restart.h"
@@ -143,22 +143,31 @@ Status follow_shared_ledger(const Config& config, const chain::Genesis& genesis,
                 "the command when it has a new certified block");
 }
 
+/// A transaction, or a member that had left before the next one.
+using LostEvent = std::variant<chain::RecoveredTransaction, NodeId>;
+
 /// In their first order. So each has the money that it spends, and a member that was removed reads
 /// only what it could read before.
-Result<std::vector<chain::RecoveredTransaction>> transactions_in(const fs::path& file,
-                                                                 const chain::Genesis& genesis) {
+Result<std::vector<LostEvent>> events_in(const fs::path& file, const chain::Genesis& genesis) {
     const std::string text = TRY(read_transactions(file));
-    std::vector<chain::RecoveredTransaction> all;
+    std::vector<LostEvent> all;
     std::set<Hash32> seen;
     std::string_view rest = text;
     while (!rest.empty()) {
         const size_t end = rest.find('\n');
-        const auto raw = from_hex(rest.substr(0, end));
+        const std::string_view line = rest.substr(0, end);
         rest.remove_prefix(end == std::string_view::npos ? rest.size() : end + 1);
+        if (const auto id = line.starts_with(removal_prefix)
+                                ? U256::parse(line.substr(removal_prefix.size()))
+                                : std::nullopt) {
+            all.emplace_back(NodeId(id->low64()));
+            continue;
+        }
+        const auto raw = from_hex(line);
         if (!raw) return fail(codec_errc::bad_value, file.string());
         auto transaction = chain::recover_transaction(*raw, genesis.tx_rules());
         if (transaction && seen.insert(transaction->hash).second)
-            all.push_back(std::move(*transaction));
+            all.emplace_back(std::move(*transaction));
     }
     return all;
 }
@@ -178,39 +187,20 @@ Status wait_for_signing_time(RpcClient& node, const chain::RecoveredTransaction&
     return fail(errc::rpc_refused, "a lost removal of a member has to wait: repeat the command");
 }
 
-/// The member whose removal the transaction votes on.
-std::optional<NodeId> removal_in(const chain::Transaction& call) {
-    if (call.to == ledger::validators_address()) {
-        uint64_t id = 0;  // the last eight bytes
-        for (const uint8_t byte : call.data) id = id << 8 | byte;
-        if (std::ranges::equal(call.data, ledger::encode_remove_member(NodeId(id))))
-            return NodeId(id);
-    }
-    if (call.to != ledger::proposals_address()) return std::nullopt;
-    const auto sent = ledger::decode_submit(call.data);
-    const auto* removal = sent ? std::get_if<chain::RemoveMember>(&sent->proposal.change) : nullptr;
-    return removal == nullptr ? std::nullopt : std::optional(removal->id);
-}
-
-/// For a transaction that was refused or has reverted, as signed approvals do after a restart. A
-/// member that it had removed would read all that is sent after it.
-Status check_no_void_removal(RpcClient& node, const chain::RecoveredTransaction& one,
-                             const fs::path& file) {
-    constexpr size_t shown_bytes = 6;
-    const auto removed = removal_in(one.transaction);
-    if (!removed) return {};
+/// A restart voids signed approvals, and those that were open in the backup. The member would then
+/// read all that is sent.
+Status check_removed(RpcClient& node, NodeId removed, const fs::path& file) {
     const auto members = TRY(node.call("holdfast_members"));
     const auto is_named = [&](const boost::json::value& member) {
         const auto* id = field_at(member, "/id");
-        return id != nullptr && *id == removed->value;
+        return id != nullptr && *id == removed.value;
     };
     if (std::ranges::none_of(list_at(members, "/members"), is_named)) return {};
-    return fail(
-        errc::rpc_refused,
-        fmt::format("the restart has voided a proposal to remove member {}, which would read the "
-                    "remaining transactions. Remove it again; if that proposal had not passed, "
-                    "delete the line that ends with {} from {}. Then repeat the command",
-                    *removed, to_hex(ByteView(one.raw).last(shown_bytes)), file.string()));
+    return fail(errc::rpc_refused,
+                fmt::format("the restart has voided the removal of member {0}, which would read "
+                            "the remaining transactions. Remove it again; if it may stay, delete "
+                            "the line `{1}{0}` from {2}. Then repeat the command",
+                            removed, removal_prefix, file.string()));
 }
 
 /// It is in the pool and can be executed next, but its post waits: for a quota, perhaps.
@@ -226,7 +216,12 @@ Result<bool> waits_for_its_post(RpcClient& node, const chain::RecoveredTransacti
 Result<std::string> send_transactions(const fs::path& file, const chain::Genesis& genesis,
                                       RpcClient& node, ResendResult& sent) {
     std::string refused;
-    for (const chain::RecoveredTransaction& one : TRY(transactions_in(file, genesis))) {
+    for (const LostEvent& event : TRY(events_in(file, genesis))) {
+        if (const auto* removed = std::get_if<NodeId>(&event)) {
+            TRY(check_removed(node, *removed, file));
+            continue;
+        }
+        const auto& one = std::get<chain::RecoveredTransaction>(event);
         TRY(wait_for_signing_time(node, one));
         auto done = node.call("eth_sendRawTransactionSync", {to_hex0x(one.raw)});
         if (!done && done.error().code == errc::rpc_unreachable)
@@ -248,15 +243,12 @@ Result<std::string> send_transactions(const fs::path& file, const chain::Genesis
             done = *receipt;
         const std::string hash = to_hex0x(one.hash.view());
         if (!done) {
-            TRY(check_no_void_removal(node, one, file));
             sent.refused.push_back(fmt::format("{}: {}", hash, done.error().detail));
             refused += to_hex0x(one.raw) + "\n";
             continue;
         }
         ++sent.executed;
-        if (text_at(*done, "/status") != "0x0") continue;
-        TRY(check_no_void_removal(node, one, file));
-        sent.reverted.push_back(hash);
+        if (text_at(*done, "/status") == "0x0") sent.reverted.push_back(hash);
     }
     return refused;
 }

@@ -77,8 +77,9 @@ void PrivateGroup::restart_private(NodeId id, Member& member) {
     script_.note(fmt::format("private member {} keeps {} of {} blocks{}", id, damage->kept,
                              old.head(), damage->loss ? ", and needs a restart" : ""));
     if (damage->loss) {
-        damage->loss->was_linked = (member.loss && member.loss->was_linked) ||
-                                   ledger::read_link(ledger::links_slots(old), shared_.id());
+        damage->loss->was_linked =
+            ledger::read_link(ledger::links_slots(old), shared_.id()).has_value();
+        if (member.loss) damage->loss->include(*member.loss);
         member.loss = damage->loss;
         for (const auto& transaction : damage->transactions) acknowledged_.erase(transaction->hash);
         if (member.unsent) std::ranges::move(*member.unsent, back_inserter(damage->transactions));

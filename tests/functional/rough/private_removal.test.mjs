@@ -52,6 +52,13 @@ it("a member that was removed stays removed, and the lost cards return", async (
     await group.join(founders[0]);
 });
 
+async function go_back(backup, cluster, group) {
+    await Promise.all(group.nodes.map((node) => node.kill()));
+    await restart_from(backup, cluster);
+    for (const host of cluster.nodes) await group.command(host, "again", group.name);
+    await Promise.all(group.nodes.map((node) => start(node)));
+}
+
 /** A restart voids signed approvals. If their nonces are taken, they do not even reach a block. */
 async function lose_a_proposed_removal(t, takes_nonces) {
     const cluster = await Cluster.create(t, { nodes: 3, init: ["--dev"] });
@@ -71,17 +78,14 @@ async function lose_a_proposed_removal(t, takes_nonces) {
     }
     await remove();
     await pay(one);
-    await Promise.all(group.nodes.map((node) => node.kill()));
-    await restart_from(backup, cluster);
+    await go_back(backup, cluster, group);
 
-    for (const host of cluster.nodes) await group.command(host, "again", group.name);
-    await Promise.all(group.nodes.map((node) => start(node)));
     const send = (host) => group.command(host, "again", group.name, "--send");
     for (const host of takes_nonces ? cluster.nodes.slice(0, 2) : [])
         await proposals(host, "new", "administrator", `0x${`${host.id}`.repeat(40)}`);
     for (const host of cluster.nodes.slice(1)) await assert.rejects(send(host));
     for (let turn = 0; turn < 2; turn++)
-        await assert.rejects(send(cluster.node(1)), /voided a proposal to remove member 3/);
+        await assert.rejects(send(cluster.node(1)), /removal of member 3/);
     assert.equal(await paid({ rpc: one.operator_rpc }), 0);
 
     await remove();
@@ -89,5 +93,30 @@ async function lose_a_proposed_removal(t, takes_nonces) {
     assert.equal(await paid({ rpc: one.operator_rpc }), 1);
 }
 
-it("nothing is sent past a voided removal that reverts", (t) => lose_a_proposed_removal(t, false));
+it("nothing is sent past a removal whose first approval was in the backup", async (t) => {
+    const cluster = await Cluster.create(t, { nodes: 3, init: ["--dev"] });
+    const group = await PrivateGroup.create(t, cluster.nodes);
+    const [one] = group.nodes;
+    await Promise.all(group.nodes.map((node) => start(node)));
+    const remove = (host) =>
+        holdfast_ok([
+            ...["member", "remove", "--id=3", "--force", "--rpc", `127.0.0.1:${one.operator_port}`],
+            ...["--key", path.join(host.folder, "private/keys/operator.key")],
+        ]);
+    await remove(cluster.node(1));
+    const backup = await back_up(cluster);
+    await remove(cluster.node(2));
+    await pay(one);
+    await go_back(backup, cluster, group);
+
+    const send = (host) => group.command(host, "again", group.name, "--send");
+    await assert.rejects(send(cluster.node(2)), /private\.unapproved/);
+    await assert.rejects(send(cluster.node(1)), /removal of member 3/);
+    assert.equal(await paid({ rpc: one.operator_rpc }), 0);
+    await remove(cluster.node(1));
+    await send(cluster.node(1));
+    assert.equal(await paid({ rpc: one.operator_rpc }), 1);
+});
+
+it("nor past a voided removal that reverts", (t) => lose_a_proposed_removal(t, false));
 it("nor past a voided removal that is refused", (t) => lose_a_proposed_removal(t, true));
