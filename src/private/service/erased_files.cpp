@@ -97,8 +97,8 @@ void ErasedFiles::add_node(const Config& node) {
     if (const fs::path key = node.path(node.transport_key); is_below(key, node.folder))
         add_keys(key);
     add_data(plain_path(node.path(node.data)));
-    for (const fs::path& file :
-         {lost_transactions_file(node), left_transactions_file(node), loss_file(node)}) {
+    for (const fs::path& file : {lost_transactions_file(node), left_transactions_file(node),
+                                 sent_transactions_file(node), loss_file(node)}) {
         add_drafts(file);
         add_tree(plain_path(file));
     }

@@ -57,9 +57,10 @@ TEST_F(ErasedFilesTest, IncludeDraftsAndDiscardedDataButNothingOfOthers) {
     create(others);
     create({"deal/config.toml", "deal/genesis.json", "deal/keys/s.key", "deal/keys/s-3.key",
             "deal/keys/s-4.key.71.0.new", "deal/lost-transactions.txt.9.12.new",
-            "deal/left-transactions.txt", "deal/data/LOCK", "deal/data/store/CURRENT",
-            "deal/data/store.discarded-1/CURRENT", "deal/data/log_index.discarded-2/a",
-            "deal/data.moved/store/CURRENT", "deal/data.new/store/CURRENT"});
+            "deal/left-transactions.txt", "deal/lost-transactions.txt.sent", "deal/data/LOCK",
+            "deal/data/store/CURRENT", "deal/data/store.discarded-1/CURRENT",
+            "deal/data/log_index.discarded-2/a", "deal/data.moved/store/CURRENT",
+            "deal/data.new/store/CURRENT"});
     for (int run = 0; run < 2; ++run) {
         EXPECT_EQ(files().remove().value(), (std::vector{root / "deal/data", root / "deal"}));
         EXPECT_EQ(present(), others);

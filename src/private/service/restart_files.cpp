@@ -42,6 +42,10 @@ fs::path left_transactions_file(const Config& config) {
     return config.path("left-transactions.txt");
 }
 
+fs::path sent_transactions_file(const Config& config) {
+    return config.path("lost-transactions.txt.sent");
+}
+
 Result<std::string> read_transactions(const fs::path& file) {
     constexpr size_t bytes_max = size_t{1} << 30;
     std::error_code error;

@@ -31,6 +31,8 @@ bool has_lost_transactions(const Config& config);
 /// In the same form: those that were refused, or that must wait for those of other members. Clients
 /// do not wait for them, and only a repeated `--send` sends them.
 std::filesystem::path left_transactions_file(const Config& config);
+/// What `--send` leaves of the file with the lost transactions.
+std::filesystem::path sent_transactions_file(const Config& config);
 /// Empty if there is no such file.
 Result<std::string> read_transactions(const std::filesystem::path& file);
 /// Also creates the file.

@@ -258,7 +258,7 @@ Status send_lost_transactions(const Config& config, const chain::Genesis& genesi
     const std::string refused =
         TRY(send_transactions(lost_transactions_file(config), genesis, node, sent));
     if (!refused.empty()) TRY(prepend_transactions(left_transactions_file(config), refused));
-    const fs::path sent_file = lost_transactions_file(config).string() + ".sent";
+    const fs::path sent_file = sent_transactions_file(config);
     std::error_code error;
     fs::rename(lost_transactions_file(config), sent_file, error);
     if (error) return fail(storage::errc::cannot_write, sent_file.string());
