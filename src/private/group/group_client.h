@@ -88,6 +88,8 @@ class GroupClient {
     Status check_recoveries(const SharedBlock& last);
     /// Errors: errc::rolled_back, if the last post that was taken is gone.
     Result<bool> is_history_the_same();
+    /// Their blocks may have been replaced.
+    void forget_fetched_posts();
     Status read(Instant now, Round& round);
     /// False: this post has to be offered again.
     Result<bool> take(Instant now, const Post& post, Round& round);

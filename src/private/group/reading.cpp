@@ -115,7 +115,7 @@ Status GroupClient::check_recoveries(const SharedBlock& last) {
     }
     shared_restart_ = newest_restart(all);
     post_validator_.set_recoveries(all);
-    recoveries_known_ = all.size();
+    if (std::exchange(recoveries_known_, all.size()) != all.size()) forget_fetched_posts();
     checked_at_ = newest_.hash;
     return {};
 }
@@ -136,6 +136,17 @@ Result<bool> GroupClient::is_history_the_same() {
     return false;
 }
 
+void GroupClient::forget_fetched_posts() {
+    pending_.clear();
+    key_posts_.clear();
+    key_places_.clear();
+    key_ids_.clear();
+    searched_at_.reset();
+    closed_at_.reset();
+    // Without a key, it also shows that the first post may have been passed by mistake.
+    if (post_validator_.key()) keys_known_ = {};
+}
+
 bool GroupClient::is_unconfirmed() const {
     return post_validator_.unconfirmed_from() &&
            !setup_.is_confirmed(*post_validator_.unconfirmed_from());
@@ -149,7 +160,7 @@ Status GroupClient::read(Instant now, Round& round) {
         if (newest_.number < seen_.number)
             return {};  // its node is behind, after a restart perhaps
         HF_SOMETIMES("group.read_again");
-        pending_.clear();
+        forget_fetched_posts();
         at_ = last_->place;
     }
     // A stranger's keys can make this node pass the first key post without opening it.
