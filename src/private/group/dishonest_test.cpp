@@ -161,6 +161,35 @@ TEST(dishonest, who_was_a_member_only_in_lost_blocks_reads_nothing_new) {
     }
 }
 
+TEST(dishonest, a_key_that_names_no_recovery_ends_with_the_vote_for_rules_8) {
+    TestGroup group{1, 2, 3};
+    for (auto& [id, member] : group.members) member->old_rules_until = Height(2);
+    group.shared.add_block();
+    group.shared.recover(group.shared.blocks().back().number, true);
+    group[1].submit("remove 3");
+    group.run(8);
+    const std::vector<Post> old = group.shared.posts();
+    for (const char* label : {"vote", "secret"}) {
+        group[1].submit(label);
+        group.run(8);
+    }
+    EXPECT_EQ(group[2].transactions(), (Written{"remove 3", "vote", "secret"}));
+    EXPECT_FALSE(is_sealed_for_any(group, old));
+}
+
+TEST(dishonest, a_replaced_sealing_key_reads_nothing_new) {
+    for (const uint64_t rules : {7U, 8U}) {
+        TestGroup group{1, 2, 3};
+        for (auto& [id, member] : group.members) member->host.rules = {rules};
+        for (const char* label : {"rekey 3", "secret"}) {
+            group[1].submit(label);
+            group.run(8, {3});
+        }
+        EXPECT_EQ(group[2].transactions(), (Written{"rekey 3", "secret"}));
+        EXPECT_EQ(can_read(group, sealing_key_of(3), "secret"), rules == 7);
+    }
+}
+
 /// A payload that member 3 sealed with this key.
 Bytes payload_by_3(const KeyInForce& key, uint64_t nonce, const Written& transactions) {
     ByteWriter payload;

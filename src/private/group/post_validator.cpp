@@ -142,11 +142,16 @@ const SharedRecovery* PostValidator::recovery_before(uint64_t block) const {
 
 sealing::KeyInForce PostValidator::key_to_replace(uint64_t block) const {
     sealing::KeyInForce key = *key_;
+    const chain::RuleSet rules = setup_.rules_after(height_).value();
+    if (rules.limits_key_changes() &&
+        setup_.group_after(height_).value().members != key.record.members)
+        key.record.is_shown = true;
     const SharedRecovery* recovery = recovery_before(block);
-    if (recovery == nullptr || !setup_.rules_after(height_).value().binds_posts_to_restarts())
-        return key;
+    if (recovery == nullptr || !rules.binds_posts_to_restarts()) return key;
     key.record.genesis = bound_to(*recovery, setup_.genesis.view());
-    if (is_first_key_ || key_place_.block <= recovery->height) key.record.is_shown = true;
+    const bool names_recovery = !is_first_key_ && key_place_.block > recovery->height &&
+                                setup_.rules_after(key_height_).value().binds_posts_to_restarts();
+    if (!names_recovery) key.record.is_shown = true;
     return key;
 }
 

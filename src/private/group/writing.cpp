@@ -67,7 +67,7 @@ Status GroupClient::write(Instant now) {
     if (!group || !may_write()) return {};
     const auto key = post_validator_.key_to_replace();
     // Until there is another key, nothing else is sealed: a member that has left could read it. A
-    // member that only changed its keys may have to wait for that.
+    // member that only changed its keys may have to wait for that, before rules 8.
     const bool is_right = group->members == key.record.members && !key.record.is_shown;
     const bool wants_key = !is_right && sealing::may_replace(key.record, *group, newest_.time_s);
     if (sent_) return send_again(now, *group, wants_key);

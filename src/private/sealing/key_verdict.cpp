@@ -113,7 +113,7 @@ std::optional<GroupKey> find_first_key(const KeyPost& post, const OwnKeys& own) 
 }  // namespace
 
 // A member that only changes its keys has to wait. Otherwise it could replace the group key so
-// often that no post of the others ever counts.
+// often that no post of the others ever counts. Rules 8 limit such changes, and set `is_shown`.
 bool may_replace(const KeyRecord& now, const Group& group, uint64_t shared_time_s) {
     const bool are_others =
         !std::ranges::equal(now.members, group.members, {}, &GroupMember::id, &GroupMember::id);

@@ -173,8 +173,9 @@ Result<std::vector<LostEvent>> events_in(const fs::path& file, const chain::Gene
 }
 
 /// A removal has to wait for the signatures of the change before it, which came long before it at
-/// first. If it reverted, the member would read all that is sent after it.
-Status wait_for_signing_time(RpcClient& node, const chain::RecoveredTransaction& one) {
+/// first. If it reverted, the member would read all that is sent after it. The same holds for the
+/// thief of a key whose change comes too soon.
+Status wait_until_change_is_allowed(RpcClient& node, const chain::RecoveredTransaction& one) {
     constexpr int tries = 4 * resend_tries;  // the time of an idle ledger moves in steps
     if (one.transaction.to != ledger::validators_address()) return {};
     const boost::json::object call{{"from", to_hex0x(one.sender.view())},
@@ -182,9 +183,11 @@ Status wait_for_signing_time(RpcClient& node, const chain::RecoveredTransaction&
                                    {"data", to_hex0x(one.transaction.data)}};
     for (int i = 0; i < tries; ++i, std::this_thread::sleep_for(resend_pause)) {
         const auto tried = node.call("eth_call", {call, "latest"});
-        if (tried || tried.error().detail != ledger::still_signing) return {};
+        if (tried || (tried.error().detail != ledger::still_signing &&
+                      tried.error().detail != ledger::keys_changed_too_often))
+            return {};
     }
-    return fail(errc::rpc_refused, "a lost removal of a member has to wait: repeat the command");
+    return fail(errc::rpc_refused, "a lost change of a member has to wait: repeat the command");
 }
 
 /// A restart voids signed approvals, and those that were open in the backup. The member would then
@@ -222,7 +225,7 @@ Result<std::string> send_transactions(const fs::path& file, const chain::Genesis
             continue;
         }
         const auto& one = std::get<chain::RecoveredTransaction>(event);
-        TRY(wait_for_signing_time(node, one));
+        TRY(wait_until_change_is_allowed(node, one));
         auto done = node.call("eth_sendRawTransactionSync", {to_hex0x(one.raw)});
         if (!done && done.error().code == errc::rpc_unreachable)
             return std::unexpected(done.error());

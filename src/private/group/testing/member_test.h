@@ -14,7 +14,8 @@
 
 namespace holdfast::group {
 
-/// One member's node. It executes each transaction once. "add 4" and "remove 3" change members.
+/// One member's node. It executes each transaction once. "add 4", "remove 3" and "rekey 3" change
+/// members.
 class TestMember {
   public:
     TestMember(SharedLedger& shared, const chain::Genesis& genesis, uint64_t id)
@@ -44,7 +45,11 @@ class TestMember {
                                    .self = NodeId(id_),
                                    .sealing_keys = {sealing_key_of(id_)},
                                    .group_after = group_after,
-                                   .rules_after = [this](Height) { return host.rules; }},
+                                   .rules_after =
+                                       [this](Height height) {
+                                           return height < old_rules_until ? chain::RuleSet{7}
+                                                                           : host.rules;
+                                       }},
                 .voting_keys = {crypto::VotingKey(voting_key_of(id_).seed())},
                 .executed = [this] { return Height(blocks_.size()); },
                 .is_confirmed = [this](Height) { return !lacks_confirmation; },
@@ -112,6 +117,7 @@ class TestMember {
     std::set<std::string> received;
     std::map<uint64_t, Height> reads;
     std::optional<Error> stopped;
+    Height old_rules_until;
     int messages_lost = 0;            ///< from the group client to the engine
     bool lacks_confirmation = false;  ///< no other member has signed its blocks
 
@@ -170,6 +176,9 @@ class TestMember {
                 set.members.push_back(member_of(std::stoull(label.substr(4))));
                 set.members.back().weight = label.ends_with("auditor") ? 0 : 1;
             }
+            for (chain::Member& member : set.members)
+                if (label == fmt::format("rekey {}", member.id))
+                    member.transport_key = sealing_key_of(member.id.value + 30).listed();
             if (label.starts_with("remove "))
                 std::erase_if(set.members, [&](const chain::Member& member) {
                     return member.id.value == std::stoull(label.substr(7));
