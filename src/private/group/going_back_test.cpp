@@ -126,14 +126,15 @@ TEST(going_back, a_post_that_was_fetched_but_not_taken_is_discarded_too) {
     TestGroup group{1, 2, 3};
     group.run(2);
     group[1].submit("remove 3");
-    group.run(2, {2, 3});
+    group[1].work();
+    group.run(10, {1, 2, 3});
     const uint64_t kept = group.shared.posts().back().block.number;
-    group.run(5, {2, 3});
+    group.run(3, {2, 3});
     group[2].work();  // the key post waits until the removal is executed
     group.shared.recover(kept, false);
     group[1].lose_disk();
     group[1].submit("a");
-    group.run(10, {2, 3});
+    group.run(20, {2, 3});
     group.run(2, {3});
     EXPECT_EQ(group[2].transactions(), (AllTransactions{"remove 3", "a"}));
 }

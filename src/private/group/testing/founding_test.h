@@ -42,4 +42,19 @@ struct Executed {
     bool operator==(const Executed&) const = default;
 };
 
+/// Executes a label such as "add 4", "remove 3" or "rekey 3". Others change nothing.
+inline void change_members(chain::MemberSet& set, const std::string& label) {
+    if (label.starts_with("add ")) {
+        set.members.push_back(member_of(std::stoull(label.substr(4))));
+        set.members.back().weight = label.ends_with("auditor") ? 0 : 1;
+    }
+    for (chain::Member& member : set.members)
+        if (label == fmt::format("rekey {}", member.id))
+            member.transport_key = sealing_key_of(member.id.value + 30).listed();
+    if (label.starts_with("remove "))
+        std::erase_if(set.members, [&](const chain::Member& member) {
+            return member.id.value == std::stoull(label.substr(7));
+        });
+}
+
 }  // namespace holdfast::group

@@ -14,8 +14,7 @@
 
 namespace holdfast::group {
 
-/// One member's node. It executes each transaction once. "add 4", "remove 3" and "rekey 3" change
-/// members.
+/// One member's node. It executes each transaction once.
 class TestMember {
   public:
     TestMember(SharedLedger& shared, const chain::Genesis& genesis, uint64_t id)
@@ -172,17 +171,7 @@ class TestMember {
             const std::string label = in.text(1000);
             if (!known.insert(label).second) continue;  // as a used nonce
             block.transactions.push_back(label);
-            if (label.starts_with("add ")) {
-                set.members.push_back(member_of(std::stoull(label.substr(4))));
-                set.members.back().weight = label.ends_with("auditor") ? 0 : 1;
-            }
-            for (chain::Member& member : set.members)
-                if (label == fmt::format("rekey {}", member.id))
-                    member.transport_key = sealing_key_of(member.id.value + 30).listed();
-            if (label.starts_with("remove "))
-                std::erase_if(set.members, [&](const chain::Member& member) {
-                    return member.id.value == std::stoull(label.substr(7));
-                });
+            change_members(set, label);
         }
         std::erase_if(waiting_, [&](const std::string& label) { return known.contains(label); });
         blocks_.push_back(block);
