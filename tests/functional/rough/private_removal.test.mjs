@@ -89,7 +89,8 @@ async function lose_a_proposed_removal(t, takes_nonces) {
     assert.equal(await paid({ rpc: one.operator_rpc }), 0);
 
     await remove();
-    await assert.rejects(send(cluster.node(1)), /nonce_too_low/); // the void approvals
+    if (takes_nonces) await assert.rejects(send(cluster.node(1)), /nonce_too_low/);
+    else assert.equal((await send(cluster.node(1))).match(/reverted: 0x/g).length, 2);
     assert.equal(await paid({ rpc: one.operator_rpc }), 1);
 }
 
