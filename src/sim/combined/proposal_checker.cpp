@@ -60,7 +60,10 @@ void ProposalChecker::check_order(const ledger::ProposalRecord& record,
     Seen& newest = known.newest.try_emplace(response.account, now).first->second;
     // Private members that never had a lost post continue in the same instance, until the restart.
     const auto block = reader.block_hash(newest.response.at.height);
-    if (site_.plan().is_private_ledger() && block && block != newest.block) newest = now;
+    if (site_.plan().is_private_ledger() && block && block != newest.block) {
+        script_.count("answer lost with its block");
+        newest = now;
+    }
     if (response.at.height <= newest.response.at.height) return;
     const chain::Position& before = newest.response.position;
     if (response.position <= before)

@@ -19,6 +19,7 @@ inline constexpr auto situations = std::to_array<std::string_view>({
     "proposal withdrawn after an event",
     "proposal expired after an event",
     "answer changed",
+    "answer lost with its block",
     "answer after the deadline",
     "answer replayed after a newer one",
     "answer replayed for another proposal",
