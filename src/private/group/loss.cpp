@@ -139,10 +139,16 @@ Result<std::optional<Height>> copy_kept_blocks(const ledger::LedgerView& old, He
     return std::nullopt;
 }
 
-std::optional<Post> kept_key_post(const ledger::LedgerView& old, Height kept,
-                                  const Records& records) {
-    const auto checkpoint = stored_checkpoint(old, kept);
-    return checkpoint ? records.key_post(checkpoint->key) : std::nullopt;
+std::vector<Post> kept_key_posts(const ledger::LedgerView& old, Height kept,
+                                 const Records& records) {
+    std::vector<Post> posts;
+    for (Height height = kept; height > Height{};) {
+        const auto checkpoint = stored_checkpoint(old, height);
+        if (!checkpoint) break;
+        if (auto post = records.key_post(checkpoint->key)) posts.push_back(std::move(*post));
+        height = std::min(checkpoint->key_height, height.previous());
+    }
+    return posts;
 }
 
 }  // namespace holdfast::group

@@ -62,8 +62,9 @@ Result<LossReport> find_damage(const ledger::LedgerView& reader, NodeId self,
 Result<std::optional<Height>> copy_kept_blocks(const ledger::LedgerView& old, Height kept,
                                                const chain::Genesis& genesis,
                                                env::StateStore& store);
-/// The post with the group key after that block, if `records` have it.
-std::optional<Post> kept_key_post(const ledger::LedgerView& old, Height kept,
-                                  const Records& records);
+/// The posts with the group keys of all kept blocks, as far as `records` have them. The next
+/// restart can go further back, and the shared ledger may have pruned them by then.
+std::vector<Post> kept_key_posts(const ledger::LedgerView& old, Height kept,
+                                 const Records& records);
 
 }  // namespace holdfast::group

@@ -78,5 +78,23 @@ TEST(loss, names_the_transaction_after_which_a_member_has_left) {
     EXPECT_EQ(lost.removals, (std::vector<LostRemoval>{{.member = NodeId(3), .after = 2}}));
 }
 
+TEST(loss, keeps_the_key_posts_of_all_kept_blocks) {
+    SharedLedger shared;
+    MemoryHost host(shared, {});
+    ledger::testing::TestChain own;
+    for (const uint64_t key_height : {0U, 0U, 2U, 2U, 4U}) {
+        const Post post{.block = {.number = 10 + key_height}, .data = {1}};
+        ASSERT_TRUE(host.records().keep_key_post(post));
+        ledger::OrderedPayload payload = own.payload({});
+        payload.checkpoint =
+            encoded(Checkpoint{.key = post.place(), .key_height = Height(key_height)});
+        own.ledger().execute(payload);
+    }
+    std::vector<uint64_t> blocks;
+    for (const Post& post : kept_key_posts(own.reader(), Height(4), host.records()))
+        blocks.push_back(post.block.number);
+    EXPECT_EQ(blocks, (std::vector<uint64_t>{12, 10}));
+}
+
 }  // namespace
 }  // namespace holdfast::group

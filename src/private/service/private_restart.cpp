@@ -80,8 +80,9 @@ Status make_next_data(const ledger::LedgerView& old, Height kept, const chain::G
     if (const auto differs = TRY(group::copy_kept_blocks(old, kept, genesis, *store)))
         return fail(storage::errc::damaged,
                     fmt::format("block {} executes to another hash than before", *differs));
-    const auto key_post = group::kept_key_post(old, kept, records_in(data));
-    return key_post ? records_in(next).keep_key_post(*key_post) : Status{};
+    for (const group::Post& post : group::kept_key_posts(old, kept, records_in(data)))
+        TRY(records_in(next).keep_key_post(post));
+    return {};
 }
 
 /// Once the old store is set aside. Each step can be repeated after a crash, until the last.

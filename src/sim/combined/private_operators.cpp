@@ -91,9 +91,10 @@ void PrivateGroup::restart_private(NodeId id, Member& member) {
         ledger::Ledger::create(*next, site_.genesis()).value();
         if (group::copy_kept_blocks(old, damage->kept, site_.genesis(), *next).value())
             return script_.violate("acknowledged", "a kept private block has another hash");
-        const auto key_post = group::kept_key_post(old, damage->kept, records_in(member.records));
+        const auto key_posts = group::kept_key_posts(old, damage->kept, records_in(member.records));
         member.records.clear();
-        if (key_post) records_in(member.records).keep_key_post(*key_post).value();
+        for (const group::Post& post : key_posts)
+            records_in(member.records).keep_key_post(post).value();
         store.restore(std::move(next));
         member.has_first_store = false;
     }
