@@ -112,8 +112,8 @@ PostValidator::Outcome PostValidator::take_first_key(const Post& post) {
 PostValidator::Outcome PostValidator::take_key(const Post& post) {
     const auto group = setup_.group_after(height_);
     if (!group) return Later{};
-    auto verdict = sealing::judge_key_post(post.data, post.block.time_s,
-                                           key_to_replace(post.block.number), *group, own_keys());
+    const auto now = key_to_replace(*group, post.block.number);
+    auto verdict = sealing::judge_key_post(post.data, post.block.time_s, now, *group, own_keys());
     return std::visit(
         Overload{[&](sealing::KeyInForce& key) -> Outcome {
                      if (!key.record.readers.empty())
@@ -140,11 +140,11 @@ const SharedRecovery* PostValidator::recovery_before(uint64_t block) const {
     return recovery;
 }
 
-sealing::KeyInForce PostValidator::key_to_replace(uint64_t block) const {
+sealing::KeyInForce PostValidator::key_to_replace(const sealing::Group& group,
+                                                  uint64_t block) const {
     sealing::KeyInForce key = *key_;
     const chain::RuleSet rules = setup_.rules_after(height_).value();
-    if (rules.limits_key_changes() &&
-        setup_.group_after(height_).value().members != key.record.members)
+    if (rules.limits_key_changes() && group.members != key.record.members)
         key.record.is_shown = true;
     const SharedRecovery* recovery = recovery_before(block);
     if (recovery == nullptr || !rules.binds_posts_to_restarts()) return key;

@@ -83,9 +83,10 @@ class PostValidator {
 
     /// The key in force, as the next key post follows it. From rules 8 on, that post is signed for
     /// the newest recovery too. A key that may be older counts as shown: discarded blocks can have
-    /// given it to other readers. So does one for a member's former keys. Needs a key, and that the
-    /// newest private block is executed.
-    [[nodiscard]] sealing::KeyInForce key_to_replace(uint64_t block = UINT64_MAX) const;
+    /// given it to other readers. So does one for a member's former keys. Needs a key.
+    /// `group`: after the newest private block.
+    [[nodiscard]] sealing::KeyInForce key_to_replace(const sealing::Group& group,
+                                                     uint64_t block = UINT64_MAX) const;
 
     /// The post after the last one.
     Outcome take(const Post& post);

@@ -51,7 +51,7 @@ bool GroupClient::has_to_write(Instant now) const {
     if (!waiting_.empty() || outbox_.are_due(now)) return true;
     const auto group = setup_.post_validator.group_after(post_validator_.height());
     if (!group) return false;
-    const sealing::KeyRecord key = post_validator_.key_to_replace().record;
+    const sealing::KeyRecord key = post_validator_.key_to_replace(*group).record;
     return key.is_shown || group->members != key.members;
 }
 
@@ -65,7 +65,7 @@ Status GroupClient::write(Instant now) {
     refused_.reset();
     const auto group = setup_.post_validator.group_after(post_validator_.height());
     if (!group || !may_write()) return {};
-    const auto key = post_validator_.key_to_replace();
+    const auto key = post_validator_.key_to_replace(*group);
     // Until there is another key, nothing else is sealed: a member that has left could read it. A
     // member that only changed its keys may have to wait for that, before rules 8.
     const bool is_right = group->members == key.record.members && !key.record.is_shown;
@@ -93,7 +93,7 @@ Result<crypto::NodeSignature> GroupClient::sign(const std::vector<sealing::Group
 
 Status GroupClient::write_key(Instant now, const sealing::Group& group) {
     if (!key_differs_since_) key_differs_since_ = now;
-    const auto key = post_validator_.key_to_replace();
+    const auto key = post_validator_.key_to_replace(group);
     const auto* self = sealing::find_member(group.members, setup_.post_validator.self);
     if (self == nullptr) return {};
     // Those that have the former key take turns.
