@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "app/client/fetch_status.h"
 #include "app/client/json_at.h"
 #include "app/commands/links/link_decisions.h"
 #include "app/config/keys.h"
@@ -78,7 +79,7 @@ Status check_shown(const std::vector<Difference>& all, Difference::Kind kind, co
 /// In seconds. The newest block of an idle ledger is older than its members' clocks.
 Result<uint64_t> time_of_next_block(LinkedNode& node) {
     const uint64_t newest = TRY(node.time());
-    const auto status = TRY(node.client().call("holdfast_status"));
+    const auto status = TRY(request_status(node.client()));
     const uint64_t clock_ms = number_at(status, "/clockMs");
     const auto ahead_ms =
         static_cast<uint64_t>(std::max<int64_t>(signed_number_at(status, "/clockAheadMs"), 0));
