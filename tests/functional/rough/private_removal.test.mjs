@@ -85,7 +85,7 @@ async function lose_a_proposed_removal(t, takes_nonces) {
         await proposals(host, "new", "administrator", `0x${`${host.id}`.repeat(40)}`);
     for (const host of cluster.nodes.slice(1)) await assert.rejects(send(host));
     for (let turn = 0; turn < 2; turn++)
-        await assert.rejects(send(cluster.node(1)), /removal of member 3/);
+        await assert.rejects(send(cluster.node(1)), /voided the removal of member 3/);
     assert.equal(await paid({ rpc: one.operator_rpc }), 0);
 
     await remove();
@@ -112,7 +112,7 @@ it("nothing is sent past a removal whose first approval was in the backup", asyn
 
     const send = (host) => group.command(host, "again", group.name, "--send");
     await assert.rejects(send(cluster.node(2)), /private\.unapproved/);
-    await assert.rejects(send(cluster.node(1)), /removal of member 3/);
+    await assert.rejects(send(cluster.node(1)), /voided the removal of member 3/);
     assert.equal(await paid({ rpc: one.operator_rpc }), 0);
     await remove(cluster.node(1));
     await send(cluster.node(1));
