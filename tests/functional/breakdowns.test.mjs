@@ -50,18 +50,14 @@ describe("breakdowns, and holdfast doctor", () => {
         await mend(node);
     });
 
-    it("another program sits at its port", async () => {
+    it("another program sits at its port, and a third at that of another address", async (t) => {
         await node.stop();
-        const squatter = take_port(node.peer_port);
-        try {
-            await until("the port to be taken", async () =>
-                (await ask_doctor(node)).some(({ subject }) => subject === "listen.peers"),
-            );
-            const [heard] = await mend(node);
-            assert.ok(heard.found.includes(`process ${squatter.pid}`), heard.found);
-        } finally {
-            signal_group(squatter, "SIGKILL");
-        }
+        const neighbour = await take_port(node.peer_port, "127.0.0.2");
+        t.after(() => signal_group(neighbour, "SIGKILL"));
+        const squatter = await take_port(node.peer_port);
+        t.after(() => signal_group(squatter, "SIGKILL"));
+        const [heard] = await mend(node);
+        assert.equal(heard.command, `kill ${squatter.pid}`);
     });
 
     it("others may read its keys", async () => {

@@ -2,21 +2,25 @@
 #include "app/commands/other_process.h"
 
 #include <algorithm>
+#include <array>
+#include <bit>
 #include <charconv>
 #include <chrono>
 #include <fstream>
 #include <map>
-#include <set>
 #include <sstream>
 #include <thread>
 
 #include <fmt/format.h>
 #include <sys/stat.h>
 
+#include "sockets/lookup.h"
+
 namespace holdfast::app {
 namespace {
 
 namespace fs = std::filesystem;
+namespace ip = boost::asio::ip;
 
 OtherProcess look_at(int pid) {
     OtherProcess process{.pid = pid, .name = {}, .is_suspended = false};
@@ -27,10 +31,31 @@ OtherProcess look_at(int pid) {
     return process;
 }
 
-/// Sockets that listen at the port, by inode.
-std::set<std::string> listening(uint16_t port) {
+/// The kernel prints each four bytes as a number, in the byte order of the processor.
+ip::address address_in(std::string_view hex) {
+    constexpr size_t digits = 8;
+    std::array<uint32_t, 4> words{};
+    for (size_t i = 0; i < std::min(words.size(), hex.size() / digits); ++i)
+        std::from_chars(&hex[i * digits], &hex[i * digits] + digits, words[i], 16);
+    if (hex.size() == digits) return ip::address_v4(ntohl(words[0]));
+    const ip::address_v6 address(std::bit_cast<ip::address_v6::bytes_type>(words));
+    if (address.is_v4_mapped()) return ip::make_address_v4(ip::v4_mapped, address);
+    return address;
+}
+
+bool covers(const ip::address& wide, const ip::address& narrow) {
+    return wide == narrow || (wide.is_unspecified() && (wide.is_v6() || narrow.is_v4()));
+}
+
+struct ListeningSocket {
+    ip::address address;
+    std::string file;  ///< as the list of a process's open files names it
+};
+
+/// IPv4 first: the table does not show whether a socket at `::` takes that too.
+std::vector<ListeningSocket> listening(uint16_t port) {
     constexpr std::string_view listens = "0A";
-    std::set<std::string> inodes;
+    std::vector<ListeningSocket> found;
     for (const char* table : {"/proc/net/tcp", "/proc/net/tcp6"}) {
         std::ifstream in(table);
         std::string line;
@@ -42,10 +67,11 @@ std::set<std::string> listening(uint16_t port) {
             for (int i = 0; i < 5; ++i) columns >> skipped;
             columns >> inode;
             if (state == listens && local.ends_with(fmt::format(":{:04X}", port)))
-                inodes.insert(fmt::format("socket:[{}]", inode));
+                found.push_back({.address = address_in(local.substr(0, local.find(':'))),
+                                 .file = fmt::format("socket:[{}]", inode)});
         }
     }
-    return inodes;
+    return found;
 }
 
 std::optional<int> pid_of(const std::string& name) {
@@ -53,6 +79,20 @@ std::optional<int> pid_of(const std::string& name) {
     const auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), pid);
     if (error != std::errc{} || end != name.data() + name.size()) return std::nullopt;
     return pid;
+}
+
+std::optional<OtherProcess> owner_of(const ListeningSocket& socket) {
+    std::error_code error;
+    for (const auto& process : fs::directory_iterator("/proc", error)) {
+        const auto pid = pid_of(process.path().filename());
+        if (!pid) continue;
+        std::error_code closed;
+        for (const auto& file : fs::directory_iterator(process.path() / "fd", closed)) {
+            std::error_code gone;
+            if (fs::read_symlink(file.path(), gone) == socket.file) return look_at(*pid);
+        }
+    }
+    return std::nullopt;
 }
 
 /// For each thread: how long it has run or waited for a processor.
@@ -90,20 +130,14 @@ bool is_port_in_use(uint16_t port) {
     return !listening(port).empty();
 }
 
-std::optional<OtherProcess> find_port_owner(uint16_t port) {
-    const std::set<std::string> sockets = listening(port);
-    if (sockets.empty()) return std::nullopt;
-    std::error_code error;
-    for (const auto& process : fs::directory_iterator("/proc", error)) {
-        const auto pid = pid_of(process.path().filename());
-        if (!pid) continue;
-        std::error_code closed;
-        for (const auto& file : fs::directory_iterator(process.path() / "fd", closed)) {
-            std::error_code gone;
-            if (sockets.contains(fs::read_symlink(file.path(), gone).string()))
-                return look_at(*pid);
-        }
-    }
+std::optional<OtherProcess> find_port_owner(const sockets::Endpoint& endpoint) {
+    const auto wanted = endpoint.host.empty()
+                            ? sockets::Addresses{{ip::tcp::v4(), endpoint.port}}
+                            : sockets::resolve_name(endpoint).value_or(sockets::Addresses{});
+    for (const ListeningSocket& socket : listening(endpoint.port))
+        for (const ip::tcp::endpoint& one : wanted)
+            if (covers(socket.address, one.address()) || covers(one.address(), socket.address))
+                return owner_of(socket);
     return std::nullopt;
 }
 

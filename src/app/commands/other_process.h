@@ -6,6 +6,8 @@
 #include <optional>
 #include <string>
 
+#include "sockets/endpoint.h"
+
 namespace holdfast::app {
 
 struct OtherProcess {
@@ -16,8 +18,9 @@ struct OtherProcess {
 
 /// Null: there is none, or this user may not see it.
 std::optional<OtherProcess> find_lock_holder(const std::filesystem::path& lock_file);
-std::optional<OtherProcess> find_port_owner(uint16_t port);
-/// Also if the process belongs to another user.
+/// Ignores processes that have this port at another address.
+std::optional<OtherProcess> find_port_owner(const sockets::Endpoint& endpoint);
+/// At any address, and also if the process belongs to another user.
 bool is_port_in_use(uint16_t port);
 
 /// The largest part of the next second that one thread runs or waits for a processor. So it is also

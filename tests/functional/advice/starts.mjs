@@ -14,7 +14,6 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { type } from "../lib/binary.mjs";
 import { signal_group, take_port } from "../lib/children.mjs";
-import { until } from "../lib/wait.mjs";
 
 const remove = (name) => (node) => rmSync(path.join(node.data, name), { recursive: true });
 function damage_each_table(node) {
@@ -59,16 +58,13 @@ function give(folder, user) {
 /** Another program listens where the node wants to; `ss` shows which, as the refusal says. */
 const squatted = (port_of) => ({
     async happens(node) {
-        const port = port_of(node);
-        take_port(port);
-        const is_taken = async () => (await type("ss -ltn")).includes(`:${port} `);
-        await until("the port to be taken", is_taken);
+        await take_port(port_of(node));
     },
     async mend(node, text) {
         const [, command] = text.match(/\((ss -ltnp) shows which\)/);
         const line = (await type(command))
             .split("\n")
-            .find((one) => one.includes(`:${port_of(node)} `));
+            .find((one) => one.includes(`127.0.0.1:${port_of(node)} `));
         signal_group({ pid: Number(line.match(/pid=(\d+)/)[1]) }, "SIGKILL");
     },
 });

@@ -32,9 +32,13 @@ process.on("exit", () => {
 // Without these a signal would end this process with no word to its children.
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.once(signal, () => process.exit(1));
 
-/** Another program, which listens at this port of the machine. */
-export const take_port = (port) =>
-    spawn_owned(process.execPath, [
-        "-e",
-        `require("net").createServer().listen(${port}, "127.0.0.1")`,
-    ]);
+/** Another program, once it listens at this port. Until then, a probe could take the port. */
+export async function take_port(port, host = "127.0.0.1") {
+    const script = `require("net").createServer().listen(${port}, "${host}", () => console.log())`;
+    const child = spawn_owned(process.execPath, ["-e", script]);
+    await new Promise((resolve, reject) => {
+        child.stdout.once("data", resolve);
+        child.once("close", () => reject(new Error(`${host}:${port} is in use`)));
+    });
+    return child;
+}

@@ -109,7 +109,8 @@ class Examination {
     void look_at_disk();
     void look_at_api();
     void check_listeners();
-    void report_port_user(std::string_view listener, const std::string& where, uint16_t port);
+    void report_port_user(std::string_view listener, const std::string& where,
+                          const sockets::Endpoint& endpoint);
     void check_process();
     void check_system_limits();
     void compare_with(const std::string& rpc);
@@ -359,7 +360,7 @@ void Examination::check_listeners() {
         else if (is_in_use && running_)
             good(name, where + " is in use by the running node");
         else if (is_in_use)
-            report_port_user(name, where, endpoint->port);
+            report_port_user(name, where, *endpoint);
         else
             add(name, Health::bad, fmt::format("{}: {}", where, found.error().detail),
                 fmt::format("correct {}: `ip address` shows the addresses of this machine, and "
@@ -369,8 +370,8 @@ void Examination::check_listeners() {
 }
 
 void Examination::report_port_user(std::string_view listener, const std::string& where,
-                                   uint16_t port) {
-    const auto other = find_port_owner(port);
+                                   const sockets::Endpoint& endpoint) {
+    const auto other = find_port_owner(endpoint);
     if (!other)
         return add(
             listener, Health::bad, where + " is in use",
