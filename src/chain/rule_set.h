@@ -80,7 +80,7 @@ struct RuleSet {
     [[nodiscard]] constexpr bool follows_in_batches() const { return number >= 8; }
     /// A link that catches up with mined blocks needs the work of 1,000 to make one final.
     [[nodiscard]] constexpr bool has_fixed_milestones() const { return number >= 8; }
-    /// A link follows a restart that keeps the members it knows, also if it calls them uncertified.
+    /// A link follows a recovery that its known operators approve, also if they are uncertified.
     [[nodiscard]] constexpr bool follows_kept_members() const { return number >= 8; }
     /// An account can take back its consent to a bundle that was never held.
     [[nodiscard]] constexpr bool ends_consents() const { return number >= 8; }

@@ -437,6 +437,34 @@ TEST_F(Restarts, ALinkFollowsARestartThatCallsAKnownChangeUncertified) {
     }
 }
 
+TEST_F(Restarts, ALinkFollowsARestartThatCoversKnownAndUnknownChanges) {
+    for (const uint64_t later_blocks : {0U, 2U}) {
+        change_members_of_branch();
+        relay_all();
+        ASSERT_EQ(bank.link(branch.id)->height, branch.chain.reader().head());
+        change_members_of_branch();
+        for (uint64_t i = 0; i < later_blocks; ++i) branch.execute({});
+        branch.restart_from(branch.back_up(), later_blocks + 2);
+        EXPECT_EQ(reopen_links(), 0U);
+        EXPECT_TRUE(pay(bank, branch, ann, bank.id, 500));
+    }
+}
+
+TEST_F(Restarts, ALinkIsClosedIfTheOperatorsThatItKnowsHaveNotApproved) {
+    change_members_of_branch();
+    relay_all();
+    const ledger::Link known = bank.link(branch.id).value();
+    const chain::MemberSet members = branch.chain.ledger().members();
+    change_members_of_branch();
+    branch.restart_from(branch.back_up(), 2);
+    chain::Recoveries all = ledger::recoveries(branch.chain.reader().view());
+    const Hash32 digest = chain::digest_of_text(all.back().text());
+    all.back().approvals = {crypto::sign(digest, ledger::testing::secret_key(2)).value()};
+    const chain::MemberStep step{.members = members, .next = all.back()};
+    EXPECT_FALSE(bank.call(ann, ledger::encode_follow(branch.id, step)));
+    EXPECT_TRUE(ledger::reopened_link(known, all, std::vector{step}));
+}
+
 TEST_F(Restarts, OneRoundFollowsManyChangesOfMembers) {
     for (int times = 0; times < 5; ++times) branch.restart_from(branch.back_up());
     std::vector<chain::MemberStep> steps;

@@ -106,8 +106,10 @@ Result<std::optional<ClosedLink>> closed_link(LinkedNode& at, LinkedNode& other)
     const auto recoveries = TRY(other.recoveries());
     ClosedLink link{.known = known, .reopened = {}};
     if (recoveries.empty() || recoveries.back().name() == link.known.instance) return std::nullopt;
-    // A backup can end below that block.
-    const auto steps = other.steps_after(ledger::steps_query_start(known.height));
+    // Both can fail: a backup can end below that block.
+    auto steps = other.member_steps(known);
+    if (!steps || steps->empty())
+        steps = other.steps_after(ledger::steps_query_start(known.height));
     const auto reopened = ledger::reopened_link(link.known, recoveries,
                                                 steps.value_or(std::vector<chain::MemberStep>{}));
     if (!reopened) return std::nullopt;

@@ -271,7 +271,8 @@ Result<chain::MemberSet> LinkedNode::members() {
     return fetch_members(client_);
 }
 
-// A node of an earlier version names no recovery after a change of members in the same answer.
+// A recovery can cover the known change, which is then no step of its own. And a node of an earlier
+// version names no recovery after a change of members in the same answer.
 Result<std::vector<chain::MemberStep>> LinkedNode::member_steps(const ledger::Link& known) {
     const auto from_known = [&](Height after) -> Result<std::vector<chain::MemberStep>> {
         return ledger::steps_from(TRY(steps_after(after)), known.members);

@@ -4,10 +4,10 @@
 #include <functional>
 #include <map>
 
+#include "chain/members/recovery_restart.h"
 #include "ledger/bundle_logs.h"
 #include "ledger/contracts/links/links.h"
 #include "ledger/contracts/links/links_corrections.h"
-#include "ledger/contracts/links/links_follow.h"
 #include "ledger/ledger.h"
 #include "ledger/queries/next_steps.h"
 #include "ledger/queries/pow_link_proof.h"
@@ -42,12 +42,21 @@ class BegunBundles {
     std::map<Height, Bundles> blocks_;
 };
 
+/// If the last block before a restart changes the members, the store has only those of the restart.
+chain::MemberSet members_before(const chain::Recovery& restart) {
+    chain::MemberSet kept = restart.members;
+    --kept.epoch;
+    return kept;
+}
+
 void start_from(const Hash32& members, auto& steps, const auto& step_of) {
     auto next = steps.begin();
     for (; next != steps.end(); ++next) {
         chain::MemberStep& step = std::invoke(step_of, *next);
-        if (const auto* restart = std::get_if<chain::Recovery>(&step.next))
-            if (auto kept = step_from_kept_members(*restart, members)) step = std::move(*kept);
+        const auto* restart = std::get_if<chain::Recovery>(&step.next);
+        if (restart != nullptr && chain::is_restart(*restart) &&
+            members_before(*restart).hash() == members)
+            step.members = members_before(*restart);
         if (step.members.hash() == members) break;
     }
     steps.erase(steps.begin(), next);
@@ -114,12 +123,18 @@ Result<std::vector<MemberStepAt>> member_steps_from(const LedgerView& reader, He
                                                     const Hash32& members) {
     auto steps = TRY(member_steps(reader, steps_query_start(height)));
     start_from(members, steps, &MemberStepAt::step);
+    if (!steps.empty() || height > reader.head()) return steps;
+    // A recovery can cover the change at `height`, which is then no step of its own.
+    steps = TRY(member_steps(reader, height));
+    start_from(members, steps, &MemberStepAt::step);
     return steps;
 }
 
 std::optional<Link> reopened_link(const Link& known, const LedgerView& reader) {
+    auto found = member_steps_from(reader, known.height, known.members);
+    if (!found || found->empty()) found = member_steps(reader, steps_query_start(known.height));
     std::vector<chain::MemberStep> steps;
-    if (auto found = member_steps(reader, steps_query_start(known.height)))
+    if (found)
         for (MemberStepAt& one : *found) steps.push_back(std::move(one.step));
     return reopened_link(known, recoveries(reader.view()), steps);
 }

@@ -8,7 +8,6 @@
 #include "chain/members/operator_approval.h"
 #include "ledger/contracts/governance/approvals.h"
 #include "ledger/contracts/links/links_contract.h"
-#include "ledger/contracts/links/links_follow.h"
 #include "ledger/contracts/links/links_work.h"
 
 namespace holdfast::ledger {
@@ -89,10 +88,12 @@ bool has_other_history(const Link& known, std::span<const chain::MemberStep> ste
 bool can_follow(const Link& known, const chain::Recovery& next,
                 std::span<const chain::MemberStep> steps) {
     if (next.certified >= known.height) return !has_other_history(known, steps);
-    const auto step = step_from_kept_members(next, known.members);
-    return step && next.height >= known.height &&
-           chain::check_recovery(next, known.instance, step->members,
-                                 chain::quorum_rule_of(known.engine));
+    const auto is_approved = [&](const chain::MemberStep& step) {
+        return step.members.hash() == known.members &&
+               chain::check_recovery(next, known.instance, step.members,
+                                     chain::quorum_rule_of(known.engine));
+    };
+    return next.height >= known.height && std::ranges::any_of(steps, is_approved);
 }
 
 }  // namespace

@@ -55,7 +55,7 @@ Bytes encode_release(const Correction& correction, const Address& to,
                      const std::vector<crypto::RecoverableSignature>& approvals);
 
 /// The link as `reopen` should set it, if `known` is closed; otherwise null. `recoveries`: all of
-/// the other ledger. `steps`: its changes of members and recoveries, from block `known.height` on.
+/// the other ledger. `steps`: its steps from the known members or, if none, from their block on.
 std::optional<Link> reopened_link(const Link& known, const chain::Recoveries& recoveries,
                                   std::span<const chain::MemberStep> steps);
 /// It names the instance that is given up, so its approvals count only once.

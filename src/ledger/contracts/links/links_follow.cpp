@@ -60,14 +60,6 @@ Reason admit_ledger(LinksStore& store, const Rules& rules, ByteView genesis, Has
                                                        : std::nullopt;
 }
 
-std::optional<chain::MemberStep> step_from_kept_members(const chain::Recovery& restart,
-                                                        const Hash32& members) {
-    chain::MemberSet kept = restart.members;
-    --kept.epoch;
-    if (!chain::is_restart(restart) || kept.hash() != members) return std::nullopt;
-    return chain::MemberStep{.members = std::move(kept), .next = restart};
-}
-
 Reason follow_ledger(LinksStore& store, const Rules& rules, const Hash32& ledger, ByteView step) {
     const auto link = store.link(ledger);
     if (!link) return unknown_ledger;
@@ -87,9 +79,9 @@ Reason follow_ledger(LinksStore& store, const Rules& rules, const Hash32& ledger
     const auto follow_operators = [&](const chain::Recovery& one) -> Reason {
         charge_signatures(store, one.approvals.size());
         if (store.storage().out_of_gas()) return std::nullopt;
-        const bool is_kept =
-            rules.set.follows_kept_members() && step_from_kept_members(one, link->members);
-        if ((is_kept ? one.height : one.certified) < link->height) return "not above what is known";
+        // One member of a private ledger can lower `certified`, by denying a certificate.
+        const Height kept = rules.set.follows_kept_members() ? one.height : one.certified;
+        if (kept < link->height) return "not above what is known";
         if (chain::is_restart(one) && !rules.set.follows_restarts()) return "not approved";
         if (!chain::check_recovery(one, link->instance, decoded->members,
                                    chain::quorum_rule_of(link->engine)))

@@ -13,12 +13,6 @@ Reason follow_ledger(LinksStore& store, const Rules& rules, const Hash32& ledger
 /// Fails unless one of the steps is the next one.
 Reason follow_steps(LinksStore& store, const Rules& rules, const Hash32& ledger, ByteView steps);
 
-/// The step over a restart, if that keeps the members with this hash.
-/// A link that knows them can take it, even if the restart calls their block uncertified. One
-/// member of a private ledger can cause that, by denying or hiding the certificate.
-std::optional<chain::MemberStep> step_from_kept_members(const chain::Recovery& restart,
-                                                        const Hash32& members);
-
 /// The state of a bundle on another ledger.
 struct ForeignStatus {
     chain::BundleStatus status = chain::BundleStatus::unknown;
