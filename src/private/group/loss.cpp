@@ -38,6 +38,7 @@ bool has_missed_restart(const ledger::LedgerView& reader, std::span<const Shared
 }
 
 std::vector<NodeId> removed_in(const ledger::LedgerView& reader, Height height) {
+    if (reader.members_since(height) != height) return {};
     const auto before = reader.members(height.previous()), after = reader.members(height);
     std::vector<NodeId> removed;
     if (!before || !after) return removed;
