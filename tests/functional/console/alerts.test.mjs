@@ -11,7 +11,7 @@ import { Wallet } from "ethers";
 import { as_operator, ledger_for, lose_journals } from "../duties/situations.mjs";
 import { faults } from "../faults/faults.mjs";
 import { create_archived, to_be_archived, to_be_whole } from "../lib/archive.mjs";
-import { find_binary, holdfast_ok } from "../lib/binary.mjs";
+import { holdfast_ok } from "../lib/binary.mjs";
 import { Authority } from "../lib/certificates.mjs";
 import { Cluster, engine, few, is_hosted, is_pow, spare, voter_again } from "../lib/cluster.mjs";
 import { Load, load_alloc, recipient } from "../lib/load.mjs";
@@ -21,6 +21,7 @@ import { operator_key } from "../lib/recovery.mjs";
 import { is_missing, program_of } from "../lib/released.mjs";
 import { fill, mount_small } from "../lib/small_disk.mjs";
 import { pause, until } from "../lib/wait.mjs";
+import { clock_file, wrong_clock } from "../lib/wrong_clock.mjs";
 import { create_observer, decide } from "../observers/admit.mjs";
 
 const senders = 4;
@@ -148,9 +149,8 @@ describe(`alerts with ${engine}`, { concurrency: 3 }, () => {
         const cluster = await Cluster.create(t, { start: false });
         const [fault, victims] = [faults["clock off"], cluster.nodes.slice(-1)];
         fault.prepare({ system: cluster });
-        const LD_PRELOAD = path.join(path.dirname(find_binary()), "holdfast_wrong_clock.so");
         for (const node of cluster.nodes)
-            await node.start({ env: { LD_PRELOAD, WRONG_CLOCK: path.join(node.folder, "clock") } });
+            await node.start({ env: { LD_PRELOAD: wrong_clock, WRONG_CLOCK: clock_file(node) } });
         const prometheus = await watch(t, cluster);
         fault.begin({ victims });
         await prometheus.expect({ HoldfastClockWrong: victims });

@@ -7,8 +7,8 @@ import path from "node:path";
 import { debuglog } from "node:util";
 import { find_binary } from "../lib/binary.mjs";
 import { Machines } from "../lib/machines.mjs";
+import { wrong_clock } from "../lib/wrong_clock.mjs";
 
-const wrong_clock = path.join(path.dirname(find_binary()), "holdfast_wrong_clock.so");
 const [first_server_user, first_vault_user] = [47_100, 47_200];
 /** With NODE_DEBUG=month. */
 const trace = debuglog("month");
