@@ -7,7 +7,7 @@ export function objects_in(file, { id = 1, init = "--found" } = {}) {
         .toString()
         .replaceAll("@N@", id)
         .replaceAll("@INIT@", init)
-        .replaceAll("@IMAGE@", "registry.example/holdfast:0.2.0");
+        .replaceAll("@IMAGE@", "registry.example/holdfast:0.3.0");
     return parseAllDocuments(text).map((one) => one.toJS());
 }
 
