@@ -278,7 +278,7 @@ async function drill_alone(t) {
     assert.deepEqual(online.keysChecked, { nodes: [1], operators: [], quorum: false });
     assert.ok(online.lost.transactions > 0 && online.ageSeconds >= 2 * 86_400);
 
-    for (const name of ["nightly", "identity.txt", "node1/genesis.json"])
+    for (const name of ["locked", "identity.txt", "node1/genesis.json"])
         server(1).hand_over(name, vault(1), name);
     const offline = await vault(1).json(drill.replace(/--rpc \S+/, "--key operator.key"));
     assert.deepEqual(offline.keysChecked.operators, [1]);
