@@ -65,8 +65,8 @@ Result<ExitCode> transfer_elsewhere(const TransferArguments& options, const Remo
         fmt::print(
             "{} waits for {}{}{}\n"
             "It may still complete, so running this again can pay twice.\n"
-            "If it is not complete {} s after its start, the money is back: holdfast link show "
-            "{}\n",
+            "If it is not complete {} s after its start, a relayer returns the money: holdfast "
+            "link show {}\n",
             name, to.ledger, receipt.waits_for.empty() ? "" : ": ", receipt.waits_for,
             receipt.within_s, name);
     const bool is_well = options.is_relayed || receipt.here == chain::BundleStatus::committed;
