@@ -18,7 +18,8 @@ class MemoryPieces final : public PieceStore {
     }
     [[nodiscard]] std::optional<Bytes> read(const Hash32& name) const override {
         const auto place = pieces_.find(name);
-        return place == pieces_.end() ? std::nullopt : std::optional(place->second);
+        if (is_unreadable || place == pieces_.end()) return std::nullopt;
+        return place->second;
     }
     bool write(const Hash32& name, ByteView bytes) override {
         if (is_full) return false;
@@ -40,6 +41,7 @@ class MemoryPieces final : public PieceStore {
     }
 
     bool is_full = false;
+    bool is_unreadable = false;
 
   private:
     std::map<Hash32, Bytes> pieces_;

@@ -168,6 +168,19 @@ TEST_F(ArchivedBlocks, ADamagedPieceIsFoundAndMadeAnew) {
         EXPECT_EQ(crypto::sha256(*machine(2).pieces.read(name)), name);
 }
 
+TEST_F(ArchivedBlocks, UnreadablePiecesStayButDoNotCount) {
+    for (auto& one : machines_) one->pieces.is_unreadable = true;
+    pass(30s);
+    EXPECT_GT(archive().out_of_reach, 0U);
+    EXPECT_EQ(archive().files, 0U);
+    for (auto& one : machines_) one->pieces.is_unreadable = false;
+    pass(60s);
+    for (uint64_t id = 1; id <= 5; ++id) {
+        EXPECT_EQ(fetched(id, 5).value_or(Bytes{}), old_) << id;
+        EXPECT_EQ(archive(id).at_risk + archive(id).out_of_reach + archive(id).lacking, 0U);
+    }
+}
+
 TEST_F(ArchivedBlocks, WhoClaimsAPieceIsAskedForIt) {
     pass(60s);
     for (uint64_t id = 1; id <= 5; ++id) EXPECT_EQ(archive(id).suspected, 0U) << id;

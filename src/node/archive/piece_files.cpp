@@ -19,8 +19,7 @@ void PieceKeeper::look_at_files() {
     if (is_looking_ || files_.empty()) return;
     is_looking_ = true;
     struct Looked {
-        std::vector<Hash32> names, bad;
-        bool is_missing = false;
+        std::vector<Hash32> names, bad, unreadable;
     };
     auto looked = std::make_shared<Looked>();
     auto place = files_.upper_bound(looked_at_);
@@ -38,9 +37,12 @@ void PieceKeeper::look_at_files() {
                 const auto piece = context_.ports.pieces->read(name);
                 bytes += piece ? piece->size() : 0;
                 if (piece && crypto::sha256(*piece) == name) continue;
-                looked->is_missing = looked->is_missing || !piece;
-                context_.ports.pieces->remove(name);
                 looked->bad.push_back(name);
+                // A file that cannot be read now may be intact, and the last of its kind.
+                if (piece)
+                    context_.ports.pieces->remove(name);
+                else
+                    looked->unreadable.push_back(name);
             }
             looked->names.resize(count);
         },
@@ -48,16 +50,18 @@ void PieceKeeper::look_at_files() {
             is_looking_ = false;
             looked_at_ = looked->names.back();
             for (const Hash32& name : looked->bad) lost(name);
+            unreadable_.insert(looked->unreadable.begin(), looked->unreadable.end());
             // If one file is gone, more may be: so all are listed again before other members rely
             // on them.
-            if (looked->is_missing) start();
+            if (!looked->unreadable.empty()) start();
         });
 }
 
 void PieceKeeper::lost(const Hash32& name) {
     ++counted_.damaged;
     HF_SOMETIMES("node.damaged_piece_found");
-    context_.log().warn("archive", "a piece of the archive is damaged, and is fetched again");
+    context_.log().warn("archive",
+                        "a piece of the archive is damaged or unreadable, and is fetched again");
     const auto file = files_.extract(name);
     if (!file.empty() && file.mapped() < have_.size()) have_[file.mapped()] = PieceState::unknown;
 }

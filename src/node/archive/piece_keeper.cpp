@@ -23,8 +23,11 @@ void PieceKeeper::start() {
     context_.ports.lanes.run(
         env::Lane::bulk, [this, names] { *names = context_.ports.pieces->list(); },
         [this, names] {
+            std::erase_if(unreadable_,
+                          [this](const Hash32& name) { return files_.contains(name); });
             files_.clear();
-            for (const Hash32& name : *names) files_.emplace(name, 0);
+            for (const Hash32& name : *names)
+                if (!unreadable_.contains(name)) files_.emplace(name, 0);
             is_listed_ = true;
             reset_ = 0;
         });

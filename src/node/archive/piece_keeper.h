@@ -10,6 +10,8 @@
 // As long as the blocks are here, all their pieces are too: they are cut on request.
 #pragma once
 
+#include <set>
+
 #include "archive/range.h"
 #include "node/archive/piece_challenges.h"
 #include "node/archive/range_gather.h"
@@ -117,6 +119,7 @@ class PieceKeeper {
     Height flushed_;  ///< blocks up to here are on disk
     bool is_flushing_ = false;
     std::map<Hash32, uint64_t> files_;   ///< with the range of each, if it is known
+    std::set<Hash32> unreadable_;        ///< they count again once they are rewritten
     std::vector<PieceState> have_;       ///< by range
     uint64_t placement_ = 0;             ///< the one of `have_`
     size_t reset_ = 0;                   ///< so many ranges since that changed
