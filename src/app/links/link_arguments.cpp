@@ -110,8 +110,10 @@ Result<std::optional<ClosedLink>> closed_link(LinkedNode& at, LinkedNode& other)
     auto steps = other.member_steps(known);
     if (!steps || steps->empty())
         steps = other.steps_after(ledger::steps_query_start(known.height));
-    const auto reopened = ledger::reopened_link(link.known, recoveries,
-                                                steps.value_or(std::vector<chain::MemberStep>{}));
+    // What newer rules allow in addition depends on the steps.
+    const chain::RuleSet rules = steps ? TRY(at.rules()) : chain::RuleSet{};
+    const auto reopened = ledger::reopened_link(
+        link.known, recoveries, steps.value_or(std::vector<chain::MemberStep>{}), rules);
     if (!reopened) return std::nullopt;
     link.reopened = *reopened;
     return link;

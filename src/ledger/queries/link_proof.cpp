@@ -1,10 +1,10 @@
 // The same proofs as `holdfast proof` has, in the encoding for a transaction.
 #include "ledger/queries/link_proof.h"
 
+#include <algorithm>
 #include <functional>
 #include <map>
 
-#include "chain/members/recovery_restart.h"
 #include "ledger/bundle_logs.h"
 #include "ledger/contracts/links/links.h"
 #include "ledger/contracts/links/links_corrections.h"
@@ -42,21 +42,21 @@ class BegunBundles {
     std::map<Height, Bundles> blocks_;
 };
 
-/// If the last block before a restart changes the members, the store has only those of the restart.
-chain::MemberSet members_before(const chain::Recovery& restart) {
-    chain::MemberSet kept = restart.members;
-    --kept.epoch;
-    return kept;
+/// If the last block before a recovery changes the members, the store has only the remaining ones.
+chain::MemberSet members_before(const chain::Recovery& recovery) {
+    chain::MemberSet all{.epoch = recovery.members.epoch - 1, .members = {}};
+    std::ranges::merge(recovery.members.members, recovery.lost, std::back_inserter(all.members), {},
+                       &chain::Member::id, &chain::Member::id);
+    return all;
 }
 
 void start_from(const Hash32& members, auto& steps, const auto& step_of) {
     auto next = steps.begin();
     for (; next != steps.end(); ++next) {
         chain::MemberStep& step = std::invoke(step_of, *next);
-        const auto* restart = std::get_if<chain::Recovery>(&step.next);
-        if (restart != nullptr && chain::is_restart(*restart) &&
-            members_before(*restart).hash() == members)
-            step.members = members_before(*restart);
+        const auto* recovery = std::get_if<chain::Recovery>(&step.next);
+        if (recovery != nullptr && members_before(*recovery).hash() == members)
+            step.members = members_before(*recovery);
         if (step.members.hash() == members) break;
     }
     steps.erase(steps.begin(), next);
@@ -136,7 +136,7 @@ std::optional<Link> reopened_link(const Link& known, const LedgerView& reader) {
     std::vector<chain::MemberStep> steps;
     if (found)
         for (MemberStepAt& one : *found) steps.push_back(std::move(one.step));
-    return reopened_link(known, recoveries(reader.view()), steps);
+    return reopened_link(known, recoveries(reader.view()), steps, chain::newest_rules);
 }
 
 // The block in which a bundle became known has a log with its moves.

@@ -8,6 +8,7 @@
 #include "chain/members/operator_approval.h"
 #include "ledger/contracts/governance/approvals.h"
 #include "ledger/contracts/links/links_contract.h"
+#include "ledger/contracts/links/links_follow.h"
 #include "ledger/contracts/links/links_work.h"
 
 namespace holdfast::ledger {
@@ -76,24 +77,18 @@ Reason refuse_correction(LinksStore& store, const Rules& rules, ByteView approva
 
 /// A private ledger makes new blocks before its restart, also at the height of a lost change of
 /// members. Then no step up to that restart starts from the known members.
-bool has_other_history(const Link& known, std::span<const chain::MemberStep> steps) {
-    for (const chain::MemberStep& step : steps) {
-        if (step.members.hash() == known.members) return false;
-        const auto* restart = std::get_if<chain::Recovery>(&step.next);
-        if (restart != nullptr && restart->instance == known.instance) return true;
-    }
-    return false;
-}
-
 bool can_follow(const Link& known, const chain::Recovery& next,
-                std::span<const chain::MemberStep> steps) {
-    if (next.certified >= known.height) return !has_other_history(known, steps);
-    const auto is_approved = [&](const chain::MemberStep& step) {
-        return step.members.hash() == known.members &&
-               chain::check_recovery(next, known.instance, step.members,
-                                     chain::quorum_rule_of(known.engine));
-    };
-    return next.height >= known.height && std::ranges::any_of(steps, is_approved);
+                std::span<const chain::MemberStep> steps, chain::RuleSet rules) {
+    if (last_followed_block(next, rules) < known.height) return false;
+    for (const chain::MemberStep& step : steps) {
+        const bool is_known = step.members.hash() == known.members;
+        const auto* recovery = std::get_if<chain::Recovery>(&step.next);
+        if (recovery != nullptr && recovery->instance == known.instance)
+            return is_known && chain::check_recovery(next, known.instance, step.members,
+                                                     chain::quorum_rule_of(known.engine));
+        if (is_known) return true;
+    }
+    return true;  // its step appears with the next block
 }
 
 }  // namespace
@@ -123,10 +118,10 @@ Bytes encode_release(const Correction& correction, const Address& to,
 }
 
 std::optional<Link> reopened_link(const Link& known, const chain::Recoveries& recoveries,
-                                  std::span<const chain::MemberStep> steps) {
+                                  std::span<const chain::MemberStep> steps, chain::RuleSet rules) {
     if (recoveries.empty() || recoveries.back().name() == known.instance) return std::nullopt;
     const auto after = std::ranges::find(recoveries, known.instance, &chain::Recovery::instance);
-    if (after != recoveries.end() && can_follow(known, *after, steps)) return std::nullopt;
+    if (after != recoveries.end() && can_follow(known, *after, steps, rules)) return std::nullopt;
     Link next = known;
     next.height = recoveries.back().height;
     next.members = recoveries.back().members.hash();

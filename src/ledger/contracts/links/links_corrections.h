@@ -56,8 +56,9 @@ Bytes encode_release(const Correction& correction, const Address& to,
 
 /// The link as `reopen` should set it, if `known` is closed; otherwise null. `recoveries`: all of
 /// the other ledger. `steps`: its steps from the known members or, if none, from their block on.
+/// `rules`: of the ledger that has the link.
 std::optional<Link> reopened_link(const Link& known, const chain::Recoveries& recoveries,
-                                  std::span<const chain::MemberStep> steps);
+                                  std::span<const chain::MemberStep> steps, chain::RuleSet rules);
 /// It names the instance that is given up, so its approvals count only once.
 std::string reopen_text(const Hash32& here, const Hash32& ledger, const Link& known,
                         const Link& next);

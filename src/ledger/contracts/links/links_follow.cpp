@@ -60,6 +60,11 @@ Reason admit_ledger(LinksStore& store, const Rules& rules, ByteView genesis, Has
                                                        : std::nullopt;
 }
 
+// One member of a private ledger can lower `certified`, by denying a certificate.
+Height last_followed_block(const chain::Recovery& recovery, chain::RuleSet rules) {
+    return rules.follows_kept_members() ? recovery.height : recovery.certified;
+}
+
 Reason follow_ledger(LinksStore& store, const Rules& rules, const Hash32& ledger, ByteView step) {
     const auto link = store.link(ledger);
     if (!link) return unknown_ledger;
@@ -79,9 +84,7 @@ Reason follow_ledger(LinksStore& store, const Rules& rules, const Hash32& ledger
     const auto follow_operators = [&](const chain::Recovery& one) -> Reason {
         charge_signatures(store, one.approvals.size());
         if (store.storage().out_of_gas()) return std::nullopt;
-        // One member of a private ledger can lower `certified`, by denying a certificate.
-        const Height kept = rules.set.follows_kept_members() ? one.height : one.certified;
-        if (kept < link->height) return "not above what is known";
+        if (last_followed_block(one, rules.set) < link->height) return "not above what is known";
         if (chain::is_restart(one) && !rules.set.follows_restarts()) return "not approved";
         if (!chain::check_recovery(one, link->instance, decoded->members,
                                    chain::quorum_rule_of(link->engine)))

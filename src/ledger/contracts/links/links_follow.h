@@ -13,6 +13,9 @@ Reason follow_ledger(LinksStore& store, const Rules& rules, const Hash32& ledger
 /// Fails unless one of the steps is the next one.
 Reason follow_steps(LinksStore& store, const Rules& rules, const Hash32& ledger, ByteView steps);
 
+/// A link that knows later members than those after this block cannot follow the recovery.
+Height last_followed_block(const chain::Recovery& recovery, chain::RuleSet rules);
+
 /// The state of a bundle on another ledger.
 struct ForeignStatus {
     chain::BundleStatus status = chain::BundleStatus::unknown;
