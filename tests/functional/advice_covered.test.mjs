@@ -66,6 +66,7 @@ it("each repair that names a command is followed", () => {
 const elsewhere = {
     "age.bad_recipient": "backup_encrypted.test.mjs",
     "age.wrong_identity": "backup_encrypted.test.mjs",
+    "backup.incremental": "backup_encrypted.test.mjs",
     "backup.locked": "backup_encrypted.test.mjs",
     "backup.no_recipient": "backup_encrypted.test.mjs",
     "contract.bad_input": "console/explorer_sources.test.mjs",

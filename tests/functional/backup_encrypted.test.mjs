@@ -116,6 +116,10 @@ it("an encrypted backup shows nothing, and restores a node", async (t) => {
         await refused("age.bad_identity", "restore", place, ...out, "--identity", at("readers"));
     }
     await refused("backup.locked", "verify", at("monday.age"));
+    await refused("backup.incremental", "verify", at("plain_nightly"));
+    await ok("backup", "check", at("plain_nightly"));
+    const onto_others = await holdfast(["restore", at("plain"), "--out", at("plain_nightly")]);
+    assert.match(onto_others.error_out, /is not an empty folder/, "and no advice to remove it");
     const typed_wrong = ["--recipient", recipients[0].slice(0, -1)];
     await refused("age.bad_recipient", "backup", at("for_me.age"), ...typed_wrong, ...from);
     await ok("backup", at("for_me.age"), "--recipient", recipients[0], ...from);

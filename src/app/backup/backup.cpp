@@ -192,7 +192,7 @@ Status check_empty(const fs::path& given) {
     std::error_code error;
     // "" and "new/.." do not exist, but name folders that do.
     const fs::path folder = given.empty() ? "." : given.lexically_normal();
-    if (!fs::exists(folder, error)) return {};
+    if (!storage::is_there(folder)) return {};
     if (is_unfinished(folder))
         return fail(errc::backup_not_empty,
                     fmt::format("{} has a backup that was broken off, or is being made; if none "
@@ -210,8 +210,16 @@ void clean_up_folder(const fs::path& folder, bool is_new) {
     if (is_new) fs::remove(folder, ignored);
 }
 
+// Users are told to delete such a folder, so it must have nothing else. Incremental backups keep a
+// file called "unfinished" too.
 bool is_unfinished(const fs::path& folder) {
-    return !storage::is_there(folder / "config.toml") &&
+    const auto is_written_early = [](const fs::path& entry) {
+        const std::string name = entry.filename();
+        return name == unfinished_name || name == "data" || name == "genesis.json" ||
+               name == "README.txt" || name.ends_with(".new");
+    };
+    std::error_code error;
+    return std::ranges::all_of(entries_of(folder, error), is_written_early) && !error &&
            (storage::is_there(folder / unfinished_name) ||
             storage::is_there(folder / "data" / manifest_name));
 }

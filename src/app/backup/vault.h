@@ -25,6 +25,8 @@ inline constexpr Errc no_backup{"backup.missing"};     ///< there is none, or no
 inline constexpr Errc backup_locked{"backup.locked"};  ///< encrypted, and there is no identity
 /// The backups there are encrypted, and a new one would not be.
 inline constexpr Errc no_recipient{"backup.no_recipient"};
+/// The command takes a single backup, and the folder has incremental ones.
+inline constexpr Errc backup_incremental{"backup.incremental"};
 }  // namespace errc
 
 /// The object that marks a vault with encrypted backups.

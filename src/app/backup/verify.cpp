@@ -40,6 +40,8 @@ Result<Config> read_settings_of_data(const std::filesystem::path& file) {
     const auto folder = file.has_parent_path() ? file.parent_path() : std::filesystem::path(".");
     if (is_backup_file(folder.string()) || storage::is_there(folder / encrypted_marker))
         return fail(app::errc::backup_locked, folder.string());
+    if (storage::is_there(folder / "chunks") && !storage::is_there(file))
+        return fail(app::errc::backup_incremental, folder.string());
     if (is_unfinished(folder))
         return fail(app::errc::backup_unfinished,
                     fmt::format("{}: the backup was interrupted, or is still being written; if it "

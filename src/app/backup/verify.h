@@ -22,7 +22,7 @@ struct Verified {
     }
 };
 
-/// Of a node or a backup. Errors: also errc::backup_locked, errc::backup_unfinished.
+/// Of a node or a backup. Errors: also errc::backup_locked, backup_incremental, backup_unfinished.
 Result<Config> read_settings_of_data(const std::filesystem::path& file);
 
 /// Errors: the folder cannot be read, which is not the same as damage; errc::backup_unfinished for

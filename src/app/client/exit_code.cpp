@@ -273,6 +273,9 @@ constexpr std::array advices{
            "nothing was changed; choose a new folder"},
     Advice{"backup.unfinished", ExitCode::bad_data, "the backup is incomplete",
            "copy it again, use another one, or create a new one: holdfast backup"},
+    Advice{"backup.incremental", ExitCode::bad_data, "this folder has incremental backups",
+           "`holdfast backup check FOLDER` checks them. For this command, restore one first: "
+           "holdfast restore FOLDER --out OTHER"},
     Advice{"backup.missing", ExitCode::bad_data, "there is no such backup",
            "`holdfast backup list PLACE` shows all backups; if there is none, create one: holdfast "
            "backup"},

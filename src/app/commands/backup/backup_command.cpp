@@ -147,6 +147,11 @@ Result<ExitCode> back_up_in_child(const BackupArguments& options) {
     // The child ended normally: it has reported the reason, and cleaned up.
     if (WIFEXITED(status) && (code != ExitCode::machine_failed || !is_unfinished(options.folder)))
         return code;
+    // Another command may have written it meanwhile.
+    if (storage::is_there(std::filesystem::path(options.folder) / "config.toml"))
+        return fail(
+            errc::backup_not_empty,
+            options.folder + " has a complete backup, although this command was interrupted");
     constexpr uint64_t next_to_nothing = 1 << 20;
     const std::filesystem::path folder = std::filesystem::absolute(options.folder);
     const auto space = storage::disk_space_at(is_new ? folder.parent_path() : folder);
