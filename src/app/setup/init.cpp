@@ -74,9 +74,9 @@ Status check_unused(const InitOptions& options) {
                                                    genesis.string()));
     if (storage::is_there(key))
         return fail(errc::init_exists,
-                    fmt::format("{} is there, and no {}: what an `init` left that was broken off. "
-                                "Remove the nodes' folders there, or give another place with "
-                                "--out",
+                    fmt::format("{} is there, and no {}; nothing was changed: give another folder "
+                                "with --out. After an interrupted `init`, remove the nodes' "
+                                "folders, but only if no ledger uses their keys",
                                 key.string(), genesis.string()));
     return {};
 }
@@ -106,7 +106,7 @@ Status init_ledger(const InitOptions& options, ImportedState* imported) {
     // Before any file is written, and before the slow import: so a mistake costs nothing.
     auto genesis = TRY(make_genesis(options, members, std::nullopt));
     TRY(make_out(options.out.string()));
-    Start start{.state = options.state.empty() ? fs::path() : options.out / "imported",
+    Start start{.state = options.state.empty() ? fs::path() : options.out / "genesis.json.imported",
                 .links = options.links};
     if (!options.state.empty()) {
         const auto found = TRY(import_once(options.state, start.state));
@@ -129,6 +129,16 @@ Status init_ledger(const InitOptions& options, ImportedState* imported) {
 
 namespace {
 
+Status check_no_other_genesis(const fs::path& place, const chain::Genesis& genesis) {
+    if (!storage::is_there(place)) return {};
+    const auto present = read_genesis(place);
+    if (present && chain::genesis_hash(*present) == chain::genesis_hash(genesis)) return {};
+    return fail(errc::init_exists,
+                fmt::format("{} already exists, and is another genesis; nothing was changed. If no "
+                            "node has ever run with it, delete it, and repeat this command",
+                            place.string()));
+}
+
 /// Writes the original text: with another format, it could exceed the size limit of a genesis.
 Result<Joined> write_joined(const JoinOptions& options, ByteView text,
                             const chain::Genesis& genesis, const NewNode& node, Start start) {
@@ -137,6 +147,7 @@ Result<Joined> write_joined(const JoinOptions& options, ByteView text,
                                                    "changed: give another folder with --out",
                                                    (options.out / "config.toml").string()));
     // Next to the configuration, so that the folder can be moved to another machine as a whole.
+    TRY(check_no_other_genesis(options.out / "genesis.json", genesis));
     TRY(make_out(options.out.string()));
     TRY(storage::write_file(options.out / "genesis.json", text, 0644));
     TRY(write_node(options.out, "genesis.json", node, genesis, std::move(start)));
@@ -255,21 +266,15 @@ Status place_genesis(const fs::path& from, const fs::path& place) {
 
 /// With --genesis, the configured file may be missing, but must not be another genesis.
 Result<chain::Genesis> read_founding(const fs::path& given, const fs::path& place) {
-    const bool is_there = storage::is_there(place);
-    if (given.empty() && !is_there)
+    if (given.empty() && !storage::is_there(place))
         return fail(
             Errc{"genesis.unreadable"},
             fmt::format(
                 "{} does not exist; give the file that the founders agreed on: --genesis FILE",
                 place.string()));
-    auto genesis = read_first_genesis(given.empty() ? place : given);
-    if (!genesis || given.empty() || !is_there) return genesis;
-    const auto present = read_genesis(place);
-    if (present && chain::genesis_hash(*present) == chain::genesis_hash(*genesis)) return genesis;
-    return fail(errc::init_exists,
-                fmt::format("{} already exists, and is another genesis; nothing was changed. If no "
-                            "node has ever run with it, delete it, and repeat this command",
-                            place.string()));
+    auto genesis = TRY(read_first_genesis(given.empty() ? place : given));
+    if (!given.empty()) TRY(check_no_other_genesis(place, genesis));
+    return genesis;
 }
 
 }  // namespace
@@ -314,6 +319,10 @@ Result<std::string> init_rejoin(const Config& config, Discard discard, const fs:
     const auto lock = TRY(storage::FolderLock::take(data));
 
     TRY(storage::finish_move(store_folder(data)));
+    // A store that this user may not read is not lost.
+    if (std::error_code error;
+        discard == Discard::nothing && !fs::exists(store_folder(data) / "CURRENT", error) && error)
+        return storage::fail_at(storage::errc::cannot_read, store_folder(data), error.message());
     const bool has_store = store_exists(data) && discard == Discard::nothing;
     const journal::Identity identity{
         .genesis = has_store ? instance_of(data, genesis) : chain::genesis_hash(genesis),

@@ -122,7 +122,31 @@ TEST_F(Init, WhatABrokenOffInitLeftIsNamed) {
     const auto again = init_ledger(options(1));
     ASSERT_FALSE(again);
     EXPECT_EQ(again.error().code, errc::init_exists);
-    EXPECT_NE(again.error().detail.find("broken off"), std::string::npos);
+    EXPECT_NE(again.error().detail.find("only if no ledger uses"), std::string::npos);
+}
+
+TEST_F(Init, AnImportKeepsAFolderOfTheUser) {
+    InitOptions with_state = options(1);
+    with_state.state = folder / "ledger/imported/state.json";
+    fs::create_directories(with_state.state.parent_path());
+    const std::string text =
+        R"({"alloc":{"0x00000000000000000000000000000000000a0001":{"balance":"1"}}})";
+    ASSERT_TRUE(storage::write_file(with_state.state, view_of(text), 0644));
+    EXPECT_TRUE(init_ledger(with_state));
+    EXPECT_TRUE(fs::exists(with_state.state));
+}
+
+TEST_F(Init, JoinKeepsTheGenesisOfAnotherLedger) {
+    InitOptions other = options(1);
+    other.out = folder / "other";
+    ASSERT_TRUE(init_ledger(options(1)) && init_ledger(other));
+    JoinOptions join{.out = folder / "ledger", .genesis = other.out / "genesis.json", .id = 9};
+    const auto refused = init_join(join);
+    ASSERT_FALSE(refused);
+    EXPECT_EQ(refused.error().code, errc::init_exists);
+    EXPECT_TRUE(verify_data(config(1))->is_sound());
+    join.out = other.out;
+    EXPECT_TRUE(init_join(join)) << "the same genesis may be there";
 }
 
 TEST_F(Init, FoundersPutUpWhatTheyAreAskedTo) {

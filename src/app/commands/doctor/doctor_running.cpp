@@ -132,13 +132,14 @@ std::string last_error(const json::value& peers, int64_t id) {
 Diagnosis diagnose_missing(const json::value& member, const std::string& why, bool is_bad) {
     const std::string subject = fmt::format("member {}", signed_number_at(member, "/id"));
     if (error_name_in(why) == session::errc::wrong_genesis.name)
-        return {.subject = subject,
-                .health = Health::bad,
-                .found = "it has another ledger than this node",
-                .repair =
-                    "compare the output of `holdfast genesis hash genesis.json` on all nodes. "
-                    "Where it differs, remove that file and the data folder, and start again with "
-                    "the right file: `holdfast init --found`"};
+        return {
+            .subject = subject,
+            .health = Health::bad,
+            .found = "it has another ledger than this node",
+            .repair =
+                "compare the output of `holdfast genesis hash genesis.json` on all nodes. "
+                "Keep the ledger that has payments. On the other nodes, move that file and the "
+                "data folder aside, and start again with the right file: `holdfast init --found`"};
     if (const int64_t until = signed_number_at(member, "/awayUntil"); until != 0 && !is_bad)
         return {.subject = subject,
                 .health = Health::good,
