@@ -21,7 +21,7 @@ class ByteDevice {
     virtual ~ByteDevice() = default;
     /// Ascending.
     [[nodiscard]] virtual std::vector<uint64_t> list() const = 0;
-    /// The whole file. If a part cannot be read (EIO), what could be read.
+    /// The whole file. A read error ends the process.
     [[nodiscard]] virtual Bytes read(uint64_t file) const = 0;
     /// Creates a missing file, and makes its name durable before it writes the first byte. The
     /// bytes are durable after `sync`.

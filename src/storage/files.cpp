@@ -9,11 +9,16 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 
+#include "base/check.h"
 #include "storage/posix.h"
 
 namespace holdfast::storage {
 
 namespace {
+
+bool is_about_the_path(int error) {
+    return error == EACCES || error == EPERM || error == ELOOP || error == ENAMETOOLONG;
+}
 
 /// `fd` is the result of the `open` just before.
 Result<FileHandle> lock_file(int fd, int how, const std::filesystem::path& path) {
@@ -46,8 +51,12 @@ std::unexpected<Error> fail_at(Errc code, const std::filesystem::path& path, std
 }
 
 bool is_there(const std::filesystem::path& path) {
-    std::error_code ignored;
-    return std::filesystem::exists(path, ignored);
+    std::error_code error;
+    const bool exists = std::filesystem::exists(path, error);
+    // Callers create or replace what is not there.
+    if (error && !is_about_the_path(error.value()))
+        fatal(fmt::format("cannot look at {}: {}; check the disk", path.native(), error.message()));
+    return exists;
 }
 
 Result<FolderLock> FolderLock::take(const std::filesystem::path& folder) {

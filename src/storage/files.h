@@ -27,7 +27,7 @@ Result<T> with_path(const std::filesystem::path& path, Result<T> result) {
     return fail_at(result.error().code, path, result.error().detail);
 }
 
-/// Also false if this user cannot find out.
+/// Also false if this user may not find out. An error of the disk ends the process.
 bool is_there(const std::filesystem::path& path);
 
 enum class LockMode : uint8_t { write, read };

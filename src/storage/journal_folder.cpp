@@ -1,4 +1,4 @@
-// The journal's files on a POSIX file system. Every write or sync error ends the process: after a
+// The journal's files on a POSIX file system. Every error of the disk ends the process: after a
 // failed fsync, the page cache hides the loss, so nothing is retried. [Rebello ATC'20]
 //
 // Optimization: zeros are written ahead of the appends. A sync of overwritten bytes changes no
@@ -41,6 +41,13 @@ constexpr int quarantines_max = 1'000'000;
     fatal(fmt::format(
         "journal: cannot {} {}: {}; the node stops, since it cannot keep its promises; {}", step,
         path.native(), errno_text(reason), remedy));
+}
+
+[[noreturn]] void read_failed(const std::filesystem::path& path) {
+    fatal(
+        fmt::format("journal: cannot read {}: {}; it was not changed: see \"Read errors\" in "
+                    "docs/reference/files.md",
+                    path.native(), errno_text()));
 }
 
 class JournalFolder final : public env::ByteDevice {
@@ -180,9 +187,9 @@ class JournalFolder final : public env::ByteDevice {
     /// may still be cached and marked clean. So they are dropped first, if the system allows it.
     static Bytes read_all(const std::filesystem::path& path) {
         const FileHandle file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-        // A file that the disk cannot open reads as empty, and recovery decides. Any other error
-        // (rights, handles) means nothing about the disk, and must not look like a loss.
-        if (!file && (errno == ENOENT || errno == EIO)) return {};
+        // An error can pass. So it must not look like a loss, or like a torn end that is cut off.
+        if (!file && errno == ENOENT) return {};
+        if (!file && errno == EIO) read_failed(path);
         if (!file) machine_failed("open", path);
         // A read-only file system, as on an image, may have no sync and needs none.
         if (::fdatasync(file.fd()) != 0 && errno != EINVAL) machine_failed("sync", path);
@@ -196,7 +203,8 @@ class JournalFolder final : public env::ByteDevice {
                 return ::pread(file.fd(), bytes.data() + at, bytes.size() - at,
                                static_cast<off_t>(at));
             });
-            if (got <= 0) break;
+            if (got < 0) read_failed(path);
+            if (got == 0) break;
             at += static_cast<size_t>(got);
         }
         bytes.resize(at);

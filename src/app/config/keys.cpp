@@ -189,7 +189,8 @@ bool give_to_owner(const struct stat& about, const std::filesystem::path& file) 
 }  // namespace
 
 Status write_key(const std::filesystem::path& file, ByteView key, KeyForm form) {
-    if (storage::is_there(file))
+    std::error_code ignored;
+    if (storage::is_there(file) || std::filesystem::is_symlink(file, ignored))
         return fail(
             errc::key_exists,
             fmt::format("{} already exists, and keys are never overwritten: give another name",

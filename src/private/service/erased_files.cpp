@@ -26,15 +26,6 @@ bool is_link(const fs::path& path) {
     return fs::is_symlink(plain_path(path), ignored);
 }
 
-std::vector<fs::path> entries_of(const fs::path& folder) {
-    std::vector<fs::path> all;
-    std::error_code error;
-    for (fs::directory_iterator at(folder, error), end; !error && at != end; at.increment(error))
-        all.push_back(at->path());
-    std::ranges::sort(all);
-    return all;
-}
-
 /// The name without what a draft, a move or storage::set_aside adds to it.
 std::string original_name(const fs::path& path) {
     const std::string ending = path.extension().string();
@@ -72,6 +63,18 @@ bool is_below(const fs::path& file, const fs::path& folder) {
     std::error_code error;
     const fs::path way = fs::relative(plain_path(file).parent_path(), plain_path(folder), error);
     return !error && !way.empty() && *way.begin() != "..";
+}
+
+std::vector<fs::path> ErasedFiles::entries_of(const fs::path& folder) {
+    std::vector<fs::path> all;
+    std::error_code error;
+    for (fs::directory_iterator at(folder, error), end; !error && at != end; at.increment(error))
+        all.push_back(at->path());
+    if (error && error != std::errc::no_such_file_or_directory &&
+        error != std::errc::not_a_directory)
+        listed_ = storage::fail_at(storage::errc::cannot_read, folder, error.message());
+    std::ranges::sort(all);
+    return all;
 }
 
 void ErasedFiles::add_keys(const fs::path& first) {
@@ -147,11 +150,13 @@ std::vector<fs::path> ErasedFiles::links() const {
 }
 
 Result<std::vector<fs::path>> ErasedFiles::remove() const {
+    TRY(listed_);
     std::vector<fs::path> left;
     for (const auto& [path, only_if_empty] : steps_) {
         std::error_code error;
         if (only_if_empty) {
-            if (!fs::remove(path, error) && !entries_of(path).empty()) left.push_back(path);
+            if (!fs::remove(path, error) && !fs::is_empty(path, error) && !error)
+                left.push_back(path);
             continue;
         }
         const auto count = fs::remove_all(path, error);

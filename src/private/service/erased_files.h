@@ -37,11 +37,14 @@ class ErasedFiles {
         std::filesystem::path path;
         bool only_if_empty = false;
     };
+    /// After an error, `remove` fails: it would leave files without a word.
+    std::vector<std::filesystem::path> entries_of(const std::filesystem::path& folder);
     void add_data(const std::filesystem::path& data);
     /// With all that is in it, unless that is another disk.
     void add_tree(const std::filesystem::path& path);
 
     std::vector<Step> steps_;
+    Status listed_;
 };
 
 /// Whether `file` is below `folder`, and no link on the way leads out of it.

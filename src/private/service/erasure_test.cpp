@@ -67,6 +67,15 @@ TEST_F(ErasedFilesTest, IncludeDraftsAndDiscardedDataButNothingOfOthers) {
     }
 }
 
+TEST_F(ErasedFilesTest, AreNotReportedAsGoneIfAFolderCannotBeListed) {
+    create({"deal/config.toml"});
+    fs::create_symlink("keys", root / "keys");  // not even root can list it
+    ErasedFiles all = files();
+    all.add_keys(root / "keys/s.key");
+    EXPECT_FALSE(all.remove());
+    EXPECT_EQ(fs::file_size(root / "deal/config.toml"), 4U);
+}
+
 TEST_F(ErasedFilesTest, AreNeverBehindALink) {
     const Names others{"far/CURRENT", "far/store/CURRENT", "far/genesis.json", "far/s.key"};
     create(others);

@@ -3,6 +3,7 @@
 
 #include "app/config/data_folder.h"
 #include "app/config/first_store.h"
+#include "base/check.h"
 #include "base/codec.h"
 #include "storage/files.h"
 
@@ -100,8 +101,12 @@ fs::path records_folder(const fs::path& data) {
 group::Records records_in(const fs::path& data) {
     const fs::path folder = records_folder(data);
     const auto read = [folder](const std::string& name) -> std::optional<Bytes> {
+        if (std::error_code error; !fs::exists(folder / name, error) && !error) return std::nullopt;
         auto record = storage::read_file(folder / name, restart_file_bytes_max);
-        return record ? std::optional(std::move(*record)) : std::nullopt;
+        // Without its records, a node could accept a recovery that has discarded its blocks.
+        if (!record)
+            fatal(describe(record.error()) + "; see \"Read errors\" in docs/reference/files.md");
+        return std::move(*record);
     };
     const auto write = [folder](const std::string& name, ByteView record) -> Status {
         TRY(make_folder(folder));
