@@ -57,6 +57,8 @@ describe("breakdowns, and holdfast doctor", () => {
         const squatter = await take_port(node.peer_port);
         t.after(() => signal_group(squatter, "SIGKILL"));
         const [heard] = await mend(node);
+        assert.equal(heard.subject, "listen.peers");
+        assert.ok(heard.found.includes(`process ${squatter.pid}`), heard.found);
         assert.equal(heard.command, `kill ${squatter.pid}`);
     });
 
