@@ -81,8 +81,10 @@ TEST(Network, loops_work_at_the_same_time_and_their_callbacks_may_use_the_networ
     arrived.count_down();
     for (TestNode& caller : callers) {
         caller.start({hub.as_peer()});
-        caller.send(hub, 1);
+        EXPECT_TRUE(caller.wait([&] { return caller.linked(hub); }));
     }
+    // Not earlier: the loop that accepts connections also waits in the callback.
+    for (const TestNode& caller : callers) caller.send(hub, 1);
     for (TestNode& caller : callers)
         EXPECT_TRUE(caller.wait([&] { return caller.last_from(hub) == 1; }));
     hub.stop();
