@@ -79,7 +79,12 @@ describe("breakdowns, and holdfast doctor", () => {
         const [, ...others] = cluster.nodes;
         await Promise.all(others.map((one) => one.stop()));
         const first = cluster.node(1);
-        await until("it to be noticed", async () => !(await first.status()).ready);
+        // With bft, the quorum is lost before the last member is missed.
+        await until("all to be missed", async () => {
+            const { ready, quorum, missing } = await first.status();
+            return !ready && !quorum && missing.length === others.length;
+        });
+        const stood_at = await first.height();
         const start = ({ subject, found }) => {
             const away = cluster.node(Number(subject.match(/\d+/)[0]));
             assert.match(found, /since \d{4}-/);
@@ -92,7 +97,12 @@ describe("breakdowns, and holdfast doctor", () => {
                     subject.startsWith("member"),
                 );
                 for (const one of missing) await start(one);
-                await until("it to go on", async () => (await first.status()).ready);
+                // A quorum makes it ready, but it stays so only if a block follows.
+                await until("a block", async () => (await first.height()) > stood_at);
+                await until("all to be in touch", async () => {
+                    const status = await first.status();
+                    return status.ready && status.missing.length === 0;
+                });
             },
         });
         assert.match(heard[0].found, /no quorum: 1 of \d members in touch since/);
