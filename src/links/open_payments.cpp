@@ -38,11 +38,13 @@ OpenPayment payment_of(const chain::Bundle& bundle, const chain::Move& move,
                        const BundleSide& payer, const BundleSide& receiver) {
     const ledger::BundlePart& end = receiver.certified;
     const uint64_t payer_bit = ledger::participant_bit(bundle, move.from_ledger);
+    // The payer's node can lack the certificates with which the bundle has come so far.
+    const BundleStatus certified = payer.certified.record.status;
     OpenPayment it{
         .payer = move.from_ledger,
         .receiver = move.to_ledger,
         .amount = move.amount,
-        .at_payer = payer.certified.record.status,
+        .at_payer = certified == BundleStatus::unknown ? payer.newest.status : certified,
         .at_receiver = end.record.status,
         .payer_decides = payer_bit == 0,
         .receiver_decides = bundle.coordinator() == move.to_ledger,

@@ -7,7 +7,8 @@
 
 namespace holdfast::links {
 
-/// As the newest certified blocks have it, which can be older than the totals.
+/// As the newest certified blocks have it, which can be older than the totals. If the payer's does
+/// not know the bundle, its newest block counts.
 struct OpenPayment {
     Hash32 payer, receiver;
     U256 amount;

@@ -129,5 +129,24 @@ TEST_F(Release, MustWaitForWhatAFastPayerHasForgotten) {
     EXPECT_GT(wait_s(), 0U) << "the search ends";
 }
 
+class MissingMoney : public ::testing::Test, protected testing::RestartingWorld {};
+
+TEST_F(MissingMoney, IsNoPaymentWhoseCertificatesThePayersNodeLacks) {
+    const auto bundle = bundle_of(
+        {move(shop, ann, bank, ann, shop.id, 1), move(bank, ann, shop, ann, bank.id, 500)});
+    ASSERT_TRUE(bank.call(ann, ledger::encode_agree(bundle.name())));
+    const auto certified = bank.back_up();
+    ASSERT_TRUE(shop.call(ann, encode_begin(bundle)));
+    const Bytes prepare = ledger::encode_prepare(bundle, shop.statement(bundle));
+    ASSERT_TRUE(bank.call(ann, prepare));
+    ASSERT_TRUE(shop.call(ann, ledger::encode_vote(bank.id, bundle, bank.statement(bundle))));
+
+    bank.chain.restart_from_copy(certified);
+    bank.chain.ledger().execute(bank.chain.payload(testing::links_calls(
+        bank.chain, ann, {prepare, encode_finish(bundle, shop.statement(bundle))})));
+    ASSERT_EQ(bank.slot(total_slot(shop.id, bank.id, ledger::Total::sent)), U256(500));
+    EXPECT_TRUE(differences().empty());
+}
+
 }  // namespace
 }  // namespace holdfast::links
