@@ -19,10 +19,13 @@ async function with_backup(t) {
     const [node] = bank.nodes;
     const backup = path.join(linked.folder, "backup");
     await linked.ok("backup", backup, "--config", node.config);
-    const restart = async () => {
+    const restore = async () => {
         await node.stop();
         rmSync(node.data, { recursive: true });
         await linked.ok("restore", backup, "--config", node.config);
+    };
+    const restart = async () => {
+        await restore();
         await linked.ok("init", "--refound", "--discard", "--config", node.config);
         await linked.start(bank);
     };
@@ -45,7 +48,7 @@ async function with_backup(t) {
         await linked.ok("proposals", "approve", file, "--key", carrier);
         return ["proposals", "send", file, "--key", payer];
     };
-    return { linked, node, restart, pay, carry, advice, as_proposal };
+    return { linked, node, restore, restart, pay, carry, advice, as_proposal };
 }
 
 describe("a linked ledger that restarts from a backup", () => {
@@ -81,7 +84,8 @@ describe("a linked ledger that restarts from a backup", () => {
     });
 
     it("credits what it has received since, when its operators release it", async (t) => {
-        const { linked, restart, pay, carry, advice, as_proposal } = await with_backup(t);
+        const { linked, node, restore, restart, pay, carry, advice, as_proposal } =
+            await with_backup(t);
         const [bank, shop] = linked.ledgers;
         await pay(shop, bank, "3ether", "--within", 15);
         const until_cleared = async () => {
@@ -90,6 +94,12 @@ describe("a linked ledger that restarts from a backup", () => {
             return all.every(({ open, done }) => open.length + done === 0);
         };
         await until("both ledgers to clear the payment", until_cleared, { within: 60_000 });
+
+        // A node that is only behind has the same totals.
+        await restore();
+        await node.start();
+        const early = [...(await advice("release")), "--print-approval"];
+        await assert.rejects(linked.ok(...early), /bank.* cannot confirm/);
         await restart();
 
         const release = await advice("release");

@@ -98,6 +98,20 @@ Status check_none_can_arrive(LinkedNode& payer, LinkedNode& receiver) {
                             payer.name(), there - here, receiver.name(), wait_s));
 }
 
+/// A node that is behind lacks payments in the same way as a ledger that has lost them.
+Status demand_newest_blocks(const LinkedNodes& nodes) {
+    for (const auto& node : nodes) {
+        if (node->is_final_by_work()) continue;
+        node->client().read_surely(true);
+        if (const auto read = node->slot(ledger::open_count_slot()); !read)
+            return fail(read.error().code,
+                        fmt::format("the node of {} cannot confirm that it has the newest block, "
+                                    "so name another member's: {}",
+                                    node->name(), read.error().detail));
+    }
+    return {};
+}
+
 Result<PlannedCorrection> plan_correction(const LinkArguments& options, const LinkedNodes& nodes,
                                           Difference::Kind kind) {
     const KnownAsset known = TRY(corrected_asset(options, nodes));
@@ -223,6 +237,7 @@ Result<ExitCode> repay_debt(const LinkArguments& options) {
 Result<Subject> draft_release(const LinkArguments& options, const LinkedNodes& nodes) {
     const Address to =
         options.to == "debt" ? ledger::links_address() : TRY(crypto::typed_address(options.to));
+    if (!options.is_unchecked) TRY(demand_newest_blocks(nodes));
     const auto plan = TRY(plan_correction(options, nodes, Difference::Kind::missing));
     if (to != ledger::links_address())
         TRY(check_order(plan, Difference::Kind::missing));
