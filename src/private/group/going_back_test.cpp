@@ -109,6 +109,27 @@ TEST(going_back, a_discarded_post_that_a_stranger_sends_again_does_not_count) {
     }
 }
 
+TEST(going_back, a_discarded_key_post_does_not_keep_out_the_member_that_it_was_for) {
+    TestGroup group{1, 2};
+    group.run(2);
+    const uint64_t backup = newest_of(group);
+    group[1].submit("add 3");
+    group.run(8, {2});
+    const Post discarded = group.shared.posts().back();
+    ASSERT_EQ(sealing::kind_of(discarded.data), sealing::PostKind::key);
+    group.shared.recover(backup, true);
+    group[1].lose_disk();
+    group[1].submit("a");
+    group.run(8, {2});
+    group.shared.send(filled_with<Address>(9), 0, discarded.data);
+    group.join(3);
+    group.run(8, {2});
+    group[1].submit("add 3");
+    group.run(60, {2});
+    ASSERT_EQ(group[1].transactions(), (AllTransactions{"a", "add 3"}));
+    EXPECT_EQ(group[3].transactions(), group[1].transactions());
+}
+
 // Its node of the shared ledger was cut off, and the next one that it asks has recovered.
 TEST(going_back, a_recovery_between_two_requests_hides_no_post) {
     TestGroup group{1, 2};

@@ -71,6 +71,7 @@ Status GroupClient::find_place(Instant now) {
     }
     seen_ = last_->block;
     has_caught_up_ = false;
+    before_unopened_.reset();
     checkpoint_ = std::move(follow_->checkpoint);
     follow_.reset();
     return {};
@@ -143,8 +144,7 @@ void GroupClient::forget_fetched_posts() {
     key_ids_.clear();
     searched_at_.reset();
     closed_at_.reset();
-    // Without a key, it also shows that the first post may have been passed by mistake.
-    if (post_validator_.key()) keys_known_ = {};
+    keys_known_ = {};
 }
 
 bool GroupClient::is_unconfirmed() const {
@@ -163,13 +163,13 @@ Status GroupClient::read(Instant now, Round& round) {
         forget_fetched_posts();
         at_ = last_->place;
     }
-    // A stranger's keys can make this node pass the first key post without opening it.
+    // A forged or discarded key post can make this node pass the true one without opening it.
     const TxPosition known = keys_known_;
-    const auto is_misled = [&] { return !post_validator_.key() && known != TxPosition{}; };
     const auto rewind_for_new_keys = [&] {
-        if (!is_misled() || keys_known_ == known) return false;
+        if (!before_unopened_ || keys_known_ == known) return false;
         pending_.clear();
-        at_ = last_->place = {};
+        last_ = std::exchange(before_unopened_, {});
+        at_ = last_->place;
         return true;
     };
     while (true) {
@@ -194,7 +194,7 @@ Status GroupClient::read(Instant now, Round& round) {
         last_ = {.place = at_, .block = pending_.front().block};
         pending_.pop_front();
     }
-    if (is_misled()) TRY(learn_keys(now));
+    if (before_unopened_) TRY(learn_keys(now));
     if (rewind_for_new_keys()) return {};
     seen_ = newest_;
     // At first, clients must not take the old state for the present one.
@@ -231,6 +231,9 @@ Result<bool> GroupClient::take(Instant now, const Post& post, Round& round) {
                         std::holds_alternative<PostValidator::Messages>(outcome) ||
                         std::holds_alternative<PostValidator::Approval>(outcome) ||
                         std::holds_alternative<PostValidator::NewKey>(outcome);
+    if (counts) before_unopened_.reset();
+    if (std::holds_alternative<PostValidator::NoKey>(outcome) && !before_unopened_)
+        before_unopened_ = last_;
     if (!carry_out(std::move(outcome), post, round)) return false;
     note_landed(post, counts);
     return true;
