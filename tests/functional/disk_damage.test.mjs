@@ -9,6 +9,7 @@ import { mkdirSync, rmSync, statfsSync, statSync, truncateSync, writeFileSync } 
 import path from "node:path";
 import { describe, it } from "node:test";
 import { check_everything } from "./lib/check.mjs";
+import { needs_strace } from "./lib/children.mjs";
 import { Cluster, few, voter_again } from "./lib/cluster.mjs";
 import { newest_segment } from "./lib/journal_file.mjs";
 import { all_recipients, Load, load_alloc, sender, senders, sign_transfer } from "./lib/load.mjs";
@@ -109,8 +110,7 @@ describe("a damaged journal", () => {
     });
 });
 
-const has_strace = spawnSync("strace", ["-V"]).status === 0;
-describe("a failing disk", { skip: has_strace ? false : "strace is not installed" }, () => {
+describe("a failing disk", needs_strace(), () => {
     it("fdatasync gives EIO: the node stops at once, is never wrong, and restarts", async (t) => {
         const { cluster, load } = await start_cluster(t, { all_mine: true });
         for (const victim of [await cluster.wait_leader(), cluster.node(2)]) {

@@ -2,20 +2,19 @@
 // @engines raft
 // @covers src/storage/files src/storage/journal_folder
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { after, before, describe, it } from "node:test";
 import { holdfast, holdfast_ok } from "./lib/binary.mjs";
+import { needs_strace } from "./lib/children.mjs";
 import { Cluster } from "./lib/cluster.mjs";
 
-const has_strace = spawnSync("strace", ["-V"]).status === 0;
 /** The first of these calls for that file fails. */
 const failing = (calls, file, error = "EIO") => ({
     under: ["strace", "-fqqo/dev/null", "-P", file, `-einject=${calls}:error=${error}:when=1`],
 });
 
-describe("after a read error", { skip: !has_strace && "strace is not installed" }, () => {
+describe("after a read error", needs_strace(), () => {
     let cluster, node;
     before(async () => {
         cluster = await Cluster.create(null, { nodes: 1 });

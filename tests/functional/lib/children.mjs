@@ -1,7 +1,7 @@
 // The one owner of all processes that a test file starts. None outlives the file's own process,
 // however that ends: with its tests, with a failure that left something behind, or stopped from
 // outside because it took too long.
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 
 const living = new Set();
 
@@ -42,3 +42,8 @@ export async function take_port(port, host = "127.0.0.1") {
     });
     return child;
 }
+
+/** The options of a test that starts a process under strace. */
+export const needs_strace = () => ({
+    skip: spawnSync("strace", ["-V"]).status !== 0 && "strace is not installed",
+});
