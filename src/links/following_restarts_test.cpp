@@ -108,9 +108,11 @@ TEST(MemberSteps, StartFromAChangeInTheLastBlockBeforeARecovery) {
     const chain::Member lost{.id = NodeId(1)}, left{.id = NodeId(2)};
     const chain::MemberSet known{.epoch = 4, .members = {lost, left}};
     const chain::Recovery recovery{.members = {.epoch = 5, .members = {left}}, .lost = {lost}};
-    const auto steps = ledger::steps_from({{.members = {}, .next = recovery}}, known.hash());
+    const std::vector<ledger::MemberStepAt> all{{.step = {.members = {}, .next = recovery}}};
+    const auto steps =
+        ledger::member_steps_from([&](Height) { return all; }, {}, known.hash()).value();
     ASSERT_EQ(steps.size(), 1U);
-    EXPECT_EQ(steps.front().members, known);
+    EXPECT_EQ(steps.front().step.members, known);
 }
 
 TEST_F(FollowingRestarts, OneRoundFollowsManyChangesOfMembers) {
@@ -141,7 +143,7 @@ TEST_F(FollowingRestarts, OperatorsReopenALinkThatFollowedADiscardedRestart) {
     EXPECT_FALSE(pay(branch, bank, ann, bank.id, 500));
 
     const ledger::Link known = bank.link(branch.id).value();
-    const ledger::Link next = ledger::reopened_link(known, branch.chain.reader()).value();
+    const ledger::Link next = branch.reopened(known).value();
     EXPECT_FALSE(bank.call(ann, ledger::encode_reopen(branch.id, next, {})));
     EXPECT_EQ(reopen_links(), 2U);
     rest();

@@ -136,10 +136,8 @@ Result<chain::MemberSet> LocalLedger::members() {
 
 Result<std::vector<chain::MemberStep>> LocalLedger::member_steps(const ledger::Link& known) {
     const auto reader = TRY(read());
-    auto steps = TRY(ledger::member_steps_from(reader, known.height, known.members));
-    std::vector<chain::MemberStep> all;
-    for (ledger::MemberStepAt& one : steps) all.push_back(std::move(one.step));
-    return all;
+    return ledger::without_heights(
+        TRY(ledger::member_steps_from(ledger::steps_in(reader), known.height, known.members)));
 }
 
 Result<Bytes> LocalLedger::encoded_genesis() {

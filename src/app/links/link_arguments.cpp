@@ -104,19 +104,11 @@ Result<std::optional<ClosedLink>> closed_link(LinkedNode& at, LinkedNode& other)
     known.instance = {instance.to_big_endian()};
     if (found->second.tracked) return closed_work_link(found->second, other);
     const auto recoveries = TRY(other.recoveries());
-    ClosedLink link{.known = known, .reopened = {}};
-    if (recoveries.empty() || recoveries.back().name() == link.known.instance) return std::nullopt;
-    // Both can fail: a backup can end below that block.
-    auto steps = other.member_steps(known);
-    if (!steps || steps->empty())
-        steps = other.steps_after(ledger::steps_query_start(known.height));
-    // What newer rules allow in addition depends on the steps.
-    const chain::RuleSet rules = steps ? TRY(at.rules()) : chain::RuleSet{};
-    const auto reopened = ledger::reopened_link(
-        link.known, recoveries, steps.value_or(std::vector<chain::MemberStep>{}), rules);
+    const chain::RuleSet rules = TRY(at.rules());
+    const auto reopened = ledger::find_reopened_link(
+        known, recoveries, std::bind_front(&LinkedNode::steps_after, &other), rules);
     if (!reopened) return std::nullopt;
-    link.reopened = *reopened;
-    return link;
+    return ClosedLink{.known = known, .reopened = *reopened};
 }
 
 namespace {

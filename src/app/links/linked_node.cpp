@@ -14,7 +14,6 @@
 #include "crypto/hash.h"
 #include "ledger/bundle_logs.h"
 #include "ledger/contracts/links/links.h"
-#include "ledger/queries/link_proof.h"
 #include "mempool/mempool.h"
 
 namespace holdfast::app {
@@ -274,23 +273,20 @@ Result<chain::MemberSet> LinkedNode::members() {
 // A recovery can cover the known change, which is then no step of its own. And a node of an earlier
 // version names no recovery after a change of members in the same answer.
 Result<std::vector<chain::MemberStep>> LinkedNode::member_steps(const ledger::Link& known) {
-    const auto from_known = [&](Height after) -> Result<std::vector<chain::MemberStep>> {
-        return ledger::steps_from(TRY(steps_after(after)), known.members);
-    };
-    auto steps = TRY(from_known(ledger::steps_query_start(known.height)));
-    return steps.empty() && known.height != Height{} ? from_known(known.height) : steps;
+    return ledger::without_heights(TRY(ledger::member_steps_from(
+        std::bind_front(&LinkedNode::steps_after, this), known.height, known.members)));
 }
 
-Result<std::vector<chain::MemberStep>> LinkedNode::steps_after(Height after) {
+Result<std::vector<ledger::MemberStepAt>> LinkedNode::steps_after(Height after) {
     const auto response =
         TRY(client_.call("holdfast_memberSteps", {U256(after.value).to_hex_quantity()}));
     if (!response.is_array()) return malformed(client_, "no list of steps");
-    std::vector<chain::MemberStep> steps;
+    std::vector<ledger::MemberStepAt> steps;
     for (const json::value& one : response.get_array()) {
         const auto bytes = from_hex(text_at(one, "/step"));
         auto step = bytes ? chain::decode_member_step(*bytes) : fail(errc::rpc_malformed);
         if (!step) return malformed(client_, "a change of its members is invalid");
-        steps.push_back(std::move(*step));
+        steps.push_back({.height = Height(number_at(one, "/height")), .step = std::move(*step)});
     }
     return steps;
 }

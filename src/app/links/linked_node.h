@@ -5,6 +5,7 @@
 
 #include "app/client/contract_client.h"
 #include "crypto/secp256k1.h"
+#include "ledger/queries/link_proof.h"
 #include "links/linked_ledger.h"
 
 namespace holdfast::app {
@@ -81,7 +82,7 @@ class LinkedNode final : public links::LinkedLedger {
     [[nodiscard]] std::optional<Address> sender() const override;
     Result<std::vector<Status>> send(const std::vector<Bytes>& calls) override;
     /// Its changes of members and its recoveries after that block, as many as fit one answer.
-    Result<std::vector<chain::MemberStep>> steps_after(Height after);
+    Result<std::vector<ledger::MemberStepAt>> steps_after(Height after);
 
   private:
     explicit LinkedNode(const LedgerEndpoint& place);

@@ -50,16 +50,23 @@ chain::MemberSet members_before(const chain::Recovery& recovery) {
     return all;
 }
 
-void start_from(const Hash32& members, auto& steps, const auto& step_of) {
+/// One block earlier than a link has followed, because a block can change the members and also be
+/// the last one before a recovery.
+Height steps_query_start(Height height) {
+    return height == Height{} ? height : height.previous();
+}
+
+std::vector<MemberStepAt> starting_from(const Hash32& members, std::vector<MemberStepAt> steps) {
     auto next = steps.begin();
     for (; next != steps.end(); ++next) {
-        chain::MemberStep& step = std::invoke(step_of, *next);
+        chain::MemberStep& step = next->step;
         const auto* recovery = std::get_if<chain::Recovery>(&step.next);
         if (recovery != nullptr && members_before(*recovery).hash() == members)
             step.members = members_before(*recovery);
         if (step.members.hash() == members) break;
     }
     steps.erase(steps.begin(), next);
+    return steps;
 }
 
 }  // namespace
@@ -113,30 +120,33 @@ Result<std::vector<MemberStepAt>> member_steps(const LedgerView& reader, Height 
     return steps;
 }
 
-std::vector<chain::MemberStep> steps_from(std::vector<chain::MemberStep> steps,
-                                          const Hash32& members) {
-    start_from(members, steps, std::identity{});
-    return steps;
+StepsQuery steps_in(const LedgerView& reader) {
+    return [&reader](Height after) { return member_steps(reader, after); };
 }
 
-Result<std::vector<MemberStepAt>> member_steps_from(const LedgerView& reader, Height height,
+Result<std::vector<MemberStepAt>> member_steps_from(const StepsQuery& query, Height height,
                                                     const Hash32& members) {
-    auto steps = TRY(member_steps(reader, steps_query_start(height)));
-    start_from(members, steps, &MemberStepAt::step);
-    if (!steps.empty() || height > reader.head()) return steps;
-    // A recovery can cover the change at `height`, which is then no step of its own.
-    steps = TRY(member_steps(reader, height));
-    start_from(members, steps, &MemberStepAt::step);
-    return steps;
+    auto steps = starting_from(members, TRY(query(steps_query_start(height))));
+    if (!steps.empty() || height == Height{}) return steps;
+    // A recovery can cover the change at `height`, which is then no step of its own. The query
+    // fails if the ledger ends just before that block.
+    return starting_from(members, query(height).value_or(steps));
 }
 
-std::optional<Link> reopened_link(const Link& known, const LedgerView& reader) {
-    auto found = member_steps_from(reader, known.height, known.members);
-    if (!found || found->empty()) found = member_steps(reader, steps_query_start(known.height));
-    std::vector<chain::MemberStep> steps;
-    if (found)
-        for (MemberStepAt& one : *found) steps.push_back(std::move(one.step));
-    return reopened_link(known, recoveries(reader.view()), steps, chain::newest_rules);
+std::vector<chain::MemberStep> without_heights(std::vector<MemberStepAt> steps) {
+    std::vector<chain::MemberStep> all;
+    for (MemberStepAt& one : steps) all.push_back(std::move(one.step));
+    return all;
+}
+
+std::optional<Link> find_reopened_link(const Link& known, const chain::Recoveries& recoveries,
+                                       const StepsQuery& query, chain::RuleSet rules) {
+    if (recoveries.empty() || recoveries.back().name() == known.instance) return std::nullopt;
+    auto steps = member_steps_from(query, known.height, known.members);
+    if (steps && steps->empty()) steps = query(steps_query_start(known.height));
+    // A backup can end below that block. What newer rules allow in addition depends on the steps.
+    if (!steps) return reopened_link(known, recoveries, {}, chain::RuleSet{});
+    return reopened_link(known, recoveries, without_heights(std::move(*steps)), rules);
 }
 
 // The block in which a bundle became known has a log with its moves.

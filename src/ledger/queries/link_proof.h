@@ -21,20 +21,20 @@ struct MemberStepAt {
 /// again above the last one until there are none. Errors: those of member_changes_after.
 Result<std::vector<MemberStepAt>> member_steps(const LedgerView& reader, Height after);
 
-/// Where to start asking if a ledger follows up to `height`. That is one block earlier, because a
-/// block can change the members and also be the last one before a recovery.
-inline Height steps_query_start(Height height) {
-    return height == Height{} ? height : height.previous();
-}
-/// The rest of `steps` for a link that knows the members with this hash.
-std::vector<chain::MemberStep> steps_from(std::vector<chain::MemberStep> steps,
-                                          const Hash32& members);
-/// The steps from the members with this hash, which are in force after `height`.
-Result<std::vector<MemberStepAt>> member_steps_from(const LedgerView& reader, Height height,
-                                                    const Hash32& members);
+/// Answers as `member_steps` does, from a store or through a node.
+using StepsQuery = std::function<Result<std::vector<MemberStepAt>>(Height after)>;
+/// `reader` must outlive the result.
+StepsQuery steps_in(const LedgerView& reader);
 
-/// reopened_link for the link of another ledger to the one of `reader`.
-std::optional<Link> reopened_link(const Link& known, const LedgerView& reader);
+/// The steps from the members with this hash, which are in force after `height`.
+Result<std::vector<MemberStepAt>> member_steps_from(const StepsQuery& query, Height height,
+                                                    const Hash32& members);
+std::vector<chain::MemberStep> without_heights(std::vector<MemberStepAt> steps);
+
+/// reopened_link, for a link to the ledger that has these recoveries and steps. `rules`: those of
+/// the ledger with the link.
+std::optional<Link> find_reopened_link(const Link& known, const chain::Recoveries& recoveries,
+                                       const StepsQuery& query, chain::RuleSet rules);
 
 /// Bundles that became known here in this block.
 std::vector<chain::Bundle> begun_bundles(const LedgerView& reader, Height height);

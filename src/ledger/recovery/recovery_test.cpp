@@ -243,7 +243,7 @@ class ProofsAfterRecovery : public RecoveryTest {
     /// Follows this ledger's members like another ledger, from `at` and `known` on.
     static Hash32 followed(const TestChain& chain, Height at, Hash32 known) {
         while (true) {
-            const auto steps = member_steps_from(chain.reader(), at, known);
+            const auto steps = member_steps_from(steps_in(chain.reader()), at, known);
             EXPECT_TRUE(steps) << describe(steps.error());
             if (!steps || steps->empty()) return known;
             const MemberStepAt& step = steps->front();

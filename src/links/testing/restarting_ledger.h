@@ -107,6 +107,12 @@ class RestartingLedger {
     [[nodiscard]] std::optional<ledger::Link> link(const Hash32& other) const {
         return ledger::read_link([this](const Hash32& key) { return slot(key); }, other);
     }
+    /// For a link to this ledger under the newest rules. Null: it is not closed.
+    [[nodiscard]] std::optional<ledger::Link> reopened(const ledger::Link& known) const {
+        const ledger::LedgerView reader = chain.reader();
+        return ledger::find_reopened_link(known, ledger::recoveries(reader.view()),
+                                          ledger::steps_in(reader), chain::newest_rules);
+    }
     [[nodiscard]] Hash32 money() const {
         const U256 family = slot(ledger::family_slot());
         return family.is_zero() ? id : Hash32{family.to_big_endian()};

@@ -150,8 +150,7 @@ class RestartingWorld {
         for (RestartingLedger* at : all())
             for (const RestartingLedger* other : all()) {
                 const auto known = at->link(other->id);
-                const auto next =
-                    known ? ledger::reopened_link(*known, other->chain.reader()) : known;
+                const auto next = known ? other->reopened(*known) : known;
                 if (!next) continue;
                 const std::string text = ledger::reopen_text(at->id, other->id, *known, *next);
                 EXPECT_TRUE(at->call(

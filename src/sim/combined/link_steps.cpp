@@ -4,6 +4,7 @@
 #include "ledger/contracts/links/links.h"
 #include "ledger/contracts/links/links_corrections.h"
 #include "ledger/queries/link_proof.h"
+#include "ledger/recovery/recoveries.h"
 #include "ledger/validators_slots.h"
 
 namespace holdfast::sim {
@@ -60,7 +61,10 @@ bool move_home(const std::vector<LedgerSite*>& all, const LedgerSite& home, uint
 bool reopen_link(LedgerSite& at, const LedgerSite& other, Machine* via) {
     const ledger::LedgerView reader = at.newest();
     const auto known = ledger::read_link(ledger::links_slots(reader), other.id());
-    const auto next = known ? ledger::reopened_link(*known, other.newest()) : known;
+    if (!known) return false;
+    const ledger::LedgerView there = other.newest();
+    const auto next = ledger::find_reopened_link(*known, ledger::recoveries(there.view()),
+                                                 ledger::steps_in(there), at.rules());
     if (!next) return false;
     const std::string text = ledger::reopen_text(at.id(), other.id(), *known, *next);
     at.call_links(ledger::encode_reopen(other.id(), *next, at.cluster().approvals(text)), via);

@@ -130,7 +130,8 @@ bool PrivateGroup::follows_shared_ledger(Machine& node, const group::Loss* loss)
         site_.call_links(ledger::encode_admit(chain::encode_genesis(shared_.genesis()), {}), &node);
     } else if (reopen_link(site_, shared_, &node)) {
         operator_actions_.vote_for_rules(&node);
-    } else if (const auto steps = ledger::member_steps_from(shared, link->height, link->members);
+    } else if (const auto steps =
+                   ledger::member_steps_from(ledger::steps_in(shared), link->height, link->members);
                steps && !steps->empty()) {
         site_.call_links(ledger::encode_follow(shared_.id(), steps->front().step), &node);
     }

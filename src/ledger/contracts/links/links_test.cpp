@@ -423,8 +423,8 @@ TEST_F(LinksTest, ARestartIsFollowedFromRulesSixOn) {
         genesis.rules = {rules};
         LinkedLedger other(genesis);
         ASSERT_EQ(other.admit(first), "");
-        const auto steps =
-            member_steps_from(first.chain.reader(), Height{}, first.chain.genesis().members.hash());
+        const auto steps = member_steps_from(steps_in(first.chain.reader()), Height{},
+                                             first.chain.genesis().members.hash());
         ASSERT_TRUE(steps && steps->size() == 1);
         EXPECT_EQ(other.call(relayer, encode_follow(first.id, steps->front().step)),
                   rules == 5 ? "not approved" : "");
