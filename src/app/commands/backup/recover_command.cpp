@@ -15,6 +15,7 @@
 #include "app/client/operators_line.h"
 #include "app/client/own_endpoint.h"
 #include "app/client/recovery_file.h"
+#include "app/commands/output_file.h"
 #include "app/commands/verbs.h"
 #include "app/config/data_folder.h"
 #include "app/config/genesis_file.h"
@@ -181,6 +182,7 @@ json::object to_json(const node::RecoveryPlan& recovery, const std::string& file
 }
 
 Result<ExitCode> plan(const RecoverArguments& options) {
+    TRY(check_replaceable(options.file, "a plan", read_recovery_file));
     auto made = TRY(make_plan(options));
     const RecoveryFile file{.recovery = std::move(made.recovery)};
     TRY(write_recovery_file(options.file, file));

@@ -10,6 +10,7 @@
 #include "app/client/block_by_time.h"
 #include "app/client/connection.h"
 #include "app/client/fetch_proof.h"
+#include "app/commands/output_file.h"
 #include "app/commands/verbs.h"
 #include "app/config/data_folder.h"
 #include "app/config/genesis_file.h"
@@ -132,9 +133,15 @@ Result<chain::Proof> from_data(const ProofArguments& options, ProofQuery& query)
     return proof;
 }
 
+Result<chain::Proof> read_earlier_proof(const std::string& path) {
+    const Bytes text = TRY(storage::read_file(path, chain::proof_bytes_max));
+    return chain::parse_proof(text_of(text), chain::JsonStrictness::any);
+}
+
 Result<ExitCode> write_proof(const ProofArguments& options, ProofQuery::Kind kind) {
     auto query = query_from(options, kind);
     if (!query) return ExitCode::usage;
+    TRY(check_replaceable(options.out, "a proof", read_earlier_proof));
     const auto proof =
         TRY(options.config.empty() ? from_nodes(options, *query) : from_data(options, *query));
     // The nodes are not trusted, so check the proof in the same way as its reader will.
