@@ -7,6 +7,7 @@
 
 #include "crypto/hash.h"
 #include "ledger/contracts/links/links.h"
+#include "ledger/queries/followers.h"
 #include "ledger/recovery/recoveries.h"
 #include "ledger/rules/rules_vote.h"
 #include "ledger/senders.h"
@@ -25,6 +26,19 @@ bool can_vote(const Machine& machine) {
            std::ranges::none_of(probe, [](const auto& one) {
                return (one.first == "forgetful" || one.first == "missing") && one.second != 0;
            });
+}
+
+/// New members that have arrived, and wait for the end of the epoch.
+std::vector<NodeId> about_to_get_seats(const ledger::LedgerView& reader,
+                                       const chain::Genesis& genesis) {
+    std::set<NodeId> given_up;
+    for (const chain::Recovery& one : ledger::recoveries(reader.view()))
+        for (const chain::Member& member : one.lost) given_up.insert(member.id);
+    std::vector<NodeId> ids;
+    for (const chain::Member& one : ledger::followers(reader, genesis))
+        if (!given_up.contains(one.id) && !ledger::expected_member(reader, genesis, one.id))
+            ids.push_back(one.id);
+    return ids;
 }
 
 }  // namespace
@@ -254,16 +268,21 @@ void LedgerSite::restart_from(const Backup& backup) {
     if (!restart) return script_.violate("restart", describe(restart.error()));
     restart->newest().approvals = cluster_.approvals(restart->newest().text());
     for (const auto& [id, it] : cluster_.machines()) it->die(CrashCause::power_lost);
-    std::vector<NodeId> ids;
-    for (const chain::Member& member : restart->newest().members.members) {
-        Machine& it = machine(ids.emplace_back(member.id));
+    const auto restore = [&](NodeId id) {
+        Machine& it = machine(id);
         it.pieces_disk().clear();
         it.store_disk().restore(env::copy_of(*backup));
         if (const Status done = it.apply_recovery(*restart, journal::JoinMode::newborn); !done)
-            return script_.violate("restart", describe(done.error()));
-    }
+            script_.violate("restart", describe(done.error()));
+    };
+    std::vector<NodeId> ids;
+    for (const chain::Member& member : restart->newest().members.members)
+        restore(ids.emplace_back(member.id));
     must_stay_ = {};
     continue_with(ids, restart->newest().height);
+    // Without a journal, they could not vote when their seats come.
+    for (const NodeId id : about_to_get_seats(ledger::reader_at_head(*backup), genesis()))
+        if (!keeping_disks.contains(id)) restore(id);
 }
 
 Height LedgerSite::newest_on_disks(const std::vector<NodeId>& ids) const {
