@@ -50,6 +50,13 @@ std::unexpected<Error> fail_at(Errc code, const std::filesystem::path& path, std
     return fail(code, fmt::format("{}: {}", path.native(), why));
 }
 
+Result<bool> path_exists(const std::filesystem::path& path) {
+    std::error_code error;
+    const bool exists = std::filesystem::exists(path, error);
+    if (error) return fail_at(errc::cannot_read, path, error.message());
+    return exists;
+}
+
 bool is_there(const std::filesystem::path& path) {
     std::error_code error;
     const bool exists = std::filesystem::exists(path, error);

@@ -319,11 +319,7 @@ Result<std::string> init_rejoin(const Config& config, Discard discard, const fs:
     const auto lock = TRY(storage::FolderLock::take(data));
 
     TRY(storage::finish_move(store_folder(data)));
-    // A store that this user may not read is not lost.
-    if (std::error_code error;
-        discard == Discard::nothing && !fs::exists(store_folder(data) / "CURRENT", error) && error)
-        return storage::fail_at(storage::errc::cannot_read, store_folder(data), error.message());
-    const bool has_store = store_exists(data) && discard == Discard::nothing;
+    const bool has_store = discard == Discard::nothing && TRY(store_exists(data));
     const journal::Identity identity{
         .genesis = has_store ? instance_of(data, genesis) : chain::genesis_hash(genesis),
         .node = NodeId(config.id)};

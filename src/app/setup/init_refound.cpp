@@ -193,8 +193,8 @@ Result<Planned> plan_here(const Config& config, const chain::Genesis& genesis, c
 
 }  // namespace
 
-bool store_exists(const fs::path& data) {
-    return storage::is_there(store_folder(data) / "CURRENT");
+Result<bool> store_exists(const fs::path& data) {
+    return storage::path_exists(store_folder(data) / "CURRENT");
 }
 
 Result<bool> is_journal_intact(const fs::path& data, const journal::Identity& identity) {
@@ -219,7 +219,7 @@ Result<Refounded> refound(const Config& config, const RefoundOptions& options) {
     TRY(check_links(data));
     std::optional<storage::FolderLock> lock = TRY(storage::FolderLock::take(data));
     TRY(storage::finish_move(store_folder(data)));
-    if (!store_exists(data)) return fail(ledger::errc::no_ledger, store_folder(data).string());
+    if (!TRY(store_exists(data))) return fail(ledger::errc::no_ledger, store_folder(data).string());
     const journal::Identity identity{.genesis = instance_of(data, genesis),
                                      .node = NodeId(config.id)};
     const fs::path file = genesis_file.parent_path() / restart_file_name;

@@ -28,7 +28,7 @@ struct Refounded {
 Result<Refounded> refound(const Config& config, const RefoundOptions& options);
 
 // What `init` finds in a data folder.
-bool store_exists(const std::filesystem::path& data);
+Result<bool> store_exists(const std::filesystem::path& data);
 /// Whether this node's journal still has its promises.
 Result<bool> is_journal_intact(const std::filesystem::path& data,
                                const journal::Identity& identity);

@@ -130,8 +130,12 @@ std::vector<fs::path> PrivateKeys::ledger_files(const std::set<Hash32>& except) 
     std::set<std::string> skipped;
     for (const Hash32& ledger : except) skipped.insert(ledger_file(ledger).stem().string());
     std::vector<fs::path> all;
-    std::error_code ignored;
-    for (const auto& entry : fs::directory_iterator(folder_, ignored)) {
+    std::error_code error;
+    const fs::directory_iterator entries(folder_, error);
+    // An erasure keeps the keys that these files have.
+    if (error == std::errc::io_error)
+        fatal(fmt::format("cannot list {}: {}; check the disk", folder_.native(), error.message()));
+    for (const auto& entry : entries) {
         const std::string stem = entry.path().stem().string().substr(0, ledger_stem_bytes);
         if (stem.starts_with(ledger_file_start) && stem.size() == ledger_stem_bytes &&
             entry.path().extension() == ".key" && !skipped.contains(stem))

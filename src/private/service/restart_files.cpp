@@ -101,7 +101,7 @@ fs::path records_folder(const fs::path& data) {
 group::Records records_in(const fs::path& data) {
     const fs::path folder = records_folder(data);
     const auto read = [folder](const std::string& name) -> std::optional<Bytes> {
-        if (std::error_code error; !fs::exists(folder / name, error) && !error) return std::nullopt;
+        if (!storage::path_exists(folder / name).value_or(true)) return std::nullopt;
         auto record = storage::read_file(folder / name, restart_file_bytes_max);
         // Without its records, a node could accept a recovery that has discarded its blocks.
         if (!record)
