@@ -19,6 +19,7 @@ MEMORY = Path("/dev/shm")
 MEMORY_BYTES_MIN = 8 << 30
 SKIPPED = re.compile(r"^ *ok \d+ - (.*?) # SKIP ?(.*)$", re.M)
 FAILURE = re.compile(r"^ *not ok .*(?:\n.*){0,25}", re.M)
+PREAMBLE = re.compile(r"^ *(?:---|duration_ms:|type:|location:|failureType:).*\n", re.M)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -82,7 +83,7 @@ def run_one(run: Run, settings: Settings, variables: dict[str, str]) -> Tally:
     tap = read_log(log)
     tally = count_tap(run.name, tap, code)
     if tally.failed:
-        shown = "\n".join(FAILURE.findall(tap)[:5]) or tail(tap, 20)
+        shown = "\n".join(FAILURE.findall(PREAMBLE.sub("", tap))[:5]) or tail(tap, 20)
         print(f"FAILED  {run.name} ({time.monotonic() - start:.0f} s): "
               f"{log.relative_to(ROOT)}\n{shown}")
     return tally
