@@ -32,28 +32,35 @@ bool is_unreserved(const ledger::StatusRecord& at_receiver, const OpenPayment& i
 struct BundleSide {
     ledger::BundlePart certified;
     ledger::StatusRecord newest;
+
+    /// The node can lack the certificates with which the bundle has come so far.
+    [[nodiscard]] const ledger::StatusRecord& known() const {
+        return certified.record.status == BundleStatus::unknown ? newest : certified.record;
+    }
+    [[nodiscard]] bool has_just_forgotten() const {
+        return newest.status == BundleStatus::unknown && known().status != BundleStatus::unknown;
+    }
 };
 
 OpenPayment payment_of(const chain::Bundle& bundle, const chain::Move& move,
                        const BundleSide& payer, const BundleSide& receiver) {
-    const ledger::BundlePart& end = receiver.certified;
+    const ledger::StatusRecord& end = receiver.known();
     const uint64_t payer_bit = ledger::participant_bit(bundle, move.from_ledger);
-    // The payer's node can lack the certificates with which the bundle has come so far.
-    const BundleStatus certified = payer.certified.record.status;
-    OpenPayment it{
-        .payer = move.from_ledger,
-        .receiver = move.to_ledger,
-        .amount = move.amount,
-        .at_payer = certified == BundleStatus::unknown ? payer.newest.status : certified,
-        .at_receiver = end.record.status,
-        .payer_decides = payer_bit == 0,
-        .receiver_decides = bundle.coordinator() == move.to_ledger,
-        .is_awaited = (end.record.awaited & payer_bit) != 0,
-        .is_cleared = end.record.status == BundleStatus::unknown && end.time >= bundle.deadline};
+    OpenPayment it{.payer = move.from_ledger,
+                   .receiver = move.to_ledger,
+                   .amount = move.amount,
+                   .at_payer = payer.known().status,
+                   .at_receiver = end.status,
+                   .payer_decides = payer_bit == 0,
+                   .receiver_decides = bundle.coordinator() == move.to_ledger,
+                   .is_awaited = (end.awaited & payer_bit) != 0,
+                   .is_cleared = end.status == BundleStatus::unknown &&
+                                 receiver.certified.time >= bundle.deadline};
     it.is_counted =
         ledger::is_counted(bundle, move, (it.is_held() ? receiver : payer).newest.counting);
     if (!it.is_held() && (it.at_payer != BundleStatus::committed || it.has_arrived())) return it;
-    it.is_unreserved = is_unreserved(receiver.newest, it, payer_bit);
+    it.is_unreserved =
+        !receiver.has_just_forgotten() && is_unreserved(receiver.newest, it, payer_bit);
     const BundleStatus newest = receiver.newest.status;
     if (it.payer_decides && (newest == BundleStatus::refused || newest == BundleStatus::aborted))
         it.will_return =

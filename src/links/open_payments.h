@@ -7,8 +7,8 @@
 
 namespace holdfast::links {
 
-/// As the newest certified blocks have it, which can be older than the totals. If the payer's does
-/// not know the bundle, its newest block counts.
+/// As the newest certified blocks have it, which can be older than the totals. Where these do not
+/// know the bundle, the newest block counts.
 struct OpenPayment {
     Hash32 payer, receiver;
     U256 amount;

@@ -129,9 +129,9 @@ TEST_F(Release, MustWaitForWhatAFastPayerHasForgotten) {
     EXPECT_GT(wait_s(), 0U) << "the search ends";
 }
 
-class MissingMoney : public ::testing::Test, protected testing::RestartingWorld {};
+class LackOfCertificates : public ::testing::Test, protected testing::RestartingWorld {};
 
-TEST_F(MissingMoney, IsNoPaymentWhoseCertificatesThePayersNodeLacks) {
+TEST_F(LackOfCertificates, AtThePayerShowsNoLackOfCertificates) {
     const auto bundle = bundle_of(
         {move(shop, ann, bank, ann, shop.id, 1), move(bank, ann, shop, ann, bank.id, 500)});
     ASSERT_TRUE(bank.call(ann, ledger::encode_agree(bundle.name())));
@@ -146,6 +146,22 @@ TEST_F(MissingMoney, IsNoPaymentWhoseCertificatesThePayersNodeLacks) {
         bank.chain, ann, {prepare, encode_finish(bundle, shop.statement(bundle))})));
     ASSERT_EQ(bank.slot(total_slot(shop.id, bank.id, ledger::Total::sent)), U256(500));
     EXPECT_TRUE(differences().empty());
+}
+
+TEST_F(LackOfCertificates, AtTheReceiverShowsNoDebt) {
+    const auto bundle = bundle_of({move(bank, ann, shop, ann, bank.id, 500)});
+    ASSERT_TRUE(bank.call(ann, encode_begin(bundle)));
+    ASSERT_TRUE(shop.call(ann, ledger::encode_prepare(bundle, bank.statement(bundle))));
+    ASSERT_TRUE(bank.call(ann, ledger::encode_vote(shop.id, bundle, shop.statement(bundle))));
+
+    auto uncertified = shop.chain.payload(testing::links_calls(
+        shop.chain, ann,
+        {encode_finish(bundle, bank.statement(bundle)), ledger::encode_forget(bundle)}));
+    uncertified.time_ms = (bundle.deadline + window_s) * 1000;
+    shop.chain.ledger().execute(uncertified);
+    ASSERT_EQ(shop.holding(bank.id, ann), U256(500));
+    ASSERT_TRUE(shop.slot(ledger::open_count_slot()).is_zero());
+    EXPECT_FALSE(audit().contains(Finding::Outcome::differs));
 }
 
 }  // namespace
