@@ -128,9 +128,8 @@ Result<std::vector<MemberStepAt>> member_steps_from(const StepsQuery& query, Hei
                                                     const Hash32& members) {
     auto steps = starting_from(members, TRY(query(steps_query_start(height))));
     if (!steps.empty() || height == Height{}) return steps;
-    // A recovery can cover the change at `height`, which is then no step of its own. The query
-    // fails if the ledger ends just before that block.
-    return starting_from(members, query(height).value_or(steps));
+    // A recovery can cover the change at `height`, which is then no step of its own.
+    return starting_from(members, TRY(query(height)));
 }
 
 std::vector<chain::MemberStep> without_heights(std::vector<MemberStepAt> steps) {
@@ -143,7 +142,7 @@ std::optional<Link> find_reopened_link(const Link& known, const chain::Recoverie
                                        const StepsQuery& query, chain::RuleSet rules) {
     if (recoveries.empty() || recoveries.back().name() == known.instance) return std::nullopt;
     auto steps = member_steps_from(query, known.height, known.members);
-    if (steps && steps->empty()) steps = query(steps_query_start(known.height));
+    if (!steps || steps->empty()) steps = query(steps_query_start(known.height));
     // A backup can end below that block. What newer rules allow in addition depends on the steps.
     if (!steps) return reopened_link(known, recoveries, {}, chain::RuleSet{});
     return reopened_link(known, recoveries, without_heights(std::move(*steps)), rules);
