@@ -148,7 +148,7 @@ class GroupClient {
     std::vector<TxPosition> key_places_;
     std::set<Hash32> key_ids_;
     TxPosition keys_known_;  ///< keys of posts up to here are known, if they count
-    /// Before the first key post that was passed without its key, if no post has counted since.
+    /// Before the first key post that was passed without its key, if no block or key came since.
     std::optional<Taken> before_unopened_;
     std::optional<Instant> searched_at_;
     std::optional<TxPosition> closed_at_;  ///< the key post there did not open then

@@ -227,11 +227,11 @@ Result<PostValidator::Outcome> GroupClient::judge(Instant now, const Post& post)
 
 Result<bool> GroupClient::take(Instant now, const Post& post, Round& round) {
     auto outcome = TRY(judge(now, post));
-    const bool counts = std::holds_alternative<PostValidator::Payload>(outcome) ||
-                        std::holds_alternative<PostValidator::Messages>(outcome) ||
-                        std::holds_alternative<PostValidator::Approval>(outcome) ||
-                        std::holds_alternative<PostValidator::NewKey>(outcome);
-    if (counts) before_unopened_.reset();
+    const bool advances = std::holds_alternative<PostValidator::Payload>(outcome) ||
+                          std::holds_alternative<PostValidator::NewKey>(outcome);
+    const bool counts = advances || std::holds_alternative<PostValidator::Messages>(outcome) ||
+                        std::holds_alternative<PostValidator::Approval>(outcome);
+    if (advances) before_unopened_.reset();
     if (std::holds_alternative<PostValidator::NoKey>(outcome) && !before_unopened_)
         before_unopened_ = last_;
     if (!carry_out(std::move(outcome), post, round)) return false;
