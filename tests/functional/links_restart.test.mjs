@@ -53,9 +53,12 @@ async function with_backup(t) {
 
 describe("a linked ledger that restarts from a backup", () => {
     it("owes what it has paid since, until that is repaid", async (t) => {
-        const { linked, node, restart, pay, advice } = await with_backup(t);
+        const { linked, node, restore, restart, pay, advice } = await with_backup(t);
         const [bank, shop] = linked.ledgers;
         await pay(bank, shop, "5ether");
+        await restore();
+        await node.start();
+        await assert.rejects(linked.ok(...(await advice("repay"))), /bank.* cannot confirm/);
         node.set_config("links", "ledgers", [`shop=${shop.door}`]);
         await restart();
 

@@ -99,17 +99,17 @@ Status check_none_can_arrive(LinkedNode& payer, LinkedNode& receiver) {
 }
 
 /// A node that is behind lacks payments in the same way as a ledger that has lost them.
-Status demand_newest_blocks(const LinkedNodes& nodes) {
-    for (const auto& node : nodes) {
-        if (node->is_final_by_work()) continue;
-        node->client().read_surely(true);
-        if (const auto read = node->slot(ledger::open_count_slot()); !read)
-            return fail(read.error().code,
-                        fmt::format("the node of {} cannot confirm that it has the newest block, "
-                                    "so name another member's: {}",
-                                    node->name(), read.error().detail));
-    }
-    return {};
+Status demand_newest_blocks(LinkedNode& node, Difference::Kind kind) {
+    // On proof of work, a private ledger cannot confirm them, and `repay` has no --unchecked.
+    if (node.is_final_by_work() || (kind == Difference::Kind::debt && TRY(node.is_private())))
+        return {};
+    node.client().read_surely(true);
+    const auto read = node.slot(ledger::open_count_slot());
+    if (read) return {};
+    return fail(read.error().code,
+                fmt::format("the node of {} cannot confirm that it has the newest block, so name "
+                            "another member's: {}",
+                            node.name(), read.error().detail));
 }
 
 Result<PlannedCorrection> plan_correction(const LinkArguments& options, const LinkedNodes& nodes,
@@ -120,6 +120,11 @@ Result<PlannedCorrection> plan_correction(const LinkArguments& options, const Li
     LinkedNode* debtor = TRY(linked_node_named(nodes, options.here));
     LinkedNode* other = TRY(linked_node_named(nodes, options.other));
     TRY(check_can_correct(*debtor));
+    for (const auto& node : nodes) {
+        const bool is_compared =
+            node.get() == debtor || node.get() == other || TRY(node->money()) == asset;
+        if (is_compared && !options.is_unchecked) TRY(demand_newest_blocks(*node, kind));
+    }
     // First, so that the contract refuses this correction if another one comes in between.
     const auto calls =
         kind == Difference::Kind::debt ? ledger::Total::repayments : ledger::Total::releases;
@@ -127,6 +132,7 @@ Result<PlannedCorrection> plan_correction(const LinkArguments& options, const Li
     std::set<Hash32> issued;
     if (known.issued) issued.insert(asset);
     auto all = TRY(differences_between(*debtor, *other, nodes, issued));
+    for (const auto& node : nodes) node->client().read_surely(false);
     std::erase_if(all, [&](const Difference& one) {
         return one.debtor().ledger != debtor->ledger() || one.asset.name != asset;
     });
@@ -237,7 +243,6 @@ Result<ExitCode> repay_debt(const LinkArguments& options) {
 Result<Subject> draft_release(const LinkArguments& options, const LinkedNodes& nodes) {
     const Address to =
         options.to == "debt" ? ledger::links_address() : TRY(crypto::typed_address(options.to));
-    if (!options.is_unchecked) TRY(demand_newest_blocks(nodes));
     const auto plan = TRY(plan_correction(options, nodes, Difference::Kind::missing));
     if (to != ledger::links_address())
         TRY(check_order(plan, Difference::Kind::missing));
