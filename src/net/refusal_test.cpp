@@ -293,19 +293,22 @@ TEST(OwnKey, a_node_is_heard_again_after_its_copy_has_stopped) {
     a.start({b.as_peer("")});
     b.start({a.as_peer()});
     // While both run, each sometimes notices that its messages are lost, and sends them again.
-    const auto is_received = [&](const TestNode& from) {
-        const uint64_t received_before = a.info(b).counters.received;
+    const auto is_received = [&](const TestNode& from, uint64_t number) {
         return from.wait_info(a, [&](const PeerInfo& info) {
-            if (info.connected) from.send(a, from.config.identity.incarnation);
-            return a.info(b).counters.received > received_before;
+            if (info.connected) from.send(a, number);
+            uint64_t last = 0;
+            a.wait([&] {
+                last = a.last_from(b);
+                return true;
+            });
+            return last == number;
         });
     };
-    ASSERT_TRUE(is_received(b));
+    ASSERT_TRUE(is_received(b, 1));
     copy.start({a.as_peer()});
-    ASSERT_TRUE(is_received(copy));
+    ASSERT_TRUE(is_received(copy, 2));
     copy.stop();
-    EXPECT_TRUE(is_received(b));
-    EXPECT_TRUE(a.wait([&] { return a.last_from(b) == b.config.identity.incarnation; }));
+    EXPECT_TRUE(is_received(b, 3));
 }
 
 TEST(OwnKey, a_copy_at_our_registered_endpoint_is_noticed_by_the_one_that_is_not_there) {

@@ -10,7 +10,7 @@ import path from "node:path";
 import { it } from "node:test";
 import { fileURLToPath } from "node:url";
 import { holdfast_ok, type } from "./lib/binary.mjs";
-import { few, has_stakes, is_bft, is_pow, voter_again } from "./lib/cluster.mjs";
+import { few, has_stakes, is_bft, is_pow, voter_again, well_again } from "./lib/cluster.mjs";
 import { ask_doctor, mend } from "./lib/doctor.mjs";
 import { let_in, line_in } from "./lib/printed.mjs";
 import { newest_of, operator_key } from "./lib/recovery.mjs";
@@ -99,6 +99,7 @@ const appointed = {
         for (const node of members) await type(`${command} --config ${node.config}`);
         await Promise.all(members.map((node) => node.start()));
         await Promise.all(members.map(voter_again));
+        await well_again(members[1]);
         assert.deepEqual(await ask_doctor(cluster, members[1]), []);
     },
 };

@@ -140,8 +140,11 @@ describe("a backup", () => {
         await node.start();
         if (!is_pow) {
             assert.equal((await node.status()).agreement.role, "reader");
-            const shown = await holdfast_ok(["status", "--rpc", `127.0.0.1:${node.rpc_port}`]);
-            assert.match(shown, /restored from a backup.*init --rejoin/);
+            const shown = await until("the advice to rejoin", async () => {
+                const text = await holdfast_ok(["status", "--rpc", `127.0.0.1:${node.rpc_port}`]);
+                assert.match(text, /restored from a backup.*init --rejoin/);
+                return text;
+            });
             assert.doesNotMatch(shown, /member add/);
         }
         await wait_for_height([node], Math.max(...load.acknowledged.map((t) => t.block_number)));

@@ -13,7 +13,7 @@ import path from "node:path";
 import { after, before, describe, it } from "node:test";
 import { type } from "./lib/binary.mjs";
 import { signal_group, take_port } from "./lib/children.mjs";
-import { Cluster, few, voter_again } from "./lib/cluster.mjs";
+import { Cluster, few, voter_again, well_again } from "./lib/cluster.mjs";
 import { ask_doctor as ask, mend as follow } from "./lib/doctor.mjs";
 import { fill, mount_small } from "./lib/small_disk.mjs";
 import { damage_a_table } from "./lib/store_file.mjs";
@@ -84,7 +84,6 @@ describe("breakdowns, and holdfast doctor", () => {
             const { ready, quorum, missing } = await first.status();
             return !ready && !quorum && missing.length === others.length;
         });
-        const stood_at = await first.height();
         const start = ({ subject, found }) => {
             const away = cluster.node(Number(subject.match(/\d+/)[0]));
             assert.match(found, /since \d{4}-/);
@@ -97,12 +96,7 @@ describe("breakdowns, and holdfast doctor", () => {
                     subject.startsWith("member"),
                 );
                 for (const one of missing) await start(one);
-                // A quorum makes it ready, but it stays so only if a block follows.
-                await until("a block", async () => (await first.height()) > stood_at);
-                await until("all to be in touch", async () => {
-                    const status = await first.status();
-                    return status.ready && status.missing.length === 0;
-                });
+                await well_again(first);
             },
         });
         assert.match(heard[0].found, /no quorum: 1 of \d members in touch since/);

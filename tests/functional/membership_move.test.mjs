@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import path from "node:path";
 import { it } from "node:test";
 import { holdfast_ok } from "./lib/binary.mjs";
-import { Cluster, few, is_bft, is_pow, voter_again } from "./lib/cluster.mjs";
+import { Cluster, few, in_touch_with_all, is_bft, is_pow, voter_again } from "./lib/cluster.mjs";
 import { free_port_block } from "./lib/ports.mjs";
 import { until } from "./lib/wait.mjs";
 
@@ -28,7 +28,7 @@ it("a member moves", { skip: is_pow && "pow has no members" }, async (t) => {
         const found = peers.find(({ id }) => Number(id) === mover.id);
         return found.connected && found.endpoint === endpoint;
     });
-    assert.equal((await first.status()).missing.length, 0);
+    await Promise.all([first, mover].map(in_touch_with_all));
     const examined = await holdfast_ok(["doctor", "--config", mover.config]);
     assert.match(examined, new RegExp(`^good +seat .*connect to ${endpoint}$`, "m"));
 });

@@ -34,7 +34,7 @@ it("zones and absences", { skip: is_pow && "pow has no members" }, async (t) => 
     await goer.stop();
     const missing = await until("the others to miss it", async () => {
         const found = (await first.status()).missing;
-        return found.length === 1 && found[0];
+        return found.length === 1 && found[0].id === goer.id && found[0];
     });
     assert.ok(missing.awayUntil > Date.now() / 1000 + 3600);
     if (!has_stakes) {

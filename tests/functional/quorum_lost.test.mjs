@@ -5,7 +5,15 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { holdfast } from "./lib/binary.mjs";
-import { Cluster, few, has_stakes, is_bft, is_pow, spare } from "./lib/cluster.mjs";
+import {
+    Cluster,
+    few,
+    has_stakes,
+    in_touch_with_all,
+    is_bft,
+    is_pow,
+    spare,
+} from "./lib/cluster.mjs";
 import { all_recipients, Load, load_alloc } from "./lib/load.mjs";
 import { bring_in, fund_operator, put_out } from "./lib/operators.mjs";
 import { http_exchange } from "./lib/rpc.mjs";
@@ -94,7 +102,7 @@ describe("without a quorum", { skip }, () => {
     it("also when the others are silent and their connections stand", async (t) => {
         const cluster = await Cluster.create(t, { nodes: few });
         const gone = cluster.nodes.slice(few - spare(few) - 1);
-        await Promise.all(cluster.nodes.map(to_be_ready));
+        await Promise.all(cluster.nodes.map(in_touch_with_all));
         for (const node of gone) node.pause();
         await check_it_says_so(cluster.node(1), gone, few);
         for (const node of gone) node.resume();
@@ -108,15 +116,15 @@ describe("without a quorum", { skip }, () => {
 
     it("one less missing is no trouble, and is told", async (t) => {
         const cluster = await Cluster.create(t, { nodes: few });
-        await Promise.all(cluster.nodes.map(to_be_ready));
+        await Promise.all(cluster.nodes.map(in_touch_with_all));
         const [first, ...others] = cluster.nodes;
         const gone = others.slice(others.length - spare(few));
         for (const node of gone) await node.kill();
-        const health = await until("somebody to be missed", async () => {
-            const answer = await get(first, "/health");
-            return answer.missing.length === gone.length && answer;
+        // An election can come first.
+        await until("it to be ready without them", async () => {
+            const { ready, missing } = await get(first, "/health");
+            return ready && missing.length === gone.length;
         });
-        assert.equal(health.ready, true);
         const missed = `member ${gone[0].id} is (away|connected and says nothing)`;
         await first.logged(new RegExp(` warning .*${missed}`));
     });

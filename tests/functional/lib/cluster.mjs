@@ -33,6 +33,18 @@ const voices = ["follower", "leader", "validator", "miner", "observer", "member"
 export const is_voter = async (node) => voices.includes((await node.status()).agreement.role);
 export const voter_again = (node) =>
     until(`node ${node.id} to vote again`, () => is_voter(node), { within: 60_000 });
+/** More than being ready, for which a quorum is enough. */
+export const in_touch_with_all = (node) =>
+    until(`node ${node.id} to be in touch with all`, async () => {
+        const { ready, missing } = await node.status();
+        return ready && missing.length === 0;
+    });
+/** After a standstill, a node stays ready only if a block follows. */
+export async function well_again(node) {
+    const before = await node.height();
+    await until(`a block at node ${node.id}`, async () => (await node.height()) > before);
+    await in_touch_with_all(node);
+}
 
 const ports_per_node = 10;
 /** A few blocks a second, for a hundredth of a core. */

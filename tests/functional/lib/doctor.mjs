@@ -1,8 +1,9 @@
 // An operator who has `holdfast doctor` and nothing else: commands are typed as they are printed,
 // and what is said in words is done as it is said.
 import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
 import { holdfast, type } from "./binary.mjs";
-import { voter_again } from "./cluster.mjs";
+import { is_voter, voter_again } from "./cluster.mjs";
 import { until } from "./wait.mjs";
 
 const rounds_max = 5;
@@ -30,8 +31,13 @@ export async function ask_doctor(cluster, patient) {
 export async function mend(cluster, patient, by_hand = {}) {
     const heard = [];
     let waits = 0;
+    // A node that catches up does not yet say what else it needs.
+    const verdict = async () => {
+        const ill = await ask_doctor(cluster, patient);
+        return (ill.length > 0 || (await is_voter(patient))) && ill;
+    };
     for (let round = 0; round < rounds_max + waits; round++) {
-        const [first] = await ask_doctor(cluster, patient);
+        const [first] = await until("a finding or a vote", verdict, { within: 60_000, every: 200 });
         if (!first) break;
         if (first.found === "not running") {
             assert.equal(first.command, `holdfast node --config ${patient.config}`);
@@ -55,6 +61,8 @@ export async function mend(cluster, patient, by_hand = {}) {
             assert.ok(by_hand[subject], `no command for: ${first.found}. ${first.repair}`);
             await by_hand[subject](first);
         }
+        const [, killed] = /^kill (\d+)$/.exec(first.command) ?? [];
+        if (killed) await until(`process ${killed} to end`, () => !existsSync(`/proc/${killed}`));
     }
     assert.ok(patient.child, "it was never told to start it");
     await voter_again(patient);

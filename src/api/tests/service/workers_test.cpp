@@ -2,6 +2,7 @@
 #include "api/service/workers.h"
 
 #include <future>
+#include <mutex>
 #include <tuple>
 
 #include <gtest/gtest.h>
@@ -15,9 +16,15 @@ TEST(Workers, ShortReadsDoNotWaitForLongOnes) {
     std::promise<void> end;
     const std::shared_future<void> until = end.get_future().share();
     std::promise<void> read, recovered;
+    std::promise<void> begun;
+    std::once_flag first;
     Workers workers(3);
-    for (int i = 0; i < 20; ++i)
-        ASSERT_TRUE(workers.run(Work::long_read, [until] { until.wait(); }));
+    const auto long_read = [&, until] {
+        std::call_once(first, [&] { begun.set_value(); });
+        until.wait();
+    };
+    for (int i = 0; i < 20; ++i) ASSERT_TRUE(workers.run(Work::long_read, long_read));
+    begun.get_future().wait();
     ASSERT_TRUE(workers.run(Work::read, [&] { read.set_value(); }));
     EXPECT_EQ(read.get_future().wait_for(worker_timeout), std::future_status::ready);
     ASSERT_TRUE(workers.run(Work::recover, [&] { recovered.set_value(); }));
