@@ -11,6 +11,7 @@
 #include "app/config/encrypted_key.h"
 #include "app/config/first_store.h"
 #include "app/config/node_keys.h"
+#include "base/check.h"
 #include "storage/files.h"
 
 namespace holdfast::app {
