@@ -270,8 +270,6 @@ Result<chain::MemberSet> LinkedNode::members() {
     return fetch_members(client_);
 }
 
-// A recovery can cover the known change, which is then no step of its own. And a node of an earlier
-// version names no recovery after a change of members in the same answer.
 Result<std::vector<chain::MemberStep>> LinkedNode::member_steps(const ledger::Link& known) {
     return ledger::without_heights(TRY(ledger::member_steps_from(
         std::bind_front(&LinkedNode::steps_after, this), known.height, known.members)));

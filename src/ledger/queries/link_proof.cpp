@@ -128,7 +128,8 @@ Result<std::vector<MemberStepAt>> member_steps_from(const StepsQuery& query, Hei
                                                     const Hash32& members) {
     auto steps = starting_from(members, TRY(query(steps_query_start(height))));
     if (!steps.empty() || height == Height{}) return steps;
-    // A recovery can cover the change at `height`, which is then no step of its own.
+    // A recovery can cover the change at `height`, which is then no step of its own. And a node of
+    // an earlier version names no recovery after a change of members in the same answer.
     return starting_from(members, TRY(query(height)));
 }
 
