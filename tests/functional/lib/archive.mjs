@@ -62,7 +62,11 @@ export async function counted_anew(nodes) {
 export function pieces_of({ data }) {
     const folder = path.join(data, "archive");
     const names = readdirSync(folder, { recursive: true }).filter((name) => is_piece.test(name));
+    // A running node deletes the pieces that it has handed over.
     return new Map(
-        names.map((name) => [path.basename(name), statSync(path.join(folder, name)).size]),
+        names.flatMap((name) => {
+            const file = statSync(path.join(folder, name), { throwIfNoEntry: false });
+            return file ? [[path.basename(name), file.size]] : [];
+        }),
     );
 }
