@@ -36,6 +36,15 @@ TEST_F(DecidedParameters, AreListedAsLaterUntilTheNextBlockHasThem) {
     EXPECT_EQ(after.at("later"), json::array());
 }
 
+using DecidedRules = DecidedParameters;
+
+TEST_F(DecidedRules, AreThoseOfTheStoreIfTheStatusIsOlder) {
+    backend.mine();
+    backend.status(
+        [](const node::NodeStatus& status) { EXPECT_LT(status.rules, chain::newest_rules); });
+    EXPECT_EQ(result("holdfast_rules").at("rules"), chain::newest_rules.number);
+}
+
 class DecidedHomes : public led::HomesTest {
   protected:
     struct PartBackend : TestBackend {
