@@ -11,7 +11,7 @@ import { has_age, identity_files, recipients } from "./lib/age_keys.mjs";
 import { create_archived, to_be_archived } from "./lib/archive.mjs";
 import { holdfast, holdfast_ok, run } from "./lib/binary.mjs";
 import { BucketServer } from "./lib/bucket_server.mjs";
-import { check_everything } from "./lib/check.mjs";
+import { check_everything, wait_for_height } from "./lib/check.mjs";
 import { Cluster, few, is_pow, voter_again } from "./lib/cluster.mjs";
 import { load_alloc, sender, sign_transfer } from "./lib/load.mjs";
 
@@ -66,7 +66,8 @@ it("an encrypted backup shows nothing, and restores a node", async (t) => {
     const bucket = await BucketServer.start(t);
     const cluster = await create(t);
     const { first, contract, send } = await write_marker(cluster);
-    if (!is_pow) await to_be_archived(cluster.nodes, first);
+    if (is_pow) await wait_for_height(cluster.nodes, first);
+    else await to_be_archived(cluster.nodes, first);
     const at = (name) => path.join(cluster.folder, name);
     const [mine, other] = identity_files(cluster.folder);
     writeFileSync(at("readers"), `# the other operator\n${recipients[1]}\n`);

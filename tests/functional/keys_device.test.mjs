@@ -88,6 +88,7 @@ it("members vote with keys in devices", { skip }, async (t) => {
     const again = await holdfast(["key", "new", uri, "--kind", "account"], { env });
     assert.match(again.error_out, /key\.exists/);
 
+    await Promise.all(cluster.nodes.map((node) => node.kill()));
     for (const file of files_below(cluster.folder)) {
         const bytes = readFileSync(file);
         for (const secret of secrets) {

@@ -38,7 +38,7 @@ describe("encrypted keys", () => {
 
         // A core file goes to the process's folder, if the machine writes any there.
         const under = ["sh", "-c", `cd '${cluster.home}'; ulimit -c unlimited; exec "$0" "$@"`];
-        for (const node of cluster.nodes) node.spawn({ under, env });
+        await Promise.all(cluster.nodes.map((node) => node.start({ under, env, within: 60_000 })));
         await cluster.wait_leader();
 
         const [node] = cluster.nodes;

@@ -18,6 +18,8 @@ async function with_backup(t) {
     const [bank] = linked.ledgers;
     const [node] = bank.nodes;
     const backup = path.join(linked.folder, "backup");
+    const head = await node.height();
+    await until("a certificate", async () => (await node.status()).certified >= head);
     await linked.ok("backup", backup, "--config", node.config);
     const restore = async () => {
         await node.stop();

@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import path from "node:path";
 import { it } from "node:test";
 import { holdfast, holdfast_ok } from "./lib/binary.mjs";
-import { check_everything } from "./lib/check.mjs";
+import { check_everything, wait_for_height } from "./lib/check.mjs";
 import { Cluster, is_bft, is_pow } from "./lib/cluster.mjs";
 import { all_recipients, Load, load_alloc, senders } from "./lib/load.mjs";
 import { until } from "./lib/wait.mjs";
@@ -52,6 +52,7 @@ it("parameters change under load", { skip }, async (t) => {
     await sleeper.start();
     await load.more(between_steps);
     await load.stop();
+    await wait_for_height(cluster.nodes, from);
     for (const node of cluster.nodes) {
         const { now, later } = await node.rpc.call("holdfast_parameters");
         assert.equal(now.gasLimit, gas_before * 2);

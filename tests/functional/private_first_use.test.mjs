@@ -8,7 +8,7 @@ import { after, before, describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
 import { id, Wallet } from "ethers";
 import { holdfast, run, type } from "./lib/binary.mjs";
-import { check_same_blocks } from "./lib/check.mjs";
+import { check_same_blocks, wait_for_height } from "./lib/check.mjs";
 import { Cluster } from "./lib/cluster.mjs";
 import { NodeProcess } from "./lib/node_process.mjs";
 import { free_port_block } from "./lib/ports.mjs";
@@ -63,9 +63,11 @@ describe("a private ledger of two of four members", () => {
         const [one, two] = cluster.nodes;
         const began = Date.now();
         for (const host of [one, two]) await type(`holdfast private on --config ${host.config}`);
+        await wait_for_height(cluster.nodes, await two.height());
         // Hardhat offers 1 wei for gas, even where it is free.
         const money = `--alloc ${developer.address}=1`;
         const url = await take_part(one, `new deal --with 2 ${money}`);
+        await wait_for_height(cluster.nodes, await one.height());
         await take_part(two, "join deal");
         const key = path.join(one.folder, "keys/operator.key");
         await type(`holdfast transfer --rpc ${url} --key ${key} --to ${payee} --value 0`);
@@ -80,6 +82,7 @@ describe("a private ledger of two of four members", () => {
     it("lets an auditor read everything, who takes no part", async () => {
         const [one, two, three] = cluster.nodes;
         await type(`holdfast private on --config ${three.config}`);
+        await wait_for_height(cluster.nodes, await three.height());
         const add = "holdfast private add deal --id 3 --auditor --config";
         assert.match(await type(`${add} ${one.config}`), /^approved by 1 of 2 /);
         assert.match(await type(`${add} ${two.config}`), /^approved by 2 of 2 /);

@@ -102,8 +102,9 @@ describe("a separate ledger", { skip: Machines.lacking ?? false }, () => {
                 `holdfast status --rpc 127.0.0.1:${8400 + 200 * id}`,
             );
         await each([1, 2], page.take("private on"));
-        await follow(of(1), page.take("private new"));
-        await follow(of(2), page.take("private join"));
+        const [create, join] = [page.take("private new"), page.take("private join")];
+        await until("node 1 to have both cards", () => follow(of(1), create), { every: 200 });
+        await until("node 2 to have the ledger", () => follow(of(2), join), { every: 200 });
         await Promise.all([1, 2].map((id) => is_at(id, String.raw`\d+`)));
         const pay = `holdfast transfer --rpc 127.0.0.1:8600 --to ${payee} --value 0`;
         await of(1).run(`${pay} --key node1/private/keys/operator.key`);

@@ -202,7 +202,7 @@ it("a member that has lost its folder too approves", async (t) => {
     const [one] = group.nodes;
     await start(one);
     await group.command(other_host, "on");
-    await group.final();
+    await group.final(other_host);
     await group.command(host, "add", group.name, "--id", 2);
     await start(await until("the invitation", () => group.join(other_host)));
     await pay(one);

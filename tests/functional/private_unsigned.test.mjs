@@ -67,7 +67,7 @@ it("a ledger of two admits a third member when one node is gone", async (t) => {
     await two.kill();
 
     await group.command(third, "on");
-    await group.final();
+    await group.final(third);
     await group.command(first, "add", group.name, "--id", 3);
     await holdfast_ok(["member", "approve", "3", "--rpc", door(one), "--key", operator_of(second)]);
     const three = await until("the invitation", () => group.join(third));

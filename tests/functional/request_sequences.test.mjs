@@ -181,7 +181,8 @@ describe("the requests of", () => {
             refused.map(({ error }) => error?.code),
             [-32601, -32602],
         );
-        await wallet.sendTransaction({ to: payee });
+        const { hash } = await wallet.sendTransaction({ to: payee });
+        await until("its receipt", () => rpc.call("eth_getTransactionReceipt", [hash]));
         assert.match((await heard).hash, /^0x/);
         socket.close();
     });

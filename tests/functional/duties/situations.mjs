@@ -14,9 +14,9 @@ import { until } from "../lib/wait.mjs";
 export async function as_operator(nodes, node, ...args) {
     const by = ["--key", operator_key(node), "--rpc", `127.0.0.1:${node.operator_port}`];
     const { id } = JSON.parse(await holdfast_ok(["proposals", ...args, ...by, "--json"]));
-    const { head } = await node.status();
+    const height = Number(await node.operator_rpc.call("eth_blockNumber"));
     for (const one of nodes)
-        await until("the answer", async () => (await one.status()).head.number >= head.number);
+        await until("the answer", async () => (await one.status()).head.number >= height);
     return id;
 }
 

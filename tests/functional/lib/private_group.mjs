@@ -30,8 +30,9 @@ export class PrivateGroup {
         return group;
     }
     /** Members see only what is final on the shared ledger. With proof of work, that takes long. */
-    async final() {
-        const height = await this.hosts[0].height();
+    async final(...outsiders) {
+        const heights = [...this.hosts, ...outsiders].map((host) => host.height());
+        const height = Math.max(...(await Promise.all(heights)));
         for (const host of this.hosts)
             await until(`block ${height}`, async () => (await host.final_height()) >= height);
     }

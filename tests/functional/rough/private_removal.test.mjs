@@ -20,7 +20,7 @@ it("a member that was removed stays removed, and the lost cards return", async (
     const [one, two] = group.nodes;
     await Promise.all([start(one), start(two)]);
     await group.command(cluster.node(3), "on");
-    await group.final();
+    await group.final(cluster.node(3));
     for (const host of founders) await group.command(host, "add", group.name, "--id", 3);
     const remove = (host) =>
         holdfast_ok([
