@@ -16,6 +16,7 @@ import { until } from "./lib/wait.mjs";
 
 const epoch_blocks = 48;
 const slashed_per_mille = 50n; // genesis' default
+const slashes_max = 2; // genesis' default for guiltsMax
 
 /** What the liar has done by now, by its own account: { contradicted, withheld, replayed }. */
 async function lies_of(node) {
@@ -59,7 +60,7 @@ async function check_justice(cluster, liar, honest, block) {
     }
     for (const node of has_stakes ? cluster.nodes : []) {
         const candidate = await read(staking_address, staking_abi, "candidate", node);
-        const slashes = node === liar ? views.size : 0;
+        const slashes = node === liar ? Math.min(views.size, slashes_max) : 0;
         let left = ether(1); // genesis' default for a weight of 1
         for (let count = 0; count < slashes; count++) left -= (left * slashed_per_mille) / 1000n;
         assert.equal(candidate.stake, left, `stake of ${node.id} after ${slashes} slashes`);
