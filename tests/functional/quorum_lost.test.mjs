@@ -120,11 +120,16 @@ describe("without a quorum", { skip }, () => {
         const [first, ...others] = cluster.nodes;
         const gone = others.slice(others.length - spare(few));
         for (const node of gone) await node.kill();
-        // An election can come first.
-        await until("it to be ready without them", async () => {
-            const { ready, missing } = await get(first, "/health");
-            return ready && missing.length === gone.length;
+        if (!is_bft)
+            await until("a leader that runs", async () => {
+                const { leader } = (await first.status()).agreement;
+                return cluster.running.some(({ id }) => id === leader);
+            });
+        const health = await until("somebody to be missed", async () => {
+            const answer = await get(first, "/health");
+            return answer.missing.length === gone.length && answer;
         });
+        assert.equal(health.ready, true);
         const missed = `member ${gone[0].id} is (away|connected and says nothing)`;
         await first.logged(new RegExp(` warning .*${missed}`));
     });
