@@ -8,6 +8,7 @@ import { describe, it } from "node:test";
 import { filter_api, refusal } from "./lib/api_filter.mjs";
 import { holdfast } from "./lib/binary.mjs";
 import { carrier, LinkedLedgers, payer } from "./lib/linked.mjs";
+import { all_certified } from "./lib/private_restart.mjs";
 import { until } from "./lib/wait.mjs";
 import { restart_ahead, wrong_clock } from "./lib/wrong_clock.mjs";
 
@@ -18,8 +19,7 @@ async function with_backup(t) {
     const [bank] = linked.ledgers;
     const [node] = bank.nodes;
     const backup = path.join(linked.folder, "backup");
-    const head = await node.height();
-    await until("a certificate", async () => (await node.status()).certified >= head);
+    await all_certified(node);
     await linked.ok("backup", backup, "--config", node.config);
     const restore = async () => {
         await node.stop();

@@ -7,12 +7,13 @@ import path from "node:path";
 import { it } from "node:test";
 import { holdfast_ok } from "./lib/binary.mjs";
 import { Cluster } from "./lib/cluster.mjs";
+import { operator_key } from "./lib/recovery.mjs";
 import { until } from "./lib/wait.mjs";
 
 it("--out replaces an empty file or an earlier result, but no key", async (t) => {
     const cluster = await Cluster.create(t, { nodes: 3 });
     const node = cluster.node(1);
-    const key = path.join(node.folder, "keys/operator.key");
+    const key = operator_key(node);
     const secret = readFileSync(key);
     async function check(...command) {
         await assert.rejects(holdfast_ok([...command, "--out", key]), /exists, and is not a/);

@@ -8,6 +8,7 @@ import { it } from "node:test";
 import { holdfast_ok } from "./lib/binary.mjs";
 import { Cluster, well_again } from "./lib/cluster.mjs";
 import { bring_in, member_ids, to_be_a_voter } from "./lib/operators.mjs";
+import { operator_key } from "./lib/recovery.mjs";
 import { until } from "./lib/wait.mjs";
 
 it("a member that restarts before it has its seat votes afterwards", async (t) => {
@@ -35,7 +36,7 @@ it("a member that restarts before it has its seat votes afterwards", async (t) =
     await restart(comer);
     await Promise.all(cluster.nodes.map((node) => node.start()));
 
-    const key = path.join(founder.folder, "keys/operator.key");
+    const key = operator_key(founder);
     const pay = ["transfer", "--key", key, "--to", `0x${"11".repeat(20)}`, "--value", "1wei"];
     while ((await member_ids(founder)).length === 1) await holdfast_ok([...pay, ...rpc]);
     await to_be_a_voter(comer);
