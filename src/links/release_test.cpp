@@ -131,7 +131,7 @@ TEST_F(Release, MustWaitForWhatAFastPayerHasForgotten) {
 
 class LackOfCertificates : public ::testing::Test, protected testing::RestartingWorld {};
 
-TEST_F(LackOfCertificates, AtThePayerShowsNoLackOfCertificates) {
+TEST_F(LackOfCertificates, AtThePayerShowsNoMissingMoney) {
     const auto bundle = bundle_of(
         {move(shop, ann, bank, ann, shop.id, 1), move(bank, ann, shop, ann, bank.id, 500)});
     ASSERT_TRUE(bank.call(ann, ledger::encode_agree(bundle.name())));

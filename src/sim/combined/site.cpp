@@ -28,7 +28,7 @@ bool can_vote(const Machine& machine) {
            });
 }
 
-/// New members that have arrived, and wait for the end of the epoch.
+/// New members that have arrived, and wait for the end of the epoch. With stakes, standbys too.
 std::vector<NodeId> about_to_get_seats(const ledger::LedgerView& reader,
                                        const chain::Genesis& genesis) {
     std::set<NodeId> given_up;
