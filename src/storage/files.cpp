@@ -57,6 +57,12 @@ Result<bool> path_exists(const std::filesystem::path& path) {
     return exists;
 }
 
+Result<bool> is_taken(const std::filesystem::path& path) {
+    const auto exists = path_exists(path);
+    if (!exists) return fail(errc::cannot_write, exists.error().detail);
+    return *exists;
+}
+
 bool is_there(const std::filesystem::path& path) {
     std::error_code error;
     const bool exists = std::filesystem::exists(path, error);

@@ -29,6 +29,8 @@ Result<T> with_path(const std::filesystem::path& path, Result<T> result) {
 
 /// Errors: errc::cannot_read, if that is not certain.
 Result<bool> path_exists(const std::filesystem::path& path);
+/// The same, before writing there. Errors: errc::cannot_write.
+Result<bool> is_taken(const std::filesystem::path& path);
 /// Also false if this user may not find out. An error of the disk ends the process.
 bool is_there(const std::filesystem::path& path);
 

@@ -257,13 +257,13 @@ Result<std::unique_ptr<env::ByteDevice>> open_journal_folder(const std::filesyst
                                                              LockMode use) {
     TRY(finish_move(folder));
     const FileHandle handle(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-    if (!handle)
+    if (!handle && errno == ENOENT)
         return fail(
             errc::cannot_open,
             fmt::format("journal folder {}: {}; `holdfast init` makes it, or, if its disk was "
                         "lost, `holdfast init --rejoin`",
                         folder.native(), errno_text()));
-    if (::access(folder.c_str(), R_OK | X_OK | (use == LockMode::write ? W_OK : 0)) != 0)
+    if (!handle || ::access(folder.c_str(), R_OK | X_OK | (use == LockMode::write ? W_OK : 0)) != 0)
         return fail(errc::cannot_open,
                     fmt::format("journal folder {}: {}", folder.native(), errno_text()));
     if (use == LockMode::read) return std::make_unique<JournalFolder>(folder);

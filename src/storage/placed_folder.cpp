@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <sys/stat.h>
 
+#include "base/check.h"
 #include "storage/files.h"
 #include "storage/posix.h"
 
@@ -93,15 +94,23 @@ Status rename_to_free_name(const fs::path& path, const fs::path& start) {
 
 bool is_placed(const fs::path& folder) {
     constexpr uint64_t mount_root = 0x2000;  // STATX_ATTR_MOUNT_ROOT, since Linux 5.8
+    // Callers delete all of a folder that is not placed, so a disk error must not give false.
+    const auto has_worked = [&](int result) {
+        const int error = result == 0 ? 0 : errno;
+        if (error == EIO || error == ESTALE || error == ENOMEM)
+            fatal(fmt::format("cannot look at {}: {}; check the disk", folder.native(),
+                              errno_text()));
+        return result == 0;
+    };
     struct stat own{}, above{};
-    if (::lstat(folder.c_str(), &own) != 0) return false;
+    if (!has_worked(::lstat(folder.c_str(), &own))) return false;
     if (S_ISLNK(own.st_mode)) return true;
     // A bind mount can be on the same device.
     struct statx more{};
-    if (::statx(AT_FDCWD, folder.c_str(), 0, 0, &more) == 0 &&
+    if (has_worked(::statx(AT_FDCWD, folder.c_str(), 0, 0, &more)) &&
         (more.stx_attributes & mount_root) != 0)
         return true;
-    return ::stat((folder / "..").c_str(), &above) == 0 && above.st_dev != own.st_dev;
+    return has_worked(::stat((folder / "..").c_str(), &above)) && above.st_dev != own.st_dev;
 }
 
 bool has_content(const fs::path& folder) {

@@ -13,6 +13,7 @@ import { NodeProcess } from "./lib/node_process.mjs";
 import { free_port_block } from "./lib/ports.mjs";
 import { deposits, door, paid, pay, start } from "./lib/private_restart.mjs";
 import { is_missing, program_of } from "./lib/released.mjs";
+import { mount_small } from "./lib/small_disk.mjs";
 import { until } from "./lib/wait.mjs";
 
 /** A member of the shared ledger, and its folder `private`. */
@@ -294,6 +295,30 @@ it("an erasure that is killed at any step finishes later", { skip: no_strace }, 
             ["keys", "keys/operator.key", "keys/sealing.key", "keys/stock", "keys/voting.key"],
         );
         assert.match(await one.run("list"), /in no private ledger/);
+    }
+});
+
+const no_disk = no_strace || (process.getuid?.() !== 0 && "mounting needs root");
+it("other files on the store's disk stay after a read error", { skip: no_disk }, async (t) => {
+    const [one] = await members_of(t, 1);
+    await one.run("new deal");
+    const restore = one.copy();
+    const store = one.file("deal/data/store");
+    for (let step = 1, has_failed = true; has_failed; step++) {
+        restore();
+        fs.renameSync(store, one.file("moved"));
+        mount_small(store, "64m");
+        try {
+            fs.cpSync(one.file("moved"), store, { recursive: true });
+            fs.writeFileSync(path.join(store, "photo.jpg"), "");
+            const under = ["strace", "-P", store, `-einject=%%stat:error=EIO:when=${step}`];
+            const { text } = await one.attempt("erase deal --yes", { under });
+            has_failed = text.includes("INJECTED");
+            assert.ok(fs.existsSync(path.join(store, "photo.jpg")), text);
+            if (!has_failed) assert.deepEqual(fs.readdirSync(store), ["photo.jpg"]);
+        } finally {
+            spawnSync("umount", ["-l", store]);
+        }
     }
 });
 

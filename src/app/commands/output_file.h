@@ -13,7 +13,8 @@ namespace holdfast::app {
 /// A command replaces only an empty file, or one that `read` accepts. Errors: errc::init_exists.
 Status check_replaceable(const std::string& path, std::string_view kind, const auto& read) {
     std::error_code error;
-    if (!storage::is_there(path) || std::filesystem::is_empty(path, error) || read(path)) return {};
+    if (!TRY(storage::is_taken(path)) || std::filesystem::is_empty(path, error) || read(path))
+        return {};
     return fail(errc::init_exists,
                 fmt::format("{} exists, and is not {}: give another name with --out", path, kind));
 }

@@ -34,10 +34,11 @@ fs::path next_journal(const fs::path& data) {
     return storage::draft_of(journal_folder(data), "next");
 }
 
-bool is_journal_of(const fs::path& folder, const Hash32& instance) {
-    const auto device = storage::open_journal_folder(folder, storage::LockMode::read);
-    return device && journal::scan(**device, {.genesis = instance, .node = {}}).finding ==
-                         journal::Finding::wrong_node;  // right ledger; the node does not matter
+Result<bool> is_journal_of(const fs::path& folder, const Hash32& instance) {
+    if (!TRY(storage::path_exists(folder))) return false;
+    const auto device = TRY(storage::open_journal_folder(folder, storage::LockMode::read));
+    return journal::scan(*device, {.genesis = instance, .node = {}}).finding ==
+           journal::Finding::wrong_node;  // right ledger; the node does not matter
 }
 
 Result<Hash32> stored_instance(const fs::path& data, const chain::Genesis& genesis) {
@@ -145,15 +146,15 @@ Status apply_recovery(const Config& config, const node::RecoveryPlan& recovery,
     // It was done before: since then, the journal may have votes.
     if (TRY(stored_instance(data, genesis)) == instance) return finish_recovery(data, instance);
     if (join_mode && prepared_restart(data) == instance) join_mode = journal::JoinMode::newborn;
+    const fs::path next = next_journal(data);
     std::error_code ignored;
-    fs::remove_all(next_journal(data), ignored);
+    fs::remove_all(next, ignored);
     if (join_mode)
-        TRY(create_journal_in(next_journal(data), {.genesis = instance, .node = NodeId(config.id)},
-                              *join_mode));
+        TRY(create_journal_in(next, {.genesis = instance, .node = NodeId(config.id)}, *join_mode));
     {
         const auto store = TRY(storage::open_rocks_store(store_folder(data), {}));
         if (auto ok = node::apply_recovery(*store, genesis, recovery); !ok) {
-            fs::remove_all(next_journal(data), ignored);
+            fs::remove_all(next, ignored);
             return ok;
         }
     }
@@ -162,16 +163,18 @@ Status apply_recovery(const Config& config, const node::RecoveryPlan& recovery,
 }
 
 Status finish_recovery(const fs::path& data, const Hash32& instance) {
-    std::error_code error;
-    if (!fs::exists(next_journal(data), error)) return {};
+    const fs::path next = next_journal(data);
+    if (!storage::is_there(next)) return {};
+    const bool is_for_instance = TRY(is_journal_of(next, instance));
     // A journal that has followed already may have votes.
-    if (!is_journal_of(next_journal(data), instance) ||
-        is_journal_of(journal_folder(data), instance)) {
-        fs::remove_all(next_journal(data), error);
+    const bool has_followed = TRY(is_journal_of(journal_folder(data), instance));
+    if (has_followed || !is_for_instance) {
+        std::error_code ignored;
+        fs::remove_all(next, ignored);
         return {};
     }
     TRY(storage::set_aside(journal_folder(data)));
-    return storage::put_in_place(next_journal(data), journal_folder(data));
+    return storage::put_in_place(next, journal_folder(data));
 }
 
 }  // namespace holdfast::app

@@ -190,7 +190,7 @@ bool give_to_owner(const struct stat& about, const std::filesystem::path& file) 
 
 Status write_key(const std::filesystem::path& file, ByteView key, KeyForm form) {
     std::error_code ignored;
-    if (storage::is_there(file) || std::filesystem::is_symlink(file, ignored))
+    if (TRY(storage::is_taken(file)) || std::filesystem::is_symlink(file, ignored))
         return fail(
             errc::key_exists,
             fmt::format("{} already exists, and keys are never overwritten: give another name",

@@ -204,7 +204,7 @@ Status write_proposal_file(const std::string& path, const ProposalFile& file) {
 Result<std::optional<std::string>> keep_replaced_file(const std::string& path,
                                                       const ProposalFile& file) {
     std::error_code error;
-    if (!std::filesystem::exists(path, error) || std::filesystem::is_empty(path, error))
+    if (!TRY(storage::is_taken(path)) || std::filesystem::is_empty(path, error))
         return std::nullopt;
     const auto replaced = read_proposal_file(path);
     if (!replaced)

@@ -98,10 +98,9 @@ Result<Founder> init_founder(const FounderOptions& options) {
     config.report_key = operator_key_file;
     config.api.safe_retries = true;
     config.mining.on = true;  // has no effect without proof of work
-    std::error_code error;
-    if (fs::exists(file, error)) {
+    if (TRY(storage::is_taken(file))) {
         config = TRY(read_config(file));
-        if (fs::exists(config.path(config.data), error))
+        if (TRY(storage::path_exists(config.path(config.data))))
             return fail(errc::init_exists,
                         fmt::format("{} has a node that was already founded, so its id and address "
                                     "cannot change: give another folder with --out",
@@ -114,7 +113,8 @@ Result<Founder> init_founder(const FounderOptions& options) {
     const auto member_file = [&](uint64_t id) {
         return options.out / fmt::format("member{}.json", id);
     };
-    if (config.id != node.id.value) fs::remove(member_file(config.id), error);
+    std::error_code ignored;
+    if (config.id != node.id.value) fs::remove(member_file(config.id), ignored);
     node.fill(config);
     Founder founder{.member = node.member(), .file = member_file(node.id.value), .config = file};
     // The settings of an earlier call may name a key in a device.

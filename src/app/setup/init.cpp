@@ -68,7 +68,7 @@ fs::path folder_of(const InitOptions& options, NodeId id) {
 Status check_unused(const InitOptions& options) {
     const fs::path genesis = options.out / "genesis.json";
     const fs::path key = folder_of(options, NodeId(1)) / Config{}.voting_key;
-    if (storage::is_there(genesis))
+    if (TRY(storage::is_taken(genesis)))
         return fail(errc::init_exists, fmt::format("{} belongs to an existing ledger; nothing was "
                                                    "changed: give another folder with --out",
                                                    genesis.string()));
@@ -130,7 +130,7 @@ Status init_ledger(const InitOptions& options, ImportedState* imported) {
 namespace {
 
 Status check_no_other_genesis(const fs::path& place, const chain::Genesis& genesis) {
-    if (!storage::is_there(place)) return {};
+    if (!TRY(storage::is_taken(place))) return {};
     const auto present = read_genesis(place);
     if (present && chain::genesis_hash(*present) == chain::genesis_hash(genesis)) return {};
     return fail(errc::init_exists,

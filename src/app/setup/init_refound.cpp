@@ -105,7 +105,7 @@ Result<RecoveryFile> read_or_plan(const fs::path& file, const env::StateView& st
                                   const chain::Genesis& genesis, const Endpoints& endpoints,
                                   const Member& self) {
     auto recovery = TRY(node::plan_restart(store, genesis, endpoints, random_hash()));
-    if (!storage::is_there(file)) return RecoveryFile{.recovery = std::move(recovery)};
+    if (!TRY(storage::is_taken(file))) return RecoveryFile{.recovery = std::move(recovery)};
     auto plan = TRY(read_recovery_file(file));
     TRY(check_fits(plan, recovery.newest(), self, file));
     for (const auto& [id, endpoint] : endpoints) {

@@ -124,9 +124,11 @@ void ErasedFiles::add_data(const fs::path& data) {
 }
 
 void ErasedFiles::add_tree(const fs::path& path) {
-    std::error_code ignored;
-    const bool is_disk =
-        fs::is_directory(fs::symlink_status(path, ignored)) && storage::is_placed(path);
+    std::error_code error;
+    const fs::file_status status = fs::symlink_status(path, error);
+    if (!fs::status_known(status))
+        listed_ = storage::fail_at(storage::errc::cannot_read, path, error.message());
+    const bool is_disk = fs::is_directory(status) && storage::is_placed(path);
     if (is_disk)
         for (const fs::path& one : entries_of(path))
             if (storage::is_own_name(one.filename().native())) steps_.push_back({.path = one});

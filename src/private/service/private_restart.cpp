@@ -92,7 +92,7 @@ Status use_next_data(const fs::path& data) {
         return {};
     TRY(set_aside_all_but_store(data));
     std::error_code error;
-    if (fs::exists(records_folder(next), error))
+    if (TRY(storage::path_exists(records_folder(next))))
         TRY(create_atomically(records_folder(data), [&](const fs::path& folder) -> Status {
             fs::copy(records_folder(next), folder, error);
             if (!error) return {};

@@ -41,8 +41,7 @@ Result<ImportedState> import_for_root(const NewGenesisArguments& options) {
 }
 
 Result<chain::Genesis> new_genesis(const NewGenesisArguments& options, ImportedState& imported) {
-    std::error_code error;
-    if (fs::exists(options.out, error))
+    if (TRY(storage::is_taken(options.out)))
         return fail(errc::init_exists,
                     fmt::format("{} already exists, and a genesis cannot be changed. Nothing was "
                                 "written: choose another name with --out",
