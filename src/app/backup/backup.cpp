@@ -190,9 +190,14 @@ Status each_piece(const BackupOrigin& origin, const std::function<Status(ByteVie
 
 Status check_empty(const fs::path& given) {
     std::error_code error;
-    // "" and "new/.." do not exist, but name folders that do.
-    const fs::path folder = given.empty() ? "." : given.lexically_normal();
-    if (!storage::is_there(folder)) return {};
+    // "" and "new/../link/.." do not exist, but name folders that do.
+    fs::path folder = ".";
+    for (const fs::path& part : given) {
+        folder = part == ".." ? fs::weakly_canonical(folder / part, error) : folder / part;
+        if (error) return storage::fail_at(storage::errc::cannot_write, given, error.message());
+    }
+    folder = folder.lexically_normal();
+    if (!TRY(storage::is_taken(folder))) return {};
     if (is_unfinished(folder))
         return fail(errc::backup_not_empty,
                     fmt::format("{} has a backup that was broken off, or is being made; if none "
