@@ -122,7 +122,8 @@ def package(tally: Tally) -> None:
     again = tags.read_files("tests/functional/stored_ledgers.test.mjs",
                             "tests/functional/keys_device.test.mjs",
                             "tests/functional/backup_minio.test.mjs")
-    shutil.copy(BUILD / "release" / "holdfast_test_device.so", BUILD / "portable")
+    for library in (BUILD / "release").glob("holdfast_*.so"):
+        shutil.copy(library, BUILD / "portable")
     functional(tally, every_run(again), Settings(BUILD / "portable" / "holdfast"))
     step(tally, "portable-speed", ["node", "bench/portable.mjs"])
 
