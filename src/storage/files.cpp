@@ -50,6 +50,23 @@ std::unexpected<Error> fail_at(Errc code, const std::filesystem::path& path, std
     return fail(code, fmt::format("{}: {}", path.native(), why));
 }
 
+Result<std::filesystem::path> normal_path(const std::filesystem::path& path) {
+    namespace fs = std::filesystem;
+    fs::path normal = ".";
+    for (const fs::path& part : path) {
+        if (part == "..") {
+            std::error_code error;
+            const fs::file_status status = fs::symlink_status(normal, error);
+            if (fs::is_symlink(status)) normal = fs::canonical(normal, error);
+            if (error && status.type() != fs::file_type::not_found)
+                return fail_at(errc::cannot_read, path, error.message());
+        }
+        normal = (normal / part).lexically_normal();
+        if (!normal.has_filename()) normal = normal.parent_path();
+    }
+    return normal;
+}
+
 Result<bool> path_exists(const std::filesystem::path& path) {
     std::error_code error;
     const bool exists = std::filesystem::exists(path, error);

@@ -27,6 +27,9 @@ Result<T> with_path(const std::filesystem::path& path, Result<T> result) {
     return fail_at(result.error().code, path, result.error().detail);
 }
 
+/// Like `lexically_normal`, but ".." after a link leads where the kernel would go. Other links
+/// stay. Errors: errc::cannot_read.
+Result<std::filesystem::path> normal_path(const std::filesystem::path& path);
 /// Errors: errc::cannot_read, if that is not certain.
 Result<bool> path_exists(const std::filesystem::path& path);
 /// The same, before writing there. Errors: errc::cannot_write.

@@ -18,6 +18,21 @@ namespace {
 namespace fs = std::filesystem;
 using test::TemporaryFolder;
 
+TEST(NormalPath, FollowsALinkOnlyToLeaveIt) {
+    const TemporaryFolder folder;
+    const fs::path top = fs::canonical(folder.path());
+    fs::create_directories(top / "far/node");
+    fs::create_directory_symlink("far/node", top / "link");
+    for (const char* path : {"link/..", "link/./../", "link/new/../..", "new/../link/.."})
+        EXPECT_EQ(normal_path(top / path).value(), top / "far") << path;
+    EXPECT_EQ(normal_path(top / "far/../link/").value(), top / "link");
+    EXPECT_EQ(normal_path("").value(), ".");
+    EXPECT_EQ(normal_path("/..").value(), "/");
+    EXPECT_EQ(normal_path("../../node").value(), "../../node");
+    fs::remove(top / "far/node");
+    EXPECT_FALSE(normal_path(top / "link/.."));
+}
+
 TEST(FolderLock, ExcludesUntilItGoes) {
     const TemporaryFolder folder;
     {

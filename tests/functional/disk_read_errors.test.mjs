@@ -2,7 +2,7 @@
 // @engines raft
 // @covers src/storage/files src/storage/journal_folder
 import assert from "node:assert/strict";
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, symlinkSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync } from "node:fs";
 import path from "node:path";
 import { after, before, describe, it } from "node:test";
 import { holdfast, holdfast_ok } from "./lib/binary.mjs";
@@ -105,10 +105,6 @@ describe("after a read error", needs_strace(), () => {
         const backup = path.join(cluster.folder, "backup");
         await holdfast_ok(["backup", backup, "--config", node.config]);
         await is_refused_without_stat(["restore", backup, "--out", node.folder], node.folder);
-        const link = path.join(cluster.folder, "link");
-        symlinkSync(node.data, link);
-        for (const out of [`${link}/../keys`, `${cluster.folder}/new/../link/../keys`])
-            await is_refused(["restore", backup, "--out", out], {}, /not an empty folder/);
         await holdfast_ok(["verify", "--config", node.config]);
     });
 });

@@ -190,13 +190,8 @@ Status each_piece(const BackupOrigin& origin, const std::function<Status(ByteVie
 
 Status check_empty(const fs::path& given) {
     std::error_code error;
-    // "" and "new/../link/.." do not exist, but name folders that do.
-    fs::path folder = ".";
-    for (const fs::path& part : given) {
-        folder = part == ".." ? fs::weakly_canonical(folder / part, error) : folder / part;
-        if (error) return storage::fail_at(storage::errc::cannot_write, given, error.message());
-    }
-    folder = folder.lexically_normal();
+    // "" and "new/.." do not exist, but name folders that do.
+    const fs::path folder = TRY(storage::normal_path(given));
     if (!TRY(storage::is_taken(folder))) return {};
     if (is_unfinished(folder))
         return fail(errc::backup_not_empty,
@@ -235,6 +230,7 @@ Result<Manifest> write_backup(const fs::path& folder, BackupOrigin& origin,
     std::error_code error;
     const bool is_new = fs::create_directories(folder, error);
     if (error) return storage::fail_at(storage::errc::cannot_write, folder, error.message());
+    TRY(check_empty(folder));  // a link can lead through the folders that are new
     auto written = write_parts(folder, origin, progress);
     if (!written) clean_up_folder(folder, is_new);
     return written;

@@ -140,6 +140,8 @@ Result<boost::json::object> export_ledger(const Config& config, const ExportOpti
     TRY(check_empty(options.out));
     std::error_code ignored;
     const bool is_new = !fs::exists(options.out, ignored);
+    TRY(make_folder(options.out / "."));
+    TRY(check_empty(options.out));  // a link can lead through the folders that are new
     const fs::path work = options.out / "work";
     TRY(make_folder(work));
     auto facts = write_export(source, genesis, work, options);

@@ -341,7 +341,7 @@ Result<Config> read_config(const std::filesystem::path& file) {
     auto bytes = storage::read_file(file, config_bytes_max);
     if (!bytes) return fail(errc::config_unreadable, bytes.error().detail);
     auto config = TRY(storage::with_path(file, parse_config(text_of(*bytes))));
-    config.folder = file.has_parent_path() ? file.parent_path() : std::filesystem::path(".");
+    config.folder = TRY(storage::normal_path(file.parent_path()));
     config.file_name = file.filename().string();
     return config;
 }

@@ -80,7 +80,9 @@ Result<std::unique_ptr<env::StateStore>> open_store(const fs::path& folder, bool
 
 Result<DevLedger> open_dev_ledger(const DevLedgerOptions& options) {
     auto accounts = TRY(accounts_of(options));
-    const fs::path folder = options.folder, file = folder / "genesis.json";
+    fs::path folder = options.folder;
+    if (!folder.empty()) folder = TRY(storage::normal_path(folder));
+    const fs::path file = folder / "genesis.json";
     const bool is_new = folder.empty() || !fs::exists(file);
     auto genesis = TRY(is_new ? new_genesis(options, accounts) : read_genesis(file));
     dev::fork::RemotePtr remote;

@@ -106,6 +106,7 @@ Status init_ledger(const InitOptions& options, ImportedState* imported) {
     // Before any file is written, and before the slow import: so a mistake costs nothing.
     auto genesis = TRY(make_genesis(options, members, std::nullopt));
     TRY(make_out(options.out.string()));
+    TRY(check_unused(options));  // only now does "new/../old" lead anywhere
     Start start{.state = options.state.empty() ? fs::path() : options.out / "genesis.json.imported",
                 .links = options.links};
     if (!options.state.empty()) {
@@ -142,13 +143,13 @@ Status check_no_other_genesis(const fs::path& place, const chain::Genesis& genes
 /// Writes the original text: with another format, it could exceed the size limit of a genesis.
 Result<Joined> write_joined(const JoinOptions& options, ByteView text,
                             const chain::Genesis& genesis, const NewNode& node, Start start) {
-    if (fs::exists(options.out / "config.toml"))
+    TRY(make_out(options.out.string()));
+    if (TRY(storage::is_taken(options.out / "config.toml")))
         return fail(errc::init_exists, fmt::format("{} belongs to an existing node; nothing was "
                                                    "changed: give another folder with --out",
                                                    (options.out / "config.toml").string()));
     // Next to the configuration, so that the folder can be moved to another machine as a whole.
     TRY(check_no_other_genesis(options.out / "genesis.json", genesis));
-    TRY(make_out(options.out.string()));
     TRY(storage::write_file(options.out / "genesis.json", text, 0644));
     TRY(write_node(options.out, "genesis.json", node, genesis, std::move(start)));
     Joined joined{.member = node.member(), .config = options.out / "config.toml"};

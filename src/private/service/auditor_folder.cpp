@@ -71,7 +71,7 @@ Result<Config> auditor_settings(const AuditorJoining& joining, NodeId id) {
                      .genesis = to_hex0x(joining.shared_genesis.view()),
                      .first_block = joining.first_block};
     config = TRY(parse_config(config_to_toml(config)));
-    config.folder = joining.folder;
+    config.folder = TRY(storage::normal_path(joining.folder));
     return config;
 }
 

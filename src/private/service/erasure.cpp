@@ -50,6 +50,8 @@ Erasure::Erasure(Options options, Config config)
 }
 
 Result<Erasure> Erasure::prepare(Options options) {
+    if (!options.installed.empty())
+        options.installed = TRY(storage::normal_path(options.installed));
     if (!is_private_name(options.name))
         return fail(errc::private_unknown, fmt::format("{:?}", options.name));
     auto config = TRY(read_config(options.config));
