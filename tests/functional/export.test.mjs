@@ -130,7 +130,8 @@ describe("an export", () => {
 
     // It executes each block again, so this also compares the hashes with those of each release.
     const stored = fileURLToPath(new URL("../compat/", import.meta.url));
-    const sample = /^(daa9130\/(raft|pow)|rules-5\/bft-dpos|rules-7\/(bft-poa|paxos))\./;
+    const sample =
+        /^(daa9130\/(raft|pow)|rules-5\/bft-dpos|rules-7\/(bft-poa|paxos)|0\.3\.0\/bft-poa)\./;
     for (const file of readdirSync(stored, { recursive: true }).sort()) {
         if (!file.endsWith(".tar.zst")) continue;
         if (!process.env.HOLDFAST_EVERY_STEP && !sample.test(file)) continue;

@@ -136,6 +136,8 @@ async function withdraw_under_newest_rules(t, archive) {
 
     const deposit = (all) => all.find(({ on, moneyOf }) => on === "deal" && moneyOf === "shared");
     const { amount } = deposit(balances);
+    // A deadline counts from the newest block, which may still be the stored one.
+    await json("transfer", "--rpc", door(member), "--key", key, "--to", account, "--value", "0");
     await json(
         ...["transfer", "--rpc", door(member), "--key", key, "--money-of", "shared"],
         ...["--to", `shared:${newcomer}`, "--value", amount],
