@@ -19,6 +19,7 @@ const apt = "DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-r
 const older = [
     { release: "daa9130", ledger: "tests/compat/daa9130/raft.tar.zst", port: 29751 },
     { release: "2daa690", ledger: "tests/compat/rules-5/raft.tar.zst", port: 17251 },
+    { release: "1f52928a", ledger: "tests/compat/1f52928a/raft.tar.zst", port: 26001 },
 ].map((one) => ({
     ...one,
     program: path.join(root, `../shared/ledgers/${one.release}/holdfast.zst`),
