@@ -97,9 +97,10 @@ bool is_placed(const fs::path& folder) {
     // Callers delete all of a folder that is not placed, so a disk error must not give false.
     const auto has_worked = [&](int result) {
         const int error = result == 0 ? 0 : errno;
-        if (error == EIO || error == ESTALE || error == ENOMEM)
+        const bool was_denied_once = error == EACCES && is_there(folder / ".");
+        if (error == EIO || error == ESTALE || error == ENOMEM || was_denied_once)
             fatal(fmt::format("cannot look at {}: {}; check the disk", folder.native(),
-                              errno_text()));
+                              errno_text(error)));
         return result == 0;
     };
     struct stat own{}, above{};

@@ -299,7 +299,12 @@ it("an erasure that is killed at any step finishes later", { skip: no_strace }, 
 });
 
 const no_disk = no_strace || (process.getuid?.() !== 0 && "mounting needs root");
-it("other files on the store's disk stay after a read error", { skip: no_disk }, async (t) => {
+for (const error of ["EIO", "EACCES"])
+    it(`other files on the store's disk stay after ${error}`, { skip: no_disk }, (t) =>
+        erase_with_each_stat_failing(t, error));
+
+/** @param {import("node:test").TestContext} t @param {string} error */
+async function erase_with_each_stat_failing(t, error) {
     const [one] = await members_of(t, 1);
     await one.run("new deal");
     const restore = one.copy();
@@ -311,7 +316,7 @@ it("other files on the store's disk stay after a read error", { skip: no_disk },
         try {
             fs.cpSync(one.file("moved"), store, { recursive: true });
             fs.writeFileSync(path.join(store, "photo.jpg"), "");
-            const under = ["strace", "-P", store, `-einject=%%stat:error=EIO:when=${step}`];
+            const under = ["strace", "-P", store, `-einject=%%stat:error=${error}:when=${step}`];
             const { text } = await one.attempt("erase deal --yes", { under });
             has_failed = text.includes("INJECTED");
             assert.ok(fs.existsSync(path.join(store, "photo.jpg")), text);
@@ -320,7 +325,7 @@ it("other files on the store's disk stay after a read error", { skip: no_disk },
             spawnSync("umount", ["-l", store]);
         }
     }
-});
+}
 
 const release = "1f52928a";
 it("keys of a release stay, and the commands say so", { skip: is_missing(release) }, async (t) => {
