@@ -8,6 +8,7 @@ import * as fs from "node:fs";
 import path from "node:path";
 import { it } from "node:test";
 import { holdfast, holdfast_ok } from "./lib/binary.mjs";
+import { needs_strace } from "./lib/children.mjs";
 import { Cluster } from "./lib/cluster.mjs";
 import { NodeProcess } from "./lib/node_process.mjs";
 import { free_port_block } from "./lib/ports.mjs";
@@ -279,7 +280,7 @@ it("encrypted keys stay encrypted, and an erasure needs their passphrase", async
     assert.match(await one.run("list", { env }), /in no private ledger/);
 });
 
-const no_strace = spawnSync("strace", ["-V"]).status !== 0 && "strace is not installed";
+const no_strace = needs_strace().skip;
 it("an erasure that is killed at any step finishes later", { skip: no_strace }, async (t) => {
     const [one] = await members_of(t, 1);
     await one.run("new deal");

@@ -125,7 +125,7 @@ describe("without a quorum", { skip }, () => {
                 const { leader } = (await first.status()).agreement;
                 return cluster.running.some(({ id }) => id === leader);
             });
-        const health = await until("somebody to be missed", async () => {
+        const health = await until("the killed members to be missing", async () => {
             const answer = await get(first, "/health");
             return answer.missing.length === gone.length && answer;
         });
