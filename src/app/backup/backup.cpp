@@ -224,13 +224,18 @@ bool is_unfinished(const fs::path& folder) {
             storage::is_there(folder / "data" / manifest_name));
 }
 
-Result<Manifest> write_backup(const fs::path& folder, BackupOrigin& origin,
-                              const std::function<void(uint64_t)>& progress) {
+Result<bool> make_empty_folder(const fs::path& folder) {
     TRY(check_empty(folder));
     std::error_code error;
     const bool is_new = fs::create_directories(folder, error);
     if (error) return storage::fail_at(storage::errc::cannot_write, folder, error.message());
     TRY(check_empty(folder));  // a link can lead through the folders that are new
+    return is_new;
+}
+
+Result<Manifest> write_backup(const fs::path& folder, BackupOrigin& origin,
+                              const std::function<void(uint64_t)>& progress) {
+    const bool is_new = TRY(make_empty_folder(folder));
     auto written = write_parts(folder, origin, progress);
     if (!written) clean_up_folder(folder, is_new);
     return written;

@@ -58,6 +58,8 @@ Result<Manifest> write_backup(const std::filesystem::path& folder, BackupOrigin&
 
 /// Whether a backup can be written there. Errors: errc::backup_not_empty.
 Status check_empty(const std::filesystem::path& folder);
+/// Checks the same, and creates the folder. Returns whether it is new.
+Result<bool> make_empty_folder(const std::filesystem::path& folder);
 /// Empties a folder that was empty before, or deletes one that did not exist (`is_new`).
 void clean_up_folder(const std::filesystem::path& folder, bool is_new);
 /// Whether this folder has an interrupted backup.

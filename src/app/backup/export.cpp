@@ -137,14 +137,11 @@ Result<boost::json::object> export_ledger(const Config& config, const ExportOpti
     if (source.lowest_block() > Height(1))
         return fail(errc::export_lacks_blocks,
                     fmt::format("those below {}", source.lowest_block()));
-    TRY(check_empty(options.out));
-    std::error_code ignored;
-    const bool is_new = !fs::exists(options.out, ignored);
-    TRY(make_folder(options.out / "."));
-    TRY(check_empty(options.out));  // a link can lead through the folders that are new
+    const bool is_new = TRY(make_empty_folder(options.out));
     const fs::path work = options.out / "work";
     TRY(make_folder(work));
     auto facts = write_export(source, genesis, work, options);
+    std::error_code ignored;
     fs::remove_all(work, ignored);
     // Last: without it, the export is incomplete.
     const Status done = !facts ? std::unexpected(facts.error())
