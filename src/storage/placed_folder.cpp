@@ -90,28 +90,32 @@ Status rename_to_free_name(const fs::path& path, const fs::path& start) {
     return cannot_move(path, std::make_error_code(std::errc::file_exists));
 }
 
+/// Older container runtimes forbid the call.
+bool has_statx() {
+    struct statx root{};
+    return ::statx(AT_FDCWD, "/", 0, 0, &root) == 0 || (errno != ENOSYS && errno != EPERM);
+}
+
 }  // namespace
 
-bool is_placed(const fs::path& folder) {
+Result<bool> is_placed(const fs::path& folder) {
     constexpr uint64_t mount_root = 0x2000;  // STATX_ATTR_MOUNT_ROOT, since Linux 5.8
-    // Callers delete all of a folder that is not placed, so a disk error must not give false.
-    const auto has_worked = [&](int result) {
-        const int error = result == 0 ? 0 : errno;
-        const bool was_denied_once = error == EACCES && is_there(folder / ".");
-        if (error == EIO || error == ESTALE || error == ENOMEM || was_denied_once)
-            fatal(fmt::format("cannot look at {}: {}; check the disk", folder.native(),
-                              errno_text(error)));
-        return result == 0;
-    };
+    const auto unknown = [&] { return fail_at(errc::cannot_write, folder, errno_text()); };
     struct stat own{}, above{};
-    if (!has_worked(::lstat(folder.c_str(), &own))) return false;
-    if (S_ISLNK(own.st_mode)) return true;
+    if (::lstat(folder.c_str(), &own) != 0) {
+        if (errno == ENOENT || errno == ENOTDIR) return false;
+        return unknown();
+    }
+    if (!S_ISDIR(own.st_mode)) return S_ISLNK(own.st_mode);
+    // Not by "..": a user can rename a folder without the right to enter it.
+    std::error_code error;
+    const fs::path parent = fs::canonical(folder, error).parent_path();
+    if (error) return fail_at(errc::cannot_write, folder, error.message());
+    if (::stat(parent.c_str(), &above) != 0) return unknown();
     // A bind mount can be on the same device.
     struct statx more{};
-    if (has_worked(::statx(AT_FDCWD, folder.c_str(), 0, 0, &more)) &&
-        (more.stx_attributes & mount_root) != 0)
-        return true;
-    return has_worked(::stat((folder / "..").c_str(), &above)) && above.st_dev != own.st_dev;
+    if (has_statx() && ::statx(AT_FDCWD, folder.c_str(), 0, 0, &more) != 0) return unknown();
+    return above.st_dev != own.st_dev || (more.stx_attributes & mount_root) != 0;
 }
 
 bool has_content(const fs::path& folder) {
@@ -128,7 +132,11 @@ bool is_own_name(std::string_view name) {
 }
 
 fs::path draft_of(const fs::path& folder, std::string_view purpose) {
-    const fs::path start = is_placed(folder) ? folder / kind_of(folder) : folder;
+    const auto placed = is_placed(folder);
+    // A wrong name would hide a draft. A user who may not reach the folder has none.
+    if (!placed && is_there(folder))
+        fatal(fmt::format("cannot look at {}; check the disk", placed.error().detail));
+    const fs::path start = placed.value_or(false) ? folder / kind_of(folder) : folder;
     return fmt::format("{}.{}", start.string(), purpose);
 }
 
@@ -145,7 +153,7 @@ Status rename_aside(const fs::path& path) {
 }
 
 Status set_aside(const fs::path& folder) {
-    if (!is_placed(folder)) return rename_aside(folder);
+    if (!TRY(is_placed(folder))) return rename_aside(folder);
     TRY(check_link(folder));
     TRY(finish_move(folder));
     if (!has_content(folder)) return {};

@@ -12,13 +12,14 @@
 
 namespace holdfast::storage {
 
-/// It is a link or a mount point.
-bool is_placed(const std::filesystem::path& folder);
+/// It is a link or a mount point. Errors: errc::cannot_write, if that is not certain.
+Result<bool> is_placed(const std::filesystem::path& folder);
 /// It has files of its store or journal, or cannot be read.
 bool has_content(const std::filesystem::path& folder);
 /// Whether a store, a journal or these functions give an entry of the folder this name.
 bool is_own_name(std::string_view name);
 /// A name on the disk of `folder`, for preparing its next content. `purpose` is a plain word.
+/// An error of the disk ends the process.
 std::filesystem::path draft_of(const std::filesystem::path& folder, std::string_view purpose);
 
 // The errors of all these: errc::cannot_write.

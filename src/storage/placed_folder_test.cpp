@@ -5,6 +5,7 @@
 #include <set>
 
 #include <gtest/gtest.h>
+#include <sys/fsuid.h>
 
 #include "storage/rocks_store.h"
 #include "storage/testing/test_support.h"
@@ -63,6 +64,22 @@ TEST_F(PlacedFolder, StaysALinkWhileItsDiskIsAway) {
     ASSERT_FALSE(refused);
     EXPECT_TRUE(refused.error().detail.contains("is a link to " + disk.string()));
     EXPECT_TRUE(std::filesystem::is_symlink(link));
+}
+
+TEST_F(PlacedFolder, IsKnownWithoutTheRightToEnterIt) {
+    using std::filesystem::perms;
+    constexpr uid_t without_rights = 65534;
+    std::filesystem::permissions(top.path(), perms::all);
+    std::filesystem::permissions(disk, perms::none);
+    const auto own_user = static_cast<uid_t>(::setfsuid(without_rights));  // changes only root
+    const auto above = is_placed(top.path()), closed = is_placed(disk),
+               below = is_placed(disk / "lost+found");
+    ::setfsuid(own_user);
+    std::filesystem::permissions(disk, perms::owner_all);
+    if (!above) GTEST_SKIP() << "only root can reach the temporary folder";
+    ASSERT_TRUE(closed);
+    EXPECT_FALSE(*closed);
+    EXPECT_FALSE(below.has_value());
 }
 
 }  // namespace

@@ -300,7 +300,7 @@ it("an erasure that is killed at any step finishes later", { skip: no_strace }, 
 });
 
 const no_disk = no_strace || (process.getuid?.() !== 0 && "mounting needs root");
-for (const error of ["EIO", "EACCES"])
+for (const error of ["EIO", "EACCES", "EPERM", "ETIMEDOUT"])
     it(`other files on the store's disk stay after ${error}`, { skip: no_disk }, (t) =>
         erase_with_each_stat_failing(t, error));
 

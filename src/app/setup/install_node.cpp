@@ -225,7 +225,7 @@ Status check_not_interrupted(const fs::path& from, const fs::path& to) {
 /// The move would take such a folder off its disk, or out of the service's reach.
 Status check_one_disk(const fs::path& data) {
     for (const fs::path& one : {store_folder(data), journal_folder(data), archive_folder(data)})
-        if (storage::is_placed(one))
+        if (TRY(storage::is_placed(one)))
             return fail(errc::install_exists,
                         fmt::format("{} is a link or a mount, and nothing was changed. Make it an "
                                     "ordinary folder, and mount its disk in the service's data "

@@ -128,7 +128,9 @@ void ErasedFiles::add_tree(const fs::path& path) {
     const fs::file_status status = fs::symlink_status(path, error);
     if (!fs::status_known(status))
         listed_ = storage::fail_at(storage::errc::cannot_read, path, error.message());
-    const bool is_disk = fs::is_directory(status) && storage::is_placed(path);
+    const auto placed = storage::is_placed(path);
+    if (!placed) listed_ = fail(storage::errc::cannot_read, placed.error().detail);
+    const bool is_disk = fs::is_directory(status) && placed.value_or(true);
     if (is_disk)
         for (const fs::path& one : entries_of(path))
             if (storage::is_own_name(one.filename().native())) steps_.push_back({.path = one});

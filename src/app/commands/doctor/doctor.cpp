@@ -312,7 +312,7 @@ void Examination::look_at_disk() {
 
     // Votes wait for the disk of the journal.
     const fs::path journal = journal_folder(data);
-    const fs::path folder = present(storage::is_placed(journal) ? journal : data);
+    const fs::path folder = present(storage::is_placed(journal).value_or(false) ? journal : data);
     struct statfs system{};
     const auto taken = sync_ms(folder);
     if (!taken) return bad("disk", taken.error());
