@@ -1,7 +1,7 @@
 // The users' deposits, private payments and withdrawals, and the checks of their money.
 import assert from "node:assert/strict";
 import { ether } from "../lib/cluster.mjs";
-import { door } from "../lib/private_restart.mjs";
+import { all_certified, door } from "../lib/private_restart.mjs";
 import { until } from "../lib/wait.mjs";
 import { account_of, each, key_options, note, relayer } from "./world.mjs";
 
@@ -26,6 +26,7 @@ export class Money {
         return Object.assign(money, {
             world,
             accounts,
+            relayer: await account_of(relayer),
             issued: sum(balances),
             payments: [], // acknowledged ones, in the private ledger's own money
             reported: "", // what `private again --send` has printed
@@ -60,7 +61,7 @@ export class Money {
         const { deal: before } = await this.#balances(buyer);
         await this.deposit(buyer, value, "--carried");
         const has_arrived = async () => {
-            await this.carry();
+            await this.#carry_next_steps();
             return (await this.#balances(buyer)).deal >= before + value;
         };
         await until("the deposit", has_arrived, relaying);
@@ -83,6 +84,18 @@ export class Money {
     }
     carry() {
         return this.world.attempt(["link", "carry", "--once", "--key", relayer]);
+    }
+    /**
+     * A new relayer repeats every step that has no certificate yet. On the private ledger, these
+     * copies would use up the quota of the node that posts them.
+     */
+    async #carry_next_steps() {
+        const node = this.world.node_of("deal");
+        const nonce = (tag) => node.rpc.call("eth_getTransactionCount", [this.relayer, tag]);
+        const sent = Number(await nonce("pending"));
+        await until("the relayer's steps", async () => Number(await nonce("latest")) >= sent);
+        await all_certified(node);
+        await this.carry();
     }
 
     /** What the seller has sent on the shared ledger, signed. */
@@ -123,7 +136,7 @@ export class Money {
      */
     async #finish_bundles() {
         const is_finished = async () => {
-            await this.carry();
+            await this.#carry_next_steps();
             const listed = await this.world.json(["link", "list"]);
             await this.#reopen(listed);
             if (listed.every(({ open }) => open.length === 0)) return listed;
