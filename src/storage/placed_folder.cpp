@@ -107,10 +107,10 @@ Result<bool> is_placed(const fs::path& folder) {
         return unknown();
     }
     if (!S_ISDIR(own.st_mode)) return S_ISLNK(own.st_mode);
-    // Not by "..": a user can rename a folder without the right to enter it.
-    std::error_code error;
-    const fs::path parent = fs::canonical(folder, error).parent_path();
-    if (error) return fail_at(errc::cannot_write, folder, error.message());
+    // A user can rename a folder without the right to enter it, so ".." is the last choice.
+    const fs::path name = folder.filename();
+    const bool has_name = !name.empty() && name != "." && name != "..";
+    const fs::path parent = has_name ? folder.parent_path() / "." : folder / "..";
     if (::stat(parent.c_str(), &above) != 0) return unknown();
     // A bind mount can be on the same device.
     struct statx more{};

@@ -66,17 +66,20 @@ TEST_F(PlacedFolder, StaysALinkWhileItsDiskIsAway) {
     EXPECT_TRUE(std::filesystem::is_symlink(link));
 }
 
-TEST_F(PlacedFolder, IsKnownWithoutTheRightToEnterIt) {
-    using std::filesystem::perms;
+TEST_F(PlacedFolder, IsKnownWithOnlyTheRightToEnterItsParent) {
+    namespace fs = std::filesystem;
     constexpr uid_t without_rights = 65534;
-    std::filesystem::permissions(top.path(), perms::all);
-    std::filesystem::permissions(disk, perms::none);
+    const fs::path before = fs::current_path();
+    fs::current_path(disk);
+    fs::permissions(disk, fs::perms::all);
+    fs::permissions("lost+found", fs::perms::none);
+    fs::permissions(top.path(), fs::perms::none);
     const auto own_user = static_cast<uid_t>(::setfsuid(without_rights));  // changes only root
-    const auto above = is_placed(top.path()), closed = is_placed(disk),
-               below = is_placed(disk / "lost+found");
+    const auto closed = is_placed("lost+found"), below = is_placed("lost+found/store");
     ::setfsuid(own_user);
-    std::filesystem::permissions(disk, perms::owner_all);
-    if (!above) GTEST_SKIP() << "only root can reach the temporary folder";
+    fs::permissions(top.path(), fs::perms::owner_all);
+    fs::permissions("lost+found", fs::perms::owner_all);
+    fs::current_path(before);
     ASSERT_TRUE(closed);
     EXPECT_FALSE(*closed);
     EXPECT_FALSE(below.has_value());
