@@ -4,7 +4,7 @@
 // @covers src/app/commands/backup/export
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
@@ -68,6 +68,9 @@ describe("an export", () => {
             assert.match(told.error_out, /backup\.not_empty/);
             assert.deepEqual(readdirSync(at("out")).sort(), files);
         }
+        mkdirSync(at("here"));
+        await holdfast_ok(["export", at("backup"), "--out", ""], { cwd: at("here") });
+        assert.deepEqual(readdirSync(at("here")).sort(), files);
     });
 
     // Only an older program founds such a ledger.

@@ -137,7 +137,7 @@ Result<boost::json::object> export_ledger(const Config& config, const ExportOpti
     if (source.lowest_block() > Height(1))
         return fail(errc::export_lacks_blocks,
                     fmt::format("those below {}", source.lowest_block()));
-    const bool is_new = TRY(make_empty_folder(options.out));
+    const bool is_new = TRY(make_empty_folder(options.out.empty() ? "." : options.out));
     const fs::path work = options.out / "work";
     TRY(make_folder(work));
     auto facts = write_export(source, genesis, work, options);
