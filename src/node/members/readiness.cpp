@@ -15,7 +15,7 @@ constexpr Duration stall_check_interval = 1s;
 
 /// An election takes less, and so does skipping a silent leader. Clients wait that long anyway.
 constexpr Duration problem_after = 2s;
-/// By then, a node that has just started knows which blocks the others have.
+/// By then, a node that has just started or returned knows which blocks the others have.
 constexpr Duration start_max = 3s;
 /// A node that is further behind, in time or in blocks, shows old data and acknowledges late.
 constexpr Duration trail_time_max = 5s;
@@ -181,6 +181,7 @@ void Readiness::look_at_verdict() {
     const Verdict verdict = judge();
     const bool changed = verdict.reason != seen_;
     seen_ = verdict.reason;
+    if (!verdict.has_quorum()) cut_off_at_ = context_.now();
     const auto changes = gate_.admit(context_.now(), changed);
     if (!changes) return;
     const std::string more = changes_text(*changes);
@@ -208,13 +209,25 @@ Readiness::Verdict Readiness::judge() const {
     if (auto verdict = judge_company(facts)) return *verdict;
     if (auto verdict = judge_distance(facts)) return *verdict;
     if (auto verdict = judge_progress(facts)) return *verdict;
+    if (context_.is_member() && context_.members.members.size() == 1) return {};
     // The store may be out of date, and no peer has reported its blocks yet.
     const bool knows =
         has_moved_ || contact_.others_at() > Height{} || context_.now() >= started_.at + start_max;
-    const bool decides_alone = context_.is_member() && context_.members.members.size() == 1;
-    if (!knows && !decides_alone)
-        return {.reason = NotReadyReason::starting, .why = std::string(height_unknown)};
+    if (!knows) return {.reason = NotReadyReason::starting, .why = std::string(height_unknown)};
+    if (may_have_missed_blocks())
+        return {.reason = NotReadyReason::catching_up,
+                .why = "catching up: waiting for a new block"};
     return {};
+}
+
+// After a cut or a restart, connections and old blocks come before the ledger's height is known.
+// The wait is bounded, because the ledger may be idle, or a clock wrong.
+bool Readiness::may_have_missed_blocks() const {
+    if (!cut_off_at_ && !context_.has_run) return false;
+    const Duration since_return = context_.now() - cut_off_at_.value_or(started_.at);
+    if (since_return >= start_max) return false;
+    const WallMillis made_ms = chain::extra_of(context_.head).value_or(chain::Extra{}).time_ms;
+    return made_ms + static_cast<WallMillis>(since_return / 1ms) < context_.common_time();
 }
 
 // If work decides, no votes are needed, but a miner is.
@@ -433,9 +446,7 @@ void Readiness::describe(NodeStatus& status) const {
         return;
     }
     status.is_ready = false;
-    status.has_quorum = verdict.reason != NotReadyReason::no_quorum &&
-                        verdict.reason != NotReadyReason::no_leader &&
-                        verdict.reason != NotReadyReason::standstill;
+    status.has_quorum = verdict.has_quorum();
     if (verdict.reason == NotReadyReason::catching_up) {
         status.state = NodeState::syncing;
         status.sync_target = newest(facts_());

@@ -56,6 +56,10 @@ class Readiness {
     struct Verdict {
         NotReadyReason reason = NotReadyReason::none;
         std::string why;
+        [[nodiscard]] bool has_quorum() const {
+            return reason != NotReadyReason::no_quorum && reason != NotReadyReason::no_leader &&
+                   reason != NotReadyReason::standstill;
+        }
     };
     [[nodiscard]] Verdict judge() const;
     [[nodiscard]] Phase phase_of(const Verdict& verdict, const NodeStatus& status) const;
@@ -68,6 +72,7 @@ class Readiness {
     [[nodiscard]] std::optional<Verdict> judge_company(const Facts& facts) const;
     [[nodiscard]] std::optional<Verdict> judge_distance(const Facts& facts) const;
     [[nodiscard]] std::optional<Verdict> judge_progress(const Facts& facts) const;
+    [[nodiscard]] bool may_have_missed_blocks() const;
     /// The newest block that any node is known to have.
     [[nodiscard]] Height newest(const Facts& facts) const;
     [[nodiscard]] bool lacks_company() const;
@@ -98,6 +103,7 @@ class Readiness {
     ClockReading led_;        ///< when a leader was known last
     ClockReading lacking_;    ///< since when too few members are in contact
     bool lacks_ = false;
+    std::optional<Instant> cut_off_at_;  ///< the last time that it saw no working ledger
     /// The ledger's newest block at that time. Until the head has reached it, this node is behind.
     Height target_;
     Instant target_set_at_;

@@ -71,6 +71,56 @@ TEST_F(ReadinessTest, WithoutAQuorumItSaysSoAndWhoIsMissing) {
     EXPECT_EQ(missing(machine(2).status()), Ids{});
 }
 
+// Its nonces are old, and a payment that repeats an earlier one would get that one's hash.
+TEST_F(ReadinessTest, AMemberThatReturnsIsOutdatedUntilItHasTheMissedBlocks) {
+    begin(4, [](chain::Genesis& genesis) { genesis.engine = chain::EngineKind::bft; });
+    uint64_t nonce = 0;
+    for (const bool restarts : {false, true}) {
+        cut_ = {2};
+        reach(2, {});
+        pass(1s);
+        execute_each(nonce, nonce + 1);
+        ++nonce;
+        const Height paid_in = machine(1).status().head;
+        pass(3s);
+        if (restarts) {
+            machine(2).crash();
+            machine(2).start();
+        }
+        ASSERT_TRUE(machine(2).node->may_be_outdated());
+
+        size_t wrong_verdicts = 0;
+        tamper_ = [&](Wire::Item&) {
+            if (machine(2).status().head < paid_in && !machine(2).node->may_be_outdated())
+                ++wrong_verdicts;
+        };
+        cut_.clear();
+        reach(2, others_of(2));
+        pass(4s);
+        tamper_ = nullptr;
+        EXPECT_EQ(wrong_verdicts, 0U) << restarts;
+        EXPECT_FALSE(machine(2).node->may_be_outdated()) << machine(2).status().problem;
+    }
+}
+
+TEST_F(ReadinessTest, AMemberThatReturnsToAnIdleLedgerNeedsNoNewBlock) {
+    begin(4, [](chain::Genesis& genesis) {
+        genesis.engine = chain::EngineKind::bft;
+        genesis.parameters.empty_interval_ms = 60'000;
+    });
+    execute_each(0, 1);
+    const Height head = machine(2).status().head;
+    cut_ = {2};
+    reach(2, {});
+    pass(5s);
+    ASSERT_FALSE(machine(2).status().is_ready);
+    cut_.clear();
+    reach(2, others_of(2));
+    pass(5s);
+    EXPECT_TRUE(machine(2).status().is_ready) << machine(2).status().problem;
+    EXPECT_EQ(machine(2).status().head, head);
+}
+
 TEST_F(ReadinessTest, WhereBlocksComeThereIsAQuorum) {
     begin(5);
     reach(2, {1});
