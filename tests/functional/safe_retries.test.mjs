@@ -5,10 +5,11 @@ import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import path from "node:path";
 import { it } from "node:test";
-import { keccak256 } from "viem";
+import { createPublicClient, fallback, http, keccak256 } from "viem";
 import { holdfast, holdfast_ok } from "./lib/binary.mjs";
 import { Cluster, is_hosted } from "./lib/cluster.mjs";
 import { load_alloc, recipient, sender, sign_transfer } from "./lib/load.mjs";
+import { free_port_block } from "./lib/ports.mjs";
 import { http_exchange } from "./lib/rpc.mjs";
 import { until } from "./lib/wait.mjs";
 
@@ -46,6 +47,8 @@ it("a node without a quorum, and its gateway, refuse only what they cannot know"
             ["eth_sendRawTransaction", next],
             ["eth_getTransactionReceipt", keccak256(next)],
             ["eth_getTransactionCount", sender(0).address, "pending"],
+            ["eth_getBlockByNumber", "0xffffff", false],
+            ["eth_getBlockByHash", keccak256(next), false],
         ])
             assert.equal((await ask(port, ...call)).error?.holdfast.code, "node.no_leader");
         assert.deepEqual((await ask(port, "eth_sendRawTransactionSync", paid)).result, receipt);
@@ -57,6 +60,38 @@ it("a node without a quorum, and its gateway, refuse only what they cannot know"
 
     await Promise.all(others.map((other) => other.start()));
     assert.equal((await pay(next)).status, "0x1");
+});
+
+const with_peers = { skip: is_hosted && "a private node has no peers" };
+
+it("viem gets a late receipt although its first member is cut off", with_peers, async (t) => {
+    const cluster = await Cluster.create(t, {
+        alloc: load_alloc(1),
+        init: ["--dev"],
+        configure: (node) => (node.has_detours = true),
+    });
+    const [victim, ...rest] = cluster.nodes;
+    const closed_port = await free_port_block(1);
+    victim.reroute(rest, closed_port);
+    for (const node of rest) node.reroute([victim], closed_port);
+    await until("a refusal", async () => (await ask(victim.rpc_port, "eth_blockNumber")).error);
+    await until("a missed block", async () => (await rest[0].height()) > (await victim.height()));
+
+    const send = async (nonce) => {
+        const raw = await sign_transfer(sender(0), cluster.chain_id, nonce, { to: recipient(0) });
+        return rest[0].rpc.call("eth_sendRawTransaction", [raw]);
+    };
+    const urls = cluster.nodes.map((node) => `http://127.0.0.1:${node.rpc_port}`);
+    const transport = fallback(urls.map((url) => http(url)));
+    const client = createPublicClient({ transport, pollingInterval: 100 });
+    const asked = new Set();
+    client.transport.onResponse(({ method }) => asked.add(method));
+    // The gap in the nonces holds the payment back until viem searches a block for a replacement.
+    const [receipt] = await Promise.all([
+        client.waitForTransactionReceipt({ hash: await send(1) }),
+        until("viem's search", () => asked.has("eth_getBlockByNumber")).then(() => send(0)),
+    ]);
+    assert.equal(receipt.status, "success");
 });
 
 const skip = is_hosted && "a private ledger restarts with its shared one";

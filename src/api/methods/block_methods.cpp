@@ -1,4 +1,5 @@
 // Blocks, their transactions, receipts and logs.
+#include "api/methods/find_block.h"
 #include "api/methods/methods.h"
 #include "api/service/log_query.h"
 #include "api/wire/eth_values.h"
@@ -12,7 +13,7 @@ namespace {
 std::expected<BlockPtr, RpcError> named_block(Service& service, const Call& call,
                                               const ledger::LedgerView& reader) {
     const auto block = TRY(call.params().required_block(0));
-    const auto height = block.resolve(reader);
+    const auto height = TRY(find_block(call, block, reader));
     if (!height) return nullptr;
     return service.blocks().load(reader, *height);
 }
@@ -37,7 +38,7 @@ RpcResult get_block(Service& service, const Call& call, const ledger::LedgerView
 
 RpcResult get_header(Service&, const Call& call, const ledger::LedgerView& reader) {
     const auto block = TRY(call.params().required_block(0));
-    const auto height = block.resolve(reader);
+    const auto height = TRY(find_block(call, block, reader));
     const auto header = height ? reader.header(*height) : std::nullopt;
     if (!header) return std::string(null_json);
     JsonOut out;

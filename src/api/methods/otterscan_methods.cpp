@@ -1,5 +1,6 @@
 // The methods that Otterscan needs in addition to Ethereum's, to show a ledger without a database:
 // blocks in pages, and the calls inside transactions. Its docs/custom-jsonrpc.md specifies them.
+#include "api/methods/find_block.h"
 #include "api/methods/methods.h"
 #include "api/methods/replay_up_to.h"
 #include "api/trace/call_tracer.h"
@@ -44,7 +45,7 @@ std::optional<uint64_t> operation_of(const CallTracer::CallFrame& call) {
 std::expected<BlockPtr, RpcError> block_to_show(Service& service, const Call& call,
                                                 const ledger::LedgerView& reader) {
     const auto named = TRY(call.params().block(0));
-    const auto height = named.resolve(reader);
+    const auto height = TRY(find_block(call, named, reader));
     return height ? service.blocks().load(reader, *height) : nullptr;
 }
 

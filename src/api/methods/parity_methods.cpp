@@ -3,6 +3,7 @@
 
 #include <boost/json.hpp>
 
+#include "api/methods/find_block.h"
 #include "api/methods/methods.h"
 #include "api/methods/parity_traces.h"
 #include "api/methods/replay_up_to.h"
@@ -39,7 +40,10 @@ std::expected<bool, RpcError> visit_transaction(
     Service& service, const Call& call, const ledger::LedgerView& reader,
     const std::function<void(const FlatCall&, const TracedTransaction&)>& visit) {
     const auto hash = TRY(call.params().hash(0));
-    if (!reader.place_of(hash)) return false;
+    if (!reader.place_of(hash)) {
+        if (const Status current = call.check_current(); !current) return rpc_fail(current.error());
+        return false;
+    }
     const auto before = TRY(replay_up_to(service, reader, hash));
     CallTracer tracer({});
     before.replay->next(&tracer);
@@ -214,7 +218,7 @@ RpcResult parity_trace_at(Service& service, const Call& call, const ledger::Ledg
 
 RpcResult parity_block(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto named = TRY(call.params().block(0));
-    const auto height = named.resolve(reader);
+    const auto height = TRY(find_block(call, named, reader));
     if (!height) return std::string(no_trace);
     if (height->value == 0) return "[]";
     const auto replay = ledger::Replay::begin(reader, service.backend().genesis(), *height);

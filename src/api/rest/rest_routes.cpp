@@ -124,19 +124,22 @@ std::optional<BlockRef> block_named(std::string_view name) {
     return BlockRef{BlockRef::Kind::number, Height(number->low64()), {}};
 }
 
-void get_block(Service& service, const RestRequest&, std::string_view argument,
+void get_block(Service& service, const RestRequest& request, std::string_view argument,
                const RestReply& reply) {
     const auto block = block_named(argument);
     if (!block)
         return reply(
             rest_error(400, "api.bad_request", "a block number, a hash or a tag such as latest"));
-    read(service, reply, [block = *block](Service& self, const ledger::LedgerView& reader) {
-        const auto height = block.resolve(reader);
-        const BlockPtr found = height ? self.blocks().load(reader, *height) : nullptr;
-        if (found == nullptr)
-            return rest_error(404, "api.not_found", "no such block here: unknown, or pruned");
-        return ok(block_json(found->block, Transactions::hashes));
-    });
+    const Status current = check_current(service, retries_for(service, request.caller));
+    read(service, reply,
+         [block = *block, current](Service& self, const ledger::LedgerView& reader) {
+             const auto height = block.resolve(reader);
+             if (!height && !current) return from_error(current.error());
+             const BlockPtr found = height ? self.blocks().load(reader, *height) : nullptr;
+             if (found == nullptr)
+                 return rest_error(404, "api.not_found", "no such block here: unknown, or pruned");
+             return ok(block_json(found->block, Transactions::hashes));
+         });
 }
 
 void get_account(Service& service, const RestRequest&, std::string_view argument,

@@ -83,23 +83,20 @@ async function cut(world, share) {
     const victim = world.draw_victim();
     const rest = world.members.filter((member) => member !== victim);
     const closed_port = await free_port_block(1);
-    /** @type {(member: NodeProcess, peers: NodeProcess[]) => void} */
-    const hide = (member, peers) =>
-        member.child?.stdin.write(`${peers.map(({ id }) => `${id}=${closed_port}`).join(" ")}\n`);
     // A private node has no peers: it needs its node of the shared ledger.
     const host = world.cluster.hosts[victim.id - 1];
     await pay_without(world, share, victim, {
         fail() {
             if (is_hosted) return host.pause();
-            for (const member of rest) hide(member, [victim]);
-            return hide(victim, rest);
+            for (const member of rest) member.reroute([victim], closed_port);
+            return victim.reroute(rest, closed_port);
         },
         has_failed: async () => (is_pow ? mine_alone(victim) : !(await victim.status()).ready),
     });
     const heights = await each(rest, (member) => member.height());
     assert.ok((await victim.height()) < Math.max(...heights), "the victim has missed blocks");
     if (is_hosted) host.resume();
-    else for (const member of world.members) hide(member, []);
+    else for (const member of world.members) member.reroute([], closed_port);
     if (is_pow) await victim.logged(/blocks are rolled back/, { within: 120_000 });
 }
 

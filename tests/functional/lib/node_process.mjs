@@ -117,6 +117,10 @@ export class NodeProcess {
         this.child.kill("SIGCONT");
         this.is_paused = false;
     }
+    /** With `has_detours`: from now on, it dials `port` for these peers, and others as usual. */
+    reroute(peers, port) {
+        this.child?.stdin.write(`${peers.map(({ id }) => `${id}=${port}`).join(" ")}\n`);
+    }
     /** For a start that must fail: its exit, and what it said. */
     async start_refused({ within: bound = 30_000, ...options } = {}) {
         this.spawn(options);

@@ -121,6 +121,15 @@ TEST_F(SafeRetries, ACutOffMemberRefusesWhatItCannotKnow) {
     const std::string from = to_hex0x(next->sender.view());
     const std::vector<std::pair<std::string, std::string>> calls{
         {"eth_blockNumber", "[]"},
+        {"eth_getBlockByNumber", param("0x1")},
+        {"eth_getBlockByHash", hash_param(next)},
+        {"eth_getHeaderByNumber", param("0x1")},
+        {"eth_getBlockReceipts", param("0x1")},
+        {"eth_getBlockTransactionCountByNumber", param("0x1")},
+        {"eth_getTransactionByBlockNumberAndIndex", R"(["0x1","0x0"])"},
+        {"ots_getBlockDetails", "[1]"},
+        {"trace_transaction", hash_param(next)},
+        {"trace_block", param("0x1")},
         {"eth_getTransactionCount", fmt::format(R"(["{}","pending"])", from)},
         {"eth_fillTransaction", fmt::format(R"([{{"from":"{0}","to":"{0}"}}])", from)},
         {"eth_getTransactionBySenderAndNonce", fmt::format(R"(["{}","0x0"])", from)},
@@ -133,6 +142,7 @@ TEST_F(SafeRetries, ACutOffMemberRefusesWhatItCannotKnow) {
     for (const auto& [method, params] : calls)
         EXPECT_EQ(named_error(method, params).at("code"), "node.no_leader") << method;
     EXPECT_EQ(http->request("GET", "/v1/transactions/" + hex(next->hash)).status, 503);
+    EXPECT_EQ(http->request("GET", "/v1/blocks/1").status, 503);
     for (const bool wait : {false, true}) EXPECT_EQ(post_to_rest(next, wait).status, 503);
     EXPECT_EQ(member.submitted, 0);
 
@@ -149,6 +159,8 @@ TEST_F(SafeRetries, ACutOffMemberStillTellsWhatItKnows) {
     member.is_cut_off = true;
     EXPECT_EQ(result("eth_getTransactionCount", param(to_hex0x(old->sender.view()))), "0x1");
     EXPECT_EQ(result("eth_getBlockByNumber", param("latest")).at("number"), "0x1");
+    EXPECT_EQ(result("eth_getBlockByNumber", param("0x1")).at("number"), "0x1");
+    EXPECT_EQ(http->request("GET", "/v1/blocks/1").status, 200);
     const json::value receipt = result("eth_getTransactionReceipt", hash_param(old));
     EXPECT_EQ(result(waiting, bytes_param(old)), receipt);
     EXPECT_EQ(result(at_once, bytes_param(old)), receipt.at("transactionHash"));
