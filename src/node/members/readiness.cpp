@@ -27,6 +27,10 @@ constexpr Duration work_least = 30s;
 constexpr std::string_view height_unknown =
     "starting: no peer has reported the ledger's height yet";
 
+WallMillis time_of(const chain::Header& header) {
+    return chain::extra_of(header).value_or(chain::Extra{}).time_ms;
+}
+
 }  // namespace
 
 Readiness::Readiness(const Context& context, Connectivity& connectivity,
@@ -158,7 +162,7 @@ void Readiness::look_at_clock() {
 // the last time until the clocks have reached it.
 std::string Readiness::time_ahead_text() const {
     const WallMillis now = context_.ports.clock.wall_millis();
-    const WallMillis there = chain::extra_of(context_.head).value_or(chain::Extra{}).time_ms;
+    const WallMillis there = time_of(context_.head);
     if (context_.is_clock_off() || there <= now + context_.genesis.parameters.clock_ahead_max_ms)
         return {};
     return fmt::format(
@@ -226,7 +230,7 @@ bool Readiness::may_have_missed_blocks() const {
     if (!cut_off_at_ && !context_.has_run) return false;
     const Duration since_return = context_.now() - cut_off_at_.value_or(started_.at);
     if (since_return >= start_max) return false;
-    const WallMillis made_ms = chain::extra_of(context_.head).value_or(chain::Extra{}).time_ms;
+    const WallMillis made_ms = time_of(context_.head);
     return made_ms + static_cast<WallMillis>(since_return / 1ms) < context_.common_time();
 }
 
@@ -304,7 +308,7 @@ Readiness::Verdict Readiness::judge_observer(const Facts& facts) const {
                                    contact_.count_text())};
     if (!has_moved_ && contact_.others_at() == Height{})
         return {.reason = NotReadyReason::starting, .why = std::string(height_unknown)};
-    const WallMillis made_ms = chain::extra_of(context_.head).value_or(chain::Extra{}).time_ms;
+    const WallMillis made_ms = time_of(context_.head);
     const auto age_max_ms = standstill_after() / 1ms + Context::clock_apart_max_ms;
     if (std::cmp_less(made_ms, context_.wall_ms() - age_max_ms))
         return {.reason = NotReadyReason::catching_up,
