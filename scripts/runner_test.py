@@ -111,6 +111,16 @@ class Counting(InFolder):
         self.assertEqual(tally.line(), "1 passed, 0 failed, 0 skipped")
         self.assertEqual(list(self.folder.glob("holdfast-*")), [])
 
+    def test_a_run_keeps_the_logs_of_other_files_and_replaces_its_own(self):
+        self.enterContext(mock.patch.multiple(
+            functional, LOGS=self.folder / "logs", install_packages=mock.DEFAULT))
+        self.write({"a.test.mjs": "", "logs/bft.a.log": "ok 1 - old # SKIP\n",
+                    "logs/bft.other.log": "still running"})
+        file, tally = tags.parse(str(self.folder / "a.test.mjs"), ""), Tally()
+        functional.functional(tally, functional.every_run([file]))
+        self.assertEqual(tally.line(), "1 passed, 0 failed, 0 skipped")
+        self.assertEqual(steps.read_log(self.folder / "logs/bft.other.log"), "still running")
+
     def test_node_that_fails_outside_a_test(self):
         for text in ("syntax error here", 'describe("group", () => { throw new Error(); });'):
             self.assertEqual(self.count_node(text).failed, ["a"], text)

@@ -95,8 +95,7 @@ def functional(tally: Tally, chosen: Iterable[Run], settings: Settings = Setting
     if not runs:
         return
     install_packages(tally, sorted({folder for run in runs for folder in run.file.packages}))
-    shutil.rmtree(LOGS, ignore_errors=True)
-    LOGS.mkdir()
+    LOGS.mkdir(exist_ok=True)
     by_engine = {engine: Tally() for engine in sorted({run.engine for run in runs})}
     with temporary_folder(settings.is_in_memory) as variables, \
             ThreadPoolExecutor(settings.at_once) as pool:
