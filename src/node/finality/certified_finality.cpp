@@ -199,23 +199,24 @@ Height CertifiedFinality::head_for_engine() const {
 }
 
 // The engine continues from the ledger's head, which must not be lost again: so it is flushed
-// first.
+// first. The block is read now, because pruning or a snapshot may delete it during the flush.
 void CertifiedFinality::on_caught_up() {
     if (feed_) return feed_->request();
     const Height position = head_for_engine();
     if (position.value == 0) return;
-    context_.once_flushed([this, position] {
-        const ledger::LedgerView reader = context_.reader();
-        const auto checkpoint = reader.checkpoint(position);
-        const auto members = reader.members(position);
-        CHECK(checkpoint && members, "node: the block just synced is not in the store");
-        // A promoted observer sent it. The engine asks again, and that one has later blocks.
-        if (!can_resume_at(*checkpoint, context_.genesis)) return;
-        parts_.host.step(consensus::Synced{.position = position,
-                                           .checkpoint = *checkpoint,
-                                           .members = engine_members(*members),
-                                           .origin = engine_origin(reader, position)});
-    });
+    const ledger::LedgerView reader = context_.reader();
+    const auto checkpoint = reader.checkpoint(position);
+    const auto members = reader.members(position);
+    // A snapshot is replacing the block. That sync ends here too.
+    if (!checkpoint && sync_.active()) return;
+    CHECK(checkpoint && members, "node: the block just synced is not in the store");
+    // A promoted observer sent it. The engine asks again, and that one has later blocks.
+    if (!can_resume_at(*checkpoint, context_.genesis)) return;
+    const consensus::Synced synced{.position = position,
+                                   .checkpoint = *checkpoint,
+                                   .members = engine_members(*members),
+                                   .origin = engine_origin(reader, position)};
+    context_.once_flushed([this, synced] { parts_.host.step(synced); });
 }
 
 // A node that is behind gets the state of the newest certified block, and executes the blocks after

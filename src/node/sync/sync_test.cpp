@@ -1,4 +1,4 @@
-// Catching up from peers with an old program, or with useless answers.
+// Catching up from peers with an old program, or with useless answers, and with a slow disk.
 #include "base/portion.h"
 #include "ledger/testing/parameter_votes.h"
 #include "node/testing/cluster_test.h"
@@ -87,6 +87,47 @@ TEST_F(SyncTest, LeavesAPeerWhoseSnapshotIsOfNoUse) {
     pass(20s);
     EXPECT_EQ(lies, 1U);
     EXPECT_EQ(machine(3).status().head, machine(1).status().head);
+}
+
+// Node 3 has caught up at block 6. Its engine learns of that after a flush, which takes long.
+class SlowFlush : public SyncTest {
+  protected:
+    void SetUp() override {
+        make(3);
+        for (auto& one : machines_) one->start(16);
+        cut_ = {3};
+        execute_each(0, 5);
+        cut_.clear();
+        machine(3).lanes.stalled = env::Lane::bulk;
+        execute_each(5, 6);
+        ASSERT_EQ(machine(3).status().head, Height(6));
+    }
+    void expect_engine_to_follow() {
+        Machine& slow = machine(3);
+        ASSERT_GT(ledger::LedgerView(slow.store.snapshot()).lowest_block(), Height(6));
+        ASSERT_EQ(slow.engine->next(), Height(1));
+        while (slow.engine->next() == Height(1)) ASSERT_TRUE(slow.lanes.run_one(env::Lane::bulk));
+        EXPECT_EQ(slow.engine->next(), Height(7));
+        slow.lanes.stalled.reset();
+        run_until_idle();
+        EXPECT_EQ(slow.engine->next(), machine(1).engine->next());
+        expect_same_heads();
+    }
+};
+
+TEST_F(SlowFlush, EndsAfterItsBlockWasPruned) {
+    execute_each(6, 130);
+    EXPECT_EQ(machine(3).status().counters.snapshots_synced, 0U);
+    expect_engine_to_follow();
+}
+
+TEST_F(SlowFlush, EndsAfterASnapshotReplacedItsBlock) {
+    cut_ = {3};
+    execute_each(6, 130);
+    cut_.clear();
+    execute_each(130, 131);
+    EXPECT_EQ(machine(3).status().counters.snapshots_synced, 1U);
+    expect_engine_to_follow();
 }
 
 // The first peer that offers a snapshot sends only these messages from then on, again and again.

@@ -48,7 +48,11 @@ class ManualLanes final : public env::Lanes {
         }
         return false;
     }
-    bool run_any() { return !jobs_.empty() && run_one(jobs_.front().lane); }
+    bool run_any() {
+        const auto job =
+            std::ranges::find_if(jobs_, [this](const Job& one) { return one.lane != stalled; });
+        return job != jobs_.end() && run_one(job->lane);
+    }
     /// Half of the oldest job: its work, and when that was done, what follows. The node may hear of
     /// other things in between.
     bool run_half() {
@@ -67,6 +71,8 @@ class ManualLanes final : public env::Lanes {
             std::ranges::count_if(jobs_, [lane](const Job& job) { return job.lane == lane; }));
     }
     void clear() { jobs_.clear(); }
+
+    std::optional<env::Lane> stalled;  ///< `run_any` leaves its jobs waiting
 
   private:
     struct Job {
