@@ -1,15 +1,14 @@
 // Reading senders from one snapshot, and bringing them up to date.
 #include "node/sender_reads.h"
 
-#include "ledger/state/store_layout.h"
+#include "ledger/snapshot/installing.h"
 
 namespace holdfast::node {
 
 std::vector<SenderRead> read_senders(env::StateStore& store,
                                      std::span<const ledger::TransactionPtr> transactions) {
     const ledger::LedgerView reader(store.snapshot());
-    // While a snapshot is installed, the accounts are not those of the head.
-    if (reader.view().get(env::Column::meta, view_of(ledger::keys::importing))) return {};
+    if (ledger::is_installing(reader.view())) return {};
     const Height head = reader.head();
     std::vector<SenderRead> reads;
     reads.reserve(transactions.size());

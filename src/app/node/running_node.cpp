@@ -17,6 +17,7 @@
 #include "app/node/restored.h"
 #include "app/node/service_manager.h"
 #include "app/node/unused_memory.h"
+#include "app/node/whole_views.h"
 #include "gateway/gateway.h"
 #include "ledger/queries/followers.h"
 #include "ledger/recovery/recoveries.h"
@@ -148,6 +149,7 @@ Status RunningNode::open_storage() {
     store_ = genesis_.traits().is_private
                  ? sync_transactions(std::move(store))
                  : storage::buffer_store(std::move(store), config_.store.write_buffer_bytes / 4);
+    store_ = keep_views_whole(std::move(store_));
     const Hash32 instance = ledger::newest_instance(*store_, chain::genesis_hash(genesis_));
     TRY(finish_recovery(data, instance));
     forget_restart_file(config_, instance);

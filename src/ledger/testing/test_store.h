@@ -30,8 +30,11 @@ class CrashingStore final : public env::StateStore {
     }
     [[nodiscard]] bool crashed() const { return crashed_; }
 
+    std::function<void()> before_write = [] {};
+
   private:
     bool alive() {
+        before_write();
         if (writes_left_ == 0) crashed_ = true;
         if (!crashed_) --writes_left_;
         return !crashed_;
