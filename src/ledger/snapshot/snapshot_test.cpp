@@ -334,6 +334,7 @@ TEST(Snapshot, SurvivesACrashBetweenAnyTwoWrites) {
             // A crash here shows only in the store, because reads still work.
             std::ignore = ledger->finish_import(offer.block, offer.members, {});
         }
+        expect_sound(*store, target.genesis());
         auto again = std::move(*Ledger::open(*store, target.genesis()));
         const Height head = again->head();
         EXPECT_TRUE(head == Height(2) || head == Height(8));

@@ -2,7 +2,10 @@
 // reports are joined in a fixed order.
 #include "ledger/verify/verify.h"
 
+#include "env/overlay_store.h"
 #include "ledger/recovery/recoveries.h"
+#include "ledger/snapshot/installing.h"
+#include "ledger/snapshot/snapshot.h"
 #include "ledger/state/store_layout.h"
 #include "ledger/verify/verify_parts.h"
 
@@ -78,6 +81,12 @@ void one_by_one(size_t count, const std::function<void(size_t)>& job) {
 
 VerifyReport verify(const LedgerView& reader, const chain::Genesis& genesis,
                     const RunJobs& run_jobs) {
+    if (is_installing(reader.view())) {
+        // No damage: the next start finishes it. That result is checked, in memory.
+        env::OverlayStore finished(reader.view());
+        SnapshotImport::recover(finished);
+        return verify(reader_at_head(finished), genesis, {});
+    }
     const StoreFacts facts{.head = reader.head(),
                            .lowest = reader.lowest_block(),
                            .certified = reader.certified(),
