@@ -35,8 +35,11 @@ class Archive {
     /// Writes this node's pieces of the blocks below, on a lane, before a snapshot replaces these
     /// blocks. False: there is no space. Unreadable blocks do not delay a snapshot.
     [[nodiscard]] std::function<bool()> saving(Height below) {
+        keeper_.set_replacing(true);
         return [run = keeper_.saving(below).run] { return run() != PieceKeeper::Saved::no_space; };
     }
+    /// After each `saving`, whether the snapshot was installed or not.
+    void on_import_ended() { keeper_.set_replacing(false); }
     /// The ledger was replaced by a snapshot.
     void on_jumped();
     [[nodiscard]] ArchiveStatus status() const;

@@ -402,5 +402,49 @@ TEST_F(ArchiveNodeTest, BlocksBelowASnapshotAreIndexedFromTheirRange) {
                 << executed->block.header.number.value;
 }
 
+// Peers delete their copies because of a confirmation.
+TEST_F(ArchiveNodeTest, ConfirmsNoBlocksWhileASnapshotMayReplaceThem) {
+    begin(5, 10'000);
+    Machine& full = machine(3);
+    full.crash();
+    full.block_bytes_kept = 0;
+    full.start();
+    execute(60);
+    pass(30s);
+    cut_ = {3};
+    execute(60);
+    pass(180s);
+    bool confirms = false, has_state = false;
+    tamper_ = [&](Wire::Item& item) {
+        Message message = decode_message(*item.bytes).value();
+        const auto* inventory = std::get_if<PieceInventory>(&message);
+        if (inventory != nullptr && item.from == NodeId(3))
+            confirms = inventory->ranges != Bytes(inventory->ranges.size());
+        auto* reply = std::get_if<ChunkReply>(&message);
+        if (reply == nullptr) return;
+        if (std::exchange(has_state, true)) {
+            item.to = NodeId(99);
+            return;
+        }
+        // One snapshot arrives, and is refused at its end: the state is missing.
+        ByteWriter items;
+        items.count(0);
+        reply->chunk = items.take();
+        reply->next.clear();
+        item.bytes = encode_message(message);
+        full.lanes.stalled = env::Lane::execute;
+    };
+    cut_.clear();
+    pass(20s);
+    ASSERT_TRUE(has_state && confirms);
+    ASSERT_TRUE(full.lanes.run_one(env::Lane::execute));  // the chunk; the installation waits
+    pass(3s);
+    EXPECT_FALSE(confirms);
+    full.lanes.stalled.reset();
+    pass(3s);
+    EXPECT_EQ(full.status().counters.snapshots_synced, 0U);
+    EXPECT_TRUE(confirms);
+}
+
 }  // namespace
 }  // namespace holdfast::node

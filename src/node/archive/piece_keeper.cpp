@@ -142,6 +142,7 @@ bool PieceKeeper::keeps(uint64_t range) const {
     if (have_[range] == PieceState::all) return true;
     const ArchiveMap::Range& it = map_.ranges()[range];
     if (have_[range] == PieceState::nothing && !it.keepers.empty()) return false;
+    if (is_replacing_) return false;
     return is_here(it) && it.sealed.from >= leaving_ && it.sealed.upto <= flushed_;
 }
 

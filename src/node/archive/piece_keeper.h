@@ -62,6 +62,8 @@ class PieceKeeper {
     /// Blocks below are about to be deleted, so this node no longer counts on them. Height 0: they
     /// stay after all.
     void leave(Height below) { leaving_ = below; }
+    /// The same for all blocks, while a snapshot may replace them.
+    void set_replacing(bool is_replacing) { is_replacing_ = is_replacing; }
 
     void on_tick();
     [[nodiscard]] std::optional<Instant> deadline() const { return next_repair_; }
@@ -132,7 +134,7 @@ class PieceKeeper {
     std::optional<Instant> next_repair_;  ///< a piece is missing
     uint64_t repair_from_ = 0;            ///< the next range
     bool is_listed_ = false, is_learning_ = false, is_repairing_ = false, is_forgetting_ = false,
-         is_looking_ = false;
+         is_looking_ = false, is_replacing_ = false;
     Hash32 looked_at_;           ///< the last file
     ArchiveStatus counted_;      ///< for `status`
     size_t counted_ranges_ = 0;  ///< when this was counted

@@ -32,7 +32,8 @@ CertifiedFinality::CertifiedFinality(Parts parts)
             {.caught_up = [this] { on_caught_up(); },
              .jumped = [this](const chain::Header& header,
                               const chain::MemberSet& members) { on_jumped(header, members); },
-             .saving = [this](Height below) { return parts_.archive.saving(below); }}) {
+             .saving = [this](Height below) { return parts_.archive.saving(below); },
+             .import_ended = [this] { parts_.archive.on_import_ended(); }}) {
     if (context_.observes)
         feed_.emplace(context_, context_.feeder, parts_.pipeline, sync_,
                       [this] { return parts_.readiness.members_at(); });

@@ -268,6 +268,7 @@ void SnapshotFetch::finish_import() {
                     ledger_.finish_import(*offer_.block, offer_.members, offer_.checkpoint);
         },
         [this, job] {
+            hooks_.import_ended();
             if (job->is_saved) return import_finished(job->status);
             context_.log().warn("sync", "no room for this node's pieces: the snapshot waits");
             source_.retry_within(pause_without_space);

@@ -17,6 +17,8 @@ class SnapshotFetch {
         /// What must be done before the snapshot replaces the blocks below, on the lane. False: the
         /// disk has no space for it.
         std::function<std::function<bool()>(Height below)> saving;
+        /// After each `saving`, whatever the result. Before `taken`.
+        std::function<void()> import_ended;
     };
 
     SnapshotFetch(const Context& context, ledger::Ledger& ledger, SyncSource& source, Hooks hooks)

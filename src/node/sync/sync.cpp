@@ -11,7 +11,8 @@ Sync::Sync(const Context& context, ledger::Ledger& ledger, Pipeline& pipeline, H
       blocks_(context, pipeline, source_, [this] { finish_if_caught_up(); }),
       snapshot_(context, ledger, source_,
                 {.taken = [this](const SnapshotOffer& taken) { on_snapshot(taken); },
-                 .saving = [this](Height below) { return hooks_.saving(below); }}) {}
+                 .saving = hooks_.saving,
+                 .import_ended = hooks_.import_ended}) {}
 
 void Sync::on_catch_up(const consensus::CatchUp& wanted) {
     blocks_.need(wanted.upto);

@@ -19,8 +19,9 @@ class Sync {
         std::function<void()> caught_up;
         /// A snapshot has replaced the ledger: everything that follows the head must be renewed.
         std::function<void(const chain::Header&, const chain::MemberSet&)> jumped;
-        /// SnapshotFetch::Hooks::saving.
+        /// These two as in SnapshotFetch::Hooks.
         std::function<std::function<bool()>(Height below)> saving;
+        std::function<void()> import_ended;
     };
 
     Sync(const Context& context, ledger::Ledger& ledger, Pipeline& pipeline, Hooks hooks);
