@@ -53,6 +53,7 @@ struct RangePart {
 
 using BlockListener = std::function<void(std::shared_ptr<const ledger::Executed>)>;
 using RolledBackListener = std::function<void(std::shared_ptr<const ledger::RolledBack>)>;
+using JumpListener = std::function<void(const chain::Header&)>;
 
 class Backend {  // NOLINTBEGIN(performance-unnecessary-value-param): others keep `done`
   public:
@@ -123,6 +124,8 @@ class Backend {  // NOLINTBEGIN(performance-unnecessary-value-param): others kee
     [[nodiscard]] virtual bool omits_empty_blocks() const { return false; }
     /// Blocks that were rolled back, in one order with the executed ones. Only with proof of work.
     virtual void subscribe_rolled_back(RolledBackListener /*listener*/) {}
+    /// The head after each snapshot, in the same order.
+    virtual void subscribe_jumps(JumpListener /*listener*/) {}
 
     /// The range with this block, from the nodes with its pieces: see archive::decode_range.
     /// Errors: archive.not_there, archive.out_of_reach.

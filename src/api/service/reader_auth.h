@@ -20,7 +20,7 @@ class ReaderAuth {
     ReaderAuth(Backend& backend, std::string own_token)
         : backend_(backend), own_token_(std::move(own_token)) {}
 
-    /// Call it for each executed block, in order. On any thread.
+    /// Call it for each new head, in order. On any thread.
     void on_block(const chain::Header& header);
 
     /// Whether only readers may read the ledger. One comparison, unless rights have changed.

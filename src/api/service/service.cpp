@@ -66,6 +66,9 @@ void Service::start() {
     backend_.subscribe_rolled_back([weak = weak_from_this()](const auto& taken) {
         if (const auto self = weak.lock()) self->on_rolled_back(taken);
     });
+    backend_.subscribe_jumps([weak = weak_from_this()](const chain::Header& head) {
+        if (const auto self = weak.lock()) self->on_head(head);
+    });
 }
 
 void Service::on_head(const chain::Header& header) {

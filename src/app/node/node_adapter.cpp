@@ -304,6 +304,11 @@ void NodeAdapter::subscribe_rolled_back(api::RolledBackListener listener) {
     rolled_back_listeners_.push_back(std::move(listener));
 }
 
+void NodeAdapter::subscribe_jumps(api::JumpListener listener) {
+    const MutexLock lock(listeners_mutex_);
+    jump_listeners_.push_back(std::move(listener));
+}
+
 void NodeAdapter::set_mining(bool on, std::function<void(Status)> done) {
     post_call(core_, EventPriority::usual, done, [this, on, done] { done(node_->set_mining(on)); });
 }
@@ -325,6 +330,11 @@ void NodeAdapter::on_block(const std::shared_ptr<const ledger::Executed>& execut
 void NodeAdapter::on_rolled_back(const std::shared_ptr<const ledger::RolledBack>& taken) {
     const MutexLock lock(listeners_mutex_);
     for (const api::RolledBackListener& listener : rolled_back_listeners_) listener(taken);
+}
+
+void NodeAdapter::on_jumped(const chain::Header& head) {
+    const MutexLock lock(listeners_mutex_);
+    for (const api::JumpListener& listener : jump_listeners_) listener(head);
 }
 
 void NodeAdapter::on_peers(const node::PeerSet& peers) {

@@ -49,6 +49,7 @@ class NodeAdapter final : public api::Backend, public node::Events {
     [[nodiscard]] std::optional<std::vector<links::Difference>> link_differences() const override;
     void subscribe(api::BlockListener listener) override;
     void subscribe_rolled_back(api::RolledBackListener listener) override;
+    void subscribe_jumps(api::JumpListener listener) override;
     void set_mining(bool on, std::function<void(Status)> done) override;
     void transfer_leadership(NodeId to, std::function<void(Status)> done) override;
     void copy_store(uint64_t copy, const Bytes& cursor, const BackupSource::Done& done) override {
@@ -74,6 +75,7 @@ class NodeAdapter final : public api::Backend, public node::Events {
     // node::Events, on the core thread
     void on_block(const std::shared_ptr<const ledger::Executed>& executed) override;
     void on_rolled_back(const std::shared_ptr<const ledger::RolledBack>& taken) override;
+    void on_jumped(const chain::Header& head) override;
     void on_parameters(const chain::Genesis& genesis) override;
     void on_peers(const node::PeerSet& peers) override;
     void on_stopped(const Error& reason) override;
@@ -120,6 +122,7 @@ class NodeAdapter final : public api::Backend, public node::Events {
     Mutex listeners_mutex_;
     std::vector<api::BlockListener> listeners_ GUARDED_BY(listeners_mutex_);
     std::vector<api::RolledBackListener> rolled_back_listeners_ GUARDED_BY(listeners_mutex_);
+    std::vector<api::JumpListener> jump_listeners_ GUARDED_BY(listeners_mutex_);
     SystemClock clock_;
     const ThreadMiner* miner_ = nullptr;
     BackupSource backups_;

@@ -167,6 +167,7 @@ void CertifiedFinality::on_certified() {
 }
 
 void CertifiedFinality::on_jumped(const chain::Header& header, const chain::MemberSet& members) {
+    context_.ports.events.on_jumped(header);
     if (context_.awaited && header.number >= context_.awaited->height)
         return context_.ports.events.on_turn({}, {});
     const chain::Genesis genesis =

@@ -114,6 +114,8 @@ class Events {
     virtual void on_block(const std::shared_ptr<const ledger::Executed>& executed) = 0;
     /// With proof of work, other blocks may replace some.
     virtual void on_rolled_back(const std::shared_ptr<const ledger::RolledBack>& /*taken*/) {}
+    /// A snapshot has replaced the state. Its block is the head, and was not executed here.
+    virtual void on_jumped(const chain::Header& /*head*/) {}
     /// The ledger has recovered as another instance (chain/members/recovery.h). Close the node,
     /// adopt the new entries of `all` (node/members/recovery.h), and open the node again. If there
     /// are new ones, it starts with a journal of this kind.
