@@ -5,6 +5,7 @@
 #include "ledger/queries/prove.h"
 #include "ledger/simulate/simulate.h"
 #include "ledger/testing/test_chain.h"
+#include "ledger/testing/test_store.h"
 
 namespace holdfast::ledger::testing {
 namespace {
@@ -193,6 +194,22 @@ TEST_F(RecoveryTest, ANewcomerFollowsItAcrossASnapshot) {
     grow(survivor_, 10);
     grow(late_, 10);
     EXPECT_EQ(late_.ledger().head_block().hash, survivor_.ledger().head_block().hash);
+}
+
+TEST_F(RecoveryTest, AStoreIsSoundWhereverASnapshotAcrossItIsInterrupted) {
+    grow(survivor_, 4);
+    certify(survivor_, 1, 2);
+    const auto next = after(survivor_, {3, 4, 5}, {1, 2, 3});
+    ASSERT_TRUE(survivor_.ledger().adopt({next}));
+    grow(survivor_, 9);
+    certify(survivor_, 5, 9);
+    ASSERT_TRUE(late_.ledger().adopt({next}));
+    CrashingStore store(*late_.store, UINT64_MAX);
+    const auto ledger = Ledger::open(store, late_.genesis()).value();
+    store.before_write = [&] {
+        EXPECT_EQ(verify(late_.reader(), late_.genesis(), {}).problems, std::vector<std::string>());
+    };
+    ASSERT_TRUE(take_snapshot(*ledger, survivor_));
 }
 
 TEST_F(RecoveryTest, ASnapshotOfAnotherInstanceIsRefused) {

@@ -3,9 +3,9 @@
 #include "ledger/verify/verify.h"
 
 #include "env/overlay_store.h"
+#include "ledger/ledger.h"
 #include "ledger/recovery/recoveries.h"
 #include "ledger/snapshot/installing.h"
-#include "ledger/snapshot/snapshot.h"
 #include "ledger/state/store_layout.h"
 #include "ledger/verify/verify_parts.h"
 
@@ -77,16 +77,16 @@ void one_by_one(size_t count, const std::function<void(size_t)>& job) {
     for (size_t number = 0; number < count; ++number) job(number);
 }
 
-}  // namespace
+/// The last step of a snapshot applies the recoveries that it has passed.
+bool has_interrupted_snapshot(const LedgerView& reader) {
+    const chain::Recoveries all = recoveries(reader.view());
+    const size_t reached = recoveries_reached(reader.view());
+    return is_installing(reader.view()) ||
+           (reached < all.size() && all[reached].height < reader.head());
+}
 
-VerifyReport verify(const LedgerView& reader, const chain::Genesis& genesis,
-                    const RunJobs& run_jobs) {
-    if (is_installing(reader.view())) {
-        // No damage: the next start finishes it. That result is checked, in memory.
-        env::OverlayStore finished(reader.view());
-        SnapshotImport::recover(finished);
-        return verify(reader_at_head(finished), genesis, {});
-    }
+VerifyReport verify_as_it_is(const LedgerView& reader, const chain::Genesis& genesis,
+                             const RunJobs& run_jobs) {
     const StoreFacts facts{.head = reader.head(),
                            .lowest = reader.lowest_block(),
                            .certified = reader.certified(),
@@ -139,6 +139,19 @@ VerifyReport verify(const LedgerView& reader, const chain::Genesis& genesis,
     if (stored_hashes != hashes) name_wrong_hashes(reader, report);
     add_problems(state, report);
     return report;
+}
+
+}  // namespace
+
+VerifyReport verify(const LedgerView& reader, const chain::Genesis& genesis,
+                    const RunJobs& run_jobs) {
+    if (has_interrupted_snapshot(reader)) {
+        // No damage: the next start finishes it. That result is checked, in memory.
+        env::OverlayStore finished(reader.view());
+        if (Ledger::open(finished, genesis))
+            return verify_as_it_is(reader_at_head(finished), genesis, {});
+    }
+    return verify_as_it_is(reader, genesis, run_jobs);
 }
 
 }  // namespace holdfast::ledger
