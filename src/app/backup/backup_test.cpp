@@ -17,8 +17,10 @@
 #include "app/node/restored.h"
 #include "app/setup/init.h"
 #include "app/setup/init_refound.h"
+#include "ledger/state/store_layout.h"
 #include "storage/disk_space.h"
 #include "storage/files.h"
+#include "storage/rocks_store.h"
 #include "storage/store_copy.h"
 #include "storage/testing/sync_watch.h"
 #include "storage/testing/test_support.h"
@@ -130,6 +132,21 @@ TEST_F(Backup, BesideOthersIsReadAgainThoughItsNodeWasAskedByAddress) {
     EXPECT_EQ(restored.listen.peers, node.listen.peers);
     EXPECT_EQ(restored.links.ledgers,
               (std::vector<std::string>{"bank=10.0.0.2:8545", "shop=10.0.0.3:8545"}));
+}
+
+TEST_F(Backup, BesideOthersRefusesAHalfInstalledSnapshot) {
+    {
+        const auto store =
+            storage::open_rocks_store(store_folder(node.path(node.data)), {}).value();
+        store->write({{env::Column::meta, to_bytes(ledger::keys::importing), to_bytes("plan")}});
+        store->flush();
+    }
+    auto origin = origin_of(node).value();
+    const auto vault = storage::open_objects(folder / "many").value();
+    const auto added = add_backup(*vault, origin, 0, [](uint64_t) {});
+    ASSERT_FALSE(added);
+    EXPECT_EQ(added.error().code, errc::backup_unfinished);
+    EXPECT_FALSE(find_backup(*vault, {}));
 }
 
 TEST_F(Backup, BesideOthersNeverForgetsThem) {

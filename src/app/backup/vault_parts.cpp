@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "age/file.h"
+#include "app/backup/backup.h"
 #include "archive/range.h"
 #include "base/codec.h"
 #include "crypto/hash.h"
@@ -113,6 +114,10 @@ Status VaultParts::add(ByteView piece) {
         const ByteView key = in.bytes(record_bytes_max), value = in.bytes(record_bytes_max);
         if (in.failed()) return fail(storage::errc::bad_copy, "a piece is malformed");
         if (column == env::Column::meta) {
+            // A restore would finish it, and so delete the blocks that this backup lists.
+            if (equal(key, view_of(ledger::keys::importing)))
+                return fail(errc::backup_unfinished,
+                            "the node has not finished installing a snapshot: let it run first");
             archived_.look_at(key, value);
             if (equal(key, view_of(ledger::keys::head)))
                 if (const auto head = ledger::decode_head(value))
