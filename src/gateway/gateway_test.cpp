@@ -168,6 +168,10 @@ class GatewayByHttps : public GatewayToTwo {
 };
 
 TEST_F(GatewayByHttps, AddsUpWhatLiesOnAll) {
+    // On a busy machine the first handshake can time out, and the gateway tries again.
+    const auto end = std::chrono::steady_clock::now() + std::chrono::minutes(1);
+    while (query("eth_blockNumber") != R"("0x9")")
+        ASSERT_LT(std::chrono::steady_clock::now(), end) << "the other ledger never answered";
     for (int i = 0; i < 3; ++i)
         EXPECT_EQ(query("eth_getBalance", someone + R"(,"latest")"), R"("0x7")");
 }
