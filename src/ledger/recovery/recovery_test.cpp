@@ -180,30 +180,31 @@ TEST_F(RecoveryTest, HappensTwice) {
     survivor_.expect_sound();
 }
 
-TEST_F(RecoveryTest, ANewcomerFollowsItAcrossASnapshot) {
-    grow(survivor_, 4);
-    certify(survivor_, 1, 2);
-    const auto next = after(survivor_, {3, 4, 5}, {1, 2, 3});
-    ASSERT_TRUE(survivor_.ledger().adopt({next}));
-    grow(survivor_, 9);
-    certify(survivor_, 5, 9);
-    ASSERT_TRUE(late_.ledger().adopt({next}));
+// The late node knows of a recovery after block 4, but has no blocks.
+class RecoveryAhead : public RecoveryTest {
+  protected:
+    void SetUp() override {
+        grow(survivor_, 4);
+        certify(survivor_, 1, 2);
+        next_ = after(survivor_, {3, 4, 5}, {1, 2, 3});
+        ASSERT_TRUE(survivor_.ledger().adopt({next_}));
+        grow(survivor_, 9);
+        certify(survivor_, 5, 9);
+        ASSERT_TRUE(late_.ledger().adopt({next_}));
+    }
+    chain::Recovery next_;
+};
+
+TEST_F(RecoveryAhead, ANewcomerFollowsItAcrossASnapshot) {
     ASSERT_TRUE(take_snapshot(late_.ledger(), survivor_));
     EXPECT_EQ(late_.ledger().awaited(), std::nullopt);
-    EXPECT_EQ(late_.ledger().instance(), next.name());
+    EXPECT_EQ(late_.ledger().instance(), next_.name());
     grow(survivor_, 10);
     grow(late_, 10);
     EXPECT_EQ(late_.ledger().head_block().hash, survivor_.ledger().head_block().hash);
 }
 
-TEST_F(RecoveryTest, AStoreIsSoundWhereverASnapshotAcrossItIsInterrupted) {
-    grow(survivor_, 4);
-    certify(survivor_, 1, 2);
-    const auto next = after(survivor_, {3, 4, 5}, {1, 2, 3});
-    ASSERT_TRUE(survivor_.ledger().adopt({next}));
-    grow(survivor_, 9);
-    certify(survivor_, 5, 9);
-    ASSERT_TRUE(late_.ledger().adopt({next}));
+TEST_F(RecoveryAhead, AStoreIsSoundWhereverASnapshotAcrossItIsInterrupted) {
     CrashingStore store(*late_.store, UINT64_MAX);
     const auto ledger = Ledger::open(store, late_.genesis()).value();
     store.before_write = [&] {
