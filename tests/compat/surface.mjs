@@ -181,7 +181,5 @@ export async function surface() {
     return [...new Set(found)].sort();
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) {
-    console.log((await surface()).join("\n"));
-    process.exit(0);
-}
+if (process.argv[1] === fileURLToPath(import.meta.url))
+    process.stdout.write(`${(await surface()).join("\n")}\n`, () => process.exit(0));
