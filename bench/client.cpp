@@ -83,6 +83,7 @@ struct Load::Impl {
     void on_message(std::string_view message);
     void on_nonce(Client& client, std::string_view message);
     void on_response(Client& client, size_t index, std::string_view message);
+    void on_refusal(Client& client, std::string_view message);
     void send_next(size_t index);
     void send_request(size_t index, RequestKind what);
     void on_tick();
@@ -180,7 +181,7 @@ void Load::Impl::on_message(std::string_view message) {
 void Load::Impl::on_nonce(Client& client, std::string_view message) {
     constexpr std::string_view name = "\"result\":\"0x";
     const size_t at = message.find(name);
-    if (at == std::string_view::npos) throw std::runtime_error(std::string(message));
+    if (at == std::string_view::npos) return on_refusal(client, message);  // a node that starts
     client.nonce = std::stoull(std::string(message.substr(at + name.size(), 16)), nullptr, 16);
     client.requested = RequestKind::nothing;
     if (std::ranges::all_of(clients, [](const Client& each) { return each.nonce.has_value(); }))
@@ -203,8 +204,12 @@ void Load::Impl::on_response(Client& client, size_t index, std::string_view mess
         result.sent_again += 1;
         return send_request(index, RequestKind::transfer);
     }
+    on_refusal(client, message);
+}
+
+void Load::Impl::on_refusal(Client& client, std::string_view message) {
     result.last_refusal = message.substr(0, 300);
-    client.retry_at = now + retry_pause;
+    client.retry_at = Clock::now() + retry_pause;
 }
 
 void Load::Impl::on_tick() {
@@ -221,13 +226,13 @@ void Load::Impl::on_tick() {
         link.open_at.reset();
         link.connection->open(options.endpoints[link.endpoint]);
     }
-    for (size_t index = 0; running && index < clients.size(); ++index) {
+    for (size_t index = 0; index < clients.size(); ++index) {
         Client& client = clients[index];
-        const bool is_late = client.requested != RequestKind::nothing &&
+        const bool is_late = running && client.requested != RequestKind::nothing &&
                              seconds_between(client.requested_at, now) > options.timeout_s;
         if (is_late) client.connection = (client.connection + 1) % links.size();
         if (is_late || (client.retry_at && now >= *client.retry_at))
-            send_request(index, RequestKind::receipt);
+            send_request(index, running ? RequestKind::receipt : RequestKind::nonce);
     }
     timer.expires_after(tick_period);
     timer.async_wait([this](auto error) {

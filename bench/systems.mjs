@@ -118,9 +118,6 @@ export class Holdfast {
         const leader = await this.cluster.wait_leader();
         const others = this.cluster.nodes.filter((node) => node !== leader);
         const nodes = to === "leader" ? [leader] : [leader, ...others];
-        // After a restart, a node refuses the load's requests for nonces until then.
-        for (const node of nodes)
-            await until(`node ${node.id} to be ready`, async () => (await node.status()).ready);
         const args = [
             "run",
             "--chain-id",
