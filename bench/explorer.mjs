@@ -52,7 +52,7 @@ async function measure(node, [name, place, text, count]) {
     const times = [];
     for (let run = 0; run <= runs; ++run) {
         const { result, ms } = await timed(async () => (await fetch(url)).text());
-        const listed = result.match(/<small><a href="\/console\/transaction\//g)?.length ?? 0;
+        const listed = result.match(/<small><a href="[^"]*transaction\//g)?.length ?? 0;
         assert.ok(result.includes(text), `${name}: no "${text}"`);
         assert.equal(listed, count ?? listed, name);
         times.push(ms);
