@@ -47,12 +47,14 @@ async function cases(node) {
     ];
 }
 
+const transaction_link = /<small><a href="(\.\.\/)+console\/transaction\//g;
+
 async function measure(node, [name, place, text, count]) {
     const url = `http://127.0.0.1:${node.rpc_port}/console/${place}`;
     const times = [];
     for (let run = 0; run <= runs; ++run) {
         const { result, ms } = await timed(async () => (await fetch(url)).text());
-        const listed = result.match(/<small><a href="[^"]*transaction\//g)?.length ?? 0;
+        const listed = result.match(transaction_link)?.length ?? 0;
         assert.ok(result.includes(text), `${name}: no "${text}"`);
         assert.equal(listed, count ?? listed, name);
         times.push(ms);
