@@ -30,11 +30,12 @@ class AccountKey {
         if (device != nullptr) return (*device)->public_key();
         return crypto::public_key(std::get<SecretKey>(key_));
     }
-    /// Errors: errc::bad_secret_key, and those of the device.
-    [[nodiscard]] Result<RecoverableSignature> sign(const Hash32& digest) const {
+    /// A device takes no salt. Errors: errc::bad_secret_key, and those of the device.
+    [[nodiscard]] Result<RecoverableSignature> sign(const Hash32& digest,
+                                                    const std::optional<Hash32>& salt = {}) const {
         const auto* device = std::get_if<Device>(&key_);
         if (device != nullptr) return (*device)->sign(digest);
-        return crypto::sign(digest, std::get<SecretKey>(key_));
+        return crypto::sign(digest, std::get<SecretKey>(key_), salt);
     }
 
   private:

@@ -76,10 +76,12 @@ PublicKey sum_of(const PublicKey& a, const PublicKey& b) {
     return serialize(sum);
 }
 
-Result<RecoverableSignature> sign(const Hash32& digest, const SecretKey& key) {
+Result<RecoverableSignature> sign(const Hash32& digest, const SecretKey& key,
+                                  const std::optional<Hash32>& salt) {
     secp256k1_ecdsa_recoverable_signature signature;
     if (secp256k1_ecdsa_sign_recoverable(context(), &signature, digest.bytes.data(),
-                                         key.bytes.data(), nullptr, nullptr) != 1)
+                                         key.bytes.data(), nullptr,
+                                         salt ? salt->bytes.data() : nullptr) != 1)
         return fail(errc::bad_secret_key);
     std::array<uint8_t, 64> compact{};
     int recovery_id = 0;

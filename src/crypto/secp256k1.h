@@ -2,6 +2,8 @@
 // thin interface to libsecp256k1.
 #pragma once
 
+#include <optional>
+
 #include "base/bytes.h"
 #include "base/result.h"
 
@@ -28,8 +30,10 @@ struct RecoverableSignature {
 Result<PublicKey> public_key(const SecretKey& key);
 /// The sum of two points that were computed here. They must not be opposite.
 PublicKey sum_of(const PublicKey& a, const PublicKey& b);
-/// Deterministic (RFC 6979), always with s in the lower half.
-Result<RecoverableSignature> sign(const Hash32& digest, const SecretKey& key);
+/// Deterministic, always with s in the lower half. Each salt gives another signature, and none
+/// weakens it. [RFC 6979 §3.6]
+Result<RecoverableSignature> sign(const Hash32& digest, const SecretKey& key,
+                                  const std::optional<Hash32>& salt = {});
 /// Accepts high s: the caller decides whether that is allowed. About 50 microseconds.
 Result<PublicKey> recover(const Hash32& digest, const RecoverableSignature& signature);
 /// r and s are in [1, group order), the parity is 0 or 1: all that can be checked without curve

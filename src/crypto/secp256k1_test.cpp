@@ -75,6 +75,17 @@ TEST(Secp256k1, SignsDeterministically) {
               "2442ce9d2b916064108014783e923ec36b49743e2ffa1c4496f01a512aafd9e5");
 }
 
+TEST(Secp256k1, EachSaltGivesAnotherSignatureOfTheSameSigner) {
+    const auto key = of_hex<SecretKey>(std::string(64, '7'));
+    const Hash32 digest = keccak256({}), salt = keccak256(digest.view());
+    const auto salted = sign(digest, key, salt).value();
+    EXPECT_EQ(recover(digest, salted), public_key(key));
+    EXPECT_TRUE(has_low_s(salted));
+    EXPECT_NE(salted.r, sign(digest, key).value().r);
+    EXPECT_NE(salted.r, sign(digest, key, Hash32{}).value().r);
+    EXPECT_NE(salted.r, sign({}, key, salt).value().r) << "one r for two digests reveals the key";
+}
+
 TEST(Secp256k1, RecoveryTakesHighS) {
     const auto key = of_hex<SecretKey>(std::string(64, '7'));
     const Hash32 digest = keccak256({});
