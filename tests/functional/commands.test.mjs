@@ -65,6 +65,30 @@ describe("commands", () => {
         assert.deepEqual(payees, []);
     });
 
+    for (const [reaction, answer] of [
+        ["refuses", refusal("transaction.nonce_too_low: nonce too low")],
+        ["accepts", { result: "0x" }],
+    ])
+        it(`make an equal payment if a node gives a used nonce, and ${reaction} it`, async (t) => {
+            const node = await alone(t, "--engine", "raft");
+            const { ok } = commands_of(node);
+            const payee = `0x${"ab".repeat(20)}`;
+            const pay = ["transfer", "--value", "1", "--key", operator_key(node), "--to", payee];
+            const price = await node.rpc.call("eth_gasPrice");
+            let is_behind = false;
+            const trailing = await filter_api(t, node, (method) => {
+                if (method === "eth_gasPrice") return { result: price };
+                if (is_behind && method === "eth_getTransactionCount") return { result: "0x0" };
+                if (!is_behind || method !== "eth_sendRawTransaction") return null;
+                is_behind = false;
+                return answer;
+            });
+            await ok(...pay, "--rpc", trailing);
+            is_behind = true;
+            await ok(...pay, "--rpc", trailing);
+            assert.equal(await node.rpc.call("eth_getBalance", [payee]), "0x2");
+        });
+
     it("report a payment as made though the connection broke before the answer", async (t) => {
         const node = await alone(t, "--engine", "raft");
         const payee = `0x${"ab".repeat(20)}`;

@@ -332,7 +332,8 @@ constexpr std::array advices{
     Advice{"rpc.malformed", ExitCode::failed, "the answer is invalid",
            "use a node's API (listen.api), not its port for peers"},
     Advice{"transfer.no_receipt", ExitCode::failed, "not acknowledged in time",
-           "it may still be acknowledged: `holdfast transaction HASH` shows it"},
+           "it may still be acknowledged: `holdfast transaction HASH` shows it. Another run of the "
+           "command can pay twice, also at another member"},
     Advice{
         "transfer.not_sent", ExitCode::failed, "nothing was sent: the node is cut off or behind",
         "run the command again at another member, or when `holdfast status` shows that it works"},

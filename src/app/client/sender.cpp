@@ -165,8 +165,9 @@ std::string amount_text(const U256& wei) {
     return wei >= U256(gwei) ? in("gwei", 9) : in("wei", 0);
 }
 
-Result<Signed> sign(chain::Transaction transaction, const crypto::AccountKey& key) {
-    transaction.signature = TRY(key.sign(chain::signing_hash(transaction)));
+Result<Signed> sign(chain::Transaction transaction, const crypto::AccountKey& key,
+                    const std::optional<Hash32>& salt) {
+    transaction.signature = TRY(key.sign(chain::signing_hash(transaction), salt));
     return signed_by(transaction, account_of(key));
 }
 
@@ -220,7 +221,9 @@ Result<Sent> build_and_send(RpcClient& client, const crypto::AccountKey& key,
     TRY(wait_while_outdated(client, wait_ms));
     for (int left = tries - 1;; --left) {
         auto made = TRY(make());
-        auto transaction = TRY(sign(std::move(made), key));
+        // A node that is behind gives a used nonce. Without a salt, an equal payment would then
+        // have the earlier one's hash, and take its receipt.
+        auto transaction = TRY(sign(std::move(made), key, random_hash()));
         auto receipt = send_and_wait(client, transaction, wait_ms);
         if (receipt)
             return Sent{.transaction = std::move(transaction), .receipt = std::move(*receipt)};

@@ -22,7 +22,8 @@ struct Signed {
     uint64_t nonce = 0;
 };
 /// Errors: those of the key.
-Result<Signed> sign(chain::Transaction transaction, const crypto::AccountKey& key);
+Result<Signed> sign(chain::Transaction transaction, const crypto::AccountKey& key,
+                    const std::optional<Hash32>& salt = {});
 
 /// Offers twice the price: the base fee may rise while the transaction waits, and only the actual
 /// fee is charged. [EIP-1559]

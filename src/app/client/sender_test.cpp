@@ -123,6 +123,13 @@ TEST_F(NonceRace, IsWonAfterManyLosses) {
     EXPECT_EQ(sent->transaction.nonce, losses);
 }
 
+TEST_F(NonceRace, BetweenEqualPaymentsHasTwoHashes) {
+    offer("eth_sendRawTransaction", [](Params) { return std::string(R"("0x")"); });
+    const Signed first = pay().value().transaction, second = pay().value().transaction;
+    EXPECT_EQ(first.nonce, second.nonce);
+    EXPECT_NE(first.hash, second.hash) << "otherwise one receipt confirms both";
+}
+
 // With proof of work, a block with the accepted payment can replace the block with the rival.
 TEST_F(NonceRace, IsNotLostBeforeTheRivalIsFinal) {
     int accepted = 0, receipts_after_count = 0;
