@@ -1,5 +1,6 @@
 // Delivery against payment: a buyer on the bank's ledger pays, and gets a security from the
 // registry's ledger. Either both happen or neither. README.md explains how to run it.
+import { randomInt } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { begin, bundleName, call, carry } from "holdfast-links";
@@ -68,7 +69,7 @@ const goods = await deposit(registry, { token: shares, amount: 40n });
 
 const trade = {
     deadline: (await bank.getBlock()).timestamp + 600n,
-    salt: BigInt(Date.now()),
+    salt: BigInt(randomInt(2 ** 47)),
     moves: [
         await move(bank, price, goods.home, seller),
         await move(registry, goods, price.home, buyer),
