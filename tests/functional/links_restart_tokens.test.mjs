@@ -5,9 +5,10 @@
 import assert from "node:assert/strict";
 import path from "node:path";
 import { it } from "node:test";
-import { holdfast } from "./lib/binary.mjs";
+import { holdfast, holdfast_ok } from "./lib/binary.mjs";
 import { back_up, current_audit } from "./lib/link_audit.mjs";
 import { carrier, payer } from "./lib/linked.mjs";
+import { refused, WatchedLedgers } from "./lib/token_commands.mjs";
 import { balance_of, bond, coin, create, token_ledgers } from "./lib/token_ledgers.mjs";
 import { until } from "./lib/wait.mjs";
 
@@ -121,5 +122,32 @@ it("a debt in money is repaid with its wrapper", async (t) => {
     await send(away, home, wrapped.contract, "--amount", 2);
     await restart();
     await linked.ok(...(await advice("repay", 2n * 10n ** 18n)), "--key", payer);
+    assert.equal(await result(), "agree");
+});
+
+it("two runs of one repayment deposit once", async (t) => {
+    const { linked, alice, coins, send, advice, result } = await with_tokens(t);
+    const [home, away] = linked.ledgers;
+    const wrapped = await send(home, away, coins.address, "--amount", 7);
+    const restart = await back_up(linked, away);
+    await send(away, home, wrapped.contract, "--amount", 2);
+    await restart();
+    const half = [...(await advice("repay", 2_000_000)).with(-1, "1000000"), "--key", payer];
+    const watched = await WatchedLedgers.create(t, linked);
+    const overtaken_by = (other_run) => {
+        watched.on_transaction = async () => {
+            watched.pass_all();
+            await other_run();
+        };
+    };
+
+    const { node, raw } = await watched.kill_after(0, half);
+    overtaken_by(() => node.rpc.call("eth_sendRawTransaction", [raw]));
+    await holdfast_ok(half, watched);
+    assert.equal(await balance_of(alice.away, wrapped.contract, alice), 6_000_000n);
+
+    overtaken_by(() => linked.ok(...half));
+    await refused(watched, half, /another repayment has come first/);
+    assert.equal(await balance_of(alice.away, wrapped.contract, alice), 5_000_000n);
     assert.equal(await result(), "agree");
 });

@@ -62,8 +62,10 @@ std::vector<chain::Log> Executed::logs() const {
 
 Result<Executed> execute(RpcClient& client, const crypto::AccountKey& key,
                          const ContractSend& sending) {
-    const auto make = [&] {
-        return prepare(client, account_of(key), sending.to, sending.value, sending.data);
+    const auto make = [&]() -> Result<chain::Transaction> {
+        auto made = prepare(client, account_of(key), sending.to, sending.value, sending.data);
+        if (made && sending.check) TRY(sending.check());
+        return made;
     };
     return executed_of(TRY(build_and_send(client, key, make, sending.wait_ms)));
 }

@@ -1,4 +1,5 @@
-// The contracts make each step happen once. The checks here only save gas, and give better errors.
+// The contracts make each step happen once, except a deposit. The other checks here only save gas,
+// and give better errors.
 #include "app/links/token_ledger.h"
 
 #include <thread>
@@ -269,7 +270,8 @@ Result<U256> TokenLedger::withdraw(const token_link::Token& token) {
                 "only a part has left the links contract, and the rest stays yours");
 }
 
-Status TokenLedger::provide(const token_link::Token& token, const U256& amount) {
+Status TokenLedger::provide(const token_link::Token& token, const U256& amount,
+                            const std::function<Status()>& check_needed) {
     TRY(await_pending());
     const U256 balance = TRY(node_->balance(token.asset(), account_));
     if (balance >= amount) return {};
@@ -284,9 +286,20 @@ Status TokenLedger::provide(const token_link::Token& token, const U256& amount) 
     TRY(check_owned(order));
     TRY(install());
     TRY(approve(order));
+    const auto is_done = [&]() -> Result<bool> {
+        return TRY(node_->balance(token.asset(), account_)) > balance;
+    };
+    // No contract refuses a second deposit. So all transactions before its nonce must be known.
+    const auto check = [&]() -> Status {
+        TRY(await_pending());
+        if (TRY(is_done())) return fail(errc::outrun);
+        return check_needed();
+    };
     return take_step("deposited",
                      {.to = token_link::address(),
-                      .data = token_link::encode_deposit(local, token.is_unique, order.value)});
+                      .data = token_link::encode_deposit(local, token.is_unique, order.value),
+                      .check = check},
+                     is_done);
 }
 
 Status TokenLedger::cancel(const chain::Bundle& bundle) {

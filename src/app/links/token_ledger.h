@@ -58,8 +58,10 @@ class TokenLedger {
     /// Turns the signer's mailbox and its balance in the links contract into the token. Returns
     /// their sum. errc::transfer_unfinished: the token has moved only a part of it.
     Result<U256> withdraw(const token_link::Token& token);
-    /// The reverse: deposits what that balance lacks of `amount`.
-    Status provide(const token_link::Token& token, const U256& amount);
+    /// The reverse: deposits what that balance lacks of `amount`. `check_needed` must fail once
+    /// another run has spent its own deposit, because the balance no longer shows that one.
+    Status provide(const token_link::Token& token, const U256& amount,
+                   const std::function<Status()>& check_needed);
     Status cancel(const chain::Bundle& bundle);
 
   private:
