@@ -6,6 +6,8 @@ import assert from "node:assert/strict";
 import { readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 import { it } from "node:test";
+import { parseTransaction } from "viem";
+import { filter_api, refusal } from "./lib/api_filter.mjs";
 import { holdfast_ok, run } from "./lib/binary.mjs";
 import { Cluster } from "./lib/cluster.mjs";
 import { install_examples } from "./lib/examples.mjs";
@@ -86,6 +88,28 @@ for (const by_release of [false, true]) {
         assert.deepEqual([await paid(host), await paid(one)], [5, 3]);
     });
 }
+
+it("a ledger stays if an earlier run creates its inbox during the repeat", async (t) => {
+    const cluster = await Cluster.create(t, { nodes: 1, init: ["--dev"] });
+    const [host] = cluster.nodes;
+    const backup = await back_up(cluster);
+    const group = await PrivateGroup.create(t, [host]);
+    const [node] = group.nodes;
+    await start(node);
+    await pay(node);
+    await lose_blocks(group, backup, cluster);
+
+    const creations = [];
+    const late = await filter_api(t, host, async (method, params) => {
+        if (method !== "eth_sendRawTransaction" || parseTransaction(params[0]).to) return null;
+        if (creations.push(params) === 1) return refusal("on its way");
+        if (creations.length === 2) await host.rpc.call(method, creations[0]);
+        return null;
+    });
+    node.set_config("shared", "nodes", [late]);
+    await assert.rejects(group.command(host, "again", group.name), /on its way/);
+    assert.doesNotMatch(await group.command(host, "again", group.name), /inbox is now/);
+});
 
 it("two founders move a ledger whose creator is gone, to the same inbox", async (t) => {
     const cluster = await Cluster.create(t, { nodes: 3, init: ["--dev"] });

@@ -143,7 +143,10 @@ Result<Address> Refounding::usable_inbox() {
     const Address inbox = setup_.options.inbox.value_or(present_inbox());
     if (inbox != setup_.genesis.hosted.inbox) TRY(check_may_move());
     if (!setup_.options.wants_new_inbox) {
-        if (!TRY(fetch_code_at(calls_of(shared_), inbox)).empty()) return inbox;
+        const auto exists = [&]() -> Result<bool> {
+            return !TRY(fetch_code_at(calls_of(shared_), inbox)).empty();
+        };
+        if (TRY(exists())) return inbox;
         const Address account = account_of(setup_.payer);
         const uint64_t next = TRY(fetch_number(shared_, "eth_getTransactionCount",
                                                {to_hex0x(account.view()), "pending"}));
@@ -153,6 +156,7 @@ Result<Address> Refounding::usable_inbox() {
                         fmt::format("there is no inbox at {}", crypto::with_checksum(inbox)));
         // Without a move, nodes of older releases still find the posts.
         if (*nonce >= next && TRY(create_inbox_with(*nonce))) return inbox;
+        if (TRY(exists())) return inbox;  // another run has taken the nonce
     }
     TRY(check_may_move());
     return create_inbox(shared_, setup_.payer);
