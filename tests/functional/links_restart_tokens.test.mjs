@@ -132,7 +132,8 @@ it("two runs of one repayment deposit once", async (t) => {
     const restart = await back_up(linked, away);
     await send(away, home, wrapped.contract, "--amount", 2);
     await restart();
-    const half = [...(await advice("repay", 2_000_000)).with(-1, "1000000"), "--key", payer];
+    const whole = await advice("repay", 2_000_000);
+    const [unit, half] = ["1", "1000000"].map((part) => [...whole.with(-1, part), "--key", payer]);
     const watched = await WatchedLedgers.create(t, linked);
     const overtaken_by = (other_run) => {
         watched.on_transaction = async () => {
@@ -140,9 +141,15 @@ it("two runs of one repayment deposit once", async (t) => {
             await other_run();
         };
     };
+    const overtaken_by_killed = async (line) => {
+        const { node, raw } = await watched.kill_after(0, line);
+        overtaken_by(() => node.rpc.call("eth_sendRawTransaction", [raw]));
+    };
 
-    const { node, raw } = await watched.kill_after(0, half);
-    overtaken_by(() => node.rpc.call("eth_sendRawTransaction", [raw]));
+    await overtaken_by_killed(unit);
+    await refused(watched, half, /balance in the links contract has changed/);
+
+    await overtaken_by_killed(half);
     await holdfast_ok(half, watched);
     assert.equal(await balance_of(alice.away, wrapped.contract, alice), 6_000_000n);
 

@@ -64,7 +64,7 @@ Result<Executed> execute(RpcClient& client, const crypto::AccountKey& key,
                          const ContractSend& sending) {
     const auto make = [&]() -> Result<chain::Transaction> {
         auto made = prepare(client, account_of(key), sending.to, sending.value, sending.data);
-        if (made && sending.check) TRY(sending.check());
+        if (made && sending.check) TRY(sending.check(made->nonce));
         return made;
     };
     return executed_of(TRY(build_and_send(client, key, make, sending.wait_ms)));

@@ -18,8 +18,8 @@ struct ContractSend {
     U256 value;
     Bytes data;
     uint64_t wait_ms = 30'000;
-    /// Runs before each signature, when the nonce is chosen. After its error, nothing is sent.
-    std::function<Status()> check = {};
+    /// Runs before each signature. After its error, nothing is sent.
+    std::function<Status(uint64_t nonce)> check = {};
 };
 struct Executed {
     Hash32 transaction;

@@ -206,6 +206,17 @@ Result<chain::Transaction> prepare(RpcClient& client, const Address& from, const
     return transaction;
 }
 
+Result<bool> await_nonce(RpcClient& client, const Address& account, uint64_t nonce,
+                         uint64_t wait_ms) {
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(wait_ms);
+    while (TRY(fetch_number(client, "eth_getTransactionCount",
+                            {to_hex0x(account.view()), "latest"})) < nonce) {
+        if (std::chrono::steady_clock::now() >= deadline) return false;
+        std::this_thread::sleep_for(poll_interval);
+    }
+    return true;
+}
+
 bool was_outrun(const CallError& refusal) {
     return refusal.code == errc::outrun || refusal.is(RpcFailure::nonce_too_low) ||
            refusal.is(mempool::errc::replacement_underpriced);

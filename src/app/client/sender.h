@@ -34,6 +34,10 @@ Result<chain::Transaction> prepare(RpcClient& client, const Address& from, const
                                    const U256& value, Bytes data,
                                    std::optional<uint64_t> gas = std::nullopt);
 
+/// Waits until all of the account's transactions before `nonce` are executed. False: not in time.
+Result<bool> await_nonce(RpcClient& client, const Address& account, uint64_t nonce,
+                         uint64_t wait_ms);
+
 /// Another transaction of the same account has used the nonce. This one was not accepted, and can
 /// be created again.
 bool was_outrun(const CallError& refusal);

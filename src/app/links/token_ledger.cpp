@@ -2,8 +2,6 @@
 // and give better errors.
 #include "app/links/token_ledger.h"
 
-#include <thread>
-
 #include <fmt/format.h>
 
 #include "app/client/json_at.h"
@@ -164,19 +162,14 @@ Status TokenLedger::check_payout(const token_link::Token& token, const Address& 
 }
 
 Status TokenLedger::await_pending() {
-    const auto count_at = [this](const char* block) {
-        return fetch_number(node_->client(), "eth_getTransactionCount",
-                            {to_hex0x(account_.view()), block});
-    };
-    const auto end = std::chrono::steady_clock::now() + std::chrono::milliseconds(signer_.wait_ms);
-    const uint64_t pending = TRY(count_at("pending"));
-    while (TRY(count_at("latest")) < pending) {
-        if (std::chrono::steady_clock::now() >= end)
-            return fail(errc::transfer_unfinished,
-                        "a transaction of this account is still pending on " + node_->name());
-        std::this_thread::sleep_for(20ms);
-    }
-    return {};
+    return await_before(TRY(fetch_number(node_->client(), "eth_getTransactionCount",
+                                         {to_hex0x(account_.view()), "pending"})));
+}
+
+Status TokenLedger::await_before(uint64_t nonce) {
+    if (TRY(await_nonce(node_->client(), account_, nonce, signer_.wait_ms))) return {};
+    return fail(errc::transfer_unfinished,
+                "a transaction of this account is still pending on " + node_->name());
 }
 
 Status TokenLedger::take_step(std::string_view text, ContractSend call,
@@ -271,9 +264,10 @@ Result<U256> TokenLedger::withdraw(const token_link::Token& token) {
 }
 
 Status TokenLedger::provide(const token_link::Token& token, const U256& amount,
-                            const std::function<Status()>& check_needed) {
+                            const std::function<Result<bool>()>& is_overtaken) {
     TRY(await_pending());
-    const U256 balance = TRY(node_->balance(token.asset(), account_));
+    const auto read_balance = [&] { return node_->balance(token.asset(), account_); };
+    const U256 balance = TRY(read_balance());
     if (balance >= amount) return {};
     const Address local = TRY(contract_of(token));
     const token_link::Order order{.token = local,
@@ -286,14 +280,13 @@ Status TokenLedger::provide(const token_link::Token& token, const U256& amount,
     TRY(check_owned(order));
     TRY(install());
     TRY(approve(order));
-    const auto is_done = [&]() -> Result<bool> {
-        return TRY(node_->balance(token.asset(), account_)) > balance;
-    };
+    const auto is_done = [&]() -> Result<bool> { return TRY(read_balance()) >= amount; };
     // No contract refuses a second deposit. So all transactions before its nonce must be known.
-    const auto check = [&]() -> Status {
-        TRY(await_pending());
-        if (TRY(is_done())) return fail(errc::outrun);
-        return check_needed();
+    const auto check = [&](uint64_t nonce) -> Status {
+        TRY(await_before(nonce));
+        if (TRY(read_balance()) == balance && !TRY(is_overtaken())) return {};
+        return fail(errc::transfer_unfinished,
+                    "the account's balance in the links contract has changed meanwhile");
     };
     return take_step("deposited",
                      {.to = token_link::address(),

@@ -58,10 +58,10 @@ class TokenLedger {
     /// Turns the signer's mailbox and its balance in the links contract into the token. Returns
     /// their sum. errc::transfer_unfinished: the token has moved only a part of it.
     Result<U256> withdraw(const token_link::Token& token);
-    /// The reverse: deposits what that balance lacks of `amount`. `check_needed` must fail once
-    /// another run has spent its own deposit, because the balance no longer shows that one.
+    /// The reverse: deposits what that balance lacks of `amount`. `is_overtaken`: another run may
+    /// have spent its own deposit, so that the balance no longer shows it.
     Status provide(const token_link::Token& token, const U256& amount,
-                   const std::function<Status()>& check_needed);
+                   const std::function<Result<bool>()>& is_overtaken);
     Status cancel(const chain::Bundle& bundle);
 
   private:
@@ -70,6 +70,7 @@ class TokenLedger {
     RpcResponse simulate(const Address& from, const ContractSend& call);
     Result<Bytes> view(const Bytes& call);
     Result<Bytes> next_approval(const token_link::Order& order);
+    Status await_before(uint64_t nonce);
     Status approve(const token_link::Order& order);
     /// Another run may take the same step. So a failure is ignored if `is_done` afterwards.
     Status take_step(std::string_view text, ContractSend call,

@@ -169,14 +169,6 @@ Result<token_link::Token> token_to_deposit(const LinkArguments& options, const K
     return token;
 }
 
-Status check_next_repayment(const PlannedCorrection& plan) {
-    const ledger::Correction& it = plan.correction;
-    const auto count = ledger::total_slot(it.ledger, it.asset, ledger::Total::repayments);
-    if (TRY(plan.debtor->slot(count)) == U256(it.number)) return {};
-    return fail(errc::link_argument,
-                "another repayment has come first: `holdfast link list` shows what is left");
-}
-
 /// `repay` takes a balance in the links contract. Returns how much of the amount the payer has
 /// there: a token can take a fee for the deposit.
 Result<U256> fund_repayment(const LinkArguments& options, const PlannedCorrection& plan,
@@ -199,7 +191,17 @@ Result<U256> fund_repayment(const LinkArguments& options, const PlannedCorrectio
     auto debtor = TRY(TokenLedger::open(*plan.debtor, signer));
     const auto token = TRY(token_to_deposit(options, asset, debtor));
     TRY(debtor.deliver(token, account_of(key)));  // an aborted transfer returns to the mailbox
-    TRY(debtor.provide(token, amount, [&] { return check_next_repayment(plan); }));
+    const auto is_overtaken = [&]() -> Result<bool> {
+        const ledger::Correction& it = plan.correction;
+        const auto count = ledger::total_slot(it.ledger, it.asset, ledger::Total::repayments);
+        return TRY(plan.debtor->slot(count)) != U256(it.number);
+    };
+    const Status provided = debtor.provide(token, amount, is_overtaken);
+    if (is_overtaken().value_or(false))
+        return fail(errc::link_argument,
+                    "another repayment has come first: `holdfast link list` shows what is still "
+                    "owed, and `holdfast link balance` any deposit that you can withdraw");
+    TRY(provided);
     const U256 arrived = TRY(balance());
     return std::min(amount, arrived);
 }
