@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 import { it } from "node:test";
-import { parseTransaction } from "viem";
+import { parseTransaction, toHex } from "viem";
 import { filter_api, refusal } from "./lib/api_filter.mjs";
 import { holdfast_ok, run } from "./lib/binary.mjs";
 import { Cluster } from "./lib/cluster.mjs";
@@ -89,27 +89,40 @@ for (const by_release of [false, true]) {
     });
 }
 
-it("a ledger stays if an earlier run creates its inbox during the repeat", async (t) => {
-    const cluster = await Cluster.create(t, { nodes: 1, init: ["--dev"] });
-    const [host] = cluster.nodes;
-    const backup = await back_up(cluster);
-    const group = await PrivateGroup.create(t, [host]);
-    const [node] = group.nodes;
-    await start(node);
-    await pay(node);
-    await lose_blocks(group, backup, cluster);
+for (const is_pooled of [false, true]) {
+    const where = is_pooled ? "in the pool" : "on its way";
+    it(`a ledger stays if an earlier creation of its inbox is ${where}`, async (t) => {
+        const cluster = await Cluster.create(t, { nodes: 1, init: ["--dev"] });
+        const [host] = cluster.nodes;
+        const backup = await back_up(cluster);
+        const group = await PrivateGroup.create(t, [host]);
+        const [node] = group.nodes;
+        await start(node);
+        await pay(node);
+        await lose_blocks(group, backup, cluster);
 
-    const creations = [];
-    const late = await filter_api(t, host, async (method, params) => {
-        if (method !== "eth_sendRawTransaction" || parseTransaction(params[0]).to) return null;
-        if (creations.push(params) === 1) return refusal("on its way");
-        if (creations.length === 2) await host.rpc.call(method, creations[0]);
-        return null;
+        let [held, has_arrived] = [null, false];
+        const late = await filter_api(t, host, async (method, params) => {
+            const is_send = method === "eth_sendRawTransaction";
+            const is_count = method === "eth_getTransactionCount";
+            if (!held && is_send && !parseTransaction(params[0]).to) {
+                held = params;
+                return refusal("held back");
+            }
+            if (!held || has_arrived) return null;
+            if (is_pooled && is_count && params[1] === "pending")
+                return { result: toHex(parseTransaction(held[0]).nonce + 1) };
+            if (is_send || (is_pooled && is_count)) {
+                has_arrived = true;
+                await host.rpc.call("eth_sendRawTransaction", held);
+            }
+            return null;
+        });
+        node.set_config("shared", "nodes", [late]);
+        await assert.rejects(group.command(host, "again", group.name), /held back/);
+        assert.doesNotMatch(await group.command(host, "again", group.name), /inbox is now/);
     });
-    node.set_config("shared", "nodes", [late]);
-    await assert.rejects(group.command(host, "again", group.name), /on its way/);
-    assert.doesNotMatch(await group.command(host, "again", group.name), /inbox is now/);
-});
+}
 
 it("two founders move a ledger whose creator is gone, to the same inbox", async (t) => {
     const cluster = await Cluster.create(t, { nodes: 3, init: ["--dev"] });

@@ -156,7 +156,11 @@ Result<Address> Refounding::usable_inbox() {
                         fmt::format("there is no inbox at {}", crypto::with_checksum(inbox)));
         // Without a move, nodes of older releases still find the posts.
         if (*nonce >= next && TRY(create_inbox_with(*nonce))) return inbox;
-        if (TRY(exists())) return inbox;  // another run has taken the nonce
+        // The transaction that has taken the nonce may be that of another run.
+        if (!TRY(await_nonce(shared_, account, *nonce + 1, founding_wait_ms)))
+            return fail(errc::private_no_inbox,
+                        "a pending transaction may still create it: repeat the command");
+        if (TRY(exists())) return inbox;
     }
     TRY(check_may_move());
     return create_inbox(shared_, setup_.payer);
