@@ -284,7 +284,8 @@ Status TokenLedger::provide(const token_link::Token& token, const U256& amount,
     // No contract refuses a second deposit. So all transactions before its nonce must be known.
     const auto check = [&](uint64_t nonce) -> Status {
         TRY(await_before(nonce));
-        if (TRY(read_balance()) == balance && !TRY(is_overtaken())) return {};
+        const U256 now = TRY(read_balance());
+        if (now == balance && !TRY(is_overtaken())) return {};
         return fail(errc::transfer_unfinished,
                     "the account's balance in the links contract has changed meanwhile");
     };
