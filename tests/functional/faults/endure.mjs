@@ -1,11 +1,12 @@
 // Random faults, one after the other, on one ledger under load: `node endure.mjs [MINUTES]`, with
 // the engine in HOLDFAST_ENGINE. Afterwards nothing acknowledged is lost, and neither memory nor
 // disks have grown, but for what each block leaves for ever. Prints a line for each fault, and what
-// the nodes took in the end.
+// the nodes took in the end. A run of an hour writes tests/reports/endurance.md.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { find_binary } from "../lib/binary.mjs";
+import { find_binary, holdfast_ok } from "../lib/binary.mjs";
 import { check_acknowledged, check_same_blocks, check_transfers } from "../lib/check.mjs";
 import { engine, few } from "../lib/cluster.mjs";
 import { Load } from "../lib/load.mjs";
@@ -13,10 +14,12 @@ import { pause, seed_of_run } from "../lib/wait.mjs";
 import { faults } from "./faults.mjs";
 import { Ledger } from "./ledger.mjs";
 import { Network } from "./network.mjs";
+import { fill_in, machine } from "./page_parts.mjs";
 import { lacking, namespaces } from "./run_cell.mjs";
 import { Watch } from "./watch.mjs";
 
 const kinds = ["kill", "pause", "cut off", "one-way", "lossy", "flapping", "clock off"];
+const usual_minutes = 60;
 const blocks_kept = 2_000;
 /** Each client waits so long between two transfers. */
 const between_milliseconds = 100;
@@ -55,10 +58,28 @@ function peaks(what, samples) {
     return { before, after };
 }
 
-function check_flat(samples) {
-    const [memory, disk, kept] = ["memory", "disk", "permanent"].map((one) => peaks(one, samples));
+function check_flat([memory, disk, kept]) {
     assert.ok(memory.after <= growth_max * memory.before, "memory grows");
     assert.ok(disk.after - (kept.after - kept.before) <= growth_max * disk.before, "disk grows");
+}
+
+async function write_page(counts, sizes) {
+    const [memory, disk, permanent] = sizes.map(({ before, after }) =>
+        [before, after].map((kilobytes) => Math.round(kilobytes / 1_024)).join(" | "),
+    );
+    const page = fill_in(new URL("endure_page.md", import.meta.url), {
+        version: (await holdfast_ok(["--version"])).trim(),
+        engine,
+        machine: machine(),
+        kinds: kinds.join(", "),
+        faults: counts.faults,
+        blocks: counts.blocks.toLocaleString("en"),
+        transfers: counts.transfers.toLocaleString("en"),
+        memory,
+        disk,
+        permanent,
+    });
+    writeFileSync(new URL("../../reports/endurance.md", import.meta.url), page);
 }
 
 async function run_fault(system, network, watch, random) {
@@ -128,7 +149,11 @@ async function run(minutes) {
             `${engine}: ${samples.length} faults in ${minutes} min, ${head} blocks, ` +
                 `${load.acknowledged.length} transfers acknowledged, none lost`,
         );
-        check_flat(samples);
+        const sizes = ["memory", "disk", "permanent"].map((one) => peaks(one, samples));
+        check_flat(sizes);
+        const transfers = load.acknowledged.length;
+        if (minutes === usual_minutes)
+            await write_page({ faults: samples.length, blocks: head, transfers }, sizes);
     } catch (error) {
         console.error(system.logs());
         throw error;
@@ -138,7 +163,7 @@ async function run(minutes) {
 }
 
 const inside = "HOLDFAST_ENDURES";
-const minutes = Number(process.argv[2] ?? 60);
+const minutes = Number(process.argv[2] ?? usual_minutes);
 if (lacking) {
     console.error(lacking);
     process.exit(1);
