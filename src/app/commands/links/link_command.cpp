@@ -266,7 +266,7 @@ void add_link_command(CLI::App& app, Run& chosen) {
     };
     with_key(verb("add", "Link these ledgers with each other", add))
         ->add_option("--allowance", options->allowance,
-                     "Amount of the family's money that the other ledger may send (default: 0)");
+                     "Add this to the family's money that the other ledger may send (default: 0)");
     CLI::App* listing = verb("list", "List unfinished bundles, and debts", list);
     add_assets_option(*listing, options->assets_max);
     listing->add_flag("--json", options->json, "Print JSON");
