@@ -50,12 +50,21 @@ async function with_backup(t) {
         await linked.ok("proposals", "approve", file, "--key", carrier);
         return ["proposals", "send", file, "--key", payer];
     };
-    return { linked, node, restore, restart, pay, carry, advice, as_proposal };
+    /** Runs that command with another value. It pays once, and only with the next number. */
+    const pay_once = async (line, value, ...more) => {
+        const changed = [...line.with(line.indexOf("--value") + 1, value), ...more];
+        await linked.ok(...changed);
+        await assert.rejects(linked.ok(...changed), /may be paid already.*needs --number 1/);
+        const at = changed.indexOf("--number");
+        await assert.rejects(linked.ok(...changed.toSpliced(at, 2)), /add --number 1/);
+        await assert.rejects(linked.ok(...changed.with(at + 1, "2")), /too high: the next is 1/);
+    };
+    return { linked, node, restore, restart, pay, carry, advice, as_proposal, pay_once };
 }
 
 describe("a linked ledger that restarts from a backup", () => {
     it("owes what it has paid since, until that is repaid", async (t) => {
-        const { linked, node, restore, restart, pay, advice } = await with_backup(t);
+        const { linked, node, restore, restart, pay, advice, pay_once } = await with_backup(t);
         const [bank, shop] = linked.ledgers;
         await pay(bank, shop, "5ether");
         await restore();
@@ -81,6 +90,9 @@ describe("a linked ledger that restarts from a backup", () => {
         assert.match(partial.error_out, /debts are not known.*archive\.out_of_reach/);
         assert.equal(partial.code, 1);
 
+        await pay_once(await advice("repay"), "2ether");
+        const [{ amount, number }] = (await linked.json("link", "list"))[0].debts;
+        assert.deepEqual([BigInt(amount), number], [3n * 10n ** 18n, 1]);
         const repay = await advice("repay");
         await linked.ok(...repay);
         const twice = await holdfast(repay, { env: linked.env });
@@ -89,7 +101,7 @@ describe("a linked ledger that restarts from a backup", () => {
     });
 
     it("credits what it has received since, when its operators release it", async (t) => {
-        const { linked, node, restore, restart, pay, carry, advice, as_proposal } =
+        const { linked, node, restore, restart, pay, carry, advice, as_proposal, pay_once } =
             await with_backup(t);
         const [bank, shop] = linked.ledgers;
         await pay(shop, bank, "3ether", "--within", 15);
@@ -107,6 +119,8 @@ describe("a linked ledger that restarts from a backup", () => {
         await assert.rejects(linked.ok(...early), /bank.* cannot confirm/);
         await restart();
 
+        await pay_once(await advice("release"), "1ether");
+        assert.equal((await linked.balances(user))["bank/shop"], 1);
         const release = await advice("release");
         const greedy = release.with(release.indexOf("--value") + 1, "4ether");
         assert.match((await holdfast(greedy, { env: linked.env })).error_out, /is too high/);
@@ -119,7 +133,7 @@ describe("a linked ledger that restarts from a backup", () => {
 
     const skip = !existsSync(wrong_clock) && "not built";
     it("releases what can still arrive only with --unchecked", { skip }, async (t) => {
-        const { linked, restart, pay, carry, advice } = await with_backup(t);
+        const { linked, restart, pay, carry, advice, pay_once } = await with_backup(t);
         const [bank, shop] = linked.ledgers;
         await pay(shop, bank, "3ether", "--within", 600);
         await restart_ahead(shop.nodes[0], 3_600);
@@ -132,7 +146,7 @@ describe("a linked ledger that restarts from a backup", () => {
 
         const release = await advice("release");
         await assert.rejects(linked.ok(...release), /clock of shop is \d+ s ahead of bank/);
-        await linked.ok(...release.with(release.indexOf("--value") + 1, "4ether"), "--unchecked");
+        await pay_once(release, "4ether", "--unchecked");
         assert.equal((await linked.balances(user))["bank/shop"], 4);
     });
 

@@ -153,8 +153,9 @@ it("two runs of one repayment deposit once", async (t) => {
     await holdfast_ok(half, watched);
     assert.equal(await balance_of(alice.away, wrapped.contract, alice), 6_000_000n);
 
-    overtaken_by(() => linked.ok(...half));
-    await refused(watched, half, /another repayment has come first/);
+    const rest = [...(await advice("repay", 1_000_000)), "--key", payer];
+    overtaken_by(() => linked.ok(...rest));
+    await refused(watched, rest, /another repayment has come first/);
     assert.equal(await balance_of(alice.away, wrapped.contract, alice), 5_000_000n);
     assert.equal(await result(), "agree");
 });

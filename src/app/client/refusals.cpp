@@ -162,7 +162,8 @@ constexpr std::array repairs{
     Repair{"this account has moved too often", "leave it where it is, or use a new account"},
     Repair{"send this ledger's own money as always",
            "use a normal transfer: holdfast transfer --to ACCOUNT --value AMOUNT --key FILE"},
-    Repair{"another correction came first", "list the debts again: less may be owed now"},
+    Repair{"another correction came first",
+           "that can be an earlier run of this command: check it before you pay again"},
     Repair{"that restart is followed already", "nothing to do"},
     Repair{"proof of work has no operators", "no account can decide that on this ledger"},
     // tokens between ledgers

@@ -1,6 +1,7 @@
 // What the verbs of `holdfast link` are given, and the ledgers that it names.
 #pragma once
 
+#include <optional>
 #include <set>
 
 #include "app/client/exit_code.h"
@@ -15,6 +16,7 @@ struct LinkArguments {
     std::vector<std::string> parts, keys, approvals;
     std::string to, here, other, money_of, value, asset, token, item;
     uint64_t wait_ms = 30'000, assets_max = 0;
+    std::optional<uint64_t> number;  ///< of a correction
     bool once = false, json = false, prints_approval = false, is_unchecked = false;
 };
 

@@ -157,11 +157,11 @@ export class Money {
         assert.equal(sum(held), this.issued + sum(named), "money is what was issued, plus debts");
     }
     async #correct(debt) {
-        const { kind, debtor, amount } = debt;
+        const { kind, debtor, amount, number } = debt;
         const value = BigInt(amount);
         const other = debtor === "deal" ? "shared" : "deal";
         const asset = is_money(debt) ? ["--money-of", "shared"] : ["--asset", debt.asset];
-        const what = [debtor, other, ...asset, "--value", value];
+        const what = [debtor, other, ...asset, "--number", number, "--value", value];
         if (kind === "debt") {
             if (debtor === "deal" && is_money(debt)) await this.deposit(treasurer, value);
             const key = is_money(debt) ? treasurer : await this.world.tokens.payer_of(debt);

@@ -104,7 +104,7 @@ Result<ExitCode> list(const LinkArguments& options) {
             fmt::print("  {}: its operators should vote for rules {}\n", risk,
                        chain::final_rules.number);
         json::value debts;
-        if (differences) debts = list_debts(*differences, *node, nodes, !options.json);
+        if (differences) debts = TRY(list_debts(*differences, *node, nodes, !options.json));
         const auto closed = TRY(list_closed_links(options, *node, nodes));
         json::array names;
         for (const Hash32& name : open.unfinished) {

@@ -6,6 +6,7 @@
 
 #include "app/client/fetch_status.h"
 #include "app/client/json_at.h"
+#include "app/commands/links/link_debts.h"
 #include "app/commands/links/link_decisions.h"
 #include "app/config/keys.h"
 #include "app/links/asset_text.h"
@@ -76,6 +77,24 @@ Status check_shown(const std::vector<Difference>& all, Difference::Kind kind, co
     return {};
 }
 
+/// The contract takes each number once. It must come from the command line: a repeated command
+/// would read the next one, and pay again from what is owed to others.
+Status check_number(std::optional<uint64_t> typed, uint64_t next) {
+    if (typed == next) return {};
+    if (!typed)
+        return fail(errc::link_argument,
+                    fmt::format("add --number {}, so that a repeat cannot pay again", next));
+    if (*typed > next)
+        return fail(errc::link_argument,
+                    fmt::format("--number {} is too high: the next is {}, unless this node is "
+                                "behind. A restart from a backup can have lost earlier payments",
+                                *typed, next));
+    return fail(errc::link_argument,
+                fmt::format("--number {} is used up, so this may be paid already: see "
+                            "`holdfast link balance`. Only a further payment needs --number {}",
+                            *typed, next));
+}
+
 /// In seconds. The newest block of an idle ledger is older than its members' clocks.
 Result<uint64_t> time_of_next_block(LinkedNode& node) {
     const uint64_t newest = TRY(node.time());
@@ -126,9 +145,7 @@ Result<PlannedCorrection> plan_correction(const LinkArguments& options, const Li
         if (is_compared && !options.is_unchecked) TRY(demand_newest_blocks(*node, kind));
     }
     // First, so that the contract refuses this correction if another one comes in between.
-    const auto calls =
-        kind == Difference::Kind::debt ? ledger::Total::repayments : ledger::Total::releases;
-    const U256 number = TRY(debtor->slot(ledger::total_slot(other->ledger(), asset, calls)));
+    const uint64_t number = TRY(next_correction(*debtor, other->ledger(), asset, kind));
     std::set<Hash32> issued;
     if (known.issued) issued.insert(asset);
     auto all = TRY(differences_between(*debtor, *other, nodes, issued));
@@ -140,13 +157,14 @@ Result<PlannedCorrection> plan_correction(const LinkArguments& options, const Li
         TRY(check_shown(all, kind, amount, *debtor));
         if (kind == Difference::Kind::missing) TRY(check_none_can_arrive(*other, *debtor));
     }
+    TRY(check_number(options.number, number));
     U256 opposite;
     for (const Difference& one : all)
         if (one.kind != kind) opposite = one.amount;
     return PlannedCorrection{.debtor = debtor,
                              .correction = {.ledger = other->ledger(),
                                             .asset = asset,
-                                            .number = number.low64(),
+                                            .number = number,
                                             .amount = amount},
                              .asset = known,
                              .opposite = opposite};
@@ -193,14 +211,15 @@ Result<U256> fund_repayment(const LinkArguments& options, const PlannedCorrectio
     TRY(debtor.deliver(token, account_of(key)));  // an aborted transfer returns to the mailbox
     const auto is_overtaken = [&]() -> Result<bool> {
         const ledger::Correction& it = plan.correction;
-        const auto count = ledger::total_slot(it.ledger, it.asset, ledger::Total::repayments);
-        return TRY(plan.debtor->slot(count)) != U256(it.number);
+        return TRY(next_correction(*plan.debtor, it.ledger, it.asset, Difference::Kind::debt)) !=
+               it.number;
     };
     const Status provided = debtor.provide(token, amount, is_overtaken);
     if (is_overtaken().value_or(false))
         return fail(errc::link_argument,
-                    "another repayment has come first: `holdfast link list` shows what is still "
-                    "owed, and `holdfast link balance` any deposit that you can withdraw");
+                    "another repayment has come first, perhaps by an earlier run of this command: "
+                    "`holdfast link list` shows what is still owed, and `holdfast link balance` "
+                    "any deposit that you can withdraw");
     TRY(provided);
     const U256 arrived = TRY(balance());
     return std::min(amount, arrived);

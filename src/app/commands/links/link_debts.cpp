@@ -9,6 +9,7 @@
 #include "app/links/asset_text.h"
 #include "app/links/difference_text.h"
 #include "app/links/link_audit.h"
+#include "ledger/contracts/links/links_store.h"
 #include "links/listed_assets.h"
 
 namespace holdfast::app {
@@ -88,20 +89,31 @@ Result<FoundDebts> find_debts(const LinkedNodes& nodes, uint64_t assets_max) {
     return found;
 }
 
-boost::json::array list_debts(const FoundDebts& found, const LinkedNode& debtor,
-                              const LinkedNodes& nodes, bool prints) {
+Result<boost::json::array> list_debts(const FoundDebts& found, LinkedNode& debtor,
+                                      const LinkedNodes& nodes, bool prints) {
     boost::json::array debts;
     for (const links::Difference& one : found.all) {
         if (one.debtor().ledger != debtor.ledger()) continue;
-        debts.push_back(difference_json(one));
+        const uint64_t number =
+            TRY(next_correction(debtor, one.other().ledger, one.asset.name, one.kind));
+        auto debt = difference_json(one);
+        debt["number"] = number;
+        debts.push_back(std::move(debt));
         if (!prints) continue;
         fmt::print("  {}\n", difference_text(one));
         if (one.asset.is_issued())
             if (const auto known = find_asset(nodes, one.asset.name))
                 fmt::print("    that is {}\n", asset_text(*known, one.amount, ledger_names(nodes)));
-        fmt::print("    {}\n", correcting_command(one));
+        fmt::print("    {}\n", correcting_command(one, number));
     }
     return debts;
+}
+
+Result<uint64_t> next_correction(LinkedNode& debtor, const Hash32& other, const Hash32& asset,
+                                 links::Difference::Kind kind) {
+    const auto calls =
+        kind == links::Difference::Kind::debt ? ledger::Total::repayments : ledger::Total::releases;
+    return TRY(debtor.slot(ledger::total_slot(other, asset, calls))).low64();
 }
 
 void add_link_audit_verb(CLI::App& link, Run& chosen) {

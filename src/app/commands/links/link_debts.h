@@ -16,8 +16,11 @@ struct FoundDebts {
 /// Between each two of them. Assets that are left out are reported on the terminal.
 Result<FoundDebts> find_debts(const LinkedNodes& nodes, uint64_t assets_max);
 /// Those of one ledger. `prints`: also as text, with the commands that correct them.
-boost::json::array list_debts(const FoundDebts& found, const LinkedNode& debtor,
-                              const LinkedNodes& nodes, bool prints);
+Result<boost::json::array> list_debts(const FoundDebts& found, LinkedNode& debtor,
+                                      const LinkedNodes& nodes, bool prints);
+/// The number that the links contract of `debtor` expects of the next repayment, or release.
+Result<uint64_t> next_correction(LinkedNode& debtor, const Hash32& other, const Hash32& asset,
+                                 links::Difference::Kind kind);
 
 void add_link_audit_verb(CLI::App& link, Run& chosen);
 

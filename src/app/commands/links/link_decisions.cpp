@@ -16,6 +16,8 @@ void add_correction_options(CLI::App& verb, LinkArguments& options) {
     verb.add_option("--value", options.value,
                     "Amount, such as 5ether; of a token, in its smallest unit")
         ->required();
+    verb.add_option("--number", options.number,
+                    "Number of this payment, as `link list` prints it; each pays once (required)");
 }
 
 }  // namespace
