@@ -57,6 +57,9 @@ it("an operator sees what waits, and which members do not vote", async (t) => {
 
     await t.test("members without their journals are named", async () => {
         const victims = nodes.slice(-2);
+        // With its blocks, a node refuses strangers from its start.
+        await other.stop();
+        await other.start();
         await lose_journals(cluster, victims);
         for (const { id: member } of victims) {
             await metrics_with(`member_not_voting{member="${member}"} 1`);

@@ -3,7 +3,7 @@ import { createWriteStream, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { find_binary, holdfast } from "./binary.mjs";
 import { signal_group, spawn_owned } from "./children.mjs";
-import { http_exchange, HttpRpc } from "./rpc.mjs";
+import { http_exchange, HttpRpc, RpcError } from "./rpc.mjs";
 import { until, within } from "./wait.mjs";
 
 const log_tail_lines = 25;
@@ -89,7 +89,11 @@ export class NodeProcess {
             `node ${this.id} to answer`,
             async () => {
                 if (!this.child) throw new Error(`it exited: ${this.log_tail()}`);
-                return this.rpc.call("eth_blockNumber", [], 2_000);
+                return this.rpc.call("eth_blockNumber", [], 2_000).catch((error) => {
+                    // From the block that demands passes, this refusal is its answer.
+                    if (error instanceof RpcError && error.names("api.pass_needed")) return true;
+                    throw error;
+                });
             },
             { within: bound },
         );
