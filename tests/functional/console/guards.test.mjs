@@ -100,8 +100,7 @@ it("names no file to strangers, and repeats nothing that they put into a query",
     chmodSync(both, 0o600);
     await node.stop();
     for (const key of ["certificate", "key"]) node.set_config("tls", key, both);
-    node.spawn();
-    await until("the node to answer", () => node.rpc.call("eth_chainId"));
+    await node.start();
     writeFileSync(both, "half a certificate");
     const trouble = async (rpc) => (await rpc.call("holdfast_status")).certificate.trouble;
     const whole = await until("the renewal to fail", () => trouble(node.operator_rpc));
