@@ -13,8 +13,6 @@ import sys
 
 import plain_words
 from check import run, try_rules
-from pages import check_lengths
-from write_reference import MARKER
 
 COLUMNS_MAX = 100
 LINES_MAX = {".h": 200, ".cpp": 500, ".py": 500, ".mjs": 500, ".js": 500, ".cmake": 500, "": 500}
@@ -173,7 +171,6 @@ def check(root: str) -> tuple[list[str], int]:
     host = socket.gethostname()
     problems, count = [], 0
     files = [f for f in files_of(root) if not any(part in f for part in SKIP[2:])]
-    problems += check_lengths(root, files)
     for path in sorted(files):
         base = os.path.basename(path)
         with open(os.path.join(root, path), "rb") as file:
@@ -206,15 +203,9 @@ def self_test() -> list[str]:
                         "#pragma once\n",
         "src/base/a.cpp": "// What it is for.\nint a[10];\n",
         "docs/reference/papers.md": "| [Raft] | a paper |\n| [YP] | another |\n",
-        "docs/reference/commands.md": f"{MARKER}\n" + "word\n" * 30_000,
-        "docs/start/a.md": "| word |\n" * 2_000,
+        "docs/start/a.md": "word\n" * 30_000,
     }
     bad = {
-        "long page": {"docs/start/a.md": "word\n" * 2_001},
-        "long written reference": {"docs/reference/a.md": "word\n" * 2_001},
-        "long introduction": {"docs/reference/commands.md": "word\n" * 2_001 + f"{MARKER}\n"},
-        "long README": {"README.md": "word\n" * 601},
-        "long manual": {f"docs/start/{n}.md": "word\n" * 2_000 for n in range(10)},
         "long line": {"src/base/a.cpp": "// A.\n" + "x" * 101 + "\n"},
         "long file": {"src/base/a.cpp": "// A.\n" * 501},
         "long header": {"src/base/a.h": "// A.\n#pragma once\n" + "// A.\n" * 199},

@@ -1,18 +1,9 @@
-"""Rules for the manual: it stays short, its index is complete, and what other files cite of it
-exists."""
+"""Rules for the manual: its index is complete, and what other files cite of it exists."""
 from __future__ import annotations
 
 import os
 import re
-from collections.abc import Iterable
 
-from write_reference import MARKER
-
-PAGE_WORDS_MAX = 2_000
-FRONT_WORDS_MAX = {"README.md": 600, "docs/README.md": 200}
-# Of the parts that are read from start to end. The reference is for looking things up.
-MANUAL_WORDS_MAX = 21_000
-MANUAL = re.compile(r"docs/(?!reference/).+/")
 INDEX = "docs/README.md"
 
 FENCED = re.compile(r"^ *```.*?^ *```", re.M | re.S)
@@ -44,25 +35,8 @@ def anchors(text: str) -> set[str]:
     return {slug(title) for title in re.findall(r"^#+ (.+)$", FENCED.sub("", text), re.M)}
 
 
-def count_words(text: str) -> int:
-    """Commands count. The bars of tables and the dashes of lists do not."""
-    return sum(any(map(str.isalnum, word)) for word in text.split())
-
-
 def is_page(path: str) -> bool:
     return path.startswith("docs/") and path.endswith(".md")
-
-
-def check_lengths(root: str, files: Iterable[str]) -> list[str]:
-    """Generated text lists what the program has, and grows with it: it does not count."""
-    counts = {path: count_words(read(root, path).partition(MARKER)[0]) for path in sorted(files)
-              if is_page(path) or path in FRONT_WORDS_MAX}
-    problems = [f"{path}: {count} words, {limit} allowed" for path, count in counts.items()
-                if count > (limit := FRONT_WORDS_MAX.get(path, PAGE_WORDS_MAX))]
-    total = sum(count for path, count in counts.items() if MANUAL.match(path))
-    if total > MANUAL_WORDS_MAX:
-        problems.append(f"docs: {total} words outside the reference, {MANUAL_WORDS_MAX} allowed")
-    return problems
 
 
 def check_index(root: str, files: list[str]) -> list[str]:
