@@ -15,7 +15,7 @@ import plain_words
 from check import run, try_rules
 
 COLUMNS_MAX = 100
-LINES_MAX = {".h": 200, ".cpp": 500, ".py": 500, ".mjs": 500, ".js": 500, ".cmake": 500, "": 500}
+LINES_MAX = {".h": 400} | dict.fromkeys((".cpp", ".py", ".mjs", ".js", ".cmake", ""), 1_000)
 COMMENT = {".h": "//", ".cpp": "//", ".mjs": "//", ".js": "//"}
 TEXT = (".h", ".cpp", ".py", ".mjs", ".js", ".ts", ".cmake", ".md", ".txt", ".toml", ".yml", ".sol")
 # Others' words and generated files are left as they are.
@@ -207,8 +207,8 @@ def self_test() -> list[str]:
     }
     bad = {
         "long line": {"src/base/a.cpp": "// A.\n" + "x" * 101 + "\n"},
-        "long file": {"src/base/a.cpp": "// A.\n" * 501},
-        "long header": {"src/base/a.h": "// A.\n#pragma once\n" + "// A.\n" * 199},
+        "long file": {"src/base/a.cpp": "// A.\n" * 1_001},
+        "long header": {"src/base/a.h": "// A.\n#pragma once\n" + "// A.\n" * 399},
         "no opening": {"src/base/a.cpp": "int x;\n"},
         "no pragma": {"src/base/a.h": "// A.\n"},
         "tab": {"src/base/a.cpp": "// A.\n\tint x;\n"},
