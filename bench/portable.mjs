@@ -1,19 +1,23 @@
 // Transfers a second of the portable program, as a share of those of the Debian build. The two take
 // turns, each on a new ledger of four members, and the same client sends to both.
-//   node bench/portable.mjs [TURNS]     after ./test --package, on an otherwise idle machine
+// `bench/run --portable` starts this, after ./test --package. It needs an otherwise idle machine.
 // @ts-check
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { in_turn } from "./figures.mjs";
 
 const ratio_min = 0.97;
-const turns = Number(process.argv[2] ?? 9);
+const turns = Number(process.env.BENCH_REPETITIONS ?? 9);
 /** @param {string} name */
 const built = (name) => fileURLToPath(new URL(`../build/${name}`, import.meta.url));
 const [debian, portable] = [built("release/holdfast"), built("portable/holdfast")];
 const folder = built("portable-bench");
+for (const program of [debian, portable].filter((file) => !existsSync(file))) {
+    console.error(`${program} is missing: run ./test --package first.`);
+    process.exit(2);
+}
 
 /** @param {string} program */
 async function rate_of(program) {
