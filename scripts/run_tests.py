@@ -13,7 +13,10 @@ from runner import BUILD, long, modes, vectors
 from runner.changes import GitError
 from runner.steps import CannotContinue
 from runner.tags import BadTag
-from runner.tally import Tally
+from runner.tally import Skip, Tally
+
+OTHER_COMMANDS = [Skip("it has a command of its own", f"./test {options}") for options in (
+    "--asan", "--tsan", "--fuzz", *(f"--long {name}" for name in long.TESTS if name != "full"))]
 
 
 def long_tests() -> str:
@@ -31,8 +34,8 @@ def parse_arguments() -> argparse.Namespace:
         "and HOLDFAST_POLICY choose another engine for functional tests")
     add("--changed", nargs="?", const="HEAD", metavar="COMMIT",
         help="only the tests nearest to the files that differ from the last commit, or from COMMIT")
-    add("--engines", action="store_true", help="the functional tests with the other engines and "
-        "policies, and those that are too long for every run")
+    add("--engines", action="store_true", help="the functional tests with all engines and "
+        "policies that plain ./test leaves out")
     add("--package", action="store_true",
         help="the packages and the portable archive on a clean Debian, npm, and the library")
     add("--asan", action="store_true", help="unit tests and a cluster with the address and "
@@ -48,6 +51,9 @@ def parse_arguments() -> argparse.Namespace:
     arguments = parser.parse_args()
     if arguments.long is not None and (not arguments.long or arguments.long[0] not in long.TESTS):
         parser.error(f"--long needs one of: {', '.join(long.TESTS)}")
+    if arguments.long and arguments.long[0] == "full" and \
+            not re.fullmatch(r"([1-9][0-9]*)?", " ".join(arguments.long[1:])):
+        parser.error("--long full takes only a number of minutes")
     if arguments.fuzz is not None and arguments.fuzz < 1:
         parser.error("--fuzz needs at least one second")
     try:
@@ -74,12 +80,15 @@ def run(tally: Tally, arguments: argparse.Namespace) -> None:
         modes.fuzz(tally, arguments.fuzz)
     elif arguments.long:
         long.TESTS[arguments.long[0]](tally, arguments.long[1:])
+        if arguments.long[0] == "full":
+            tally.skipped += OTHER_COMMANDS
     elif arguments.rewrite:
         modes.rewrite(tally, arguments.rewrite)
     elif arguments.fetch_vectors:
         vectors.fetch(tally, vectors.read_sources(), vectors.home())
     else:
         modes.usual(tally, is_tidy_for_all=arguments.tidy)
+        tally.skipped += OTHER_COMMANDS
 
 
 def main() -> int:

@@ -8,13 +8,15 @@ import re
 import subprocess
 import sys
 import tempfile
+import time
 import unittest
 from pathlib import Path
 from unittest import mock
 
 sys.dont_write_bytecode = True
 from runner import (  # noqa: E402
-    ROOT, changes, functional, lint, long, modes, steps, tags, tidy, unit, vectors)
+    ROOT, changes, functional, lint, long, modes, plan, steps, tags, tidy, unit, vectors)
+from runner.clock import RESERVE_MINUTES, Clock  # noqa: E402
 from runner.tally import Skip, Tally  # noqa: E402
 
 
@@ -63,10 +65,10 @@ class Counting(InFolder):
     def test_long_tests_count_as_skipped(self):
         self.write({"CTestTestfile.cmake": """
             add_test(links.RandomRestarts.One true)
+            add_test(sim_run.Mining.One true)
             add_test(links.Quick true)"""})
-        files = [tags.parse("a.test.mjs", "// @long"), tags.parse("b.test.mjs", "// @slow")]
-        skips = modes.long_skips(functional.every_run(files), self.folder)
-        self.assertEqual([skip.test for skip in skips], ["links.RandomRestarts.One", "bft.a"])
+        self.assertEqual([skip.test for skip in modes.long_skips(self.folder)],
+                         ["links.RandomRestarts.One", "sim_run.Mining.One"])
 
     def count_node(self, text):
         self.write({"a.test.mjs": 'import { describe, it } from "node:test";\n' + text})
@@ -121,6 +123,28 @@ class Counting(InFolder):
         self.assertEqual(tally.line(), "1 passed, 0 failed, 0 skipped")
         self.assertEqual(steps.read_log(self.folder / "logs/bft.other.log"), "still running")
 
+    def run_with_minutes_left(self, minutes):
+        self.enterContext(mock.patch.multiple(
+            functional, LOGS=self.folder / "logs", install_packages=mock.DEFAULT))
+        self.write({"a.test.mjs": ""})
+        runs, tally = functional.every_run([tags.parse(f"{self.folder}/a.test.mjs", "")]), Tally()
+        clock = Clock(75, started_s=time.time() - (75 - minutes) * 60)
+        with mock.patch.object(functional, "run_into", wraps=steps.run_into) as run_into:
+            started = functional.functional(tally, runs, functional.Settings(clock=clock))
+        return tally, started, run_into
+
+    def test_a_run_that_no_longer_fits_is_named_and_not_started(self):
+        tally, started, run_into = self.run_with_minutes_left(RESERVE_MINUTES - 1)
+        self.assertEqual(tally.summary(), "skipped: it did not fit into 75 minutes\n    bft.a\n"
+                                          "0 passed, 0 failed, 1 skipped")
+        self.assertEqual((started, run_into.call_count), ([], 0))
+
+    def test_a_late_run_cannot_outlast_the_limit(self):
+        tally, started, run_into = self.run_with_minutes_left(14)
+        self.assertEqual((tally.line(), len(started)), ("1 passed, 0 failed, 0 skipped", 1))
+        timeout_ms = re.search(r"--test-timeout=(\d+) ", " ".join(run_into.call_args.args[1]))[1]
+        self.assertLessEqual(int(timeout_ms), 14 * 60_000)
+
     def test_node_that_fails_outside_a_test(self):
         for text in ("syntax error here", 'describe("group", () => { throw new Error(); });'):
             self.assertEqual(self.count_node(text).failed, ["a"], text)
@@ -146,6 +170,72 @@ class Tags(unittest.TestCase):
         for file in tags.usual_files():
             for prefix in file.covers + file.packages:
                 self.assertTrue(any(ROOT.glob(f"{prefix}*")), f"{file.path}: {prefix}")
+
+
+class Plan(unittest.TestCase):
+    files = tags.functional_files()
+
+    def test_ci_runs_each_functional_file_whatever_the_commit(self):
+        paths = {path for path in changes.Tree(ROOT).files
+                 if path.endswith(".test.mjs") and not path.startswith("tests/package/")}
+        for commit in ("a", "b"):
+            required, _ = plan.ci_runs(self.files, commit)
+            self.assertEqual({run.file.path for run in required}, paths)
+
+    def test_ci_runs_the_tests_of_durability_with_each_engine(self):
+        names = {run.name for run in plan.ci_runs(self.files, "a")[0]}
+        for file in ("crash_kill", "power_cut", "disk_damage", "upgrade_rolling"):
+            self.assertLessEqual({f"{engine}.{file}" for engine in plan.ENGINES}, names)
+        self.assertIn("bft-pos.malicious_member", names)
+        self.assertLessEqual(set(plan.WITH_MORE_ENGINES), {file.name for file in self.files})
+
+    def test_order_and_sample_change_with_the_commit(self):
+        first, again, second = (plan.ci_runs(self.files, commit) for commit in "aab")
+        self.assertEqual(first, again)
+        self.assertCountEqual(first[0], second[0])
+        self.assertNotEqual(first[0], second[0])
+        self.assertNotEqual(set(first[1]), set(second[1]))
+        self.assertEqual(len(set(first[1]) - set(first[0])), plan.SAMPLE_RUNS)
+
+    def test_no_two_runs_share_a_name_and_so_a_log(self):
+        names = [run.name for run in plan.all_runs(self.files)]
+        self.assertEqual(len(names), len(set(names)))
+
+    def test_a_quick_run_names_all_that_it_leaves_out(self):
+        files = [tags.parse(f"tests/functional/{name}.test.mjs", text) for name, text in {
+            "quick": "// @engines raft paxos", "long": "// @long\n// @engines none",
+            "rare": "// @run none\n// @engines raft pow", "console/page": ""}.items()]
+        runs = plan.quick_runs(files)
+        self.assertEqual([run.name for run in runs], ["bft.quick"])
+        self.assertEqual(Tally(skipped=plan.left_out(files, runs)).summary(), "\n".join([
+            "skipped: ./test --engines runs it", "    quick (raft, paxos)", "    rare (pow)",
+            "skipped: ./test --long full runs it", "    console/page (bft)", "    long (bft)",
+            "    rare (raft)", "0 passed, 0 failed, 5 skipped"]))
+
+    def test_a_test_file_that_no_command_runs_is_a_failure(self):
+        ran, skipped = (tags.parse(f"tests/functional/{name}.test.mjs", "") for name in "ab")
+        paths = [ran.path, skipped.path, "tests/package/c.test.mjs", "tests/lost/d.test.mjs",
+                 "src/e_test.cpp", "src/f_test.cpp", "src/f.cpp", "scripts/g_test.py"]
+        tally = Tally()
+        plan.account(tally, paths, [ran, skipped], functional.every_run([ran]), {"src/e_test.cpp"})
+        self.assertEqual(tally.summary(), "\n".join([
+            "skipped: ./test --package runs it", "    tests/package/c.test.mjs",
+            "failed: no command runs tests/lost/d.test.mjs",
+            "failed: no command runs src/f_test.cpp", "failed: no command runs scripts/g_test.py",
+            "7 test files: 2 were run, and 5 are named above", "0 passed, 3 failed, 1 skipped"]))
+
+
+class Help(InFolder):
+    def test_it_installs_nothing(self):
+        self.write({"test": (ROOT / "test").read_text(), "scripts/environment": "",
+                    "scripts/setup": "#!/bin/sh\necho installs",
+                    "scripts/run_tests.py": "import sys; print(*sys.argv[1:])"})
+        (self.folder / "scripts/setup").chmod(0o755)
+        for arguments, printed in (("--help", "--help\n"), ("--asan -h", "--help\n"),
+                                   ("--asan", "installs\n--asan\n")):
+            done = subprocess.run(["sh", self.folder / "test", *arguments.split()], text=True,
+                                  capture_output=True, check=True)
+            self.assertEqual(done.stdout, printed)
 
 
 class Progress(InFolder):

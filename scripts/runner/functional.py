@@ -10,6 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from runner import BUILD, PROGRAM, ROOT
+from runner.clock import Clock
 from runner.steps import CORES, install_packages, read_log, run_into, tail
 from runner.tags import TestFile
 from runner.tally import Skip, Tally
@@ -37,6 +38,7 @@ class Settings:
     program: Path = PROGRAM
     at_once: int = CORES * 5 // 2  # real nodes wait for half of their time
     minutes_max: int = 15  # for one file
+    clock: Clock = Clock()  # for all files
     is_in_memory: bool = True
     variables: dict[str, str] = dataclasses.field(default_factory=dict)
 
@@ -67,17 +69,20 @@ def temporary_folder(is_in_memory: bool) -> Iterator[dict[str, str]]:
         shutil.rmtree(folder, ignore_errors=True)
 
 
-def node_command(path: str, minutes_max: int) -> list[str]:
+def node_command(path: str, minutes_max: float) -> list[str]:
     return ["node", "--test", "--test-reporter=tap", "--test-force-exit",
             "--import=./tests/functional/lib/whole_report.mjs",
-            f"--test-timeout={minutes_max * 60_000}", path]
+            f"--test-timeout={minutes_max * 60_000:.0f}", path]
 
 
-def run_one(run: Run, settings: Settings, variables: dict[str, str]) -> Tally:
+def run_one(run: Run, settings: Settings, variables: dict[str, str]) -> Tally | None:
+    """Returns nothing if it is too late to start."""
+    if settings.clock.is_too_late():
+        return None
     engine, _, policy = run.engine.partition("-")
-    log, start = LOGS / f"{run.name}.log", time.monotonic()
+    log, start = LOGS / f"{run.name.replace('/', '.')}.log", time.monotonic()
     code = run_into(
-        log, node_command(run.file.path, settings.minutes_max),
+        log, node_command(run.file.path, min(settings.minutes_max, settings.clock.minutes_left())),
         {"HOLDFAST": str(settings.program), "HOLDFAST_ENGINE": engine, "HOLDFAST_POLICY": policy,
          **settings.variables, **variables})
     tap = read_log(log)
@@ -89,21 +94,28 @@ def run_one(run: Run, settings: Settings, variables: dict[str, str]) -> Tally:
     return tally
 
 
-def functional(tally: Tally, chosen: Iterable[Run], settings: Settings = Settings()) -> None:
+def functional(tally: Tally, chosen: Iterable[Run], settings: Settings = Settings()) -> list[Run]:
+    """Returns the runs that started in time."""
     # Slow ones begin first, so that none of them is left for the end.
     runs = sorted(chosen, key=lambda run: not run.file.is_slow)
     if not runs:
-        return
+        return []
     install_packages(tally, sorted({folder for run in runs for folder in run.file.packages}))
     LOGS.mkdir(exist_ok=True)
     by_engine = {engine: Tally() for engine in sorted({run.engine for run in runs})}
+    started = []
     with temporary_folder(settings.is_in_memory) as variables, \
             ThreadPoolExecutor(settings.at_once) as pool:
         for run, found in zip(runs, pool.map(lambda one: run_one(one, settings, variables), runs)):
-            by_engine[run.engine].add(found)
+            if found is None:
+                by_engine[run.engine].skipped.append(settings.clock.skip(run.name))
+            else:
+                by_engine[run.engine].add(found)
+                started.append(run)
     for engine, found in by_engine.items():
         print(f"functional ({engine}): {found.line()}")
         tally.add(found)
+    return started
 
 
 def every_run(files: Iterable[TestFile]) -> list[Run]:

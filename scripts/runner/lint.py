@@ -8,6 +8,7 @@ from pathlib import Path
 
 from runner import BUILD, ROOT
 from runner.changes import Tree, is_cpp
+from runner.clock import Clock
 from runner.steps import CORES, NICE, Command, read_log, run_into, step, tail
 from runner.tally import Skip, Tally
 from runner.tidy import tidy
@@ -79,14 +80,15 @@ def has_clang(tally: Tally) -> bool:
     return True
 
 
-def lint_all(tree: Tree, is_tidy_for_all: bool) -> Tally:
+def lint_all(tree: Tree, is_tidy_for_all: bool, clock: Clock) -> Tally:
     tally = Tally()
     check_text(tally, list(filter(is_cpp, tree.files)))
     if has_clang(tally):
         if step(tally, "configure-tidy", [*NICE, "cmake", "--preset", "tidy"]):
             compile_with_clang(tally, tree, tree.not_pushed())
         compiled = {path for path in tree.files if path.endswith(".cpp")}
-        tidy(tally, None if is_tidy_for_all else sources_for(tree, tree.not_pushed(), compiled))
+        tidy(tally, None if is_tidy_for_all else sources_for(tree, tree.not_pushed(), compiled),
+             clock)
     step(tally, "scripts", script("lint_scripts"))
     return tally
 

@@ -27,9 +27,10 @@ def by_node(tally: Tally, file: str, arguments: list[str]) -> None:
     live_step(tally, file, ["nice", "node", file, *arguments])
 
 
-def full(tally: Tally, _: list[str]) -> None:
-    """./test, with the tests that it skips for their time. CI runs this for each commit"""
-    modes.usual(tally, is_full=True)
+def full(tally: Tally, arguments: list[str]) -> None:
+    """every unit test and every functional file, within 75 minutes or MINUTES. CI runs this for
+    each commit"""
+    modes.full(tally, *map(int, arguments))
 
 
 def faults(tally: Tally, arguments: list[str]) -> None:

@@ -1,16 +1,19 @@
 """What ./test does with each of its options, except --long."""
+import itertools
 import os
 import re
 import shutil
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from runner import BUILD, PROGRAM, ROOT, changes, tags, vectors
+from runner import BUILD, PROGRAM, ROOT, changes, plan, tags, vectors
+from runner.clock import Clock
 from runner.functional import Run, Settings, every_run, functional, temporary_folder
 from runner.lint import lint_all, lint_changed
 from runner.steps import CORES, build, install_packages, read_log, step
 from runner.tally import Skip, Tally
+from runner.tidy import release_units
 from runner.unit import LONG_SIMULATIONS, LONG_TESTS, names_of, unit
 
 PROGRAMS = ("all", "holdfast_malicious")
@@ -19,6 +22,10 @@ CHECKED_BY_LINT = r"^scripts\.check_(text|layers|names)$"
 POWER_CUTS = r"^app\.Interrupted"
 # These tests reach no other machine, and node would parse the certificates at each start.
 NO_EXTRA_CERTIFICATES = {"NODE_EXTRA_CA_CERTS": ""}
+# These tests wait for a time-out of the node that takes more than a minute.
+WITH_SLOW_TESTS = {"HOLDFAST_SLOW": "1"}
+CI_MINUTES_MAX = 75
+NEW_SEEDS = 10  # for each engine
 
 
 def beside(tally: Tally, background: Callable[[], Tally], work: Callable[[], object]) -> None:
@@ -34,34 +41,74 @@ def check_vectors(tally: Tally) -> None:
     vectors.check(tally, vectors.read_sources(), vectors.home(), bool(os.environ.get("CI")))
 
 
-def long_skips(runs: list[Run], folder: Path) -> list[Skip]:
-    names = [*names_of(folder, LONG_TESTS), *(run.name for run in runs if run.file.is_long)]
-    return [Skip("./test --long full runs it", name) for name in names]
+def long_skips(folder: Path) -> list[Skip]:
+    return [Skip(f"{plan.CI} runs it", name)
+            for name in names_of(folder, f"{LONG_SIMULATIONS}|{LONG_TESTS}")]
 
 
-def usual(tally: Tally, is_full: bool = False, is_tidy_for_all: bool = False) -> None:
+def build_and_test_units(tally: Tally, left_out: str) -> None:
     def packages() -> Tally:
         installed = Tally()
         install_packages(installed)
         return installed
 
-    runs = every_run(tags.usual_files())
     check_vectors(tally)
     beside(tally, packages, lambda: build(tally, "release", *PROGRAMS))
-    left_out = f"{CHECKED_BY_LINT}|{LONG_SIMULATIONS}"
-    if not is_full:
-        tally.skipped += long_skips(runs, BUILD / "release")
-        left_out += f"|{LONG_TESTS}"
-        runs = [run for run in runs if not run.file.is_long]
     with temporary_folder(True) as in_memory:
         unit(tally, "release", "-R", POWER_CUTS, "-E", left_out, variables=in_memory)
     unit(tally, "release", "-E", f"{POWER_CUTS}|{left_out}")
-    beside(tally, lambda: lint_all(changes.Tree(ROOT), is_tidy_for_all),
-           lambda: functional(tally, runs, Settings(variables=NO_EXTRA_CERTIFICATES)))
+
+
+def files_of_ctest(tree: changes.Tree) -> set[str]:
+    """The sources of the release build, and the scripts that tests/CMakeLists.txt names."""
+    named = tree.text("tests/CMakeLists.txt")
+    return {*(os.path.relpath(source, ROOT) for one in release_units() for source in one.sources),
+            *(path for path in tree.files
+              if path.endswith(".py") and f"}}/{path.removeprefix('tests/')}" in named)}
+
+
+def lint_and_test_nodes(tally: Tally, groups: Sequence[list[Run]], settings: Settings,
+                        is_tidy_for_all: bool = False) -> None:
+    """Runs one group after another, and then accounts for every test file."""
+    tree, files = changes.Tree(ROOT), tags.functional_files()
+    started: list[Run] = []
+    beside(tally, lambda: lint_all(tree, is_tidy_for_all, settings.clock),
+           lambda: started.extend(run for runs in groups
+                                  for run in functional(tally, runs, settings)))
+    tally.skipped += plan.left_out(files, itertools.chain(*groups))
+    plan.account(tally, tree.files, files, started, files_of_ctest(tree))
+
+
+def usual(tally: Tally, is_tidy_for_all: bool = False) -> None:
+    runs = plan.quick_runs(tags.functional_files())
+    build_and_test_units(tally, f"{CHECKED_BY_LINT}|{LONG_SIMULATIONS}|{LONG_TESTS}")
+    tally.skipped += long_skips(BUILD / "release")
+    lint_and_test_nodes(tally, [runs], Settings(variables=NO_EXTRA_CERTIFICATES), is_tidy_for_all)
+
+
+def new_seeds(tally: Tally, commit: str, clock: Clock) -> None:
+    """Each commit simulates other runs than the unit tests, and than the commits before it."""
+    for engine in plan.ENGINES:
+        name = f"new-seeds-{engine}"
+        if clock.is_too_late():
+            tally.skipped.append(clock.skip(name))
+        else:
+            step(tally, name, [PROGRAM, "sim", "--engine", engine, "--nodes", "4", "--quiet",
+                               "--seed", str(int(commit[:8], 16)), "--seeds", str(NEW_SEEDS)])
+
+
+def full(tally: Tally, minutes_max: int = CI_MINUTES_MAX) -> None:
+    [commit] = changes.Tree(ROOT).git("rev-parse", "HEAD")
+    clock, groups = Clock(minutes_max), plan.ci_runs(tags.functional_files(), commit)
+    build_and_test_units(tally, CHECKED_BY_LINT)
+    lint_and_test_nodes(tally, groups,
+                        Settings(clock=clock, variables=NO_EXTRA_CERTIFICATES | WITH_SLOW_TESTS))
+    new_seeds(tally, commit, clock)
+    tally.notes.append(f"{clock.minutes_spent():.0f} of at most {minutes_max} minutes")
 
 
 def by_name(tally: Tally, pattern: str) -> None:
-    files = [file for file in tags.usual_files() if re.search(pattern, file.path)]
+    files = [file for file in tags.functional_files() if re.search(pattern, file.path)]
     engine = os.environ.get("HOLDFAST_ENGINE")
     if engine and (policy := os.environ.get("HOLDFAST_POLICY")):
         engine += f"-{policy}"
@@ -78,10 +125,10 @@ def changed(tally: Tally, commit: str) -> None:
         print(f"Nothing has changed since {commit}.")
         return
     if any(map(changes.changes_everything, paths)):
-        usual(tally, is_full=True)
+        full(tally)
         return
     choice = changes.choose(tree, paths, tags.usual_files())
-    # Large packages are left to ./test --engines.
+    # Large packages are left to ./test --long full.
     files = [file for file in choice.functional if file.every_run or file.path in paths]
     names = [*(rf"{module}\." for module in sorted(choice.modules)),
              *(rf"fuzz\.{fuzzer}$" for fuzzer in sorted(choice.fuzzers)), r"mutants\.check$"]
@@ -109,7 +156,7 @@ def engines(tally: Tally) -> None:
     runs = [Run(file, engine) for file in tags.usual_files() for engine in file.only_with_engines]
     build(tally, "release", *PROGRAMS)
     functional(tally, runs,
-               Settings(variables={"HOLDFAST_EVM_PROGRAMS": "30000", "HOLDFAST_SLOW": "1"}))
+               Settings(variables={"HOLDFAST_EVM_PROGRAMS": "30000", **WITH_SLOW_TESTS}))
 
 
 def package(tally: Tally) -> None:
@@ -125,7 +172,6 @@ def package(tally: Tally) -> None:
     for library in (BUILD / "release").glob("holdfast_*.so"):
         shutil.copy(library, BUILD / "portable")
     functional(tally, every_run(again), Settings(BUILD / "portable" / "holdfast"))
-    step(tally, "portable-speed", ["node", "bench/portable.mjs"])
 
 
 def whole_nodes(tally: Tally, preset: str) -> None:

@@ -8,6 +8,7 @@ from runner import ROOT
 
 VOTING = ("bft", "bft-pos", "bft-dpos", "raft", "paxos")
 ENGINES = (*VOTING, "pow", "hosted")
+SUBFOLDER = re.compile(r"tests/functional/\w+/")
 TAG = re.compile(r"^// @(?!ts-)(\S+)(.*)$", re.M)
 
 
@@ -26,8 +27,15 @@ class TestFile:
     is_long: bool
 
     @property
+    def is_usual(self) -> bool:
+        """The files in subfolders of tests/functional belong to a long test."""
+        return not SUBFOLDER.match(self.path)
+
+    @property
     def name(self) -> str:
-        return Path(self.path).name.removesuffix(".test.mjs")
+        path = Path(self.path)
+        name = path.name if self.is_usual else f"{path.parent.name}/{path.name}"
+        return name.removesuffix(".test.mjs")
 
     @property
     def first_engine(self) -> str:
@@ -65,3 +73,7 @@ def read_files(*patterns: str) -> list[TestFile]:
 
 def usual_files() -> list[TestFile]:
     return read_files("tests/functional/*.test.mjs", "tests/spec/*.test.mjs")
+
+
+def functional_files() -> list[TestFile]:
+    return [*usual_files(), *read_files("tests/functional/*/*.test.mjs")]

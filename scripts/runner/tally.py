@@ -14,11 +14,13 @@ class Tally:
     passed: int = 0
     failed: list[str] = dataclasses.field(default_factory=list)
     skipped: list[Skip] = dataclasses.field(default_factory=list)
+    notes: list[str] = dataclasses.field(default_factory=list)  # printed above the last line
 
     def add(self, other: "Tally") -> None:
         self.passed += other.passed
         self.failed += other.failed
         self.skipped += other.skipped
+        self.notes += other.notes
 
     def total(self) -> int:
         return self.passed + len(self.failed) + len(self.skipped)
@@ -32,4 +34,4 @@ class Tally:
             lines.append(f"skipped: {reason or 'no reason was given'}")
             lines += [f"    {skip.test}" for skip in skips]
         lines += [f"failed: {name}" for name in self.failed]
-        return "\n".join([*lines, self.line()])
+        return "\n".join([*lines, *self.notes, self.line()])

@@ -10,8 +10,9 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from runner import BUILD, ROOT
+from runner.clock import Clock
 from runner.steps import CORES, NICE, read_log, run_into
-from runner.tally import Tally
+from runner.tally import Skip, Tally
 
 TOOL = "clang-tidy-22"  # the first that skips the system's headers: three times as fast
 FOLDER = BUILD / "clang-tidy"
@@ -71,6 +72,10 @@ def own_findings(exit_code: int, log: str) -> list[str]:
             if line.startswith(f"{ROOT}/") or "[clang-diagnostic-error" in line]
 
 
+def release_units() -> list[Unit]:
+    return units_of(json.loads(read_log(BUILD / "release" / "compile_commands.json")))
+
+
 def findings_in(unit: Unit) -> list[str]:
     # The analyzer follows the sources that a file includes only if that file has such a name.
     file = FOLDER / f"UnifiedSource-{unit.digest()}.cpp"
@@ -88,18 +93,26 @@ def findings_in(unit: Unit) -> list[str]:
     return findings
 
 
-def tidy(tally: Tally, sources: list[str] | None) -> None:
+def tidy(tally: Tally, sources: list[str] | None, clock: Clock) -> None:
     """The units that have one of `sources`, or all."""
-    units = units_of(json.loads(read_log(BUILD / "release" / "compile_commands.json")))
+    def findings_in_time(unit: Unit) -> list[str]:
+        if not clock.is_too_late():
+            return findings_in(unit)
+        late.append(clock.skip(f"tidy: the unit of {unit.sources[0].relative_to(ROOT)}"))
+        return []
+
+    late: list[Skip] = []
+    units = release_units()
     if sources is not None:
         chosen = {ROOT / source for source in sources}
         units = [unit for unit in units if chosen.intersection(unit.sources)]
     FOLDER.mkdir(exist_ok=True)
     with ThreadPoolExecutor(CORES) as pool:
-        findings = sorted({line for lines in pool.map(findings_in, units) for line in lines})
+        findings = sorted({line for lines in pool.map(findings_in_time, units) for line in lines})
+    tally.skipped += late
     if findings:
         tally.failed.append("tidy")
         print(f"FAILED  tidy: {FOLDER.relative_to(ROOT)}/*.log", *findings, sep="\n")
-    elif units:
+    elif len(units) > len(late):
         tally.passed += 1
-        print(f"ok      tidy ({len(units)} units)")
+        print(f"ok      tidy ({len(units) - len(late)} units)")

@@ -120,8 +120,8 @@ describe("bad input from clients", () => {
             http_cases.filter((entry) => !is_slow(entry)),
             http_case,
         ));
-    // The node gives 75 s for a header, and 30 s for a body: too long for every run.
-    const skip = process.env.HOLDFAST_SLOW ? false : "./test --engines runs it";
+    // The node gives 75 s for a header, and 30 s for a body: too long for plain ./test.
+    const skip = process.env.HOLDFAST_SLOW ? false : "./test --long full runs it";
     it("HTTP that never comes to an end", { skip }, (t) =>
         run_table(t, node, http_cases.filter(is_slow), http_case),
     );

@@ -1,5 +1,5 @@
 // A file that cannot be read at the moment is not missing: nothing replaces or deletes it.
-// @engines raft
+// @engines raft paxos
 // @covers src/storage/files src/storage/journal_folder
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync } from "node:fs";

@@ -1,6 +1,7 @@
 // The power goes in the middle of anything, on each file system that people use: what a journal
 // said is durable is there, and no ledger loses what it acknowledged, though all its machines went
 // dark at once. HOLDFAST_POWER_ROUNDS is how often; with it each file system has a ledger too.
+// @engines voting pow
 // @long
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync } from "node:fs";
