@@ -43,6 +43,9 @@ std::optional<Revision> revision_of(std::string_view name) {
 std::optional<Forks> forks_of(std::string_view network) {
     Forks forks;
     forks.chain_id = 1;
+    // The tests assume the main network's. From Prague on, its logs are requests. [EIP-6110]
+    forks.deposit_contract =
+        fixed_from_hex<Address>("0x00000000219ab540356cbb839cbe05303d7705fa").value();
     const size_t to = network.find("To"), at = network.find("At");
     const auto first = revision_of(network.substr(0, to));
     if (!first) return std::nullopt;
