@@ -230,7 +230,8 @@ void Node::on_message(NodeId from, const Buffer& bytes) {
 }
 
 void Node::on_engine_message(NodeId from, Buffer bytes) {
-    if (stale_copy_detector_.has_forgotten(from)) return;
+    if (stale_copy_detector_.has_forgotten(from) || stale_copy_detector_.awaits_confirmation(from))
+        return;
     host_.step(consensus::Received{.from = from, .bytes = std::move(bytes)});
 }
 

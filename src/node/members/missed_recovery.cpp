@@ -61,7 +61,8 @@ void MissedRecovery::warn(NodeId from, const chain::Recovery& next, const Error&
     context_.log().warn(
         "node",
         "node {} says that the ledger resumed after block {} without members that are gone, and "
-        "this node cannot tell whether that is so: {}. If it is, let this node begin again: "
+        "this node cannot tell whether that is so: {}. If it is, back this node up, since it may "
+        "have the only copy of some blocks. Then let it begin again: "
         "`holdfast init --rejoin --discard`",
         from, next.height, describe(why));
 }
@@ -106,7 +107,10 @@ void MissedRecovery::on_announced(NodeId from, ByteView recoveries) {
         all->back().height,
         chain::is_restart(all->back()) ? "from a backup" : "without members that are gone");
     // A node that votes now has not voted in the new instance. One that lost its journal may have.
-    const bool is_newborn = hooks_.can_vote() || hooks_.never_could_vote();
+    // So may a founder without any past: it looks the same after `init --found` on a new disk.
+    const bool has_no_past = !context_.has_run && context_.head.number == Height{} &&
+                             context_.genesis.members.find(context_.config.self) != nullptr;
+    const bool is_newborn = !has_no_past && (hooks_.can_vote() || hooks_.never_could_vote());
     context_.ports.events.on_turn(*all, node::join_mode_after(is_newborn));
 }
 

@@ -384,12 +384,13 @@ std::optional<Readiness::Verdict> Readiness::judge_progress(const Facts& facts) 
     const bool lacks_leader =
         is_elected() && facts.leader == NodeId{} && context_.now() >= led_.at + problem_after;
     // All members may wait for one that remembers a ledger, though there never was one.
+    const bool has_run = context_.has_run || newest(facts) > Height{} || context_.awaited;
     const std::string_view beginning =
         facts.role != "abstaining" || !contact_.missing().empty() ? ""
-        : context_.has_run ? "; where too many have lost their journals, the members begin "
-                             "again from one store: `holdfast init --refound --discard`"
-                           : "; if this ledger has never run, every founder sets its data "
-                             "folder aside and gives `holdfast init --found`";
+        : has_run ? "; where too many have lost their journals, the members begin "
+                    "again from one store: `holdfast init --refound --discard`"
+                  : "; if this ledger has never run, every founder sets its data "
+                    "folder aside and gives `holdfast init --found`";
     if (quiet >= problem_after && lacks_leader)
         return Verdict{.reason = NotReadyReason::no_leader,
                        .why = fmt::format("no leader since {}, with {}{}", utc_text(led_.wall_ms),

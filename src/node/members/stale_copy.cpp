@@ -19,6 +19,10 @@ void StaleCopyDetector::start(const journal::Recovered& recovered) {
     mine_.incarnation = recovered.incarnation;
     mine_.boot = context_.config.fresh_incarnation;
     if (!recovered.records.empty()) mine_.begun = recovered.records.back().token;
+    claims_first_journal_ = recovered.join_mode == journal::JoinMode::newborn &&
+                            context_.head.number == Height{} && !context_.awaited &&
+                            context_.instance == context_.reader().genesis() &&
+                            context_.genesis.members.find(context_.config.self) != nullptr;
     const Bytes first = ledger::keys::peer_journals_of({});
     const size_t prefix = ledger::keys::peer_journals.size();
     context_.ports.store.scan(env::Column::meta, first, [&](ByteView key, ByteView value) {
@@ -64,10 +68,11 @@ void StaleCopyDetector::announce_to_all() {
 
 void StaleCopyDetector::announce_to(NodeId to) {
     const auto history = histories_.find(to);
-    context_.send(to, env::Priority::consensus,
-                  JournalNotice{.mine = now(),
-                                .yours = history == histories_.end() ? JournalBoot{}
-                                                                     : history->second.reminder});
+    announce_to(to, history == histories_.end() ? JournalBoot{} : history->second.reminder);
+}
+
+void StaleCopyDetector::announce_to(NodeId to, const JournalBoot& yours) {
+    context_.send(to, env::Priority::consensus, JournalNotice{.mine = now(), .yours = yours});
 }
 
 void StaleCopyDetector::on_message(NodeId from, const JournalNotice& notice) {
@@ -100,6 +105,10 @@ void StaleCopyDetector::record_notice(NodeId from, const JournalNotice& notice) 
         history.reminder = *known;
         return keep(from, is_first_promise);
     }
+    // The peer has another journal than before. First it hears of the earlier one, because it may
+    // take the new one for its first.
+    if (known == all.end() && !all.empty() && history.reminder.boot != reported.boot)
+        announce_to(from, all.back());
     history.has_forgotten = known != all.end() && reported.begun < known->last;
     const bool is_of_newest_journal = all.empty() || all.back().incarnation == reported.incarnation;
     if (history.has_forgotten) {
@@ -163,29 +172,49 @@ bool StaleCopyDetector::has_forgotten(NodeId peer) const {
     return history != histories_.end() && history->second.has_forgotten;
 }
 
+// The wait begins with this node's first report, which goes before its engine's first message. It
+// is bounded, because the earliest releases send no reports. Raft and Paxos need no wait, because a
+// seat belongs to one journal.
+bool StaleCopyDetector::awaits_confirmation(NodeId peer) {
+    if (!claims_first_journal_ || !greeted_ ||
+        context_.genesis.quorum_rule() == chain::QuorumRule::majority ||
+        context_.members.find(peer) == nullptr)
+        return false;
+    const Instant latest = context_.now() + 2 * journal_announce_interval;
+    return context_.now() < awaited_until_.try_emplace(peer, latest).first->second;
+}
+
 void StaleCopyDetector::judge(NodeId from, const JournalBoot& remembered) {
     const bool knows_more = remembered.incarnation == mine_.incarnation &&
                             remembered.boot != mine_.boot && remembered.last > mine_.begun;
-    if (!knows_more) return;
+    const bool knows_earlier_journal = claims_first_journal_ && remembered.incarnation != 0 &&
+                                       remembered.incarnation != mine_.incarnation &&
+                                       remembered.last > consensus::Token{};
+    // A peer that has once named an earlier journal never confirms this one.
+    if (claims_first_journal_ && awaited_until_[from] != Instant::max())
+        awaited_until_[from] = knows_earlier_journal ? Instant::max() : context_.now();
+    if (!knows_more && !knows_earlier_journal) return;
     contradicted_by_.insert(from);
     uint64_t weight = 0;
     for (const chain::Member& member : context_.members.members)
         if (contradicted_by_.contains(member.id)) weight += member.weight;
     if (context_.genesis.quorum_rule() == chain::QuorumRule::majority ||
         consensus::includes_honest_voter(weight, context_.members.total_weight()))
-        start_over();
+        start_over(knows_earlier_journal);
 }
 
 // As after damage to the journal: the next boot treats it as damaged.
-void StaleCopyDetector::start_over() {
+void StaleCopyDetector::start_over(bool was_founded_again) {
     HF_SOMETIMES("node.older_copy_found");
     is_ending_ = true;
     hooks_.silence();
     context_.log().warn(
         "node",
-        "node {} knows of votes that this node's journal does not hold: its data was put back from "
-        "an older copy. The node starts over, as after `holdfast init --rejoin`",
-        *contradicted_by_.begin());
+        "node {} knows of votes that this node's journal does not hold: {}. The node starts over, "
+        "as after `holdfast init --rejoin`",
+        *contradicted_by_.begin(),
+        was_founded_again ? "it was founded again after it had voted"
+                          : "its data was put back from an older copy");
     context_.ports.lanes.run(
         env::Lane::bulk,
         [this] {

@@ -2,6 +2,7 @@
 // must not vote as before (crash_faults/README.md). The store notes how far the journal went. If
 // both are old, the other members know: each node reports to them where its journal ended at the
 // start, before its engine sends anything, and they answer with its earlier report.
+// Their answer also exposes a founder that was founded again after it had voted.
 #pragma once
 
 #include <deque>
@@ -32,6 +33,9 @@ class StaleCopyDetector {
     /// The messages of the peer's engine do not count, since they may contradict earlier ones. If
     /// members may lie, engines expect that, and this is always false.
     [[nodiscard]] bool has_forgotten(NodeId peer) const;
+    /// Whether to drop a message of the peer's engine, because the peer has not yet confirmed that
+    /// this founder's journal is its first. Without such messages, the engine votes on no block.
+    [[nodiscard]] bool awaits_confirmation(NodeId peer);
     void on_tick();
     [[nodiscard]] std::optional<Instant> deadline() const {
         return greeted_ && !is_ending_ ? std::optional(next_) : std::nullopt;
@@ -54,19 +58,23 @@ class StaleCopyDetector {
     [[nodiscard]] bool is_idle() const { return mine_.incarnation == 0 || is_ending_; }
     [[nodiscard]] JournalBoot now() const;
     void announce_to(NodeId to);
+    void announce_to(NodeId to, const JournalBoot& yours);
     void announce_to_all();
     void record_notice(NodeId from, const JournalNotice& notice);
     [[nodiscard]] bool is_newest(const PeerHistory& history, const JournalBoot& responded) const;
     void accept(NodeId from, const JournalBoot& reported);
     void keep(NodeId of, bool durably);
     void judge(NodeId from, const JournalBoot& remembered);
-    void start_over();
+    void start_over(bool was_founded_again);
 
     const Context& context_;
     Hooks hooks_;
     JournalBoot mine_;
     std::map<NodeId, PeerHistory> histories_;
     std::set<NodeId> contradicted_by_;  ///< members that know more than this journal has
+    /// This is a founder at block 0, and its journal claims to be its first.
+    bool claims_first_journal_ = false;
+    std::map<NodeId, Instant> awaited_until_;  ///< the confirmations of that claim
     Instant next_;
     bool greeted_ = false, has_announced_promises_ = false;
     bool is_noted_ = false;   ///< the store has a note of this boot

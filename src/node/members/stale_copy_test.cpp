@@ -29,16 +29,17 @@ class OldCopiesTest : public NodeTest {
         wire_.items.clear();
         JournalBoot received;
         if (sent == Sent::now)
-            received = {.incarnation = 1,
+            received = {.incarnation = 2,
                         .boot = 1000 * machine(2).boots + 2,
                         .last = consensus::Token(++responses_ + 1'000'000)};
         const JournalNotice notice{.mine = reported, .yours = received};
         machine(2).node->on_message(NodeId(1), encode_message(notice));
+        std::optional<JournalBoot> last;
         for (const Wire::Item& item : wire_.items) {
             const auto message = decode_message(*item.bytes);
-            if (const auto* reply = std::get_if<JournalNotice>(&*message)) return reply->yours;
+            if (const auto* reply = std::get_if<JournalNotice>(&*message)) last = reply->yours;
         }
-        return std::nullopt;
+        return last;
     }
     static JournalBoot boot(uint64_t number, uint64_t begun, uint64_t last) {
         return {.incarnation = 7,
@@ -150,6 +151,32 @@ TEST_F(OldCopiesTest, WhereMembersMayLieOneOfThemIsNotEnough) {
     run_until_idle();
     EXPECT_FALSE(machine(1).is_to_start_again);
     machine(1).node->on_message(NodeId(3), encode_message(notice));
+    run_until_idle();
+    EXPECT_TRUE(machine(1).is_to_start_again);
+}
+
+TEST_F(OldCopiesTest, AFounderAcceptsAPeersEngineOnlyIfThatPeerKnowsNoEarlierJournal) {
+    make(4, [](chain::Genesis& genesis) { genesis.engine = chain::EngineKind::bft; });
+    std::vector<uint64_t> senders;
+    machine(1).restore = [&](const RestoreArguments& arguments) {
+        arguments.effects = {consensus::Send{.to = NodeId(2), .bytes = make_buffer({1})}};
+        return std::make_unique<ScriptedEngine>([&](const consensus::Input& input, auto&) {
+            if (const auto* received = std::get_if<consensus::Received>(&input))
+                senders.push_back(received->from.value);
+        });
+    };
+    machine(1).start();
+    const auto send = [&](uint64_t from, const Message& message) {
+        machine(1).node->on_message(NodeId(from), encode_message(message));
+    };
+    send(2, JournalNotice{});
+    send(3, JournalNotice{.yours = boot(1, 0, 10)});
+    send(3, JournalNotice{});
+    for (const uint64_t from : {2U, 3U, 4U}) send(from, EngineMessage{view_of("vote")});
+    EXPECT_EQ(senders, std::vector<uint64_t>{2});
+    run_until_idle();
+    EXPECT_FALSE(machine(1).is_to_start_again) << "one member may lie";
+    send(4, JournalNotice{.yours = boot(1, 0, 10)});
     run_until_idle();
     EXPECT_TRUE(machine(1).is_to_start_again);
 }
