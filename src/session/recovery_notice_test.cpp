@@ -21,14 +21,26 @@ Bytes greeting_of(Session& session) {
 
 TEST(RecoveryNoticeTest, who_was_away_is_told_how_the_ledger_went_on) {
     Identity newer = member_of(1, 10);
-    newer.recoveries = make_buffer(Bytes(200'000, 7));
+    newer.recoveries = make_buffer(Bytes(200'000, 9));
     Session one(newer, NodeId(2), {}), away(member_of(2, 9), NodeId(1), {});
     greeting_of(away);
     const Output after_greeting = away.received(at_once, greeting_of(one));
     ASSERT_TRUE(after_greeting.close);
-    EXPECT_EQ(after_greeting.close->code, errc::wrong_genesis);
+    EXPECT_EQ(after_greeting.close->code, errc::other_recovery);
     ASSERT_TRUE(after_greeting.recovery_notice);
     EXPECT_EQ(*after_greeting.recovery_notice, *newer.recoveries);
+}
+
+TEST(RecoveryNoticeTest, a_recovered_node_tells_a_missed_recovery_from_another_ledger) {
+    Identity newer = member_of(1, 10);
+    newer.recoveries = make_buffer(Bytes(100, 9));
+    for (const auto& [ledger, expected] : {std::pair(uint8_t{9}, errc::other_recovery),
+                                           std::pair(uint8_t{8}, errc::wrong_genesis)}) {
+        Session one(newer, NodeId(2), {}), other(member_of(2, ledger), NodeId(1), {});
+        const Bytes from_one = greeting_of(one), from_other = greeting_of(other);
+        EXPECT_EQ(one.received(at_once, from_other).close.value().code, expected);
+        EXPECT_EQ(other.received(at_once, from_one).close.value().code, expected);
+    }
 }
 
 TEST(RecoveryNoticeTest, among_those_who_know_nobody_needs_to_hear_of_it) {

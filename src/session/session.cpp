@@ -1,6 +1,7 @@
 // The session's rules: greeting, numbering, acknowledgement, resumption, queues.
 #include "session/session.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/check.h"
@@ -114,12 +115,20 @@ Status Session::on_frame(Instant now, ByteView body, Output& out) {
 
 Status Session::on_hello(const Hello& hello, Output& out) {
     splitter_.set_greeting(false);
-    if (hello.genesis != identity_.genesis)
+    if (hello.genesis != identity_.genesis) {
         out.recovery_notice = std::exchange(peer_recoveries_, nullptr);
-    if (hello.genesis != identity_.genesis)
-        return fail(errc::wrong_genesis,
+        // After a recovery, a hello names that recovery instead of genesis. Each recovery has the
+        // hash of what it continues, so the longer history has the hash of the shorter one.
+        const auto names = [](const Buffer& recoveries, const Hash32& instance) {
+            return recoveries && !std::ranges::search(*recoveries, instance.view()).empty();
+        };
+        const bool is_same_ledger = (out.recovery_notice && identity_.recoveries) ||
+                                    names(out.recovery_notice, identity_.genesis) ||
+                                    names(identity_.recoveries, hello.genesis);
+        return fail(is_same_ledger ? errc::other_recovery : errc::wrong_genesis,
                     fmt::format("the peer keeps {}, this node {}", to_hex0x(hello.genesis.view()),
                                 to_hex0x(identity_.genesis.view())));
+    }
     if (hello.self == identity_.self)
         return fail(errc::own_identity, fmt::format("the peer calls itself {} too", hello.self));
     if (hello.self != peer_id_ || hello.peer != identity_.self)

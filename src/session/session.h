@@ -20,7 +20,9 @@ namespace holdfast::session {
 
 namespace errc {
 inline constexpr Errc wrong_genesis{"session.wrong_genesis"};  ///< the peer has another ledger
-inline constexpr Errc wrong_peer{"session.wrong_peer"};        ///< claims another node's id
+/// The peer or this node has followed a recovery of the ledger that the other one has not.
+inline constexpr Errc other_recovery{"session.other_recovery"};
+inline constexpr Errc wrong_peer{"session.wrong_peer"};      ///< claims another node's id
 inline constexpr Errc own_identity{"session.own_identity"};  ///< this node's id and key, elsewhere
 inline constexpr Errc sequence_gap{
     "session.sequence_gap"};                             ///< a skipped number: the peer is faulty
