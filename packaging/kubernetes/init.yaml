@@ -1,6 +1,6 @@
 # Prepares the disk of a member whose node does not run: replace @N@ by its id, @IMAGE@, and @INIT@
 # by --found or --rejoin. No node does this by itself: after --found on a disk that was emptied, it
-# could vote twice.
+# could vote twice. On a disk with a damaged store, --rejoin keeps the journal.
 apiVersion: batch/v1
 kind: Job
 metadata:

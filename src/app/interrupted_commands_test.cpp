@@ -134,7 +134,7 @@ class InterruptedRepairs : public InterruptedOnDisks {
                     head_in(data() / (GetParam() ? "store" : ".") / "store.discarded-1") ==
                         Height(5));
     }
-    /// A journal votes only next to the store that it was written with.
+    /// A journal that is to be discarded never votes next to the new store.
     void expect_no_vote_without_old_data() {
         if (!has_vote() || !head_in(store_folder(data()))) return;
         EXPECT_EQ(head_in(store_folder(data())), Height(5));
@@ -151,17 +151,17 @@ class InterruptedRepairs : public InterruptedOnDisks {
 };
 INSTANTIATE_TEST_SUITE_P(InterruptedOn, InterruptedRepairs, ::testing::Bool());
 
-TEST_P(InterruptedRepairs, ARestoreKeepsTheOldStoreAndGivesNoVote) {
+TEST_P(InterruptedRepairs, ARestoreKeepsTheOldStoreAndTheJournal) {
     const auto restore = [&] {
         ASSERT_DONE(run_command({"restore", backup, "--config", config_file()}));
     };
     const Interruptions run(watched, restore);
     const auto check = [&](const Leftover& left) {
         expect_old_store();
-        expect_no_vote_without_old_data();
         if (left.promises == 0) restore();
         expect_sound(config(), Height(2));
-        EXPECT_FALSE(has_vote());
+        EXPECT_TRUE(has_vote());
+        EXPECT_EQ(journal().last, consensus::Token(5));
     };
     run.each(check, inner_paths);
 }
@@ -182,10 +182,10 @@ TEST_P(InterruptedRepairs, ALostStoreIsCreatedByTheSameCommand) {
     lose(store_folder(data()));
     const Interruptions run(watched, [&] { ASSERT_DONE(init_rejoin(config(), Discard::nothing)); });
     const auto check = [&](const Leftover& left) {
-        expect_no_vote_without_old_data();
         rejoin_again(left, Discard::nothing);
         expect_sound(config(), Height(0));
-        EXPECT_FALSE(has_vote());
+        EXPECT_TRUE(has_vote());
+        EXPECT_EQ(journal().last, consensus::Token(5));
     };
     run.each(check, inner_paths);
 }

@@ -11,7 +11,7 @@ namespace holdfast::storage {
 
 /// For a store that has lost data permanently.
 inline constexpr std::string_view resync =
-    "move the folder aside and run `holdfast init --rejoin`: the state comes back from the peers";
+    "run `holdfast init --rejoin`: it keeps the journal, and the state comes back from the peers";
 
 /// For a running store: ends the process.
 [[noreturn]] void store_failed(std::string_view step, const std::string& path,

@@ -167,15 +167,16 @@ describe("holdfast doctor, and founders", { skip: is_pow && "nobody has to found
             const said = await about(cluster, first, `member ${other.id}`);
             return /has another ledger/.test(said?.found) && said;
         });
-        const [compare, found] = [...repair.matchAll(/`(holdfast .*?)`/g)].map(([, line]) => line);
+        const [compare, rejoin] = [...repair.matchAll(/`(holdfast .*?)`/g)].map(([, line]) => line);
         const hash_in = (folder) => type(`cd ${folder} && ${compare}`);
         assert.notEqual(await hash_in(other.folder), await hash_in(cluster.home));
         await other.stop();
-        for (const wrong of [other.data, own]) rmSync(wrong, { recursive: true });
-        await type(`${found} --config ${other.config} --genesis ${cluster.genesis_file}`);
+        rmSync(other.data, { recursive: true });
+        writeFileSync(own, readFileSync(cluster.genesis_file));
+        await type(`${rejoin} --config ${other.config}`);
         await other.start();
         await voter_again(other);
-        // A founder has its vote at once, but the others dial it only after a pause.
+        // The others dial it only after a pause.
         await until("it to miss no member", async () => !(await other.status()).missing.length);
         assert.deepEqual(await ask_doctor(cluster, other), []);
     });

@@ -111,7 +111,7 @@ describe("the operator's documents", { skip: Machines.lacking ?? false }, () => 
             { within: 60_000 },
         );
         await of(2).stop();
-        await follow(of(2), page.take("--rejoin --discard"));
+        await follow(of(2), page.take("--rejoin --discard-store"));
         await follow(of(2), ["holdfast node --config node2/config.toml"]);
         await to_run(of(1), founders);
     });

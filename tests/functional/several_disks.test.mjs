@@ -46,7 +46,7 @@ describe("several disks", { skip: process.getuid() !== 0 && "mounting needs root
         mounts.push(backup);
         fs.mkdirSync(path.join(backup, "lost+found"));
         await holdfast_ok(["backup", backup, "--config", node.config]);
-        const repairs = [["init", "--rejoin", "--discard"], ["restore", backup]];
+        const repairs = [["init", "--rejoin", "--discard"], ["restore", "--discard", backup]];
         for (const [index, repair] of repairs.entries()) {
             await node.stop();
             await holdfast_ok([...repair, "--config", node.config]);

@@ -101,8 +101,7 @@ constexpr std::array advices{
            "check the path, the owner of the folder, and the space on its disk"},
     Advice{"storage.damaged", ExitCode::bad_data,
            "the store has lost data that was already on disk",
-           "check the disk, then fetch the state again: holdfast init --rejoin --discard --config "
-           "FILE"},
+           "check the disk, then fetch the state again: holdfast init --rejoin --config FILE"},
     Advice{"journal.missing", ExitCode::bad_data,
            "the journal is missing, so this node does not know how it voted",
            "if the disk was lost or replaced: holdfast init --rejoin --config FILE"},
@@ -268,7 +267,7 @@ constexpr std::array advices{
     Advice{"node.diverged", ExitCode::stopped,
            "this node computed another block than the members certified",
            "compare program versions and check the disk, then fetch the state again: holdfast init "
-           "--rejoin --discard --config FILE"},
+           "--rejoin --discard-store --config FILE"},
     Advice{"backup.not_empty", ExitCode::bad_data, "the target already exists",
            "nothing was changed; choose a new folder"},
     Advice{"backup.unfinished", ExitCode::bad_data, "the backup is incomplete",

@@ -87,13 +87,16 @@ Status check_data(const Config& config, const chain::Genesis& genesis) {
     }
     if (storage::has_content(journal_folder(data)) || storage::has_content(store_folder(data)))
         return {};
-    // Only the operator knows whether the node is new. Founding it again would forget its votes.
-    const bool founder = genesis.members.find(NodeId(config.id)) != nullptr;
+    // Founding a node again would forget its votes. A node with a history has run. Without one,
+    // only the operator knows, so the step that is always safe comes first.
+    const bool may_be_new = genesis.members.find(NodeId(config.id)) != nullptr &&
+                            !storage::is_there(data / history_folder_name);
     return fail(journal::errc::missing,
                 fmt::format("{} has neither journal nor store{}", data.string(),
-                            founder ? "; if this founder has never run, run `holdfast init --found "
-                                      "--config FILE` once, and never again"
-                                    : ""));
+                            may_be_new ? ". If its disk was lost, run `holdfast init --rejoin "
+                                         "--config FILE`. Only if this founder has never run, "
+                                         "run `holdfast init --found --config FILE` instead"
+                                       : ""));
 }
 
 Status create_journal(const fs::path& data, const journal::Identity& identity,

@@ -11,6 +11,7 @@
 #include "app/config/development.h"
 #include "app/config/genesis_file.h"
 #include "app/config/keys.h"
+#include "app/config/store_notes.h"
 #include "app/node/api_settings.h"
 #include "app/node/monitor.h"
 #include "app/node/report_key.h"
@@ -39,6 +40,8 @@ namespace {
 constexpr size_t strangers_max = 48;
 /// From a node without a seat: some ten thousand transfers.
 constexpr uint64_t follower_bytes_per_second_max = 8 << 20;
+/// As often as members report their journals to each other.
+constexpr Duration store_notes_interval = 5s;
 
 Status check_id_of_miner(NodeId self, const NodeKeys& keys) {
     const NodeId number = net::number_of(crypto::NodeKey(keys.transport).public_key());
@@ -153,6 +156,7 @@ Status RunningNode::open_storage() {
     const Hash32 instance = ledger::newest_instance(*store_, chain::genesis_hash(genesis_));
     TRY(finish_recovery(data, instance));
     forget_restart_file(config_, instance);
+    if (!is_restored_) config_.bootstrap = bootstrap_for(*store_, config_.bootstrap);
     TRY(open_journal(data));
     journal_ = std::make_unique<journal::Journal>(*device_);
     if (!is_restored_ && genesis_.traits().members_vote) {
@@ -300,6 +304,24 @@ void RunningNode::note_followers() {
     std::vector<chain::Member> followers = node_->peers().followers;
     const MutexLock lock(followers_mutex_);
     followers_ = std::move(followers);
+}
+
+void RunningNode::keep_store_notes() {
+    if (clock_.now() < write_notes_at_) return;
+    write_notes_at_ = Instant::max();
+    core_->run(
+        env::Lane::bulk, [this, ending = node_->journal_ending()] { write_notes(ending); },
+        [this] { write_notes_at_ = clock_.now() + store_notes_interval; });
+}
+
+// The node works without the notes, so a failure does not stop it.
+void RunningNode::write_notes(const journal::SyncPoint& ending) const {
+    if (is_restored_ || !genesis_.traits().members_vote) return;
+    StoreNotes notes = notes_of(*store_->snapshot());
+    notes.journal = ending;
+    if (const Status written = write_store_notes(config_.path(config_.data), notes); !written)
+        logger_.warn("app", "the notes for a repair of the store are out of date: {}",
+                     describe(written.error()));
 }
 
 void RunningNode::on_link_changed(NodeId peer, bool connected) {
@@ -456,6 +478,7 @@ std::optional<Error> RunningNode::run() {
                          adapter_->on_tick();
                          report_phase();
                          report_load();
+                         keep_store_notes();
                          if (!reason_) monitor_->on_tick();
                      },
                  .on_idle =
@@ -484,6 +507,7 @@ std::optional<Error> RunningNode::run() {
     node::record_sync_point(*store_, node_->journal_ending());
     // A clean end makes the next start quick: nothing has to be executed again.
     store_->flush();
+    write_notes(node_->journal_ending());
     monitor_->write_rest();
     return reason_;
 }

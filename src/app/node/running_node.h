@@ -94,6 +94,10 @@ class RunningNode {
     /// Thread-safe, and up to a second old. Under load, such a peer's messages are dropped first.
     [[nodiscard]] bool has_no_seat(NodeId peer) const;
     void note_followers();
+    /// At the start, and then every few seconds: app/config/store_notes.h.
+    void keep_store_notes();
+    /// Thread-safe.
+    void write_notes(const journal::SyncPoint& ending) const;
     void on_link_changed(NodeId peer, bool connected);
     void on_free_space(const node::FreeSpace& space, const SpaceWatch::SpaceShortage& need);
     /// The ledger has other keys for this node.
@@ -118,7 +122,7 @@ class RunningNode {
     /// A private ledger has lost blocks. Until it restarts, the node gets no key to sign others.
     bool needs_restart_ = false;
     LogGate space_gate_{24h}, load_gate_{60s};
-    Instant look_at_load_;
+    Instant look_at_load_, write_notes_at_;
     bool is_shedding_ = false;
     Instant report_phase_at_;
     std::optional<node::Phase> notified_phase_;

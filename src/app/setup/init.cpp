@@ -16,6 +16,7 @@
 #include "app/setup/install_node.h"
 #include "app/setup/new_genesis.h"
 #include "app/setup/new_node.h"
+#include "app/setup/replace_store.h"
 #include "app/setup/typed.h"
 #include "journal/journal.h"
 #include "journal/recovery.h"
@@ -320,25 +321,29 @@ Result<std::string> init_rejoin(const Config& config, Discard discard, const fs:
     const auto lock = TRY(storage::FolderLock::take(data));
 
     TRY(storage::finish_move(store_folder(data)));
-    const bool has_store = discard == Discard::nothing && TRY(store_exists(data));
-    const journal::Identity identity{
-        .genesis = has_store ? instance_of(data, genesis) : chain::genesis_hash(genesis),
-        .node = NodeId(config.id)};
-    if (has_store && TRY(is_journal_intact(data, identity)))
-        return fail(journal::errc::exists, "neither journal nor store is missing");
-    // A journal is useless without its store, because its older records are deleted. So both start
-    // again, and the node does not vote until it is safely past its promises.
-    if (!has_store) TRY(storage::set_aside(store_folder(data)));
+    if (discard != Discard::nothing || !TRY(has_sound_store(data))) {
+        const fs::path draft = storage::draft_of(store_folder(data), "rejoining");
+        std::error_code ignored;
+        fs::remove_all(draft, ignored);
+        const Status created = create_store(draft, genesis, state);
+        const auto replaced = created ? replace_store(config, genesis, draft, discard)
+                                      : std::unexpected(created.error());
+        fs::remove_all(draft, ignored);
+        if (!replaced) return std::unexpected(replaced.error());
+        return "the store begins at genesis, and will be fetched from the other members. " +
+               replaced->journal;
+    }
+    const journal::Identity identity{.genesis = instance_of(data, genesis),
+                                     .node = NodeId(config.id)};
+    if (TRY(is_journal_intact(data, identity)))
+        return fail(journal::errc::exists,
+                    "neither journal nor store is missing or damaged. To replace the store anyway, "
+                    "and keep the journal, add --discard-store");
     TRY(storage::set_aside(journal_folder(data)));
-    if (!has_store) TRY(create_store(data, genesis, state));
     TRY(create_journal(data, identity, journal::JoinMode::rejoin));
     forget_restart(data);
     remove_manifest(data);
-    return std::string(has_store ? "the journal is marked as lost; the store stays"
-                                 : "the journal is marked as lost; the store begins at genesis and "
-                                   "will be fetched from the other members. (A ledger that never "
-                                   "ran begins otherwise: remove the data folders, and let every "
-                                   "founder run `holdfast init --found`)");
+    return std::string("the journal is marked as lost; the store stays");
 }
 
 }  // namespace holdfast::app

@@ -81,9 +81,11 @@ Result<Joined> init_join(const JoinOptions& options);
 Result<Hash32> init_found(const Config& config, const std::filesystem::path& state = {},
                           const std::filesystem::path& genesis = {});
 
-enum class Discard : uint8_t { nothing, everything };
-/// Creates a journal that is marked as the replacement of a lost one. A missing store restarts from
-/// genesis. Returns what was done, in one line. Errors: journal.exists if nothing is missing.
+/// What is set aside even if it seems intact.
+enum class Discard : uint8_t { nothing, store, everything };
+/// Replaces what is missing or damaged. A new journal is marked as the replacement of a lost one,
+/// and a new store starts from genesis (app/setup/replace_store.h). Returns what was done, in one
+/// line. Errors: journal.exists if both are intact, those of replace_store.
 Result<std::string> init_rejoin(const Config& config, Discard discard,
                                 const std::filesystem::path& state = {});
 

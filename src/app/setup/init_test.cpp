@@ -227,7 +227,7 @@ TEST_F(Init, RejoinRefusesAWholeNodeAndMarksALostJournal) {
         << "it must not vote as one that never spoke";
 }
 
-TEST_F(Init, RejoinMakesALostStoreAnewAndNeverTrustsTheJournalAlone) {
+TEST_F(Init, RejoinReplacesALostStoreAndAJournalWithoutVotes) {
     ASSERT_TRUE(init_ledger(options(1)));
     const Config node = config(1);
     const fs::path data = node.path(node.data);

@@ -31,8 +31,8 @@ using storage::test::Interruptions;
 using storage::test::Leftover;
 
 /// What RocksDB writes, and what has not got its final name.
-inline const std::vector<std::string> inner_paths{"store/", ".new", "restoring", "imported/",
-                                                  "LOCK"};
+inline const std::vector<std::string> inner_paths{"store/",    ".new",      "restoring",
+                                                  "rejoining", "imported/", "LOCK"};
 
 class StoppedNodes : public ::testing::Test {
   protected:

@@ -285,7 +285,7 @@ void Attestor::note_conflict(Height height, Slot& slot) {
             hooks_.diverged(
                 fmt::format("block {} executed to {} here, but a quorum attests {}: this node's "
                             "state is wrong; "
-                            "wipe its data and run `holdfast init --rejoin`",
+                            "run `holdfast init --rejoin --discard-store`",
                             height, to_hex0x(slot.own->block_hash.view()), to_hex0x(hash.view())));
         possible = possible || chain::is_quorum(weight + (total - attested_weight), total, rule);
     }
@@ -310,7 +310,7 @@ void Attestor::on_certificate(const chain::Certificate& certificate) {
         hooks_.diverged(
             fmt::format("block {} executed to {} here, but its certificate says {}: this node's "
                         "state is wrong; "
-                        "wipe its data and run `holdfast init --rejoin`",
+                        "run `holdfast init --rejoin --discard-store`",
                         certificate.height, to_hex0x(slot.own->block_hash.view()),
                         to_hex0x(certificate.block_hash.view())));
         return;

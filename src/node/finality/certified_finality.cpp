@@ -103,8 +103,8 @@ void CertifiedFinality::on_executed(PipelineItem& item) {
             {.code = errc::diverged,
              .detail = fmt::format(
                  "block {} from a peer executes to {} here, not to {}: one of the two is wrong; "
-                 "compare `holdfast verify` on both, wipe the wrong one and run `holdfast init "
-                 "--rejoin` there",
+                 "compare `holdfast verify` on both, and run `holdfast init --rejoin "
+                 "--discard-store` on the wrong one",
                  height, to_hex0x(executed.block.hash.view()),
                  to_hex0x(item.expected_hash->view()))});
         return;

@@ -43,5 +43,5 @@ it("a killed backup harms no earlier one, and a killed restore can be repeated",
         await holdfast_ok(restore);
         await node.verify();
     });
-    assert.ok(restores >= 3, "the old journal, the old store, and the new store");
+    assert.ok(restores >= 2, "the old store, and the new store");
 });

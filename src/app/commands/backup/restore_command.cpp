@@ -14,11 +14,10 @@
 #include "app/commands/verbs.h"
 #include "app/config/data_folder.h"
 #include "app/config/genesis_file.h"
-#include "app/setup/init.h"
-#include "ledger/ledger_view.h"
+#include "app/config/node_keys.h"
+#include "app/setup/replace_store.h"
 #include "storage/files.h"
 #include "storage/placed_folder.h"
-#include "storage/rocks_store.h"
 
 namespace holdfast::app {
 namespace {
@@ -28,6 +27,7 @@ namespace fs = std::filesystem;
 struct RestoreArguments {
     std::string from, name, config, out;
     std::vector<std::string> identities;
+    bool discard = false;
 };
 
 Result<BackupOrigin> find_backup_origin(const RestoreArguments& options) {
@@ -56,35 +56,21 @@ Result<Manifest> write_verified(const fs::path& folder, BackupOrigin& origin) {
                                                           : found.ledger.problems.front()));
 }
 
-/// The old store is set aside. It may be the only copy of the newest blocks.
-void warn_of_newer(const fs::path& data, const fs::path& restored) {
-    const auto head_in = [](const fs::path& folder) {
-        const auto store = storage::open_rocks_store(store_folder(folder), {.read_only = true});
-        return store ? ledger::reader_at_head(**store).head() : Height{};
-    };
-    const Height here = head_in(data), there = head_in(restored / "data");
-    if (here > there)
+/// Returns what happened to the journal. The old store is only set aside: it may be the only copy
+/// of the newest blocks.
+Result<std::string> put_in_place(const Config& config, const chain::Genesis& genesis,
+                                 const fs::path& restored, Height height, Discard discard) {
+    TRY(read_keys(config, genesis));  // a node that only shows a backup gets no journal
+    const auto lock = TRY(storage::FolderLock::take(config.path(config.data)));
+    const auto replaced = TRY(replace_store(config, genesis, restored / "data", discard));
+    if (replaced.old_head > height)
         fmt::print(
             stderr,
             "holdfast: the old store reaches block {}, the backup only block {}. The old "
             "store stays, as store.discarded-N. The node must fetch the later blocks from other "
             "members\n",
-            here, there);
-}
-
-/// Replaces the node's store, and marks its journal as lost. The node votes again once it cannot
-/// contradict its earlier votes.
-Status put_in_place(const Config& config, const fs::path& restored) {
-    const fs::path data = config.path(config.data);
-    warn_of_newer(data, restored);
-    {
-        const auto lock = TRY(storage::FolderLock::take(data));
-        for (const fs::path& old : {journal_folder(data), store_folder(data)})
-            TRY(storage::set_aside(old));
-        TRY(storage::put_in_place(store_folder(restored / "data"), store_folder(data)));
-    }
-    const auto rejoined = init_rejoin(config, Discard::nothing);
-    return rejoined ? Status() : std::unexpected(rejoined.error());
+            *replaced.old_head, height);
+    return replaced.journal;
 }
 
 Result<ExitCode> restore(const RestoreArguments& options) {
@@ -111,17 +97,19 @@ Result<ExitCode> restore(const RestoreArguments& options) {
     const fs::path beside = storage::draft_of(store_folder(data), "restoring");
     fs::remove_all(beside, error);
     const auto made = write_verified(beside, *origin);
-    const Status placed = made ? put_in_place(config, beside) : std::unexpected(made.error());
+    const Discard discard = options.discard ? Discard::everything : Discard::store;
+    const auto placed = made ? put_in_place(config, genesis, beside, made->height, discard)
+                             : std::unexpected(made.error());
     fs::remove_all(beside, error);
     restore_owner(config);
     if (!placed) return std::unexpected(made ? placed.error() : as_backup_error(made.error()));
     fmt::print(
         "node {} has the ledger up to block {}, and will fetch later blocks from the other "
-        "members\n"
+        "members. {}\n"
         "start it: holdfast node --config {}\n"
-        "If no member has the ledger any more, start none yet: run `holdfast init --refound` for "
-        "each member first\n",
-        config.id, made->height, options.config);
+        "If too many members have lost their journals, start none yet: follow \"All disks are "
+        "lost\" in docs/operate/recover.md\n",
+        config.id, made->height, *placed, options.config);
     return ExitCode::ok;
 }
 
@@ -141,6 +129,9 @@ void add_restore_command(CLI::App& app, Run& chosen) {
     CLI::Option* out =
         command->add_option("--out", options->out, "New folder for the backup, instead of a node");
     config->excludes(out);
+    command
+        ->add_flag("--discard", options->discard, "Set the journal aside too, even if it is intact")
+        ->needs(config);
     command->callback([options, config, out, &chosen] {
         if (config->empty() && out->empty()) throw CLI::RequiredError("--config or --out");
         chosen = [options] { return restore(*options); };

@@ -19,10 +19,14 @@ std::string_view conclusion(const Verified& found) {
         return "store sound, no journal (a backup has none)\n"
                "If this node had a journal, run `holdfast init --rejoin` before you start it.";
     if (is_copy) return "NOT SOUND. Repair: use another backup, or create one from another member";
+    if (found.ledger.problems.empty() && found.journal == journal::Finding::damaged)
+        return "NOT SOUND. Repair: start the node, which replaces the journal; the store is sound "
+               "and stays";
     if (found.ledger.problems.empty() && found.journal == journal::Finding::missing)
         return "NOT SOUND. Repair: holdfast init --rejoin; the store is sound and stays";
-    return "NOT SOUND. Repair: holdfast init --rejoin --discard; then the node fetches the ledger "
-           "from the other members";
+    return "NOT SOUND. Repair: holdfast init --rejoin --discard-store; an intact journal stays, "
+           "and "
+           "the node fetches the ledger from the other members";
 }
 
 void print_report(const Verified& found) {

@@ -250,9 +250,13 @@ void Examination::look_at_data() {
                                data.string(), ledger_height_),
                    "fetch everything from the other members", init("--rejoin"));
     if (!usable && usable.error().code == journal::errc::missing)
-        return add("data", Health::bad, data.string() + " has neither journal nor store",
-                   fmt::format("for a founder that has never run: {}; after the loss of a disk: {}",
-                               init("--found"), init("--rejoin")));
+        return add(
+            "data", Health::bad, data.string() + " has neither journal nor store",
+            fmt::format("check that its disk is mounted. After the loss of a disk: {}{}",
+                        init("--rejoin"),
+                        storage::is_there(data / history_folder_name)
+                            ? ""
+                            : "; only for a founder that has never run: " + init("--found")));
     if (!usable) return bad("data", usable.error());
     if (is_restored(data)) return good("data", data.string() + ": the store of a backup");
     if (!is_private_ledger()) look_at_journal(data);
@@ -283,7 +287,7 @@ void Examination::look_at_store(const fs::path& data) {
     const bool can_fetch = genesis_ && (genesis_->traits().is_open || config_.observer.on ||
                                         genesis_->members.members.size() > 1);
     if (!store && store.error().code == storage::errc::damaged && can_fetch)
-        return bad("store", store.error(), init("--rejoin --discard"));
+        return bad("store", store.error(), init("--rejoin"));
     if (!store) return bad("store", store.error());
     const ledger::LedgerView reader((*store)->snapshot());
     if (genesis_ && reader.genesis() != chain::genesis_hash(*genesis_))

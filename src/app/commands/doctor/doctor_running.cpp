@@ -117,9 +117,10 @@ Diagnosis diagnose_stopped(const std::string& problem, const Config& config,
             advice == nullptr
                 ? "keep a copy of its data folder to find the cause, then fetch the ledger again"
                 : with_config_file(config, file, std::string(advice->repair)),
-        .command = is_to_fetch ? fmt::format("{} && {}", stop(pid),
-                                             command_for(config, "init --rejoin --discard", file))
-                               : ""};
+        .command = is_to_fetch
+                       ? fmt::format("{} && {}", stop(pid),
+                                     command_for(config, "init --rejoin --discard-store", file))
+                       : ""};
 }
 
 /// Why the node's last connection to this member ended.
@@ -129,17 +130,33 @@ std::string last_error(const json::value& peers, int64_t id) {
     return {};
 }
 
-Diagnosis diagnose_missing(const json::value& member, const std::string& why, bool is_bad) {
-    const std::string subject = fmt::format("member {}", signed_number_at(member, "/id"));
-    if (error_name_in(why) == session::errc::wrong_genesis.name)
-        return {
-            .subject = subject,
+/// `has_blocks`: this node's ledger has run, so no founder may begin it again.
+Diagnosis diagnose_other_ledger(const std::string& subject, bool has_blocks) {
+    return {.subject = subject,
             .health = Health::bad,
             .found = "it has another ledger than this node",
-            .repair =
-                "compare the output of `holdfast genesis hash genesis.json` on all nodes. "
-                "Keep the ledger that has payments. On the other nodes, move that file and the "
-                "data folder aside, and start again with the right file: `holdfast init --found`"};
+            .repair = fmt::format(
+                "compare the output of `holdfast genesis hash genesis.json` on all nodes. Keep the "
+                "ledger that has payments. On the other nodes, move the data folder aside, put the "
+                "right file in place, and run `holdfast init --rejoin`{}",
+                has_blocks ? ""
+                           : ". Only if no node has a block yet, run `holdfast init --found` "
+                             "instead")};
+}
+
+Diagnosis diagnose_missing(const json::value& member, const std::string& why, bool is_bad,
+                           bool has_blocks) {
+    const std::string subject = fmt::format("member {}", signed_number_at(member, "/id"));
+    if (error_name_in(why) == session::errc::wrong_genesis.name)
+        return diagnose_other_ledger(subject, has_blocks);
+    if (error_name_in(why) == session::errc::other_recovery.name)
+        return {.subject = subject,
+                .health = Health::bad,
+                .found = "it has not followed the same recoveries of the ledger as this node",
+                .repair =
+                    "keep its data: it may have the only copy of payments that a recovery "
+                    "discarded. A member that has only missed a recovery follows by itself. If "
+                    "this one does not, run `holdfast doctor` on its own machine"};
     if (const int64_t until = signed_number_at(member, "/awayUntil"); until != 0 && !is_bad)
         return {.subject = subject,
                 .health = Health::good,
@@ -252,7 +269,7 @@ std::vector<Diagnosis> examine_details(RpcClient& client, const Config& config,
     const json::value peers = client.call("holdfast_peers").value_or(json::value{});
     for (const json::value& member : list_at(status, "/missing"))
         all.push_back(diagnose_missing(member, last_error(peers, signed_number_at(member, "/id")),
-                                       !is_ready));
+                                       !is_ready, number_at(status, "/head/number") > 0));
     for (const json::value& member : list_at(status, "/notVoting"))
         if (number_at(member, "/id") != number_at(status, "/self"))
             all.push_back(diagnose_non_voter(member, !is_true_at(status, "/quorum")));

@@ -33,7 +33,7 @@ struct InitArguments {
     std::string out, genesis, config, data, rpc, peer, state, key;
     std::vector<std::string> addresses;
     bool found = false, join = false, rejoin = false, discard = false, refound = false;
-    bool founder = false, prompts = false, yes = false, json = false;
+    bool discard_store = false, founder = false, prompts = false, yes = false, json = false;
     uint64_t id = 0;
     Config::Observer observer;
 };
@@ -227,8 +227,10 @@ Result<ExitCode> begin_again(const InitArguments& options) {
                                            ? data.parent_path() / "config.toml"
                                            : std::filesystem::path(options.config);
     const auto config = TRY(read_config(file));
-    const auto done = init_rejoin(config, options.discard ? Discard::everything : Discard::nothing,
-                                  options.state);
+    const Discard discard = options.discard         ? Discard::everything
+                            : options.discard_store ? Discard::store
+                                                    : Discard::nothing;
+    const auto done = init_rejoin(config, discard, options.state);
     restore_owner(config);
     if (!done) return report_for(config, file, done.error());
     fmt::print("node {}: {}\n", config.id, *done);
@@ -328,7 +330,8 @@ void add_member_options(CLI::App& command, InitArguments& options) {
 
 void add_again_options(CLI::App& command, InitArguments& options) {
     command.add_flag("--rejoin", options.rejoin,
-                     "Replace the lost journal of a member. Needs --config or --data");
+                     "Replace a node's store or journal if it is lost or damaged, and keep what is "
+                     "intact. Needs --config or --data");
     command.add_flag("--refound", options.refound,
                      "Restart a ledger that lost all disks, from the store in place, which must be "
                      "the same for all members. Needs --config");
@@ -341,6 +344,11 @@ void add_again_options(CLI::App& command, InitArguments& options) {
                        "config.toml of the node, for --found, --rejoin and --refound");
     command.add_option("--data", options.data,
                        "With --rejoin: data folder of the node, if config.toml is next to it");
+    command
+        .add_flag(
+            "--discard-store", options.discard_store,
+            "With --rejoin: set the store aside even if it seems intact, and keep the journal")
+        ->needs("--rejoin");
     command.add_flag("--discard", options.discard,
                      "With --rejoin: set journal and store aside even if they seem intact. With "
                      "--refound: set only the journal aside");

@@ -1,0 +1,29 @@
+// Gives a stopped node another store, for `init --rejoin` and `restore`. An intact journal stays: a
+// member without its journal cannot vote until a quorum of others has answered, so a few such
+// members stop the ledger. Nothing is deleted.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <string>
+
+#include "app/setup/init.h"
+
+namespace holdfast::app {
+
+/// Whether the data folder has a store with a ledger, and every byte matches its checksum. Errors:
+/// those of storage::open_rocks_store that do not prove damage, such as errc::cannot_read.
+Result<bool> has_sound_store(const std::filesystem::path& data);
+
+struct ReplacedStore {
+    std::optional<Height> old_head;  ///< null: the old store was missing or damaged
+    std::string journal;             ///< what happened to the journal, as a sentence
+};
+/// Moves the store of the data folder `draft` into the node's, which the caller has locked. With
+/// Discard::everything, the journal is set aside too. Errors: journal::errc::wrong_node,
+/// wrong_genesis and unsupported, and ledger::errc::histories_conflict, if the journal is intact
+/// but does not fit the new store. The node's store and journal are then unchanged.
+Result<ReplacedStore> replace_store(const Config& config, const chain::Genesis& genesis,
+                                    const std::filesystem::path& draft, Discard discard);
+
+}  // namespace holdfast::app
