@@ -146,8 +146,9 @@ Result<std::vector<consensus::Ordered>> salvage(const Config& config, const cons
     const bool is_newer = std::ranges::any_of(all, [&](const auto& entry) {
         return entry.second.candidate.proposal.place.epoch > root.epoch;
     });
-    if (!steps || (is_newer && gap == consensus::GapPolicy::refuse &&
-                   !chain::is_boundary(last, config.epoch_blocks)))
+    // The root can be a boundary too, but that is the end of the epoch before.
+    const bool is_whole = last > root.height && chain::is_boundary(last, config.epoch_blocks);
+    if (!steps || (is_newer && gap == consensus::GapPolicy::refuse && !is_whole))
         return fail(consensus::errc::salvage_gap, "validators have voted for later blocks");
     std::vector<consensus::Ordered> ordered;
     for (const Found* step : *steps) {

@@ -33,8 +33,9 @@ consensus::JournalRecords journal_with_votes(
     return journal;
 }
 
-std::string salvaged(const std::vector<consensus::JournalRecords>& journals) {
+std::string salvaged(const std::vector<consensus::JournalRecords>& journals, Height applied = {}) {
     consensus::Base base;
+    base.applied = applied;
     for (const uint64_t id : {1U, 2U, 3U, 4U}) base.members.voters.push_back({.id = NodeId(id)});
     const auto ordered = salvage({}, base, journals, consensus::GapPolicy::refuse);
     if (!ordered) return std::string(ordered.error().code.name);
@@ -67,6 +68,18 @@ TEST(BftSalvage, AnEarlyProposalDoesNotReplaceWhatMayBeFinal) {
     EXPECT_EQ(salvaged({journal_with_votes({{notarize, x}, {propose, early}}),
                         journal_with_votes({{notarize, a}, {finalize, a}})}),
               "a");
+}
+
+// After a crash, a store often ends with the last block of an epoch.
+TEST(BftSalvage, NoticesAMissingEpochAfterAStoreThatEndsAtABoundary) {
+    const uint64_t epoch_blocks = Config{}.epoch_blocks;
+    Candidate later = lettered('a');
+    later.proposal.place.epoch = 2;
+    later.proposal.height = Height(2 * epoch_blocks + 1);
+    later.digest = later.proposal.digest();
+    EXPECT_EQ(
+        salvaged({journal_with_votes({{StatementKind::notarize, later}})}, Height(epoch_blocks)),
+        "salvage.gap");
 }
 
 }  // namespace
