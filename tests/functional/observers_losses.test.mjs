@@ -37,6 +37,7 @@ async function observed(t) {
     return { cluster, members, observer, serves };
 }
 
+const without_observer = ["--without-observer", "5"];
 const with_votes = { skip: is_pow && "it needs members that vote" };
 const with_raft = { skip: engine !== "raft" && "one engine is enough" };
 const with_work = { skip: !is_pow && "it needs proof of work" };
@@ -48,7 +49,7 @@ it("knows that it is cut off, and follows a recovery", with_votes, async (t) => 
     await assert.rejects(observer.linearizable("eth_getBalance", [to, "latest"]), /outdated/);
 
     const left = members.slice(0, -2);
-    const { file } = await plan_way_back(cluster, left, members.slice(-2));
+    const { file } = await plan_way_back(cluster, left, members.slice(-2), ...without_observer);
     for (const member of left) await let_go_on({ nodes: members }, file, member);
     await Promise.all(left.map((member) => member.start()));
     await serves();
@@ -72,7 +73,8 @@ it("has a backup for the members, and stops at lost blocks", with_votes, async (
     for (const { config, data } of members) {
         rmSync(data, { recursive: true });
         await holdfast_ok(["restore", backup, "--config", config]);
-        await holdfast_ok(["init", "--refound", "--discard", "--config", config]);
+        const restart = ["init", "--refound", "--discard", "--config", config];
+        await holdfast_ok([...restart, ...without_observer]);
     }
     await Promise.all(members.map((member) => member.start()));
     await observer.logged(/There are two ledgers now/);

@@ -139,6 +139,19 @@ constexpr std::array advices{
     Advice{"recovery.not_asked", ExitCode::failed,
            "a remaining member may hold newer blocks, and its journal was not read",
            "stop that member, copy its data/journal here, and name the copy: --journal FOLDER"},
+    Advice{"recovery.drops_blocks", ExitCode::failed,
+           "the plan would discard transactions that may have been acknowledged",
+           "nothing was changed, and the message says how to keep them; to discard them, add "
+           "--accept-loss"},
+    Advice{"recovery.observer_unknown", ExitCode::failed,
+           "an observer may have blocks that the plan would discard",
+           "start each observer, and give the address of its API: --observer-rpc HOST:PORT; to "
+           "continue without asking some, give their ids: --without-observer IDS"},
+    Advice{"recovery.observer_ahead", ExitCode::failed,
+           "an observer has blocks that the plan would discard",
+           "run `holdfast backup FOLDER` with the observer's --config, then `holdfast restore "
+           "FOLDER` with this member's (for a restart: with every member's), and repeat this "
+           "command; to discard those blocks, replace --observer-rpc by --without-observer ID"},
     Advice{"recovery.no_operator", ExitCode::failed, "this account operates no member",
            "give the key of a member's operator; operators of lost members count too"},
     Advice{"salvage.gap", ExitCode::bad_data,

@@ -18,6 +18,10 @@ namespace {
 namespace fs = std::filesystem;
 namespace json = boost::json;
 
+fs::path restart_file_of(const Config& config) {
+    return config.path(config.genesis).parent_path() / restart_file_name;
+}
+
 }  // namespace
 
 void RecoveryFile::add(const crypto::RecoverableSignature& approval) {
@@ -46,6 +50,7 @@ Status write_recovery_file(const std::filesystem::path& file, const RecoveryFile
                       {"approvals", content.decision().approvals.size()},
                       {"plan", to_hex0x(node::encode(content.recovery))}};
     if (!content.restarted.empty()) plan["restarted"] = json::value_from(content.restarted);
+    if (!content.journals.empty()) plan["journals"] = json::value_from(content.journals);
     return storage::write_file(file, view_of(json::serialize(plan) + "\n"), 0644);
 }
 
@@ -72,15 +77,25 @@ Result<RecoveryFile> read_recovery_file(const std::filesystem::path& file) {
         if (!ids) return malformed("`restarted` is not a list of members");
         content.restarted = std::move(*ids);
     }
+    if (const json::value* journals = fields->if_contains("journals")) {
+        auto hashes = json::try_value_to<std::vector<std::string>>(*journals);
+        if (!hashes) return malformed("`journals` is not a list of hashes");
+        content.journals = std::move(*hashes);
+    }
     return content;
+}
+
+std::optional<RecoveryFile> restart_file_for(const Config& config, const Hash32& instance) {
+    std::error_code error;
+    if (!fs::exists(restart_file_of(config), error)) return std::nullopt;
+    auto plan = read_recovery_file(restart_file_of(config));
+    if (!plan || plan->decision().name() != instance) return std::nullopt;
+    return std::move(*plan);
 }
 
 void forget_restart_file(const Config& config, const Hash32& instance) {
     std::error_code error;
-    const fs::path file = config.path(config.genesis).parent_path() / restart_file_name;
-    if (!fs::exists(file, error)) return;
-    const auto plan = read_recovery_file(file);
-    if (plan && plan->decision().name() == instance) fs::remove(file, error);
+    if (restart_file_for(config, instance)) fs::remove(restart_file_of(config), error);
 }
 
 }  // namespace holdfast::app

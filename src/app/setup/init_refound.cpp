@@ -13,9 +13,11 @@
 #include "app/config/node_keys.h"
 #include "app/setup/new_node.h"
 #include "app/setup/typed.h"
+#include "env/overlay_store.h"
 #include "journal/recovery.h"
 #include "ledger/ledger.h"
 #include "ledger/recovery/recoveries.h"
+#include "node/engines/engines.h"
 #include "node/members/recovery_restart.h"
 #include "storage/files.h"
 #include "storage/placed_folder.h"
@@ -100,15 +102,56 @@ Status check_fits(const RecoveryFile& plan, const chain::Recovery& here, const M
                             member.self, file.string()));
 }
 
-/// The plan of the previous member, or a new one.
-Result<RecoveryFile> read_or_plan(const fs::path& file, const env::StateView& store,
-                                  const chain::Genesis& genesis, const Endpoints& endpoints,
-                                  const Member& self) {
-    auto recovery = TRY(node::plan_restart(store, genesis, endpoints, random_hash()));
-    if (!TRY(storage::is_taken(file))) return RecoveryFile{.recovery = std::move(recovery)};
+/// What this member plans from.
+struct RestartSources {
+    const env::StateView& store;
+    const chain::Genesis& genesis;
+    LocalCopies copies;
+    Endpoints endpoints;
+};
+
+/// The first member's plan. It continues after the last block of the store and of the journals.
+Result<RecoveryFile> new_restart_plan(const RestartSources& from, const RefoundOptions& options) {
+    const Height head = ledger::reader_at_head(from.store).head();
+    const Hash32 instance = ledger::newest_instance(from.store, chain::genesis_hash(from.genesis));
+    env::OverlayStore scratch(from.store);
+    auto tail = node::replay_journals(
+        scratch, from.genesis, node::salvage_for(from.genesis, instance), from.copies.records(),
+        options.accept_loss ? consensus::GapPolicy::accept : consensus::GapPolicy::refuse);
+    if (!tail && tail.error().code == consensus::errc::salvage_gap)
+        return fail(errc::recovery_drops_blocks,
+                    fmt::format("this store ends with block {}, and a journal may have later "
+                                "blocks, but does not continue it ({}). To keep those blocks, give "
+                                "every member a newer store, such as the one that belongs to that "
+                                "journal. A store that `restore` replaced is in store.discarded-N",
+                                head, tail.error().detail));
+    if (!tail) return std::unexpected(tail.error());
+    auto recovery = TRY(node::plan_restart(scratch, from.genesis, from.endpoints, random_hash()));
+    recovery.tail_from = head.next();
+    recovery.tail = std::move(*tail);
+    RecoveryFile plan{.recovery = std::move(recovery)};
+    if (!options.accept_loss) {
+        plan.journals = from.copies.journal_hashes();
+        TRY(check_nothing_dropped(plan, from.store, from.genesis, from.copies));
+    }
+    TRY(check_observers(plan.decision(), ledger::reader_at_head(scratch), from.genesis,
+                        options.observers));
+    return plan;
+}
+
+/// The plan of the previous member, if this store leads to the same block with the plan's payloads.
+Result<RecoveryFile> read_restart_plan(const fs::path& file, const RestartSources& from,
+                                       const RefoundOptions& options, const Member& self) {
     auto plan = TRY(read_recovery_file(file));
-    TRY(check_fits(plan, recovery.newest(), self, file));
-    for (const auto& [id, endpoint] : endpoints) {
+    if (!options.accept_loss)
+        TRY(check_nothing_dropped(plan, from.store, from.genesis, from.copies));
+    env::OverlayStore scratch(from.store);
+    TRY(node::replay_tail(scratch, from.genesis, plan.recovery));
+    const auto here = TRY(node::plan_restart(scratch, from.genesis, from.endpoints, {}));
+    TRY(check_fits(plan, here.newest(), self, file));
+    // The first member has accounted for all observers. Others may still ask some.
+    TRY(query_observers(options.observers.addresses, plan.decision(), from.genesis));
+    for (const auto& [id, endpoint] : from.endpoints) {
         const chain::Member* member = plan.decision().members.find(id);
         if (member == nullptr || member->endpoint != endpoint)
             return fail(
@@ -180,7 +223,13 @@ Result<Planned> plan_here(const Config& config, const chain::Genesis& genesis, c
     TRY(check_membership(member.self, keys.named_by(members->find(member.self)), *members));
     Planned planned{.head = reader.head(), .plan = {}, .missing = {}};
     if (!genesis.traits().members_sign) return planned;
-    auto plan = TRY(read_or_plan(file, *store, genesis, endpoints, member));
+    RestartSources from{.store = *store, .genesis = genesis, .copies = {}, .endpoints = endpoints};
+    if (genesis.traits().members_vote)
+        from.copies =
+            TRY(read_local_copies(config.path(config.data), *store, genesis, options.journals));
+    const bool is_first = !TRY(storage::is_taken(file));
+    auto plan = TRY(is_first ? new_restart_plan(from, options)
+                             : read_restart_plan(file, from, options, member));
     TRY(approve(plan, config, options.key));
     const chain::Recoveries& all = plan.recovery.recoveries;
     const auto deciding = ledger::deciding_members(*store, all, all.size() - 1);
@@ -227,9 +276,10 @@ Result<Refounded> refound(const Config& config, const RefoundOptions& options) {
     if (auto done = is_done(file, identity, data); done) return std::move(*done);
     if (options.discard == Discard::nothing && !prepared_restart(data) &&
         TRY(is_journal_intact(data, identity)))
-        return fail(journal::errc::exists,
-                    "it may have blocks after the store's last one: start the node, or set the "
-                    "journal aside with --discard");
+        return fail(
+            journal::errc::exists,
+            "it has this member's votes. If the other members have theirs too, start the node. To "
+            "restart the ledger, add --discard: that sets the journal aside, and keeps its blocks");
     auto planned = TRY(plan_here(config, genesis, keys, options, file));
     if (!genesis.traits().members_sign) return refound_miner(data, identity, planned.head);
 

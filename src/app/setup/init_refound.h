@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "app/setup/init.h"
+#include "app/setup/other_copies.h"
 #include "journal/journal.h"
 
 namespace holdfast::app {
@@ -14,7 +15,10 @@ namespace holdfast::app {
 struct RefoundOptions {
     Discard discard = Discard::nothing;
     std::string key;  ///< of this member's operator; empty: keys/operator.key, if it is there
-    std::vector<std::string> addresses;  ///< "ID=HOST:PORT" of members that have moved
+    std::vector<std::string> addresses;      ///< "ID=HOST:PORT" of members that have moved
+    std::vector<std::string> journals = {};  ///< copies of other members' journals
+    ObserverOptions observers = {};
+    bool accept_loss = false;  ///< also if a copy has transactions that the restart cannot keep
 };
 struct Refounded {
     Height head;                 ///< the last block that stays
@@ -22,9 +26,11 @@ struct Refounded {
     std::string endpoint;        ///< where the other members will reach this one
     std::string missing;         ///< which approvals are missing; empty: none
 };
-/// Restarts from the store, with a newborn's journal. Blocks after the store's head are given up.
+/// Restarts from the store, with a newborn's journal. The first member's plan keeps the blocks of
+/// the store and of the journals that it reads. Each member compares its own copies with that plan.
 /// Errors: journal.exists if the journal still has its promises and is not to be discarded;
-/// ledger.missing without a store; init_invalid, recovery.impossible, recovery.no_operator.
+/// ledger.missing without a store; init_invalid, recovery.impossible, recovery.no_operator, and
+/// those of other_copies.h.
 Result<Refounded> refound(const Config& config, const RefoundOptions& options);
 
 // What `init` finds in a data folder.

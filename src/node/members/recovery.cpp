@@ -69,7 +69,80 @@ void tail(auto& codec, auto& plan, size_t payload_bytes_max) {
     });
 }
 
+Status execute_next(ledger::Ledger& ledger, const consensus::Ordered& ordered,
+                    const chain::Genesis& genesis) {
+    if (ledger.next_rules() > chain::newest_rules)
+        return fail(ledger::errc::unknown_rules,
+                    fmt::format("block {} needs a newer program", ledger.head().next()));
+    ledger.execute(to_execute(ordered, ledger.head().next(), genesis));
+    return {};
+}
+
+Result<std::vector<consensus::Ordered>> execute_journals(
+    ledger::Ledger& ledger, const ledger::LedgerView& reader, const chain::Genesis& genesis,
+    const consensus::Salvage& salvage, std::span<const consensus::JournalRecords> journals,
+    consensus::GapPolicy gap) {
+    std::vector<consensus::Ordered> tail;
+    for (bool is_whole = false; !is_whole;) {
+        auto ordered =
+            TRY(salvage({.applied = ledger.head(),
+                         .checkpoint = reader.checkpoint(ledger.head()).value_or(Bytes{}),
+                         .members = engine_members(ledger.members()),
+                         .origin = engine_origin(reader, ledger.head())},
+                        journals, gap));
+        for (const consensus::Ordered& one : ordered) TRY(execute_next(ledger, one, genesis));
+        is_whole = ordered.empty() || !genesis.is_boundary(ledger.head());
+        std::ranges::move(ordered, std::back_inserter(tail));
+    }
+    return tail;
+}
+
+// The payloads only fit a store that lacks just the newest recovery. Otherwise, blocks of another
+// instance come between.
+Status execute_tail(ledger::Ledger& ledger, const env::StateView& store,
+                    const chain::Genesis& genesis, const RecoveryPlan& plan) {
+    if (ledger::recoveries(store).size() + 1 != plan.recoveries.size() || ledger.awaited())
+        return {};
+    while (ledger.head() < plan.newest().height && ledger.head().next() >= plan.tail_from) {
+        const uint64_t index = ledger.head().next() - plan.tail_from;
+        if (index >= plan.tail.size()) break;
+        TRY(execute_next(ledger, plan.tail[index], genesis));
+    }
+    return {};
+}
+
+Status execute_and_adopt(env::StateStore& store, const chain::Genesis& genesis,
+                         const RecoveryPlan& plan) {
+    const auto ledger = TRY(ledger::Ledger::open(store, genesis));
+    TRY(execute_tail(*ledger, store, genesis, plan));
+    return ledger->adopt(plan.recoveries);
+}
+
 }  // namespace
+
+Result<std::vector<consensus::Ordered>> replay_journals(
+    env::StateStore& scratch, const chain::Genesis& genesis, const consensus::Salvage& salvage,
+    std::span<const consensus::JournalRecords> journals, consensus::GapPolicy gap) {
+    const std::vector<consensus::Ordered> nothing;
+    if (std::ranges::all_of(journals, [](const auto& one) { return one.empty(); })) return nothing;
+    const auto ledger = TRY(ledger::Ledger::open(scratch, genesis));
+    if (ledger->awaited())
+        return fail(errc::recovery_impossible,
+                    "this store ends before the block of an earlier recovery: take a newer one");
+    const ledger::LedgerView reader = ledger::reader_at_head(scratch);
+    if (can_resume_at(reader.checkpoint(ledger->head()).value_or(Bytes{}), genesis))
+        return execute_journals(*ledger, reader, genesis, salvage, journals, gap);
+    if (gap == consensus::GapPolicy::accept) return nothing;
+    return fail(consensus::errc::salvage_gap,
+                "this store has its newest block from an observer, so the block's place in a "
+                "journal is unknown");
+}
+
+Status replay_tail(env::StateStore& scratch, const chain::Genesis& genesis,
+                   const RecoveryPlan& plan) {
+    const auto ledger = TRY(ledger::Ledger::open(scratch, genesis));
+    return execute_tail(*ledger, scratch, genesis, plan);
+}
 
 Result<RecoveryPlan> plan_recovery(const env::StateView& store, const chain::Genesis& genesis,
                                    const consensus::Salvage& salvage,
@@ -86,19 +159,7 @@ Result<RecoveryPlan> plan_recovery(const env::StateView& store, const chain::Gen
     if (!can_resume_at(reader.checkpoint(head).value_or(Bytes{}), genesis))
         return fail(errc::recovery_impossible,
                     "this store has its newest block from an observer: take another");
-    std::vector<consensus::Ordered> tail;
-    for (bool is_whole = false; !is_whole;) {
-        auto ordered =
-            TRY(salvage({.applied = ledger.head(),
-                         .checkpoint = reader.checkpoint(ledger.head()).value_or(Bytes{}),
-                         .members = engine_members(ledger.members()),
-                         .origin = engine_origin(reader, ledger.head())},
-                        journals, gap));
-        for (const consensus::Ordered& one : ordered)
-            ledger.execute(to_execute(one, ledger.head().next(), genesis));
-        is_whole = ordered.empty() || !genesis.is_boundary(ledger.head());
-        std::ranges::move(ordered, std::back_inserter(tail));
-    }
+    auto tail = TRY(execute_journals(ledger, reader, genesis, salvage, journals, gap));
 
     RecoveryPlan plan{.recoveries = ledger::recoveries(scratch),
                       .tail_from = head.next(),
@@ -141,18 +202,13 @@ Result<RecoveryPlan> plan_restart(const env::StateView& store, const chain::Gene
 
 Status apply_recovery(env::StateStore& store, const chain::Genesis& genesis,
                       const RecoveryPlan& plan) {
-    const auto opened = TRY(ledger::Ledger::open(store, genesis));
-    ledger::Ledger& ledger = *opened;
-    // The payloads only fit a store that lacks just the newest recovery. Otherwise, blocks of
-    // another instance come between.
-    const chain::Recoveries known = ledger::recoveries(store);
-    if (known.size() + 1 == plan.recoveries.size() && !ledger.awaited())
-        while (ledger.head() < plan.newest().height && ledger.head().next() >= plan.tail_from) {
-            const uint64_t index = ledger.head().next() - plan.tail_from;
-            if (index >= plan.tail.size()) break;
-            ledger.execute(to_execute(plan.tail[index], ledger.head().next(), genesis));
-        }
-    return ledger.adopt(plan.recoveries);
+    // A plan that is refused must leave none of its payloads in the store: they may never have been
+    // decided.
+    if (!plan.tail.empty()) {
+        env::OverlayStore scratch(store);
+        TRY(execute_and_adopt(scratch, genesis, plan));
+    }
+    return execute_and_adopt(store, genesis, plan);
 }
 
 Bytes encode(const RecoveryPlan& plan) {

@@ -9,6 +9,18 @@
 
 namespace holdfast::node {
 
+/// Executes what the journals have after the last block of `scratch`, and returns those payloads.
+/// Some may never have been decided, so `scratch` is an overlay of the real store. Errors:
+/// consensus::errc::salvage_gap, errc::recovery_impossible, those of Ledger::open.
+Result<std::vector<consensus::Ordered>> replay_journals(
+    env::StateStore& scratch, const chain::Genesis& genesis, const consensus::Salvage& salvage,
+    std::span<const consensus::JournalRecords> journals, consensus::GapPolicy gap);
+
+/// Executes those payloads of the plan that follow the last block of `scratch`, as
+/// `apply_recovery` would. Errors: those of Ledger::open.
+Status replay_tail(env::StateStore& scratch, const chain::Genesis& genesis,
+                   const RecoveryPlan& plan);
+
 /// From the last block in `store`, which stays as it is, with the members of that block.
 /// `endpoints`: of members that have moved. `number` is random, so that two restarts from one
 /// backup differ. Errors: errc::recovery_impossible, those of Ledger::open.

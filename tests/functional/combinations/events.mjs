@@ -44,7 +44,7 @@ async function recover(world) {
     world.given_up = lost;
     await each(lost, (host) => host.kill());
     await each(left, (host) => host.stop());
-    const { file, newest } = await plan_way_back(cluster, left, lost);
+    const { file, newest } = await plan_way_back(cluster, left, lost, ...world.without_observers);
     await let_go_on(cluster, file, newest);
     await each(left, (host) => host.start());
     await each(left, (host) => in_touch_without(host, lost));

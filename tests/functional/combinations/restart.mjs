@@ -33,7 +33,8 @@ async function restart_shared(world) {
     const nodes = world.hosts_of_backup;
     await each(world.members, (node) => node.kill());
     world.given_up = world.cluster.nodes.filter((host) => !nodes.includes(host));
-    await restart_from(world.file("backup"), { nodes, start: () => world.start_hosts() });
+    const cluster = { nodes, start: () => world.start_hosts() };
+    await restart_from(world.file("backup"), cluster, ...world.without_observers);
 }
 
 /** Fails only if operators are missing, or for transactions that it lists. */

@@ -68,6 +68,10 @@ export class World {
     get members() {
         return this.group.hosts.map(({ id }) => this.group.node(id));
     }
+    /** Options of a recovery or a restart that does not ask the observers for their blocks. */
+    get without_observers() {
+        return this.observers.flatMap(({ node }) => ["--without-observer", String(node.id)]);
+    }
     /** It never deletes blocks. */
     get whole() {
         return this.cluster.node(2);

@@ -34,12 +34,12 @@ export async function back_up(cluster, name = "backup") {
     await holdfast_ok(["backup", folder, "--config", host.config]);
     return folder;
 }
-export async function restart_from(folder, cluster) {
+export async function restart_from(folder, cluster, ...options) {
     await Promise.all(cluster.nodes.map((host) => host.kill()));
     for (const { config, data } of cluster.nodes) {
         rmSync(data, { recursive: true });
         await holdfast_ok(["restore", folder, "--config", config]);
-        await holdfast_ok(["init", "--refound", "--discard", "--config", config]);
+        await holdfast_ok(["init", "--refound", "--discard", "--config", config, ...options]);
     }
     await cluster.start();
     for (const host of cluster.nodes)

@@ -17,11 +17,11 @@ export async function newest_of(nodes) {
 }
 
 /** What `holdfast recover plan` says where `left` are all that there is; its file. */
-export async function plan_way_back(cluster, left, lost) {
+export async function plan_way_back(cluster, left, lost, ...options) {
     const file = path.join(cluster.folder, "recovery.json");
     const newest = await newest_of(left);
     const args = ["recover", "plan", "--config", newest.config, "--out", file, "--json"];
-    args.push("--lost", lost.map(({ id }) => id).join(","));
+    args.push("--lost", lost.map(({ id }) => id).join(","), ...options);
     for (const node of left)
         if (node !== newest) args.push("--journal", path.join(node.data, "journal"));
     const plan = JSON.parse(await holdfast_ok(args));

@@ -166,7 +166,10 @@ class Drill {
                                 view_of(chain::genesis_to_json(given_.genesis)), 0600));
         for (const Config& config : stand_ins_) {
             TRY(share_store(restored_store(), store_folder(config.path(config.data))));
-            TRY(refound(config, {}));
+            TRY(refound(config,
+                        {.key = {},
+                         .addresses = {},
+                         .observers = {.addresses = {}, .without = {}, .without_all = true}}));
         }
         return {};
     }

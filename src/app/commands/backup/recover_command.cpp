@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <chrono>
 #include <memory>
-#include <set>
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
@@ -20,10 +19,13 @@
 #include "app/config/data_folder.h"
 #include "app/config/genesis_file.h"
 #include "app/config/keys.h"
+#include "app/setup/other_copies.h"
 #include "chain/members/recovery_restart.h"
-#include "journal/recovery.h"
+#include "env/overlay_store.h"
+#include "ledger/queries/followers.h"
 #include "ledger/recovery/recoveries.h"
 #include "node/engines/engines.h"
+#include "node/members/recovery_restart.h"
 #include "sockets/dialer.h"
 #include "storage/files.h"
 #include "storage/placed_folder.h"
@@ -45,29 +47,11 @@ struct RecoverArguments {
     std::string config, file = "recovery.json", key;
     std::vector<std::string> journals, approvals;
     std::vector<uint64_t> lost, without_journal;
-    bool though_they_respond = false, accept_loss = false, json = false;
+    ObserverOptions observers;
+    bool though_they_respond = false, at_observer = false, accept_loss = false, json = false;
 };
 
 // ------------------------------------------------------------------------------------- planning
-
-struct MemberJournal {
-    NodeId member;
-    consensus::JournalRecords records;
-};
-
-/// Reads the journal of any member of this ledger. Warns on standard error if it is damaged.
-Result<MemberJournal> read_journal(const std::filesystem::path& folder, const Hash32& instance) {
-    const auto device = TRY(storage::open_journal_folder(folder, storage::LockMode::read));
-    journal::Identity identity{.genesis = instance, .node = {}};
-    identity.node = journal::scan(*device, identity).newest_header.identity.node;
-    journal::Scan found = journal::scan(*device, identity);
-    if (found.finding == journal::Finding::wrong_genesis)
-        return fail(journal::errc::wrong_genesis, folder.string());
-    if (found.finding == journal::Finding::missing)
-        return fail(journal::errc::missing, folder.string());
-    if (!found.note.empty()) fmt::print(stderr, "holdfast: {}: {}\n", folder.string(), found.note);
-    return MemberJournal{.member = identity.node, .records = std::move(found.records)};
-}
 
 /// True if a program listens there. A member that the plan removes must not continue the old
 /// ledger.
@@ -109,7 +93,7 @@ void warn_if_moved(const Config& config, const chain::Recovery& next) {
 }
 
 struct Plan {
-    node::RecoveryPlan recovery;
+    RecoveryFile file;
     std::vector<uint64_t> not_consulted;  ///< remaining members whose journals were not read
 };
 
@@ -126,12 +110,26 @@ Status check_not_consulted(const Plan& plan, const std::vector<uint64_t>& withou
                     "read: --without-journal {}",
                     is_one ? fmt::format("the remaining member {}", unnamed.front())
                            : fmt::format("each of the remaining members {}", list_of(unnamed)),
-                    plan.recovery.newest().height, list_of(unnamed)));
+                    plan.file.decision().height, list_of(unnamed)));
+}
+
+/// Members take no blocks from an observer, so they would wait for the plan's last block in vain.
+Status check_not_at_observer(const Config& config, const ledger::LedgerView& reader) {
+    const auto observers = ledger::observers(reader);
+    if (std::ranges::find(observers, NodeId(config.id), &chain::Member::id) == observers.end())
+        return {};
+    return fail(
+        node::errc::recovery_impossible,
+        fmt::format("node {} is an observer, and members fetch no blocks from an observer. Run "
+                    "`holdfast backup FOLDER` here, then `holdfast restore FOLDER` at a remaining "
+                    "member, and plan at that member. If a remaining member has block {} already, "
+                    "--at-observer plans here anyway",
+                    config.id, reader.head()));
 }
 
 Result<Plan> make_plan(const RecoverArguments& options) {
     const auto config = TRY(read_config(options.config));
-    auto genesis = TRY(read_genesis(config.path(config.genesis)));
+    const auto genesis = chain::without_accounts(TRY(read_genesis(config.path(config.genesis))));
     if (!genesis.traits().members_sign)
         return fail(node::errc::recovery_impossible,
                     "with proof of work, one node with the blocks is enough: start it");
@@ -140,26 +138,34 @@ Result<Plan> make_plan(const RecoverArguments& options) {
     const auto store = TRY(storage::open_rocks_store(store_folder(data), {.read_only = true}));
     const Hash32 instance = ledger::newest_instance(*store, chain::genesis_hash(genesis));
 
-    std::vector<consensus::JournalRecords> journals;
-    std::set<NodeId> queried;
-    std::vector<std::filesystem::path> folders{options.journals.begin(), options.journals.end()};
-    folders.push_back(journal_folder(data));
-    for (const auto& folder : folders) {
-        auto journal = TRY(read_journal(folder, instance));
-        queried.insert(journal.member);
-        journals.push_back(std::move(journal.records));
-    }
+    if (!options.at_observer) TRY(check_not_at_observer(config, ledger::reader_at_head(*store)));
+
+    const auto copies = TRY(read_local_copies(data, *store, genesis, options.journals));
+    // The node's own journal is required. Reading it again gives the reason why it was left out.
+    if (std::ranges::find(copies.journals, journal_folder(data), &JournalCopy::folder) ==
+        copies.journals.end())
+        TRY(read_journal(journal_folder(data), instance));
     const std::vector<NodeId> lost(options.lost.begin(), options.lost.end());
-    const consensus::Salvage salvage = node::salvage_for(genesis, instance);
     auto recovery = TRY(node::plan_recovery(
-        *store, chain::without_accounts(std::move(genesis)), salvage, journals, lost,
+        *store, genesis, node::salvage_for(genesis, instance), copies.records(), lost,
         options.accept_loss ? consensus::GapPolicy::accept : consensus::GapPolicy::refuse));
     if (!options.though_they_respond) TRY(check_lost(recovery.newest()));
     warn_if_moved(config, recovery.newest());
-    Plan plan{.recovery = std::move(recovery), .not_consulted = {}};
-    for (const chain::Member& member : plan.recovery.newest().members.members)
-        if (!queried.contains(member.id)) plan.not_consulted.push_back(member.id.value);
+    Plan plan{.file = {.recovery = std::move(recovery)}, .not_consulted = {}};
+    for (const chain::Member& member : plan.file.decision().members.members)
+        if (std::ranges::find(copies.journals, member.id, &JournalCopy::member) ==
+            copies.journals.end())
+            plan.not_consulted.push_back(member.id.value);
     TRY(check_not_consulted(plan, options.without_journal));
+    if (!options.accept_loss) {
+        plan.file.journals = copies.journal_hashes();
+        TRY(check_nothing_dropped(plan.file, *store, genesis, copies));
+    }
+    env::OverlayStore scratch(*store);
+    TRY(node::replay_tail(scratch, genesis, plan.file.recovery));
+    ObserverOptions observers = options.observers;
+    observers.without.push_back(config.id);
+    TRY(check_observers(plan.file.decision(), ledger::reader_at_head(scratch), genesis, observers));
     return plan;
 }
 
@@ -183,8 +189,8 @@ json::object to_json(const node::RecoveryPlan& recovery, const std::string& file
 
 Result<ExitCode> plan(const RecoverArguments& options) {
     TRY(check_replaceable(options.file, "a plan", read_recovery_file));
-    auto made = TRY(make_plan(options));
-    const RecoveryFile file{.recovery = std::move(made.recovery)};
+    const auto made = TRY(make_plan(options));
+    const RecoveryFile& file = made.file;
     TRY(write_recovery_file(options.file, file));
     if (options.json) {
         json::object plan = to_json(file.recovery, options.file);
@@ -232,6 +238,19 @@ Result<ExitCode> approve(const RecoverArguments& options) {
     return ExitCode::ok;
 }
 
+/// The plan may have been created without this member's journal, or from an older store.
+Status check_keeps_own_blocks(const Config& config, const RecoveryFile& file) {
+    const auto genesis = chain::without_accounts(TRY(read_genesis(config.path(config.genesis))));
+    const auto data = config.path(config.data);
+    TRY(check_links(data));
+    const auto lock = TRY(storage::FolderLock::take(data));
+    const auto store = TRY(storage::open_rocks_store(store_folder(data), {.read_only = true}));
+    // No option discards certified blocks, so their refusal comes first.
+    TRY(ledger::check_way(ledger::reader_at_head(*store), file.recovery.recoveries));
+    return check_nothing_dropped(file, *store, genesis,
+                                 TRY(read_local_copies(data, *store, genesis)));
+}
+
 Result<ExitCode> apply(const RecoverArguments& options) {
     auto file = TRY(read_recovery_file(options.file));
     if (chain::is_restart(file.decision()))
@@ -248,7 +267,8 @@ Result<ExitCode> apply(const RecoverArguments& options) {
     }
     const auto config = TRY(read_config(options.config));
     const bool has_journal = storage::has_content(journal_folder(config.path(config.data)));
-    const auto done = apply_recovery(config, file.recovery, node::join_mode_after(has_journal));
+    Status done = options.accept_loss ? Status() : check_keeps_own_blocks(config, file);
+    if (done) done = apply_recovery(config, file.recovery, node::join_mode_after(has_journal));
     restore_owner(config);
     if (!done) return report_for(config, options.config, done.error());
     if (options.json) return print_json(to_json(file.recovery, options.file));
@@ -281,6 +301,15 @@ void add_recovery_plan(CLI::App& verb, Run& chosen) {
                     "Ids of remaining members whose journals cannot be read, such as 2,5. Blocks "
                     "that only they hold are discarded")
         ->delimiter(',');
+    verb.add_option(
+        "--observer-rpc", options->observers.addresses,
+        "HOST:PORT of an observer's API, to check that it has no later block; may be repeated");
+    verb.add_option("--without-observer", options->observers.without,
+                    "Ids of observers that are not asked, such as 5,6. Blocks that only they have "
+                    "are discarded")
+        ->delimiter(',');
+    verb.add_flag("--at-observer", options->at_observer,
+                  "Plan from an observer's data. A remaining member must have the same blocks");
     verb.add_option("--out", options->file, "File for the plan")->capture_default_str();
     verb.add_flag("--though-they-answer", options->though_they_respond,
                   "Continue although something listens at the address of a lost member");
@@ -296,7 +325,7 @@ void add_recover_command(CLI::App& app, Run& chosen) {
     CLI::App* command = app.add_subcommand("recover", "Recover a ledger that has lost its quorum");
     command->require_subcommand(1);
     CLI::App* plan_verb =
-        command->add_subcommand("plan", "Write a plan; run it at the node with the newest block");
+        command->add_subcommand("plan", "Write a plan; run it at the member with the newest store");
     CLI::App* approve_verb = command->add_subcommand("approve", "Approve the plan, as an operator");
     CLI::App* apply_verb = command->add_subcommand("apply", "Apply the plan to a stopped node");
     add_recovery_plan(*plan_verb, chosen);
@@ -305,6 +334,8 @@ void add_recover_command(CLI::App& app, Run& chosen) {
     add_key_option(*approve_verb, options->key, "an operator");
     apply_verb->add_option("--approval", options->approvals,
                            "Approval that `recover approve` printed; may be repeated");
+    apply_verb->add_flag("--accept-loss", options->accept_loss,
+                         "Continue although this node has transactions that the plan lacks");
     add_stopped_node_options(*apply_verb, *options);
     on_verb(*approve_verb, chosen, options, approve);
     on_verb(*apply_verb, chosen, options, apply);

@@ -7,6 +7,8 @@
 #include "app/backup/verify.h"
 #include "app/client/operators_line.h"
 #include "app/commands/verbs.h"
+#include "app/config/genesis_file.h"
+#include "app/setup/other_copies.h"
 
 namespace holdfast::app {
 namespace {
@@ -29,7 +31,28 @@ std::string_view conclusion(const Verified& found) {
            "the node fetches the ledger from the other members";
 }
 
-void print_report(const Verified& found) {
+/// The last block of store and journal together; null: the question does not apply.
+using LastBlock = std::optional<Result<Height>>;
+
+/// After a crash, the newest blocks are only in the journal.
+LastBlock find_last_block(const Config& config, const Verified& found) {
+    if (!found.has_journal || !found.ledger.problems.empty()) return std::nullopt;
+    const auto genesis = read_genesis(config.path(config.genesis));
+    if (!genesis || !genesis->traits().members_vote) return std::nullopt;
+    return last_block_with_journal(config);
+}
+
+void print_last_block(const Result<Height>& last, Height head) {
+    if (!last)
+        fmt::print("last block    unknown, because the journal does not continue the store: {}\n",
+                   last.error().detail);
+    else if (*last == head)
+        fmt::print("last block    {}; the journal has no later one\n", head);
+    else
+        fmt::print("last block    {}; the blocks after {} are only in the journal\n", *last, head);
+}
+
+void print_report(const Verified& found, const LastBlock& last) {
     const ledger::VerifyReport& ledger = found.ledger;
     fmt::print(
         "head          {} {}\n"
@@ -42,6 +65,7 @@ void print_report(const Verified& found) {
         ledger.certificates, ledger.accounts, ledger.total_balance.to_decimal(),
         to_string(found.journal), found.journal_records);
     if (!found.journal_note.empty()) fmt::print("              {}\n", found.journal_note);
+    if (last) print_last_block(*last, ledger.head);
     if (ledger.recoveries > 0)
         fmt::print(
             "recoveries    {}, approved by the operators after the loss of a quorum or of all "
@@ -51,20 +75,22 @@ void print_report(const Verified& found) {
     fmt::print("{}\n", conclusion(found));
 }
 
-boost::json::object json_of(const Verified& found) {
-    return {{"sound", found.is_sound()},
-            {"head", found.ledger.head.value},
-            {"head_hash", to_hex0x(found.ledger.head_hash.view())},
-            {"blocks", found.ledger.blocks},
-            {"transactions", found.ledger.transactions},
-            {"certificates", found.ledger.certificates},
-            {"accounts", found.ledger.accounts},
-            {"continuations", found.ledger.recoveries},
-            {"total_balance", found.ledger.total_balance.to_decimal()},
-            {"journal", to_string(found.journal)},
-            {"journal_note", found.journal_note},
-            {"backup", found.backup.has_value()},
-            {"problems", boost::json::value_from(found.ledger.problems)}};
+boost::json::object json_of(const Verified& found, const LastBlock& last) {
+    return {
+        {"sound", found.is_sound()},
+        {"head", found.ledger.head.value},
+        {"head_hash", to_hex0x(found.ledger.head_hash.view())},
+        {"blocks", found.ledger.blocks},
+        {"transactions", found.ledger.transactions},
+        {"certificates", found.ledger.certificates},
+        {"accounts", found.ledger.accounts},
+        {"continuations", found.ledger.recoveries},
+        {"total_balance", found.ledger.total_balance.to_decimal()},
+        {"journal", to_string(found.journal)},
+        {"journal_note", found.journal_note},
+        {"last_block", last && *last ? boost::json::value((*last)->value) : boost::json::value()},
+        {"backup", found.backup.has_value()},
+        {"problems", boost::json::value_from(found.ledger.problems)}};
 }
 
 }  // namespace
@@ -92,10 +118,11 @@ void add_verify_command(CLI::App& app, Run& chosen) {
             const auto config = TRY(read_settings_of_data(file));
             const auto found = verify_data(config);
             if (!found) return report_for(config, file, found.error());
+            const LastBlock last = find_last_block(config, *found);
             if (options->json)
-                print_json(json_of(*found));
+                print_json(json_of(*found, last));
             else
-                print_report(*found);
+                print_report(*found, last);
             return found->is_sound() ? ExitCode::ok : ExitCode::failed;
         };
     });

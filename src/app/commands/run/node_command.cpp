@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "app/client/operators_line.h"
+#include "app/client/recovery_file.h"
 #include "app/commands/commands.h"
 #include "app/config/data_folder.h"
 #include "app/node/logging.h"
@@ -127,7 +128,14 @@ class Running {
 /// Applies the recovery before the node starts again.
 Status take_turn(const Config& config, const RunningNode::PendingRestart& turn) {
     if (turn.recovery.recoveries.empty()) return {};
-    return apply_recovery(config, turn.recovery, turn.join_mode);
+    // Peers announce the approvals of a restart, but the blocks that it takes from journals are
+    // only in its file.
+    node::RecoveryPlan plan = turn.recovery;
+    if (auto file = restart_file_for(config, plan.newest().name())) {
+        plan.tail_from = file->recovery.tail_from;
+        plan.tail = std::move(file->recovery.tail);
+    }
+    return apply_recovery(config, plan, turn.join_mode);
 }
 
 }  // namespace

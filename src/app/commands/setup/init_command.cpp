@@ -31,7 +31,9 @@ namespace json = boost::json;
 struct InitArguments {
     InitOptions ledger;
     std::string out, genesis, config, data, rpc, peer, state, key;
-    std::vector<std::string> addresses;
+    std::vector<std::string> addresses, journals;
+    ObserverOptions other_observers;
+    bool accept_loss = false;
     bool found = false, join = false, rejoin = false, discard = false, refound = false;
     bool discard_store = false, founder = false, prompts = false, yes = false, json = false;
     uint64_t id = 0;
@@ -242,7 +244,10 @@ Result<ExitCode> restart_from_backup(const InitArguments& options) {
     const auto done =
         refound(config, {.discard = options.discard ? Discard::everything : Discard::nothing,
                          .key = options.key,
-                         .addresses = options.addresses});
+                         .addresses = options.addresses,
+                         .journals = options.journals,
+                         .observers = options.other_observers,
+                         .accept_loss = options.accept_loss});
     restore_owner(config);
     if (!done) return report_for(config, options.config, done.error());
     fmt::print("node {} restarts from block {}.\n", config.id, done->head);
@@ -351,7 +356,31 @@ void add_again_options(CLI::App& command, InitArguments& options) {
         ->needs("--rejoin");
     command.add_flag("--discard", options.discard,
                      "With --rejoin: set journal and store aside even if they seem intact. With "
-                     "--refound: set only the journal aside");
+                     "--refound: set only the journal aside, and keep its blocks");
+}
+
+void add_restart_options(CLI::App& command, InitArguments& options) {
+    command
+        .add_option("--journal", options.journals,
+                    "With --refound, for the first member: copy of another member's folder "
+                    "data/journal, so that its blocks are kept; may be repeated")
+        ->needs("--refound");
+    command
+        .add_option("--observer-rpc", options.other_observers.addresses,
+                    "With --refound, for the first member: HOST:PORT of an observer's API, to "
+                    "check that it has no later block; may be repeated")
+        ->needs("--refound");
+    command
+        .add_option("--without-observer", options.other_observers.without,
+                    "With --refound, for the first member: ids of observers that are not asked, "
+                    "such as 5,6. Blocks that only they have are discarded")
+        ->delimiter(',')
+        ->needs("--refound");
+    command
+        .add_flag("--accept-loss", options.accept_loss,
+                  "With --refound: continue although a journal or store of this member has "
+                  "transactions that the restart cannot keep")
+        ->needs("--refound");
 }
 
 using InitAction = Result<ExitCode> (*)(const InitArguments&);
@@ -433,6 +462,7 @@ void add_init_command(CLI::App& app, Run& chosen) {
     add_beginning_options(*command, *options);
     add_member_options(*command, *options);
     add_again_options(*command, *options);
+    add_restart_options(*command, *options);
     command->callback([options, command, &chosen] {
         const auto begin = choose(*command, *options);
         options->prompts = may_prompt_for_engine(*command);
