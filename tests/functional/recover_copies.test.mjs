@@ -8,7 +8,9 @@ import { cpSync, renameSync, rmSync } from "node:fs";
 import path from "node:path";
 import { it } from "node:test";
 import { holdfast, holdfast_ok } from "./lib/binary.mjs";
-import { Cluster, few, in_touch_with_all } from "./lib/cluster.mjs";
+import { check_acknowledged } from "./lib/check.mjs";
+import { Cluster, few, in_touch_with_all, is_bft } from "./lib/cluster.mjs";
+import { Load, load_alloc } from "./lib/load.mjs";
 import { refused } from "./lib/printed.mjs";
 import { in_touch_without, let_go_on, operator_key, verified } from "./lib/recovery.mjs";
 import { until } from "./lib/wait.mjs";
@@ -93,6 +95,25 @@ it("a later member refuses a restart that lacks payments of its journal", async 
     await holdfast_ok(refound(behind, "--journal", journal_of(ahead)));
     for (const node of [ahead, ...others]) await holdfast_ok(refound(node));
     await continues_with(cluster.nodes, 5);
+});
+
+// The first members get the approvals from their peers, who send at most 256 uncertified blocks.
+it("a restart keeps more blocks of journals than members can fetch", async (t) => {
+    const init = is_bft ? ["--epoch-blocks", 100_000] : [];
+    const cluster = await Cluster.create(t, { start: false, alloc: load_alloc(1), init });
+    const [first, ...others] = cluster.nodes;
+    const first_store = path.join(cluster.folder, "first-store");
+    cpSync(store_of(first), first_store, { recursive: true });
+    await cluster.start();
+    const load = new Load({ cluster, senders: 1, nodes: () => [first] }).start();
+    await load.more(270, 240_000);
+    await load.stop();
+    await each(cluster.nodes, (node) => node.kill());
+    for (const node of cluster.nodes) put_store(first_store, node);
+    await holdfast_ok(refound(first, ...others.flatMap((node) => ["--journal", journal_of(node)])));
+    for (const node of others) await holdfast_ok(refound(node));
+    await continues_with(cluster.nodes, 0);
+    await check_acknowledged(cluster.nodes, load.acknowledged);
 });
 
 it("a member refuses a recovery that lacks payments of its journal", async (t) => {
