@@ -338,6 +338,13 @@ Readiness::Verdict Readiness::judge_outsider(const Facts& facts) const {
             .why = fmt::format("given up when the ledger recovered after block {}: it follows, and "
                                "has no voice; for a new seat: `holdfast init --join`",
                                *removed_at_)};
+    // The certificate of the removal needs a quorum of the former members, perhaps with this one.
+    if (removed_at_ && context_.genesis.traits().members_vote &&
+        context_.reader().certified() < *removed_at_)
+        return {.reason = NotReadyReason::removed,
+                .why = fmt::format("removed at block {}: keep this node running until `holdfast "
+                                   "status` shows that block as certified on the remaining members",
+                                   *removed_at_)};
     if (removed_at_)
         return {.reason = NotReadyReason::removed,
                 .why = fmt::format("removed at block {}: {}", *removed_at_, ledger::stop_advice)};

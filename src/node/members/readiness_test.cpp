@@ -199,6 +199,21 @@ TEST_F(ReadinessTest, WhoIsConnectedAndSaysNothingIsMissing) {
     EXPECT_TRUE(status.missing.front().is_connected);
 }
 
+TEST_F(ReadinessTest, ARemovedNodeMustRunUntilItsRemovalIsCertified) {
+    begin(3);
+    deaf_to_certificates_ = 3;
+    const Bytes call = ledger::encode_remove_member(NodeId(3));
+    const Address contract = ledger::validators_address();
+    EXPECT_TRUE(machine(1).node->submit(make_transaction(1, 0, contract, 0, call)));
+    EXPECT_TRUE(machine(1).node->submit(make_transaction(2, 0, contract, 0, call)));
+    pass(1500ms);
+    const std::string problem = machine(3).status().problem;
+    EXPECT_TRUE(problem.contains("keep this node running")) << problem;
+    deaf_to_certificates_ = 0;
+    pass(1500ms);
+    EXPECT_TRUE(machine(3).status().problem.ends_with("stop this node"));
+}
+
 TEST_F(ReadinessTest, WhoWasRemovedSaysByWhichBlockAlsoAfterARestart) {
     begin(3);
     const Bytes call = ledger::encode_remove_member(NodeId(3));
