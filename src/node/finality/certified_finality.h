@@ -26,6 +26,7 @@ class CertifiedFinality final : public Finality {
     [[nodiscard]] bool is_fetching() const override { return sync_.active(); }
     [[nodiscard]] bool is_far_behind() const override;
     [[nodiscard]] Height target() const override { return sync_.target(); }
+    [[nodiscard]] std::string_view left_behind() const override { return sync_.left_behind(); }
     void describe(NodeStatus& status) const override;
 
   private:
@@ -39,6 +40,8 @@ class CertifiedFinality final : public Finality {
     [[nodiscard]] Height head_for_engine() const;
     void log_if_outside() const;
     void poll_when_quiet();
+    void flush_unjournaled();
+    [[nodiscard]] uint64_t count_signers() const;
     [[nodiscard]] Duration stall_timeout() const;
 
     Attestor attestor_;
@@ -46,6 +49,15 @@ class CertifiedFinality final : public Finality {
     std::optional<Feed> feed_;  ///< of an observer
     /// A change of membership. The engine learns of it when its block is certified.
     std::optional<consensus::MembersChanged> members_ahead_;
+    std::optional<Instant> flush_at_;  ///< set while new blocks may be in memory only
+    bool has_fetched_block_ = false;   ///< one of them came from a peer, and not from the engine
+    bool is_flushing_ = false;
+
+    struct LastAttestation {
+        Height height;
+        Instant received_at;
+    };
+    std::map<NodeId, LastAttestation> attested_;  ///< by the members of a private ledger
 };
 
 }  // namespace holdfast::node

@@ -236,8 +236,6 @@ bool Readiness::may_have_missed_blocks() const {
 
 // If work decides, no votes are needed, but a miner is.
 Readiness::Verdict Readiness::judge_open(const Facts& facts) const {
-    if (!facts.left_behind.empty())
-        return {.reason = NotReadyReason::catching_up, .why = std::string(facts.left_behind)};
     if (auto verdict = judge_distance(facts)) return *verdict;
     const std::chrono::milliseconds interval(context_.genesis.pow.interval_ms);
     if (context_.now() - progress_.at >=
@@ -376,6 +374,9 @@ std::optional<Readiness::Verdict> Readiness::judge_company(const Facts& facts) c
 }
 
 std::optional<Readiness::Verdict> Readiness::judge_distance(const Facts& facts) const {
+    if (!facts.left_behind.empty())
+        return Verdict{.reason = NotReadyReason::catching_up,
+                       .why = std::string(facts.left_behind)};
     const Height head = context_.head.number;
     const uint64_t behind = newest(facts) - head;
     const bool trails = head < target_ && context_.now() > target_set_at_ + trail_time_max;

@@ -1,4 +1,5 @@
-// Blocks are fetched as long as a peer keeps them. Otherwise a snapshot comes first.
+// Blocks are fetched as long as any member keeps them. Otherwise a snapshot comes first, unless it
+// would delete old states.
 #include "node/sync/sync.h"
 
 namespace holdfast::node {
@@ -9,6 +10,7 @@ Sync::Sync(const Context& context, ledger::Ledger& ledger, Pipeline& pipeline, H
       hooks_(std::move(hooks)),
       source_(context),
       blocks_(context, pipeline, source_, [this] { finish_if_caught_up(); }),
+      search_(context),
       snapshot_(context, ledger, source_,
                 {.taken = [this](const SnapshotOffer& taken) { on_snapshot(taken); },
                  .saving = hooks_.saving,
@@ -35,17 +37,78 @@ void Sync::explore() {
 }
 
 void Sync::on_blocks(NodeId from, BlocksReply& reply) {
+    if (is_searching()) return on_search_reply(from, reply);
     if (!source_.expects_blocks(from)) return snapshot_.on_blocks(from, reply);
-    source_.on_useful_reply();
+    const Height next = pipeline_.next_height();
+    if (active() && search_.is_late_reply(from, reply, next)) return;
+    const bool has_deleted = reply.lowest > next;
+    if (!has_deleted) source_.on_useful_reply();
     if (source_.wanted() == SyncGoal::news && !learn_news(from, reply)) return;
-    is_by_choice_ = reply.lowest <= pipeline_.next_height();
-    if (is_by_choice_ && !prefers_snapshot(from, reply.head)) return blocks_.on_blocks(reply);
-    if (is_by_choice_)
+    is_by_choice_ = !has_deleted;
+    if (prefers_snapshot(from, reply.head)) {
         context_.log().info("sync", "node {} is at block {}; fetching a snapshot", from,
                             reply.head);
-    else
-        context_.log().info("sync", "node {} keeps blocks from {} only; fetching a snapshot", from,
-                            reply.lowest);
+        return fetch_snapshot();
+    }
+    if (!has_deleted) return blocks_.on_blocks(reply);
+    blocks_.pause();
+    search_.start(next, from);
+    continue_search();
+}
+
+// The engine may deliver the block meanwhile.
+bool Sync::is_searching() const {
+    return source_.wanted() == SyncGoal::blocks && !context_.stopped() &&
+           search_.is_open_for(pipeline_.next_height());
+}
+
+void Sync::continue_search() {
+    source_.stop_waiting();
+    if (!search_.query_silent_members()) return on_block_not_found();
+    source_.retry_within(BlockSearch::round_time);
+}
+
+void Sync::on_search_reply(NodeId from, const BlocksReply& reply) {
+    if (search_.take_reply(from, reply)) {
+        source_.start_with(from);
+        return blocks_.start();
+    }
+    if (search_.have_all_replied()) on_block_not_found();
+}
+
+// A node without old states does not wait for silent members: they may never return, and the ledger
+// may need its vote. It fetches the blocks below its snapshot later.
+void Sync::on_block_not_found() {
+    search_.end();
+    const Height next = pipeline_.next_height();
+    if (context_.config.old_states && next > Height(1)) return wait_for_operator();
+    context_.log().info("sync", "no member has sent block {} ({}); fetching a snapshot", next,
+                        search_.replies_text());
+    fetch_snapshot();
+}
+
+// No peer can give old states back. The node keeps asking, since a member with the block may
+// return.
+void Sync::wait_for_operator() {
+    const Height next = pipeline_.next_height();
+    if (!search_.is_lie_suspected()) {
+        waiting_text_ = fmt::format(
+            "no member has sent block {} ({}). A snapshot would delete this node's old states, so "
+            "the node waits. Start a member that keeps the block. Or give up the old states: take "
+            "a backup, set store.old_states = false, and restart this node",
+            next, search_.replies_text());
+        if (std::exchange(waits_for_, next) != next)
+            context_.log().warn("sync", "{}", waiting_text_);
+    }
+    search_.forget_tries();
+    if (!context_.observes || context_.awaited) return source_.retry_later();
+    // Its feed takes over, which also asks the observer that this one follows.
+    source_.want(SyncGoal::nothing);
+    source_.stop_waiting();
+}
+
+void Sync::fetch_snapshot() {
+    source_.on_useful_reply();
     source_.want(SyncGoal::snapshot);
     blocks_.pause();
     snapshot_.start();
@@ -77,7 +140,7 @@ bool Sync::learn_news(NodeId from, const BlocksReply& reply) {
         return false;
     }
     is_notable_ = !blocks_.is_trailing() || reply.head > next + trail_max;
-    if (is_notable_)
+    if (is_notable_ && left_behind().empty())
         context_.log().info("sync", "behind: at block {}, node {} is at {}", context_.head.number,
                             from, reply.head);
     return true;
@@ -102,6 +165,7 @@ void Sync::finish_if_caught_up() {
     if (source_.wanted() != SyncGoal::blocks || !blocks_.is_done()) return;
     source_.want(SyncGoal::nothing);
     source_.stop_waiting();
+    search_.end();
     snapshot_.on_caught_up();
     if (is_notable_) context_.log().info("sync", "caught up at block {}", context_.head.number);
     hooks_.caught_up();
@@ -116,6 +180,7 @@ void Sync::on_tick() {
     if (source_.wanted() == SyncGoal::snapshot) return snapshot_.on_timeout();
     finish_if_caught_up();
     if (!active()) return;
+    if (is_searching()) return continue_search();
     if (blocks_.is_full()) return source_.retry_later();
     source_.next();
     blocks_.request();

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "node/sync/block_fetch.h"
+#include "node/sync/block_search.h"
 #include "node/sync/snapshot_fetch.h"
 
 namespace holdfast::node {
@@ -46,12 +47,23 @@ class Sync {
     [[nodiscard]] Height target() const { return blocks_.target(); }
     /// There were blocks when it last explored.
     [[nodiscard]] bool found_blocks() const { return found_; }
+    /// What the operator can do if only a snapshot would help, which would delete this node's old
+    /// states. Otherwise empty.
+    [[nodiscard]] std::string_view left_behind() const {
+        return waits_for_ == pipeline_.next_height() ? waiting_text_ : std::string_view();
+    }
 
   private:
     using SyncGoal = SyncSource::SyncGoal;
 
     [[nodiscard]] bool learn_news(NodeId from, const BlocksReply& reply);
     [[nodiscard]] bool prefers_snapshot(NodeId from, Height its_head);
+    [[nodiscard]] bool is_searching() const;
+    void continue_search();
+    void on_search_reply(NodeId from, const BlocksReply& reply);
+    void on_block_not_found();
+    void wait_for_operator();
+    void fetch_snapshot();
     void on_snapshot(const SnapshotOffer& taken);
     void finish_if_caught_up();
 
@@ -60,7 +72,10 @@ class Sync {
     Hooks hooks_;
     SyncSource source_;
     BlockFetch blocks_;
+    BlockSearch search_;
     SnapshotFetch snapshot_;
+    std::optional<Height> waits_for_;  ///< the block that no member has sent
+    std::string waiting_text_;
     bool found_ = false;
     bool is_notable_ = false;  ///< worth a line in the log
     /// Peers that were asked for a snapshot although they have the blocks. Each is asked once.

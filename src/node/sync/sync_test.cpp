@@ -89,6 +89,92 @@ TEST_F(SyncTest, LeavesAPeerWhoseSnapshotIsOfNoUse) {
     EXPECT_EQ(machine(3).status().head, machine(1).status().head);
 }
 
+// Node 3 has 5 blocks, and misses the next 125. Only `keeper` keeps them; 0: no node does.
+class DeletedBlocks : public SyncTest {
+  protected:
+    void miss(uint64_t keeper, bool old_states) {
+        make(5);
+        machine(3).old_states = old_states;
+        for (uint64_t id = 1; id <= 5; ++id) machine(id).start(id == 3 || id == keeper ? 0 : 16);
+        execute_each(0, 5);
+        cut_ = {3};
+        execute_each(5, 130);
+        cut_.clear();
+    }
+    uint64_t snapshots() { return machine(3).status().counters.snapshots_synced; }
+    bool has_caught_up() { return machine(3).status().head >= Height(130); }
+    bool has_old_state() {
+        const ledger::LedgerView reader(machine(3).store.snapshot());
+        return reader.account(account(9), Height(2)).has_value();
+    }
+};
+
+TEST_F(DeletedBlocks, ComeFromTheOneMemberThatKeepsThem) {
+    miss(5, false);
+    pass(10s);
+    EXPECT_TRUE(has_caught_up());
+    EXPECT_EQ(snapshots(), 0U);
+}
+
+TEST_F(DeletedBlocks, ASilentMemberOnlyDelaysANodeWithoutOldStates) {
+    miss(5, false);
+    cut_ = {5};
+    pass(10s);
+    EXPECT_TRUE(has_caught_up());
+    EXPECT_EQ(snapshots(), 1U);
+}
+
+TEST_F(DeletedBlocks, AMemberThatOnlyPromisesThemPreventsNoSnapshot) {
+    miss(5, false);
+    tamper_ = [](Wire::Item& item) {
+        const Message message = decode_message(*item.bytes).value();
+        const auto* reply = std::get_if<BlocksReply>(&message);
+        if (reply != nullptr && item.from == NodeId(5) && !reply->blocks.empty())
+            item.to = NodeId(99);
+    };
+    pass(30s);
+    EXPECT_TRUE(has_caught_up());
+    EXPECT_EQ(snapshots(), 1U);
+}
+
+TEST_F(DeletedBlocks, ANodeWithOldStatesWaitsForASilentMember) {
+    miss(5, true);
+    cut_ = {5};
+    pass(30s);
+    const std::string problem = machine(3).status().problem;
+    EXPECT_TRUE(problem.contains("deleted at nodes 1, 2, 4; no answer from node 5")) << problem;
+    cut_.clear();
+    pass(20s);
+    EXPECT_TRUE(has_caught_up());
+    EXPECT_EQ(snapshots(), 0U);
+    EXPECT_TRUE(has_old_state());
+    EXPECT_EQ(machine(3).status().problem, "");
+}
+
+TEST_F(DeletedBlocks, OldStatesStayUntilTheOperatorGivesThemUp) {
+    miss(0, true);
+    pass(30s);
+    const NodeStatus status = machine(3).status();
+    EXPECT_FALSE(status.is_ready);
+    EXPECT_TRUE(status.problem.contains("store.old_states = false")) << status.problem;
+    EXPECT_TRUE(has_old_state());
+    machine(3).crash();
+    machine(3).old_states = false;
+    machine(3).start();
+    pass(10s);
+    EXPECT_TRUE(has_caught_up());
+}
+
+TEST_F(SyncTest, ANodeWithoutBlocksHasNoOldStatesToLose) {
+    leave_behind_the_pruned();
+    machine(3).crash();
+    machine(3).old_states = true;
+    machine(3).start();
+    cut_.clear();
+    pass(10s);
+    EXPECT_EQ(machine(3).status().counters.snapshots_synced, 1U);
+}
+
 // Node 3 has caught up at block 6. Its engine learns of that after a flush, which takes long.
 class SlowFlush : public SyncTest {
   protected:

@@ -29,6 +29,7 @@ struct Machine final : Events {
         config.blocks_kept = blocks_kept;
         config.block_bytes_kept = block_bytes_kept;
         config.catch_up_blocks_max = catch_up_blocks_max;
+        config.old_states = old_states;
         config.newest_rules = newest_rules;
         config.report_key = report_key;
         config.engine =
@@ -90,6 +91,7 @@ struct Machine final : Events {
     ObserverConfig observer;
     uint64_t block_bytes_kept = 0;
     uint64_t catch_up_blocks_max = 0;
+    bool old_states = false;
     std::optional<journal::Journal> journal;
     std::unique_ptr<Node> node;
     Logger logger;

@@ -123,7 +123,11 @@ Status Process::open() {
     if (context_.observers.contains(machine_.id_))
         config.observer = context_.observers.at(machine_.id_);
     if (config.observer.on && machine_.id_.value % 2 == 0) config.catch_up_blocks_max = 16;
-    config.old_states = context_.plan.portions != 0 && machine_.id_.value % 2 == 0;
+    // A node with old states takes no snapshot, so it would wait forever for deleted blocks.
+    const bool do_blocks_stay =
+        context_.plan.blocks_kept == 0 && context_.plan.block_bytes_kept == 0;
+    config.old_states = context_.plan.portions != 0 && machine_.id_.value % 2 == 0 &&
+                        (do_blocks_stay || context_.plan.is_pow());
     config.state_cache_bytes = portion(config.state_cache_bytes, 4'096);
     look_at_rules();  // the last boot may have executed the vote, and died before it noted that
     // A node that is not a member yet knows the founders from genesis.

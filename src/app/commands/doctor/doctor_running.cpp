@@ -209,7 +209,9 @@ struct NodeState {
 Diagnosis diagnose_node(const NodeState& state, const std::string& command,
                         const OtherProcess& process) {
     const auto& [phase, how, is_ready, misses_some] = state;
-    const bool only_waits = phase == "starting" || phase == "syncing";
+    // A node that keeps its old states instead of taking a snapshot needs its operator.
+    const bool only_waits =
+        (phase == "starting" || phase == "syncing") && !how.contains("store.old_states");
     Diagnosis node{.subject = "node",
                    .health = is_ready && how.empty()  ? Health::good
                              : is_ready || only_waits ? Health::warning
