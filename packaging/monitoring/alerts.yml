@@ -64,7 +64,8 @@ groups:
           description: >-
             A member has a damaged store, a program that is too old, or is dishonest. Compare the
             nodes with `holdfast status`, and run `holdfast doctor` for one that has stopped. Then
-            restart the others, one at a time, to end this alert.
+            restart the others, one at a time, to end this alert. Before each restart, check that
+            `holdfast status --can-stop` succeeds.
 
       - alert: HoldfastFrequentElections
         expr: >-

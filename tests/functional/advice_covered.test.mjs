@@ -77,6 +77,7 @@ const elsewhere = {
     "genesis.foreign": "files_by_hand.test.mjs",
     "ledger.went_both_ways": "recover.test.mjs",
     "links.old_rules": "private_released.test.mjs",
+    "member.quorum_at_risk": "can_stop.test.mjs",
     "member.too_few_sign": "private_ledger.test.mjs",
     "node.diverged": "advice_rules.test.mjs",
     "private.at_risk": "private_erase.test.mjs",

@@ -247,7 +247,9 @@ for (const { release, ledger, program: packed_program, port } of older) {
             inside("echo '# mine' >> /etc/logrotate.d/holdfast");
             const settings = inside("cat /etc/holdfast/node1/config.toml");
             const before_it = BigInt(await balance(newcomer));
-            inside(`${apt} /new.deb`);
+            // Early releases do not report who votes, so the package leaves their restart to us.
+            const said = inside(`${apt} /new.deb 2>&1`);
+            for (const [, line] of said.matchAll(/restart it anyway: (.*\.service)/g)) inside(line);
             assert.ok(same_program());
             assert.equal(inside("cat /etc/holdfast/node1/config.toml"), settings);
             assert.match(inside("cat /etc/logrotate.d/holdfast"), /# mine/);

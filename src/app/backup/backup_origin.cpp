@@ -236,7 +236,8 @@ Result<OperatorAccess> access_of(const Config& config) {
     if (config.listen.operators.empty())
         return fail(errc::config_invalid,
                     fmt::format("node {} runs and has no listen.operator: set it, or stop the node "
-                                "for the backup",
+                                "for the backup. Both interrupt the node, so first check `holdfast "
+                                "status --can-stop`",
                                 config.id));
     OperatorAccess access{.endpoint = local_address(config, config.listen.operators).text(),
                           .token = {}};

@@ -158,6 +158,10 @@ constexpr std::array advices{
            "other remaining nodes have newer blocks than this node's store",
            "run `holdfast recover plan` at the node with the newest block: holdfast verify prints "
            "it; if no remaining node has more: --accept-loss"},
+    Advice{"member.quorum_at_risk", ExitCode::failed,
+           "it is not certain that the ledger keeps a quorum after this step",
+           "wait until the absent members vote again and have ended their announced absences, and "
+           "ask the node of a member that is ready; --force takes the step anyway"},
     Advice{"member.too_few_left", ExitCode::failed,
            "without this member too few would be connected, and the ledger would stop",
            "first start the members that are away, or remove one of them; --force removes this one "

@@ -9,6 +9,7 @@
 #include "app/client/fetch_status.h"
 #include "app/client/json_at.h"
 #include "app/config/keys.h"
+#include "base/utc.h"
 #include "crypto/typed_address.h"
 
 namespace holdfast::app {
@@ -72,6 +73,29 @@ std::vector<std::string> member_warnings(RpcClient& client, const MemberChanges&
     return all;
 }
 
+Result<Absences> fetch_absences(RpcClient& client, const json::value& status) {
+    Absences absences;
+    const auto listed = TRY(client.call("holdfast_members"));
+    // The contract compares an announcement with the time of blocks, and not with any clock.
+    const uint64_t now = number_at(status, "/head/timeMs") / 1000;
+    for (const json::value& member : list_at(listed, "/members"))
+        if (const uint64_t until = number_at(member, "/awayUntil"); until > now)
+            absences[NodeId(number_at(member, "/id"))] =
+                "has announced an absence until " + utc_text(until * 1000);
+    for (const json::value& member : list_at(status, "/notVoting"))
+        absences[NodeId(number_at(member, "/id"))] = "does not vote";
+    for (const json::value& member : list_at(status, "/missing"))
+        absences[NodeId(number_at(member, "/id"))] = "is missing";
+    return absences;
+}
+
+std::string absences_text(const Absences& absences) {
+    std::string text;
+    for (const auto& [id, cause] : absences)
+        text += fmt::format("{}member {} {}", text.empty() ? "" : ", and ", id, cause);
+    return text;
+}
+
 Status check_removal(RpcClient& client, const MemberChanges& changes,
                      const ledger::PendingChange& change) {
     // Members report once a second, so one that has just begun to vote may still be listed.
@@ -80,9 +104,8 @@ Status check_removal(RpcClient& client, const MemberChanges& changes,
         const auto status = TRY(fetch_status(client));
         const auto engine = chain::engine_kind_from(text_at(status, "/engine"));
         std::set<NodeId> away;
-        for (const char* list : {"/missing", "/notVoting"})
-            for (const json::value& member : list_at(status, list))
-                away.emplace(number_at(member, "/id"));
+        const Absences absences = TRY(fetch_absences(client, status));
+        for (const auto& [id, cause] : absences) away.insert(id);
         if (!engine || chain::traits_of(*engine).is_private || away.empty()) return {};
         Status remaining = check_remaining_quorum(changes, change, away, *engine);
         if (remaining || left == 0 || list_at(status, "/notVoting").empty()) return remaining;

@@ -1,6 +1,8 @@
 // What can go wrong with a change of members, although the ledger would accept it.
 #pragma once
 
+#include <map>
+
 #include "app/client/member_changes.h"
 #include "app/proposals/ledger_client.h"
 
@@ -10,8 +12,15 @@ namespace holdfast::app {
 std::vector<std::string> member_warnings(RpcClient& client, const MemberChanges& changes,
                                          const ledger::PendingChange& change);
 
-/// Uses the members that the node reports as missing, or as not voting. Accepts any removal from a
-/// private ledger. Errors: errc::too_few_left, rpc.*.
+/// The members that a quorum cannot count on, each with the cause, such as "is missing".
+using Absences = std::map<NodeId, std::string>;
+/// Those that the node with this status reports as missing or as not voting, and those that have
+/// announced an absence, even if they still run. Errors: rpc.*.
+Result<Absences> fetch_absences(RpcClient& client, const boost::json::value& status);
+std::string absences_text(const Absences& absences);
+
+/// Counts the members of `fetch_absences` as away. Accepts any removal from a private
+/// ledger. Errors: errc::too_few_left, rpc.*.
 Status check_removal(RpcClient& client, const MemberChanges& changes,
                      const ledger::PendingChange& change);
 /// A private ledger makes blocks without a quorum, but a removal that the old members never sign

@@ -1,6 +1,7 @@
 // holdfast status: shows the state of running nodes in a table.
 #include <map>
 #include <memory>
+#include <thread>
 
 #include <fmt/format.h>
 
@@ -9,6 +10,7 @@
 #include "app/client/json_at.h"
 #include "app/client/parameters_client.h"
 #include "app/commands/doctor/status_texts.h"
+#include "app/commands/governance/can_stop.h"
 #include "app/commands/verbs.h"
 #include "base/utc.h"
 
@@ -158,16 +160,16 @@ bool is_voting(const PolledNode& polled) {
 struct StatusArguments {
     Connection connection;
     std::string config, key;
-    bool json = false, voting = false, ready = false;
+    bool json = false, voting = false, ready = false, can_stop = false;
 };
 
 PolledNode poll_node(RpcClient& client, const StatusArguments& options) {
     PolledNode polled{.endpoint = client.url(), .status = request_status(client), .parameters = {}};
     if (!polled.status || lacks_pass(*polled.status)) return polled;
     // Older nodes do not have these methods. A probe must not wait for the node's long reads.
-    if (!options.voting && !options.ready)
+    if (!options.voting && !options.ready && !options.can_stop)
         polled.proposals = client.call("holdfast_proposals").value_or(json::value{});
-    if (options.json) return polled;
+    if (options.json || options.can_stop) return polled;
     if (const auto parameters = client.call("holdfast_parameters"))
         polled.parameters = parameters_text(*parameters, false);
     return polled;
@@ -186,18 +188,74 @@ json::object polled_json(const PolledNode& polled) {
     return entry;
 }
 
-ExitCode show_status(const std::vector<std::string>& endpoints, const StatusArguments& options) {
-    std::vector<PolledNode> all;
-    if (options.config.empty()) {
-        for (const std::string& endpoint : endpoints) {
-            RpcClient client(endpoint, status_timeout_ms);
-            all.push_back(poll_node(client, options));
+using StatusClients = std::vector<std::unique_ptr<RpcClient>>;
+
+/// The named nodes of one ledger count as stopping together.
+std::vector<StopVerdict> judge_stops(const StatusClients& clients,
+                                     const std::vector<PolledNode>& all,
+                                     const StatusArguments& options) {
+    std::map<std::string, std::set<NodeId>> stopping;  // by ledger
+    for (const PolledNode& polled : all)
+        if (polled.status)
+            stopping[text_at(*polled.status, "/instance")].emplace(
+                number_at(*polled.status, "/self"));
+    std::vector<StopVerdict> verdicts;
+    for (size_t i = 0; i < all.size(); ++i) {
+        if (!all[i].status) {
+            verdicts.push_back({.why = describe(all[i].status.error())});
+            continue;
         }
-    } else {
-        const auto client = connect_to(OperatorConnection{.config = options.config});
-        if (!client) return report(client.error());
-        all.push_back(poll_node(**client, options));
+        const json::value& status = *all[i].status;
+        const std::set<NodeId>& nodes = stopping[text_at(status, "/instance")];
+        StopVerdict verdict = judge_stop_patiently(*clients[i], nodes);
+        if (verdict.allows_stop()) {
+            // A node needs about two seconds to notice that a member is gone, or that it is cut
+            // off.
+            std::this_thread::sleep_for(std::chrono::seconds(3));
+            const NodeId self(number_at(status, "/self"));
+            const StopVerdict hosted = options.config.empty()
+                                           ? judge_hosted_ledgers(*clients[i], self)
+                                           : judge_hosted_ledgers(options.config);
+            verdict = worse_of(judge_stop_patiently(*clients[i], nodes), hosted);
+        }
+        verdicts.push_back(std::move(verdict));
     }
+    return verdicts;
+}
+
+ExitCode show_can_stop(const StatusClients& clients, const std::vector<PolledNode>& all,
+                       const StatusArguments& options) {
+    const std::vector<StopVerdict> verdicts = judge_stops(clients, all, options);
+    json::array list;
+    StopVerdict worst{.outcome = StopVerdict::Outcome::yes, .why = {}};
+    for (size_t i = 0; i < all.size(); ++i) {
+        const StopVerdict& verdict = verdicts[i];
+        worst = worse_of(worst, verdict);
+        json::object entry = polled_json(all[i]);
+        entry["canStop"] = json::object{{"result", verdict.outcome_text()}, {"why", verdict.why}};
+        list.push_back(std::move(entry));
+        if (!options.json)
+            fmt::print("can {} stop? {}: {}\n", all[i].endpoint, verdict.outcome_text(),
+                       verdict.why);
+    }
+    if (options.json) print_json(list);
+    if (worst.allows_stop()) return ExitCode::ok;
+    return worst.outcome == StopVerdict::Outcome::no ? ExitCode::failed : ExitCode::not_checked;
+}
+
+ExitCode show_status(const std::vector<std::string>& endpoints, const StatusArguments& options) {
+    StatusClients clients;
+    if (options.config.empty()) {
+        for (const std::string& endpoint : endpoints)
+            clients.push_back(std::make_unique<RpcClient>(endpoint, status_timeout_ms));
+    } else {
+        auto client = connect_to(OperatorConnection{.config = options.config});
+        if (!client) return report(client.error());
+        clients.push_back(std::move(*client));
+    }
+    std::vector<PolledNode> all;
+    for (const auto& client : clients) all.push_back(poll_node(*client, options));
+    if (options.can_stop) return show_can_stop(clients, all, options);
     if (options.json) {
         json::array list;
         for (const PolledNode& polled : all) list.push_back(polled_json(polled));
@@ -228,6 +286,12 @@ void add_status_command(CLI::App& app, Run& chosen) {
     command->add_flag("--voting", options->voting,
                       "Exit with 1 unless each node is ready, and votes");
     command->add_flag("--ready", options->ready, "Exit with 1 unless each node is ready");
+    command
+        ->add_flag("--can-stop", options->can_stop,
+                   "Exit with 0 only if the ledger keeps its quorum without these nodes; with 1 if "
+                   "it does not, and with 2 if that is unknown")
+        ->excludes("--voting")
+        ->excludes("--ready");
     command->callback([options, &chosen] {
         std::vector<Error> unread;
         const auto endpoints = endpoints_of(options->connection, &unread);

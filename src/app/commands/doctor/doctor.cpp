@@ -334,7 +334,8 @@ void Examination::look_at_api() {
     if (config_.api.safe_retries) return;
     add("api.safe_retries", Health::warning,
         "is off: if this node is cut off or an answer is lost, clients may pay twice",
-        "set safe_retries = true under [api], and restart the node");
+        "set safe_retries = true under [api], and restart the node once `holdfast status "
+        "--can-stop` succeeds");
 }
 
 void Examination::check_listeners() {

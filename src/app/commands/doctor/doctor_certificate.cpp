@@ -55,7 +55,7 @@ Diagnosis examine_certificate(const boost::json::value& status) {
         return {.subject = certificate_subject,
                 .health = Health::warning,
                 .found = "the node runs without TLS: it started before tls.certificate was set",
-                .repair = "start it again"};
+                .repair = "restart it, once `holdfast status --can-stop` succeeds"};
     if (const std::string problem = text_at(*served, "/trouble"); !problem.empty())
         return {.subject = certificate_subject,
                 .health = Health::warning,

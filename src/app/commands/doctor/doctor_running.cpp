@@ -352,7 +352,9 @@ std::vector<Diagnosis> examine_running(const Config& config,
                  .health = Health::bad,
                  .found = fmt::format("process {} is running, but does not answer at {}: {}",
                                       process.pid, client->url(), status.error().detail),
-                 .repair = "if it has just started, wait; otherwise stop it and start it again"}};
+                 .repair = "if it has just started, wait; otherwise stop it and start it again. It "
+                           "may still vote, so first check with `holdfast status` at another "
+                           "member that no other member is missing"}};
     const std::string problem = text_at(*status, "/trouble");
     const std::string phase = text_at(*status, lacks_pass(*status) ? "/state" : "/phase");
     const std::string note = text_at(*status, "/agreement/note");

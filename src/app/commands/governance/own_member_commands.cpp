@@ -8,8 +8,10 @@
 #include "app/backup/archive_plan.h"
 #include "app/client/connection.h"
 #include "app/client/contract_client.h"
+#include "app/client/fetch_status.h"
 #include "app/client/json_at.h"
 #include "app/client/member_changes.h"
+#include "app/commands/governance/can_stop.h"
 #include "app/commands/governance/stake_holdings.h"
 #include "app/commands/verbs.h"
 #include "app/config/config.h"
@@ -27,22 +29,39 @@ struct OwnArguments {
     std::string key, endpoint, config, voting_key, transport_key, proof, zone;
     std::chrono::seconds duration{};
     uint64_t id = 0, gigabytes = 0, wait_ms = 30'000;
-    bool json = false;
+    bool json = false, force = false;
 };
+
+Result<Executed> execute_own(const OwnArguments& options, RpcClient& client,
+                             const crypto::AccountKey& key, Bytes call) {
+    return execute(client, key,
+                   {.to = ledger::validators_address(),
+                    .value = {},
+                    .data = std::move(call),
+                    .wait_ms = options.wait_ms});
+}
+
+ExitCode confirm_own(const OwnArguments& options, const Executed& done,
+                     std::string_view confirmation) {
+    if (options.json) return print_json(done.to_json());
+    fmt::print("{}\n", confirmation);
+    return ExitCode::ok;
+}
 
 Result<ExitCode> send(const OwnArguments& options, RpcClient& client, Bytes call,
                       std::string_view confirmation) {
     const auto key = TRY(read_account_key(options.key));
-    const auto done = TRY(execute(client, key,
-                                  {.to = ledger::validators_address(),
-                                   .value = {},
-                                   .data = std::move(call),
-                                   .wait_ms = options.wait_ms}));
-    if (options.json)
-        print_json(done.to_json());
-    else
-        fmt::print("{}\n", confirmation);
-    return ExitCode::ok;
+    return confirm_own(options, TRY(execute_own(options, client, key, std::move(call))),
+                       confirmation);
+}
+
+/// For a change that restarts the node. It is no refusal: a stolen key or a dead address cannot
+/// wait.
+void warn_if_needed(RpcClient& client, NodeId member) {
+    if (const StopVerdict verdict = judge_stop(client, {member});
+        verdict.outcome == StopVerdict::Outcome::no)
+        fmt::print(stderr, "holdfast: the ledger will pause while this node restarts: {}\n",
+                   verdict.why);
 }
 
 Result<ExitCode> send(const OwnArguments& options, Bytes call, std::string_view confirmation) {
@@ -54,10 +73,14 @@ Result<ExitCode> move(const OwnArguments& options) {
     if (!parse_endpoint(options.endpoint))
         return refuse_option(fmt::format(
             "--endpoint {} is not host:port: use the member's new listen.peers", options.endpoint));
+    const auto client = connect_to(endpoints_of(options.connection));
+    warn_if_needed(*client, NodeId(options.id));
     return send(
-        options, ledger::encode_move_member(NodeId(options.id), options.endpoint),
+        options, *client, ledger::encode_move_member(NodeId(options.id), options.endpoint),
         fmt::format("the other members connect to member {} at {} from now on, or with bft from "
-                    "the end of this epoch on. Then set listen.peers of the node, and restart it",
+                    "the end of this epoch on. Then set listen.peers of the node, and restart it. "
+                    "If the node runs, first check with `holdfast status --can-stop` that the "
+                    "ledger can spare it",
                     options.id, options.endpoint));
 }
 
@@ -86,6 +109,7 @@ Result<ExitCode> make_keys(const OwnArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
     const auto member = TRY(fetch_member(*client, NodeId(config.id)));
     const auto next = TRY(next_keys(config, genesis, member));
+    warn_if_needed(*client, member.id);
     fmt::print(stderr, "holdfast: the new keys are in {} and {}. Keep the old ones next to them\n",
                next.voting_file, next.transport_file);
     if (form_of_node_keys(config) == KeyForm::encrypted)
@@ -121,7 +145,10 @@ Result<ExitCode> rekey(const OwnArguments& options) {
             "--key");
     const chain::KeyChange change{
         .id = NodeId(options.id), .voting_key = *voting, .transport_key = *transport};
-    return send(options, ledger::encode_change_keys(change, *proof), rekeyed_text(change.id));
+    const auto client = connect_to(endpoints_of(options.connection));
+    warn_if_needed(*client, change.id);
+    return send(options, *client, ledger::encode_change_keys(change, *proof),
+                rekeyed_text(change.id));
 }
 
 Result<ExitCode> set_zone(const OwnArguments& options) {
@@ -158,13 +185,64 @@ Result<ExitCode> set_capacity(const OwnArguments& options) {
             options.id, options.gigabytes));
 }
 
+/// The time that the next block will have, in seconds. The newest block of an idle ledger may be a
+/// minute old, so the members' common clock counts too, if the node knows it.
+Result<uint64_t> fetch_ledger_time(RpcClient& client) {
+    const auto status = TRY(fetch_status(client));
+    int64_t time_ms = signed_number_at(status, "/head/timeMs");
+    if (field_at(status, "/clockAheadMs") != nullptr)
+        time_ms = std::max(time_ms, signed_number_at(status, "/clockMs") -
+                                        signed_number_at(status, "/clockAheadMs"));
+    return static_cast<uint64_t>(time_ms) / 1000;
+}
+
+/// The end of the member's last absence; 0: it has announced none.
+Result<uint64_t> fetch_away_until(RpcClient& client, NodeId member) {
+    const auto listed = TRY(client.call("holdfast_members"));
+    for (const boost::json::value& one : list_at(listed, "/members"))
+        if (number_at(one, "/id") == member.value) return number_at(one, "/awayUntil");
+    return 0;
+}
+
+// Of two announcements that passed the first check together, the later one sees the earlier one
+// here. A linearizable read also does so behind a load balancer.
+StopVerdict judge_after_announcement(RpcClient& client, NodeId member) {
+    client.read_surely(true);
+    StopVerdict verdict = judge_stop(client, {member});
+    client.read_surely(false);
+    return verdict;
+}
+
 Result<ExitCode> leave(const OwnArguments& options) {
-    const auto until = std::chrono::system_clock::now() + options.duration;
-    const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(until.time_since_epoch());
-    return send(options,
-                ledger::encode_set_away(NodeId(options.id), static_cast<uint64_t>(seconds.count())),
-                fmt::format("member {} may be away until {}: stop its node now", options.id,
-                            utc_text(static_cast<WallMillis>(seconds.count()) * 1000)));
+    const NodeId member(options.id);
+    const auto key = TRY(read_account_key(options.key));
+    const auto client = connect_to(endpoints_of(options.connection));
+    const uint64_t until_before = TRY(fetch_away_until(*client, member));
+    StopVerdict verdict =
+        options.force ? judge_stop(*client, {member}) : judge_stop_patiently(*client, {member});
+    if (!verdict.allows_stop() && !options.force) return fail(errc::quorum_at_risk, verdict.why);
+
+    const uint64_t until =
+        TRY(fetch_ledger_time(*client)) + static_cast<uint64_t>(options.duration.count());
+    const auto done =
+        TRY(execute_own(options, *client, key, ledger::encode_set_away(member, until)));
+    if (!options.force) verdict = judge_after_announcement(*client, member);
+    if (!verdict.allows_stop() && !options.force) {
+        const auto undone =
+            execute_own(options, *client, key, ledger::encode_set_away(member, until_before));
+        return fail(errc::quorum_at_risk,
+                    fmt::format("{}. That showed only after the announcement, {}", verdict.why,
+                                undone ? "which is withdrawn"
+                                       : "which still stands: end it with `holdfast member back`"));
+    }
+    if (!verdict.allows_stop())
+        fmt::print(stderr, "holdfast: stopping this node may stop the ledger: {}\n", verdict.why);
+    return confirm_own(
+        options, done,
+        fmt::format("member {} may be away until {}{}", member, utc_text(until * 1000),
+                    verdict.allows_stop()
+                        ? ": stop its node once `holdfast status --can-stop` succeeds there"
+                        : ""));
 }
 
 Result<ExitCode> come_back(const OwnArguments& options) {
@@ -217,6 +295,8 @@ void add_own_member_commands(CLI::App& member, Run& chosen) {
         ->add_option("--gigabytes", options->gigabytes,
                      "Space for old blocks, in gigabytes; 0: none")
         ->required();
+    leaving->add_flag("--force", options->force,
+                      "Announce it even if the ledger may have no quorum without this member");
     const std::map<std::string, int64_t> units{{"m", 60}, {"h", 3'600}, {"d", 86'400}};
     leaving
         ->add_option_function<int64_t>(

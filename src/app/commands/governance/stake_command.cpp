@@ -25,7 +25,7 @@ struct StakeArguments {
     Connection connection;
     std::string key, account, value, voting_key, transport_key, endpoint;
     uint64_t id = 0, to = 0, wait_ms = 30'000;
-    bool json = false;
+    bool json = false, force = false;
 };
 
 std::string standing_of(const ledger::Candidate& one, const chain::MemberSet& members,
@@ -85,7 +85,8 @@ Result<ExitCode> send(const StakeArguments& options, const U256& value, Bytes ca
     const auto client = connect_to(endpoints_of(options.connection));
     if (move) {
         const auto forecast = TRY(fetch_forecast(*client, account_of(key), *move));
-        if (!forecast.empty()) fmt::print(stderr, "holdfast: {}\n", forecast);
+        if (!forecast.text.empty()) fmt::print(stderr, "holdfast: {}\n", forecast.text);
+        if (!options.force) TRY(check_quorum_after(*client, forecast));
     }
     const auto done = TRY(execute(*client, key,
                                   {.to = ledger::staking_address(),
@@ -193,7 +194,11 @@ void add_stake_command(CLI::App& app, Run& chosen) {
         CLI::App* made = verb(name, description, act);
         made->add_option("--id", options->id, "Id of the candidate")->required();
         add_key_option(*made, options->key, "the account");
-        if (value != nullptr) made->add_option("--value", options->value, value)->required();
+        if (value != nullptr) {
+            made->add_option("--value", options->value, value)->required();
+            made->add_flag("--force", options->force,
+                           "Move the stake even if the ledger then has no quorum");
+        }
         add_wait_option(*made, options->wait_ms);
         return made;
     };

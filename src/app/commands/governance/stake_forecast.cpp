@@ -6,11 +6,15 @@
 
 #include <fmt/ranges.h>
 
+#include "app/client/fetch_status.h"
 #include "app/client/json_at.h"
 #include "app/client/losses.h"
 #include "app/client/member_changes.h"
+#include "app/commands/governance/can_stop.h"
 #include "app/commands/governance/stake_holdings.h"
 #include "app/config/genesis_file.h"
+#include "app/proposals/member_checks.h"
+#include "chain/members/tolerance.h"
 #include "ledger/contracts/members/arrivals.h"
 #include "ledger/contracts/members/validators.h"
 #include "ledger/contracts/policy/policy_committee.h"
@@ -23,6 +27,13 @@ std::set<NodeId> ids_of(const chain::MemberSet& set) {
     std::set<NodeId> ids;
     for (const chain::Member& member : set.members) ids.insert(member.id);
     return ids;
+}
+
+Result<chain::Genesis> fetch_stake_genesis(RpcClient& client) {
+    const auto response = TRY(client.call("holdfast_genesis"));
+    const boost::json::value* file = field_at(response, "/genesis");
+    if (file == nullptr) return fail(errc::rpc_malformed, client.url());
+    return chain::parse_genesis(boost::json::serialize(*file));
 }
 
 }  // namespace
@@ -100,17 +111,22 @@ ledger::Candidates moved(ledger::Candidates candidates, const StakeMove& move) {
     return candidates;
 }
 
-Result<std::string> fetch_forecast(RpcClient& client, const Address& account, StakeMove move) {
+Result<std::optional<chain::MemberSet>> fetch_seats_by_stake(RpcClient& client) {
+    const auto genesis = TRY(fetch_stake_genesis(client));
+    if (!genesis.has_stakes()) return std::nullopt;
+    const auto candidates = TRY(fetch_candidates(client));
+    const auto expected = TRY(fetch_expected(client));
+    return seats_by_stake(candidates, genesis.bft, expected.value_or(std::set<NodeId>{}));
+}
+
+Result<StakeForecast> fetch_forecast(RpcClient& client, const Address& account, StakeMove move) {
     auto candidates = TRY(fetch_candidates(client));
     if (move.from) {  // an account can move only its own stake
         const auto held = TRY(query_contract(client, ledger::staking_address(),
                                              ledger::encode_holding_call(*move.from, account)));
         move.value = std::min(move.value, ledger::read_holding(held).value_or(U256{}));
     }
-    const auto response = TRY(client.call("holdfast_genesis"));
-    const boost::json::value* file = field_at(response, "/genesis");
-    if (file == nullptr) return fail(errc::rpc_malformed, client.url());
-    const auto genesis = TRY(chain::parse_genesis(boost::json::serialize(*file)));
+    const auto genesis = TRY(fetch_stake_genesis(client));
     const auto expected = TRY(fetch_expected(client));
     std::set<NodeId> waiting = expected.value_or(std::set<NodeId>{});
     const chain::MemberSet now = seats_by_stake(candidates, genesis.bft, waiting);
@@ -120,13 +136,32 @@ Result<std::string> fetch_forecast(RpcClient& client, const Address& account, St
     if (expected && is_new) waiting.insert(*move.to);
     const chain::MemberSet then =
         seats_by_stake(moved(std::move(candidates), move), genesis.bft, waiting);
-    std::string text = losses_text(now, then, chain::EngineKind::bft, fetch_zones(client));
-    if (expected || text.empty()) return text;
+    StakeForecast forecast{
+        .before = now,
+        .after = then,
+        .text = losses_text(now, then, chain::EngineKind::bft, fetch_zones(client))};
+    if (expected || forecast.text.empty()) return forecast;
     const auto members = TRY(fetch_members(client));
     std::set<NodeId> absent = ids_of(then);
     for (const chain::Member& member : members.members) absent.erase(member.id);
-    const std::string until = absent_text(then, absent);
-    return until.empty() ? text : text + "; " + until;
+    if (const std::string until = absent_text(then, absent); !until.empty())
+        forecast.text += "; " + until;
+    return forecast;
+}
+
+Status check_quorum_after(RpcClient& client, const StakeForecast& forecast) {
+    if (forecast.after.members.empty()) return {};  // then the present members stay
+    const auto status = TRY(fetch_status(client));
+    const Absences absences = TRY(fetch_absences(client, status));
+    std::set<NodeId> gone;
+    for (const auto& [id, cause] : absences) gone.insert(id);
+    const auto is_live = [&gone](const chain::MemberSet& members) {
+        return chain::is_live_without(gone, members, chain::EngineKind::bft);
+    };
+    if (is_live(forecast.after) || !is_live(forecast.before)) return {};
+    return fail(
+        errc::quorum_at_risk,
+        "after this move of stake, the ledger has no quorum, because " + absences_text(absences));
 }
 
 }  // namespace holdfast::app

@@ -29,8 +29,19 @@ std::string absent_text(const chain::MemberSet& then, const std::set<NodeId>& ab
 /// Applies `move` to the candidates. Adds a new one if necessary.
 ledger::Candidates moved(ledger::Candidates candidates, const StakeMove& move);
 
-/// How many members the ledger can lose now, and after `account` has made the move; empty if that
-/// changes no seat. Nodes that have not arrived count as absent.
-Result<std::string> fetch_forecast(RpcClient& client, const Address& account, StakeMove move);
+/// The members by the present stakes. Null if the ledger has no stakes.
+Result<std::optional<chain::MemberSet>> fetch_seats_by_stake(RpcClient& client);
+
+struct StakeForecast {
+    chain::MemberSet before, after;  ///< the members by stake, without and with the move
+    /// How many members the ledger can lose before and after; empty if the move changes no seat.
+    /// Nodes that have not arrived count as absent.
+    std::string text;
+};
+/// For a move by `account`.
+Result<StakeForecast> fetch_forecast(RpcClient& client, const Address& account, StakeMove move);
+/// Refuses a move after which the members that are absent now would be needed for a quorum. Errors:
+/// errc::quorum_at_risk, rpc.*.
+Status check_quorum_after(RpcClient& client, const StakeForecast& forecast);
 
 }  // namespace holdfast::app

@@ -16,8 +16,9 @@ Result<ExitCode> print_console_link(const std::string& config_file) {
     if (!config.api.console || listens.empty())
         return fail(
             errc::config_invalid,
-            fmt::format("{}: this node serves no console: set {}, and restart it", config_file,
-                        listens.empty() ? "listen.api" : "api.console = true"));
+            fmt::format("{}: this node serves no console: set {}, and restart it once `holdfast "
+                        "status --can-stop` succeeds",
+                        config_file, listens.empty() ? "listen.api" : "api.console = true"));
     std::string fragment;
     if (is_operators && !config.listen.operator_token.empty()) {
         const auto token = TRY(read_node_key(config.path(config.listen.operator_token)));
