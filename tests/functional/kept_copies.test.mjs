@@ -54,6 +54,12 @@ it("old states stay while a member may have the blocks, or until they are given 
         await load.more(110); // a block for each; nodes delete old ones after each 64
         await load.stop();
     };
+    const catches_up = async () => {
+        const height = await members[0].height();
+        await until("the observer to catch up", async () => (await observer.height()) >= height, {
+            within: 90_000,
+        });
+    };
     const waits = () =>
         until("the observer to wait", async () => {
             const { trouble, ready } = await observer.status();
@@ -69,7 +75,7 @@ it("old states stay while a member may have the blocks, or until they are given 
     const doctor = await holdfast(["doctor", "--config", observer.config]);
     assert.doesNotMatch(doctor.out, /wait until it has caught up/);
     await keeper.start();
-    await follows(observer, members);
+    await catches_up();
     assert.equal(await snapshots(), 0);
     assert.equal(await balance(), "0x7");
 
@@ -80,6 +86,6 @@ it("old states stay while a member may have the blocks, or until they are given 
     await observer.stop();
     observer.set_config("store", "old_states", false);
     await observer.start();
-    await follows(observer, members);
+    await catches_up();
     assert.ok((await snapshots()) > 0);
 });
