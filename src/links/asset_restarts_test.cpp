@@ -57,6 +57,48 @@ TEST_F(AssetRestarts, ALostDescriptionIsSentAgain) {
     EXPECT_EQ(audit(), Outcomes{});
 }
 
+TEST_F(AssetRestarts, ThePayerKeepsALateBundleUntilItHasArrivedAgain) {
+    const auto backup = bank.back_up();
+    issue_and_send(coin, 70);
+    issue_and_send(bond, 1);
+    bank.restart_from(backup);
+    pass(timeout_s);
+    relay_all();
+    EXPECT_EQ(bank.holding(coin.name(), ann), U256(70));
+    EXPECT_EQ(bank.holding(bond.name(), ann), U256(1));
+    EXPECT_TRUE(is_at_rest());
+}
+
+TEST_F(AssetRestarts, TheReceiverKeepsABundleWithTheDeadlineOfALostOne) {
+    ASSERT_TRUE(pay(branch, bank, ann, bank.id, 0));
+    const auto backup = bank.back_up();
+    issue_and_send(coin, 70);
+    bank.restart_from(backup);
+    bank.clock_ahead_s = timeout_s;
+    pass(0);
+    // The shop's clock is behind, so no step is due yet for the lost bundle.
+    for (int round = 0; round < 3; ++round) relay();
+    pass(timeout_s);
+    relay_all();
+    EXPECT_EQ(bank.holding(coin.name(), ann), U256(70));
+    EXPECT_TRUE(is_at_rest());
+}
+
+TEST_F(AssetRestarts, AParticipantKeepsWhatItHasPaidToACoordinatorThatLostIt) {
+    const auto backup = bank.back_up();
+    ASSERT_TRUE(issue(coin, ann, 70));
+    const auto bundle = bundle_of(
+        {move(bank, ben, shop, ann, bank.id, 0), move(shop, ann, bank, ben, coin.name(), 70)});
+    ASSERT_TRUE(shop.call(ann, ledger::encode_agree(bundle.name())));
+    ASSERT_TRUE(bank.call(ben, ledger::encode_begin(bundle)));
+    relay_all();
+    bank.restart_from(backup);
+    pass(timeout_s);
+    relay_all();
+    EXPECT_EQ(bank.holding(coin.name(), ben), U256(70));
+    EXPECT_TRUE(is_at_rest());
+}
+
 TEST_F(AssetRestarts, AHomeThatLostTheIssueOwesIt) {
     const auto backup = shop.back_up();
     issue_and_send(coin, 70);

@@ -62,6 +62,10 @@ LinkedLedger* Ledgers::find(const Hash32& ledger) const {
     return slot == slots_.end() ? nullptr : slot->ledger.get();
 }
 
+bool Ledgers::is_any_away() const {
+    return std::ranges::any_of(slots_, [](const Slot& one) { return !one.ledger && one.reason; });
+}
+
 bool Ledgers::is_own(const Hash32& ledger) const {
     return own_.empty() || (ledger == own_ledger_ && find(ledger) != nullptr);
 }

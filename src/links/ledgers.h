@@ -26,6 +26,8 @@ class Ledgers {
     [[nodiscard]] std::vector<LinkedLedger*> all() const;
     /// Null: it is away, or unknown.
     [[nodiscard]] LinkedLedger* find(const Hash32& ledger) const;
+    /// One of the places does not answer. Which ledger it has may be unknown.
+    [[nodiscard]] bool is_any_away() const;
     [[nodiscard]] bool is_own(const Hash32& ledger) const;
 
   private:

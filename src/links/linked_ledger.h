@@ -88,6 +88,9 @@ class LinkedLedger : public Books {
 
     /// The account that signs the calls of `send`, if there is one.
     [[nodiscard]] virtual std::optional<Address> sender() const = 0;
+    /// Whether each call of the links contract would succeed after the newest block. Nothing is
+    /// sent. False also for a call that the node could not try.
+    virtual Result<std::vector<bool>> would_succeed(const std::vector<Bytes>& calls) = 0;
     /// One transaction for each call of the links contract, without waiting for receipts. A call
     /// that would revert is not sent, and its reason is returned in its place. Errors of a call:
     /// errc::outrun, and why the ledger refused it.

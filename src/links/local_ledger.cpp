@@ -210,6 +210,18 @@ Result<std::vector<U256>> LocalLedger::slots(std::span<const Hash32> keys) {
     return values;
 }
 
+Result<std::vector<bool>> LocalLedger::would_succeed(const std::vector<Bytes>& calls) {
+    const auto reader = TRY(read());
+    std::vector<bool> all;
+    for (const Bytes& call : calls) {
+        const auto tried =
+            ledger::simulate(reader, genesis_, reader.head(),
+                             {.from = access_.payer, .to = ledger::links_address(), .data = call});
+        all.push_back(tried && tried->success);
+    }
+    return all;
+}
+
 Result<std::vector<Status>> LocalLedger::send(const std::vector<Bytes>& calls) {
     const auto reader = TRY(read());
     std::vector<Status> done;

@@ -57,6 +57,7 @@ class LocalLedger : public LinkedLedger {
     }
     Result<std::vector<U256>> slots(std::span<const Hash32> keys) override;
     [[nodiscard]] std::optional<Address> sender() const override { return access_.payer; }
+    Result<std::vector<bool>> would_succeed(const std::vector<Bytes>& calls) override;
     Result<std::vector<Status>> send(const std::vector<Bytes>& calls) override;
 
   private:

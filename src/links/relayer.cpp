@@ -45,6 +45,15 @@ bool is_forgotten(const ledger::StatusRecord& record) {
     return record.status == chain::BundleStatus::unknown || record.is_kept;
 }
 
+/// No step can restore the bundle at this ledger, which has lost it. After the deadline, a
+/// participant takes no money. Before rules 6, a coordinator accepts nothing that it does not know.
+bool is_beyond_repair(const chain::Bundle& bundle, const Hash32& ledger, uint64_t time,
+                      chain::RuleSet rules) {
+    if (ledger == bundle.coordinator()) return !rules.verifies_each_source();
+    return time >= bundle.deadline &&
+           std::ranges::count(bundle.moves, ledger, &chain::Move::from_ledger) != 0;
+}
+
 /// After its deadline, a ledger may accept a bundle's step without an effect, and a stranger can
 /// keep that step due without end. Each call costs gas, so the pause doubles, up to a day.
 Duration pause_after(unsigned accepted, Duration usual, const ledger::BundlePart& at,
@@ -69,6 +78,7 @@ Relayer::Round Relayer::relay(Instant now) {
     updated_pairs_.clear();
     described_.clear();
     calls_.clear();
+    losses_.clear();
     std::erase_if(describe_again_, [now](const auto& one) { return one.second <= now; });
     for (const Hash32& back : ledgers_.connect(now, round_.problems)) {
         // Some may have waited for this ledger, and it may have others.
@@ -91,6 +101,7 @@ Relayer::Round Relayer::relay(Instant now) {
     }
     show_work();
     follow_all();
+    keep_what_losses_need();
     send();
     std::erase_if(due_, [this](const auto& one) { return !seen_.contains(one.first); });
     return std::move(round_);
@@ -206,6 +217,7 @@ void Relayer::look_at(const Hash32& name, PendingBundle& open) {
         const bool is_in_flight = due.sent && now_ < *due.sent + pause;
         if (!is_in_flight && now_ >= due.since + wait) add_step(name, open.bundle, step);
     }
+    find_possible_losses(name, open.bundle);
 }
 
 // While a step is due, the bundle is looked at each round.
@@ -278,7 +290,9 @@ std::vector<ledger::LinkStep> Relayer::steps_of(const Hash32& name, const chain:
         for (const ledger::LinkStep& step : ledger::next_steps(bundle, known))
             if (step.at == at && step.act != ledger::RelayAction::forget) found.push_back(step);
         for (const ledger::LinkStep& step : ledger::next_steps(bundle, final))
-            if (step.at == at && step.act == ledger::RelayAction::forget) found.push_back(step);
+            if (step.at == at && step.act == ledger::RelayAction::forget &&
+                may_forget(name, bundle, at, final))
+                found.push_back(step);
         for (const ledger::LinkStep& step : ledger::next_steps(bundle, newest))
             if (step.at == at && views_.contains({at, step.proof_from}) &&
                 std::ranges::find(found, step) == found.end())
@@ -286,6 +300,85 @@ std::vector<ledger::LinkStep> Relayer::steps_of(const Hash32& name, const chain:
                            newest.at(step.proof_from));
     }
     return found;
+}
+
+bool Relayer::may_forget(const Hash32& name, const chain::Bundle& bundle, const Hash32& at,
+                         const std::map<Hash32, ledger::BundlePart>& parts) const {
+    const Report& own = reports_.at(at).at(name);
+    // With proof of work, the block that has restored it can still be rolled back.
+    if (own.part.record.status != own.newest.record.status) return false;
+    if (at != bundle.coordinator() || own.part.record.status != chain::BundleStatus::committed)
+        return true;
+    // A participant that does not answer may return from a backup that lacks the bundle.
+    const auto has_part = [&parts](const Hash32& ledger) { return parts.contains(ledger); };
+    return !ledgers_.is_any_away() || std::ranges::all_of(bundle.participants(), has_part);
+}
+
+// Each ledger forgets by its own clock. So once the first one is past the deadline, the steps count
+// that will be due when all of them are.
+void Relayer::find_possible_losses(const Hash32& name, const chain::Bundle& bundle) {
+    std::map<Hash32, ledger::BundlePart> parts;
+    bool is_any_late = false;
+    for (const auto& [ledger, reports] : reports_)
+        if (const auto report = reports.find(name); report != reports.end()) {
+            is_any_late = is_any_late || report->second.newest.time >= bundle.deadline;
+            parts[ledger] = {.record = report->second.part.record, .time = bundle.deadline};
+        }
+    if (!is_any_late) return;
+    for (const ledger::LinkStep& step : ledger::next_steps(bundle, parts)) {
+        if (parts.at(step.at).record.status != chain::BundleStatus::unknown) continue;
+        losses_[step.at].push_back({.name = name, .step = step});
+        seen_.emplace(name, step.act, step.at, step.proof_from);  // so that it does not rest
+    }
+}
+
+// A ledger that has forgotten a bundle, or leaves it to its operators, accepts the step without
+// reading the proof. So a trial with an empty proof succeeds exactly if the step has no effect.
+std::vector<Relayer::PossibleLoss> Relayer::unrestored(
+    LinkedLedger& at, const std::vector<PossibleLoss>& losses) const {
+    std::vector<Bytes> trials;
+    for (const auto& [name, step] : losses)
+        trials.push_back(ledger::encode_step(step, open_.at(name).bundle, {}));
+    const auto are_over = at.would_succeed(trials);
+    const auto rules = at.rules();
+    if (!are_over || !rules) return losses;
+    std::vector<PossibleLoss> found;
+    for (size_t i = 0; i < losses.size(); ++i) {
+        const ledger::BundlePart& newest = reports_.at(at.ledger()).at(losses[i].name).newest;
+        const bool is_final = newest.record.status == chain::BundleStatus::unknown;
+        const bool is_over = (*are_over)[i] || is_beyond_repair(open_.at(losses[i].name).bundle,
+                                                                at.ledger(), newest.time, *rules);
+        if (!is_final || !is_over) found.push_back(losses[i]);
+    }
+    return found;
+}
+
+// The step needs the proof of the other ledger. It also needs that its own ledger has forgotten no
+// bundle with the same deadline: from then on, that ledger cannot tell the two apart.
+void Relayer::keep_what_losses_need() {
+    std::set<std::pair<Hash32, Hash32>> sources;      // a ledger, and a bundle
+    std::set<std::pair<Hash32, uint64_t>> deadlines;  // a ledger, and a deadline
+    const auto forgets = [](const Call& call) {
+        return call.step && std::get<1>(*call.step) == ledger::RelayAction::forget;
+    };
+    const auto has_forget = [&](const auto& one) {
+        return std::ranges::any_of(one.second, forgets);
+    };
+    if (std::ranges::none_of(calls_, has_forget)) return;
+    for (const auto& [ledger, losses] : losses_) {
+        LinkedLedger* at = ledgers_.find(ledger);
+        for (const auto& [name, step] : at == nullptr ? losses : unrestored(*at, losses)) {
+            sources.emplace(step.proof_from, name);
+            deadlines.emplace(ledger, open_.at(name).bundle.deadline);
+        }
+    }
+    for (auto& [ledger, calls] : calls_)
+        std::erase_if(calls, [&](const Call& call) {
+            if (!forgets(call)) return false;
+            const Hash32& name = std::get<0>(*call.step);
+            return sources.contains({ledger, name}) ||
+                   deadlines.contains({ledger, open_.at(name).bundle.deadline});
+        });
 }
 
 void Relayer::add_step(const Hash32& name, const chain::Bundle& bundle,
@@ -460,10 +553,6 @@ void Relayer::send() {
     for (auto& [ledger, calls] : calls_) {
         LinkedLedger* at = ledgers_.find(ledger);
         if (at == nullptr) continue;
-        // After a ledger has forgotten a bundle, it cannot tell whether it had lost another one.
-        std::ranges::stable_partition(calls, [](const Call& call) {
-            return !call.step || std::get<1>(*call.step) != ledger::RelayAction::forget;
-        });
         std::vector<Bytes> data;
         for (Call& call : calls) data.push_back(std::move(call.data));
         const auto sent = at->send(data);

@@ -59,6 +59,12 @@ class Relayer {
         std::optional<StepKey> step;  ///< null: it only prepares for others
         Bytes data;
     };
+    /// A ledger does not know a bundle that another one has committed. It has either forgotten the
+    /// bundle, or lost it in a restart from a backup. In that case, `step` restores it.
+    struct PossibleLoss {
+        Hash32 name;
+        ledger::LinkStep step;
+    };
 
     void find_bundles();
     Status find_bundles_at(LinkedLedger& ledger);
@@ -71,6 +77,15 @@ class Relayer {
     bool rest(const Hash32& name, PendingBundle& open) const;
     [[nodiscard]] std::vector<ledger::LinkStep> steps_of(const Hash32& name,
                                                          const chain::Bundle& bundle);
+    /// False: the ledger `at` must keep the bundle, whatever ledger::next_steps says.
+    [[nodiscard]] bool may_forget(const Hash32& name, const chain::Bundle& bundle, const Hash32& at,
+                                  const std::map<Hash32, ledger::BundlePart>& parts) const;
+    void find_possible_losses(const Hash32& name, const chain::Bundle& bundle);
+    /// Those that the ledger has neither restored nor forgotten, as far as that can be found out.
+    [[nodiscard]] std::vector<PossibleLoss> unrestored(
+        LinkedLedger& at, const std::vector<PossibleLoss>& losses) const;
+    /// Takes back each `forget` of this round that would keep a lost bundle from being restored.
+    void keep_what_losses_need();
     /// The coordinator has not accepted the vote of `of` for long.
     [[nodiscard]] bool is_vote_stuck(const Hash32& name, const Hash32& at, const Hash32& of);
     void add_step(const Hash32& name, const chain::Bundle& bundle, const ledger::LinkStep& step);
@@ -115,7 +130,8 @@ class Relayer {
     std::map<Pair, WorkRelayer::View> views_;
     std::set<Pair> updated_pairs_;
     std::set<AssetAt> described_;  ///< not kept longer: a restart from a backup loses descriptions
-    std::map<Hash32, std::vector<Call>> calls_;  ///< by ledger
+    std::map<Hash32, std::vector<Call>> calls_;           ///< by ledger
+    std::map<Hash32, std::vector<PossibleLoss>> losses_;  ///< by the ledger that lacks the bundle
 };
 
 }  // namespace holdfast::links

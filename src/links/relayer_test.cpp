@@ -189,7 +189,10 @@ TEST_F(RelayerTest, ClearsABundleOnALedgerThatWasAwayWhileTheOthersForgotIt) {
     for (const auto& ledger : all) ledger->pass(100);
     queries[1].is_away = true;
     for (int i = 0; i < 3; ++i) EXPECT_EQ(relayer.relay(now += 60s).open, 1U);
-    ASSERT_EQ(all[0]->status(bundle), BundleStatus::unknown);
+    ASSERT_EQ(all[0]->status(bundle), BundleStatus::committed) << "the other may have lost it";
+    const auto open = ledger::open_bundles(all[0]->chain.reader(), 0, 1);
+    ASSERT_EQ(all[0]->call(testing::payer, ledger::encode_forget(*open.at(0).bundle)), "");
+    for (int i = 0; i < 3; ++i) EXPECT_EQ(relayer.relay(now += 60s).open, 1U);
     queries[1].is_away = false;
     now += 60s;
     relay(relayer, 5);

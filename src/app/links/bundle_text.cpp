@@ -1,6 +1,8 @@
 // The same facts for people and for machines.
 #include "app/links/bundle_text.h"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "base/utc.h"
@@ -17,6 +19,18 @@ std::string step_text(const ledger::LinkStep& step, const LedgerNames& names) {
                ? fmt::format("{} on {}", to_string(step.act), ledger_text(step.at, names))
                : fmt::format("{} on {}, with a proof from {}", to_string(step.act),
                              ledger_text(step.at, names), ledger_text(step.proof_from, names));
+}
+
+/// A ledger must keep the bundle until the steps that need its proof have succeeded.
+std::vector<ledger::LinkStep> steps_to_take_now(const chain::Bundle& bundle,
+                                                const BundleParts& parts) {
+    const auto all = ledger::next_steps(bundle, parts);
+    std::vector<ledger::LinkStep> steps;
+    for (const ledger::LinkStep& step : all)
+        if (step.act != ledger::RelayAction::forget ||
+            std::ranges::count(all, step.at, &ledger::LinkStep::proof_from) == 0)
+            steps.push_back(step);
+    return steps;
 }
 
 }  // namespace
@@ -57,7 +71,7 @@ std::string bundle_text(const chain::Bundle& bundle, const BundleParts& parts,
     for (const auto& [ledger, part] : parts)
         text +=
             fmt::format("{:<16} {}\n", ledger_text(ledger, names), to_string(part.record.status));
-    const auto steps = ledger::next_steps(bundle, parts);
+    const auto steps = steps_to_take_now(bundle, parts);
     for (const ledger::LinkStep& step : steps)
         text += fmt::format("next: {}\n", step_text(step, names));
     if (!steps.empty()) text += "any account can do it: holdfast link relay\n";
@@ -79,7 +93,7 @@ json::object bundle_json(const chain::Bundle& bundle, const BundleParts& parts,
         ledgers.push_back(json::object{{"name", ledger_text(ledger, names)},
                                        {"ledger", to_hex0x(ledger.view())},
                                        {"fate", to_string(part.record.status)}});
-    for (const ledger::LinkStep& step : ledger::next_steps(bundle, parts))
+    for (const ledger::LinkStep& step : steps_to_take_now(bundle, parts))
         next.push_back(json::string(step_text(step, names)));
     return {{"name", to_hex0x(bundle.name().view())},
             {"state", bundle_state(bundle, parts, names)},

@@ -408,6 +408,19 @@ std::optional<Address> LinkedNode::sender() const {
     return account_of(*place_.key);
 }
 
+Result<std::vector<bool>> LinkedNode::would_succeed(const std::vector<Bytes>& calls) {
+    std::vector<json::array> params;
+    for (const Bytes& call : calls)
+        params.push_back({json::object{{"from", to_hex0x(sender().value_or(Address{}).view())},
+                                       {"to", to_hex0x(ledger::links_address().view())},
+                                       {"data", to_hex0x(call)}},
+                          "latest"});
+    const auto responses = TRY(client_.batch("eth_call", params));
+    std::vector<bool> all;
+    for (const auto& response : responses) all.push_back(response.has_value());
+    return all;
+}
+
 // A node that estimates the gas of a call also returns why it would revert.
 Result<std::vector<Status>> LinkedNode::send(const std::vector<Bytes>& calls) {
     if (calls.empty()) return std::vector<Status>{};

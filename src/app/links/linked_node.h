@@ -80,6 +80,7 @@ class LinkedNode final : public links::LinkedLedger {
     Result<std::vector<bool>> are_sending(const std::vector<Address>& accounts) override;
     Result<std::vector<U256>> slots(std::span<const Hash32> keys) override;
     [[nodiscard]] std::optional<Address> sender() const override;
+    Result<std::vector<bool>> would_succeed(const std::vector<Bytes>& calls) override;
     Result<std::vector<Status>> send(const std::vector<Bytes>& calls) override;
     /// Its changes of members and its recoveries after that block, as many as fit one answer.
     Result<std::vector<ledger::MemberStepAt>> steps_after(Height after);
