@@ -96,6 +96,8 @@ const elsewhere = {
     "recovery.observer_unknown": "recover_copies.test.mjs",
     "rpc.tls": "api_tls.test.mjs",
     "transfer.disputed": "commands.test.mjs",
+    "links.unchecked": "link_commands.test.mjs",
+    "links.cannot_arrive": "link_commands.test.mjs",
     "transfer.may_have_arrived": "linked_tokens_repeats.test.mjs",
     "transfer.missing": "linked_tokens_repeats.test.mjs",
 };

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "app/config/keys.h"
 #include "ledger/contracts/links/links.h"
@@ -42,21 +43,28 @@ Result<LinkedNodes> connect_all(const LinkArguments& options) {
     return nodes;
 }
 
-Result<LinkedNodes> connect_some(const LinkArguments& options) {
+Status ReachedLedgers::check_all(std::string_view effect) const {
+    if (unreached.empty()) return {};
+    return fail(errc::ledger_unchecked,
+                fmt::format("could not ask {}: {}", fmt::join(unreached, ", "), effect));
+}
+
+Result<ReachedLedgers> connect_some(const LinkArguments& options) {
     const auto places = TRY(places_of(options, 1));
-    LinkedNodes nodes;
+    ReachedLedgers reached;
     std::optional<Error> last;
     for (const LedgerEndpoint& place : places) {
         auto node = LinkedNode::connect(place);
         if (node) {
-            nodes.push_back(std::move(*node));
+            reached.nodes.push_back(std::move(*node));
             continue;
         }
+        reached.unreached.push_back(place.name);
         last = node.error();
         fmt::print(stderr, "holdfast: {}: {}\n", place.name, describe(*last));
     }
-    if (nodes.empty()) return std::unexpected(std::move(*last));
-    return nodes;
+    if (reached.nodes.empty()) return std::unexpected(std::move(*last));
+    return reached;
 }
 
 Result<LinkedNode*> linked_node_named(const LinkedNodes& nodes, const std::string& name) {
@@ -132,6 +140,45 @@ Status check_private_links(const LinkedNodes& nodes) {
                                              old.number, name_of_private));
 }
 
+/// Tries the calls that `here` will get. Its allowances come from one reserve, and its fees from
+/// one account, so both are tried as sums.
+Status try_allowances(LinkedNode& here, const LinkedNodes& nodes, const Address& sender,
+                      const U256& allowance) {
+    U256 sum, fees;
+    for (const auto& other : nodes) {
+        if (other.get() == &here) continue;
+        sum += allowance;
+        const auto genesis = TRY(other->encoded_genesis());
+        const auto trial = TRY(prepare(here.client(), sender, ledger::links_address(), {},
+                                       ledger::encode_admit(genesis, sum)));
+        fees += trial.max_fee_per_gas * U256(trial.gas_limit);
+    }
+    const U256 balance = TRY(fetch_balance(here.client(), sender));
+    if (balance >= fees) return {};
+    return fail(errc::rpc_refused,
+                fmt::format("insufficient funds: the account has {}, and needs up to {} for gas",
+                            amount_text(balance), amount_text(fees)));
+}
+
+Status admit_each_other(const LinkArguments& options, const LinkedNodes& nodes,
+                        const crypto::AccountKey& key, const U256& allowance) {
+    for (const auto& here : nodes)
+        for (const auto& other : nodes) {
+            if (here == other) continue;
+            const auto known = TRY(here->link(other->ledger()));
+            if (known && allowance.is_zero()) continue;
+            const auto genesis = TRY(other->encoded_genesis());
+            TRY(here->transact(key, ledger::encode_admit(genesis, allowance), options.wait_ms));
+            fmt::print("{} knows {} ({}){}\n", here->name(), other->name(),
+                       to_hex0x(other->ledger().view()),
+                       allowance.is_zero()
+                           ? ""
+                           : fmt::format(", and allows it {} more", amount_text(allowance)));
+            std::fflush(stdout);
+        }
+    return {};
+}
+
 }  // namespace
 
 Status register_ledgers(const LinkArguments& options, const LinkedNodes& nodes) {
@@ -139,17 +186,20 @@ Status register_ledgers(const LinkArguments& options, const LinkedNodes& nodes) 
     const auto key = TRY(read_account_key(options.key));
     const auto allowance = parse_amount(options.allowance);
     if (!allowance) return fail(errc::link_argument, "--allowance: give such as 100ether");
+    if (allowance->is_zero()) return admit_each_other(options, nodes, key, {});
+    // No call lowers an allowance, and each run adds to it.
     for (const auto& here : nodes)
-        for (const auto& other : nodes) {
-            if (here == other) continue;
-            const auto known = TRY(here->link(other->ledger()));
-            if (known && allowance->is_zero()) continue;
-            const auto genesis = TRY(other->encoded_genesis());
-            TRY(here->transact(key, ledger::encode_admit(genesis, *allowance), options.wait_ms));
-            fmt::print("{} knows {} ({})\n", here->name(), other->name(),
-                       to_hex0x(other->ledger().view()));
+        if (Status tried = try_allowances(*here, nodes, account_of(key), *allowance); !tried) {
+            fmt::print(stderr, "holdfast: the trial has failed on {}, so no ledger was changed\n",
+                       here->name());
+            return tried;
         }
-    return {};
+    Status done = admit_each_other(options, nodes, key, *allowance);
+    if (!done)
+        fmt::print(stderr,
+                   "holdfast: the command has stopped before its end. Each allowance that it has "
+                   "printed is granted, and the next one may be. Another run adds them again\n");
+    return done;
 }
 
 }  // namespace holdfast::app

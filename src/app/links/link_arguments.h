@@ -21,20 +21,29 @@ struct LinkArguments {
 };
 
 namespace errc {
-inline constexpr Errc link_argument{"links.argument"};  ///< what was typed makes no sense
+inline constexpr Errc link_argument{"links.argument"};      ///< what was typed makes no sense
+inline constexpr Errc ledger_unchecked{"links.unchecked"};  ///< a ledger could not be asked
 }  // namespace errc
 
 using LinkedNodes = std::vector<std::unique_ptr<LinkedNode>>;
 
 Result<std::vector<LedgerEndpoint>> places_of(const LinkArguments& options, size_t least = 2);
 Result<LinkedNodes> connect_all(const LinkArguments& options);
+
+struct ReachedLedgers {
+    LinkedNodes nodes;
+    std::vector<std::string> unreached;  ///< names of the others, about which nothing is known
+    /// Fails with errc::ledger_unchecked if there are others. `effect` ends the message.
+    [[nodiscard]] Status check_all(std::string_view effect) const;
+};
 /// Those that answer, one at least: what a payment waits for can be seen, and it can be cancelled,
-/// while the other ledger is away. Says on the terminal who is.
-Result<LinkedNodes> connect_some(const LinkArguments& options);
+/// while the other ledger is away. Prints the error of each of the others.
+Result<ReachedLedgers> connect_some(const LinkArguments& options);
 /// Errors: errc::ledger_unnamed.
 Result<LinkedNode*> linked_node_named(const LinkedNodes& nodes, const std::string& name);
 
-/// Every ledger of them learns of every other; prints it.
+/// Every ledger of them learns of every other; prints it. Allowances are granted only if all
+/// ledgers accept a trial of theirs.
 Status register_ledgers(const LinkArguments& options, const LinkedNodes& nodes);
 /// Operators decide on `options.parts`; prints who has.
 Status decide_parts(const LinkArguments& options, const LinkedNodes& nodes);

@@ -9,8 +9,10 @@
 #include "app/config/keys.h"
 #include "app/links/link_service.h"
 #include "crypto/typed_address.h"
+#include "ledger/contracts/links/homes.h"
 #include "ledger/contracts/links/links.h"
 #include "ledger/contracts/links/links_arrivals.h"
+#include "ledger/contracts/links/links_stock.h"
 
 namespace holdfast::app {
 namespace {
@@ -26,7 +28,74 @@ uint64_t time_to_final_s(LinkedNode& node) {
     return final && newest ? *newest - std::min(*final, *newest) : 0;
 }
 
+std::unexpected<Error> cannot_arrive(std::string_view why) {
+    return fail(errc::cannot_arrive,
+                fmt::format("nothing was sent: {}. To send it anyway, add --unchecked", why));
+}
+
+/// The most that `there` would credit of this move now, by the rules of links_accounts.h. Null: any
+/// amount, because the money comes from the ledger that it began on.
+Result<std::optional<U256>> cover_for(LinkedNode& there, const chain::Move& move) {
+    const Hash32 money = TRY(there.money());
+    Status read;
+    const auto read_slot = [&](const Hash32& key) {
+        const auto value = there.slot(key);
+        if (!value) read = std::unexpected(value.error());
+        return value.value_or(U256{});
+    };
+    Hash32 source = move.from_ledger;
+    if (move.asset == money && ledger::is_part(read_slot, source))
+        source = there.ledger() == money ? ledger::parts_account() : money;
+    TRY(read);
+    if (move.asset != source)
+        return TRY(there.slot(ledger::remote_balance_slot(source, move.asset)));
+    if (move.asset != money) return std::nullopt;
+    const U256 balance = TRY(there.contract_balance());
+    const U256 owed = TRY(there.slot(ledger::owed_slot()));
+    return checked_sub(balance, owed).value_or(U256{});
+}
+
+/// Once the payer's ledger has begun a payment, it holds the money until the deadline.
+Status check_arrival(LinkedNode& there, const chain::Move& move) {
+    if (move.from_ledger == move.to_ledger) return {};
+    if (!TRY(there.link(move.from_ledger)))
+        return cannot_arrive(fmt::format(
+            "{} does not know the payer's ledger. Link them first, with `holdfast link add`",
+            there.name()));
+    const auto cover = TRY(cover_for(there, move));
+    if (!cover || *cover >= move.amount) return {};
+    const std::string advice =
+        move.asset == there.ledger()
+            ? "A ledger takes back only what it has sent. If one of the two has restarted from a "
+              "backup, `holdfast link list` shows the debt that must be paid first"
+        : move.asset == move.from_ledger
+            ? "That is what is left of its reserve"
+            : fmt::format(
+                  "Send the money through the ledger that it began on, {}. If that is the "
+                  "first part of the payer's ledger, move the account there with `holdfast "
+                  "link home`",
+                  to_hex0x(move.asset.view()));
+    return cannot_arrive(
+        fmt::format("{} accepts at most {} of this money from the payer's ledger. {}", there.name(),
+                    amount_text(*cover), advice));
+}
+
+Result<chain::Bundle> new_bundle(LinkedNode& here, std::vector<chain::Move> moves,
+                                 uint64_t within_s) {
+    const uint64_t deadline = TRY(deadline_after(here, within_s));
+    return chain::Bundle{.deadline = deadline,
+                         .salt = ledger::plain_salt(random_number()),
+                         .moves = std::move(moves)};
+}
+
 }  // namespace
+
+Status check_receiver(const Address& to) {
+    for (const ledger::NativeContract& native : ledger::native_contracts())
+        if (native.address == to)
+            return cannot_arrive("--to is a native contract, where the money would be lost");
+    return {};
+}
 
 Result<std::unique_ptr<LinkedNode>> connect_named(const std::vector<std::string>& ledgers,
                                                   const std::string& name,
@@ -76,23 +145,29 @@ Result<LinkReceipt> transfer_over_link(const LinkTransfer& transfer) {
     const auto asset =
         TRY(transfer.asset.empty() ? here->money()
                                    : money_of(transfer.ledgers, transfer.asset, transfer.how.key));
-    return run_bundle(*here, *there,
-                      {{.from_ledger = here->ledger(),
-                        .from = account_of(transfer.how.key),
-                        .to_ledger = there->ledger(),
-                        .to = to,
-                        .asset = asset,
-                        .amount = transfer.amount}},
-                      transfer.how);
+    const chain::Move move{.from_ledger = here->ledger(),
+                           .from = account_of(transfer.how.key),
+                           .to_ledger = there->ledger(),
+                           .to = to,
+                           .asset = asset,
+                           .amount = transfer.amount};
+    if (transfer.is_unchecked) return run_bundle(*here, *there, {move}, transfer.how);
+    TRY(check_receiver(to));
+    if (const Status arrives = check_arrival(*there, move); !arrives) {
+        // The payer's own ledger may have a simpler reason, such as too little money.
+        const auto trial = TRY(
+            new_bundle(*here, {move}, seconds_for_bundle(*here, *there, transfer.how.within_s)));
+        TRY(prepare(here->client(), move.from, ledger::links_address(), {},
+                    ledger::encode_begin(trial)));
+        return std::unexpected(arrives.error());
+    }
+    return run_bundle(*here, *there, {move}, transfer.how);
 }
 
 Result<LinkReceipt> run_bundle(LinkedNode& here, LinkedNode& there, std::vector<chain::Move> moves,
                                const LinkSendOptions& how) {
     const uint64_t within_s = seconds_for_bundle(here, there, how.within_s);
-    const uint64_t deadline = TRY(deadline_after(here, within_s));
-    const chain::Bundle bundle{.deadline = deadline,
-                               .salt = ledger::plain_salt(random_number()),
-                               .moves = std::move(moves)};
+    const auto bundle = TRY(new_bundle(here, std::move(moves), within_s));
     TRY(here.transact(how.key, ledger::encode_begin(bundle), how.wait_ms));
 
     LinkReceipt receipt{.bundle = bundle.name(),
@@ -106,9 +181,16 @@ Result<LinkReceipt> run_bundle(LinkedNode& here, LinkedNode& there, std::vector<
     const auto end = std::chrono::steady_clock::now() + std::chrono::milliseconds(how.wait_ms);
     do {
         const links::Relayer::Round round = relayer.relay(time_now());
-        receipt.waits_for = round.problems.empty() ? "" : problem_text(round.problems.front());
-        receipt.here = relayer.status_at(here.ledger());
-        receipt.there = relayer.status_at(there.ledger());
+        // A refused step is repeated only every few seconds, so most rounds have no problem. And a
+        // ledger that has not answered in this round keeps the state that it had.
+        for (const auto& [node, state] :
+             {std::pair(&here, &receipt.here), std::pair(&there, &receipt.there)}) {
+            const chain::BundleStatus found = relayer.status_at(node->ledger());
+            if (found == chain::BundleStatus::unknown || found == *state) continue;
+            *state = found;
+            if (found != chain::BundleStatus::aborted) receipt.waits_for.clear();
+        }
+        if (!round.problems.empty()) receipt.waits_for = problem_text(round.problems.front());
         const bool is_over = receipt.here == chain::BundleStatus::aborted ||
                              receipt.there == chain::BundleStatus::committed;
         if (is_over) break;

@@ -6,6 +6,14 @@
 
 namespace holdfast::app {
 
+namespace errc {
+inline constexpr Errc cannot_arrive{"links.cannot_arrive"};  ///< a check has refused a payment
+}  // namespace errc
+
+/// The links contract credits any address, also one that can never spend the money. Errors:
+/// errc::cannot_arrive.
+Status check_receiver(const Address& to);
+
 /// "NAME:0x..." of a ledger that has a name; null: an account of this ledger, or nothing known.
 struct RemoteAccount {
     std::string ledger;
@@ -42,6 +50,7 @@ struct LinkTransfer {
     U256 amount;
     std::string asset;  ///< name of the ledger whose money it is; empty: the payer's own
     LinkSendOptions how;
+    bool is_unchecked = false;  ///< begins it without asking whether it can arrive
 };
 /// Of what happened.
 struct LinkReceipt {
@@ -49,7 +58,7 @@ struct LinkReceipt {
     chain::BundleStatus here = chain::BundleStatus::unknown;  ///< the decision
     chain::BundleStatus there =
         chain::BundleStatus::unknown;  ///< whether the other ledger has followed it yet
-    std::string waits_for;             ///< if it is not over: why, as far as that is known
+    std::string waits_for;             ///< the last problem since it made progress
     uint64_t within_s = 0;             ///< from its beginning to its deadline
 };
 /// Begins it, and carries its proofs until it is over or `wait_ms` have passed. Errors: rpc.*,

@@ -2,6 +2,8 @@
 #include "app/links/linked_node.h"
 
 #include <algorithm>
+#include <cstdlib>
+#include <ranges>
 
 #include <fmt/format.h>
 
@@ -103,6 +105,14 @@ Status outcome_of(const RpcResponse& response) {
 
 }  // namespace
 
+std::vector<std::string> ledgers_in_environment() {
+    std::vector<std::string> entries;
+    const char* text = std::getenv(ledgers_variable);
+    for (const auto entry : std::string_view(text == nullptr ? "" : text) | std::views::split(','))
+        if (!entry.empty()) entries.emplace_back(entry.begin(), entry.end());
+    return entries;
+}
+
 std::optional<LedgerEndpoint> parse_ledger_place(std::string_view text) {
     const size_t sign = text.find('=');
     if (sign == std::string_view::npos || sign == 0 || sign + 1 == text.size()) return std::nullopt;
@@ -138,6 +148,9 @@ Result<std::unique_ptr<LinkedNode>> LinkedNode::connect(const LedgerEndpoint& pl
     if (!ledger) return malformed(node->client_, "a ledger without a name");
     node->ledger_ = *ledger;
     const auto nothing = node->client_.call("holdfast_bundle", {to_hex0x(Hash32{}.view())});
+    // A new private ledger refuses this until it has a certificate. Silence says nothing.
+    if (!nothing && nothing.error().code == errc::rpc_unreachable)
+        return std::unexpected(nothing.error());
     node->is_final_by_work_ = nothing && newest_of(*nothing) != nullptr;
     return node;
 }

@@ -19,6 +19,10 @@ inline constexpr Errc old_rules{"links.old_rules"};     ///< too old to link a p
 
 /// What names the ledgers if no option does: "NAME=HOST:PORT", with commas between them.
 inline constexpr const char* ledgers_variable = "HOLDFAST_LEDGERS";
+/// The entries of that variable. Store them in the field of --ledger before the command line is
+/// parsed, so that typed values replace them. CLI11's `envname` does not work for a field that
+/// verbs share: it also applies the variable for the verbs that were not typed.
+std::vector<std::string> ledgers_in_environment();
 
 /// "NAME=HOST:PORT"; null: it is not.
 struct LedgerEndpoint {

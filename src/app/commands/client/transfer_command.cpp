@@ -27,7 +27,7 @@ struct TransferArguments {
     std::string to, value, key, asset;
     uint64_t within_s = 600;
     uint64_t wait_ms = 30'000;
-    bool load = false, json = false, is_relayed = false, is_stamped = false;
+    bool load = false, json = false, is_relayed = false, is_stamped = false, is_unchecked = false;
     uint64_t seconds = 10;
     LoadOptions settings;
     TokenArguments token;
@@ -47,7 +47,8 @@ Result<ExitCode> transfer_elsewhere(const TransferArguments& options, const Remo
                                                  .to = to,
                                                  .amount = value,
                                                  .asset = options.asset,
-                                                 .how = link_options_of(options, key)}));
+                                                 .how = link_options_of(options, key),
+                                                 .is_unchecked = options.is_unchecked}));
     const std::string name = to_hex0x(receipt.bundle.view());
     if (options.json)
         print_json(boost::json::object{{"bundle", name},
@@ -60,7 +61,9 @@ Result<ExitCode> transfer_elsewhere(const TransferArguments& options, const Remo
                        ? ""
                        : fmt::format(": {} has not confirmed it yet", to.ledger));
     else if (receipt.here == chain::BundleStatus::aborted)
-        fmt::print("{} was aborted: the money is back\n", name);
+        fmt::print("{} was aborted: the money is back{}{}\n", name,
+                   receipt.waits_for.empty() ? "" : "\nThe last problem was at ",
+                   receipt.waits_for);
     else
         fmt::print(
             "{} waits for {}{}{}\n"
@@ -77,6 +80,7 @@ Result<ExitCode> transfer_elsewhere(const TransferArguments& options, const Remo
 Result<ContractSend> payment_of(const TransferArguments& options, const Address& to,
                                 const U256& value, const crypto::AccountKey& key) {
     if (options.asset.empty()) return ContractSend{.to = to, .value = value, .data = {}};
+    if (!options.is_unchecked) TRY(check_receiver(to));
     const auto money = TRY(money_of(options.ledgers, options.asset, key));
     return ContractSend{
         .to = ledger::links_address(), .value = {}, .data = ledger::encode_send(money, to, value)};
@@ -213,10 +217,11 @@ void add_transfer_command(CLI::App& app, Run& chosen) {
     add_nodes_options(*command, options->connection);
     command->add_option("--to", options->to,
                         "Receiving account, or LEDGER:ACCOUNT on another ledger");
+    options->ledgers = ledgers_in_environment();
     command
         ->add_option("--ledger", options->ledgers,
-                     "Node of another ledger, as NAME=HOST:PORT; may be repeated")
-        ->envname(ledgers_variable)
+                     "Node of another ledger, as NAME=HOST:PORT; may be repeated (default: "
+                     "HOLDFAST_LEDGERS)")
         ->delimiter(',');
     command->add_option("--money-of", options->asset,
                         "Name of the ledger whose money to send (default: the payer's own)");
@@ -243,6 +248,11 @@ void add_transfer_command(CLI::App& app, Run& chosen) {
         ->capture_default_str()
         ->check(CLI::Range(1, 500));
     add_token_options(*command, options->token);
+    command
+        ->add_flag("--unchecked", options->is_unchecked,
+                   "To another ledger, or with --money-of: pay although the money cannot arrive "
+                   "now, or would be lost")
+        ->excludes("--token");
     command->add_flag("--json", options->json, "Print the receipt or the measurements as JSON");
     command->callback([options, command, &chosen] {
         options->endpoints = endpoints_of(options->connection);

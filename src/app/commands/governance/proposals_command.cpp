@@ -22,10 +22,22 @@ ReviewSource review_source(const LedgerClients& clients) {
 }
 
 Result<LedgerClients> connect_for_file(const ProposalsArguments& options, const Subject& subject) {
-    if (!change_of(subject) && !options.links.ledgers.empty())
-        return connect_deciding(TRY(connect_some(options.links)), subject);
-    const auto client = TRY(connect_ledger(endpoints_of(options.connection)));
-    return deciding_ledgers({client}, subject);
+    const bool uses_ledgers = !change_of(subject) && !options.links.ledgers.empty();
+    LedgerClients all;
+    // The first node of a ledger is used, so a typed --rpc wins over HOLDFAST_LEDGERS.
+    if (!uses_ledgers || !options.connection.rpc.empty()) {
+        all.push_back(TRY(connect_ledger(endpoints_of(options.connection))));
+        auto deciding = deciding_ledgers(all, subject);
+        if (deciding || !uses_ledgers) return deciding;
+    }
+    const auto reached = TRY(connect_some(options.links));
+    const auto ids = ledgers_of(subject);
+    for (const auto& node : reached.nodes)
+        if (std::ranges::count(ids, node->ledger()) != 0)
+            all.push_back(TRY(connect_ledger({node->client().address()})));
+    auto deciding = deciding_ledgers(all, subject);
+    if (!deciding) TRY(reached.check_all(deciding.error().detail));
+    return deciding;
 }
 
 struct FoundProposal {

@@ -81,8 +81,24 @@ Result<std::vector<std::string>> list_closed_links(const LinkArguments& options,
     return closed;
 }
 
+/// Returns the ledgers that `node` is linked with, and that it was not compared with. Any account
+/// can link a ledger, so one that the user has not named is no error.
+Result<json::array> list_unchecked_links(const LinkArguments& options, LinkedNode& node,
+                                         const LinkedNodes& nodes) {
+    const LedgerNames names = ledger_names(nodes);
+    const auto linked = TRY(node.followed());
+    json::array unchecked;
+    for (const auto& [ledger, followed] : linked)
+        if (!names.contains(ledger)) unchecked.emplace_back(to_hex0x(ledger.view()));
+    if (!options.json && !unchecked.empty())
+        fmt::print("  not compared with {} of its linked ledgers, so debts with them are unknown\n",
+                   unchecked.size());
+    return unchecked;
+}
+
 Result<ExitCode> list(const LinkArguments& options) {
-    auto nodes = TRY(connect_some(options));
+    const auto reached = TRY(connect_some(options));
+    const LinkedNodes& nodes = reached.nodes;
     const auto differences = find_debts(nodes, options.assets_max);
     std::vector<Result<OpenBundles>> bundles;
     for (const auto& node : nodes) bundles.push_back(open_bundles_at(*node));
@@ -111,29 +127,57 @@ Result<ExitCode> list(const LinkArguments& options) {
             names.push_back(json::string(to_hex0x(name.view())));
             if (!options.json) fmt::print("  {}\n", to_hex0x(name.view()));
         }
+        auto unchecked = TRY(list_unchecked_links(options, *node, nodes));
+        const bool is_partial =
+            !reached.unreached.empty() || (nodes.size() == 1 && !unchecked.empty());
+        if (is_partial && debts == json::array{}) debts = nullptr;  // "none" would be a guess
+        const bool has_all_assets = differences && differences->has_all_assets && !is_partial;
         all.push_back(json::object{{"name", node->name()},
                                    {"ledger", to_hex0x(node->ledger().view())},
                                    {"rules", rules.number},
                                    {"open", std::move(names)},
                                    {"done", open.done},
                                    {"debts", std::move(debts)},
-                                   {"allAssets", differences && differences->has_all_assets},
+                                   {"allAssets", has_all_assets},
+                                   {"unchecked", std::move(unchecked)},
                                    {"closed", json::array(closed.begin(), closed.end())}});
     }
     if (options.json) print_json(all);
+    TRY(reached.check_all(
+        "debts and open bundles may be missing from this list. To list only the other ledgers, "
+        "name only those with --ledger"));
     if (differences) return ExitCode::ok;
     return fail(differences.error().code,
                 "debts are not known without an old block: " + differences.error().detail);
 }
 
 /// Finds the bundle with this name on one of the ledgers.
-Result<chain::Bundle> find_bundle(const LinkedNodes& nodes, const Hash32& name) {
-    for (const auto& node : nodes) {
+Result<chain::Bundle> find_bundle(const ReachedLedgers& reached, const Hash32& name) {
+    for (const auto& node : reached.nodes) {
         auto open = TRY(node->open_bundles());
         if (const auto place = open.find(name); place != open.end()) return place->second;
     }
+    TRY(reached.check_all("the bundle may be there, because the other ledgers do not show it"));
+    for (const auto& node : reached.nodes) {
+        const auto names = TRY(node->open_names());
+        if (std::ranges::count(names, name) != 0)
+            return fail(errc::ledger_unchecked,
+                        fmt::format("the bundle is open on {}, but this node lacks its moves: name "
+                                    "a node with all blocks with --ledger",
+                                    node->name()));
+    }
     return fail(errc::no_bundle,
                 "these ledgers have no bundle with this name, or have already cleared it");
+}
+
+/// Fails if the ledger is not among those that answer. `effect`: what is not done without it.
+Status check_reached(const ReachedLedgers& reached, const Hash32& ledger, std::string_view effect) {
+    if (ledger_names(reached.nodes).contains(ledger)) return {};
+    const std::string text =
+        fmt::format("{}, because that needs the ledger {}. Name a running node of it with --ledger",
+                    effect, to_hex0x(ledger.view()));
+    TRY(reached.check_all(text));
+    return fail(errc::ledger_unnamed, text);
 }
 
 Result<Hash32> typed_name(const std::string& text) {
@@ -146,8 +190,9 @@ Result<Hash32> typed_name(const std::string& text) {
 
 Result<ExitCode> show(const LinkArguments& options) {
     const auto name = TRY(typed_name(options.bundle));
-    auto nodes = TRY(connect_some(options));
-    const auto bundle = TRY(find_bundle(nodes, name));
+    const auto reached = TRY(connect_some(options));
+    const LinkedNodes& nodes = reached.nodes;
+    const auto bundle = TRY(find_bundle(reached, name));
     std::map<Hash32, ledger::BundlePart> parts;
     for (const auto& node : nodes) {
         const auto reported = TRY(node->reports({name}));
@@ -161,6 +206,14 @@ Result<ExitCode> show(const LinkArguments& options) {
         print_json(bundle_json(bundle, parts, names, assets));
     else
         fmt::print("{}", bundle_text(bundle, parts, names, assets));
+    // A participant may have no right to read the coordinator's ledger, and so does not name it.
+    const Status decided =
+        check_reached(reached, bundle.coordinator(), "the bundle's outcome is unknown");
+    if (!decided && !reached.unreached.empty()) return std::unexpected(decided.error());
+    if (!decided) fmt::print(stderr, "holdfast: {}\n", decided.error().detail);
+    for (const Hash32& ledger : bundle.participants())
+        if (const Status seen = check_reached(reached, ledger, "a part is not shown"); !seen)
+            fmt::print(stderr, "holdfast: {}\n", seen.error().detail);
     return ExitCode::ok;
 }
 
@@ -192,54 +245,67 @@ Result<ExitCode> run_relay(const LinkArguments& options) {
 
 struct PayersBundle {
     crypto::AccountKey key;
-    LinkedNodes nodes;
+    ReachedLedgers reached;
     chain::Bundle bundle;
 };
 
 Result<PayersBundle> find_payers_bundle(const LinkArguments& options) {
     const auto key = TRY(read_account_key(options.key));
     const auto name = TRY(typed_name(options.bundle));
-    auto nodes = TRY(connect_some(options));
-    auto bundle = TRY(find_bundle(nodes, name));
-    return PayersBundle{.key = key, .nodes = std::move(nodes), .bundle = std::move(bundle)};
+    auto reached = TRY(connect_some(options));
+    auto bundle = TRY(find_bundle(reached, name));
+    return PayersBundle{.key = key, .reached = std::move(reached), .bundle = std::move(bundle)};
 }
 
-/// Sends a call about a bundle to each ledger where the key's account pays in it.
-Result<ExitCode> send_as_payer(
-    const LinkArguments& options, const PayersBundle& found,
-    const std::function<std::optional<Bytes>(const chain::Bundle&, bool decides)>& call_for) {
-    const auto& [key, nodes, bundle] = found;
-    const Address payer = account_of(key);
-    if (std::ranges::find(bundle.moves, payer, &chain::Move::from) == bundle.moves.end())
-        return fail(errc::rpc_refused, "it takes nothing from the caller");
-    for (const auto& node : nodes) {
-        const bool is_concerned = std::ranges::any_of(bundle.moves, [&](const chain::Move& move) {
-            return move.from_ledger == node->ledger() && move.from == payer;
-        });
-        auto call =
-            is_concerned ? call_for(bundle, bundle.coordinator() == node->ledger()) : std::nullopt;
-        if (!call) continue;
-        const auto done = TRY(node->transact(key, std::move(*call), options.wait_ms));
-        fmt::print("done on {}, in block {}\n", node->name(), done.height());
-    }
-    return ExitCode::ok;
+/// The ledgers on which the key's account pays in the bundle, one at least.
+Result<std::set<Hash32>> paying_ledgers(const PayersBundle& found) {
+    std::set<Hash32> ledgers;
+    for (const chain::Move& move : found.bundle.moves)
+        if (move.from == account_of(found.key)) ledgers.insert(move.from_ledger);
+    if (ledgers.empty()) return fail(errc::rpc_refused, "it takes nothing from the caller");
+    return ledgers;
+}
+
+Status send_as_payer(const LinkArguments& options, const PayersBundle& found, LinkedNode& node,
+                     Bytes call) {
+    const auto done = TRY(node.transact(found.key, std::move(call), options.wait_ms));
+    fmt::print("done on {}, in block {}\n", node.name(), done.height());
+    return {};
 }
 
 Result<ExitCode> agree(const LinkArguments& options) {
     const auto found = TRY(find_payers_bundle(options));
-    return send_as_payer(options, found, [](const chain::Bundle& bundle, bool decides) {
-        return decides ? std::nullopt : std::optional(ledger::encode_agree(bundle.name()));
-    });
+    auto ledgers = TRY(paying_ledgers(found));
+    ledgers.erase(found.bundle.coordinator());  // it has held the money since `begin`
+    if (ledgers.empty()) fmt::print("this account has agreed already, when the bundle began\n");
+    for (const Hash32& ledger : ledgers)
+        TRY(check_reached(found.reached, ledger, "no consent was given"));
+    for (const auto& node : found.reached.nodes)
+        if (ledgers.contains(node->ledger()))
+            TRY(send_as_payer(options, found, *node, ledger::encode_agree(found.bundle.name())));
+    return ExitCode::ok;
 }
 
+// One ledger is enough to end a bundle, so the others may be away.
 Result<ExitCode> cancel(const LinkArguments& options) {
+    constexpr std::string_view effect = "the payment was not cancelled";
     const auto found = TRY(find_payers_bundle(options));
-    if (found.bundle.moves.front().from == links::token_link::mailbox_of(account_of(found.key)))
-        return cancel_token_transfer(found.nodes, found.bundle, found.key);
-    return send_as_payer(options, found, [](const chain::Bundle& bundle, bool decides) {
-        return std::optional(decides ? ledger::encode_cancel(bundle)
-                                     : ledger::encode_refuse(bundle));
-    });
+    const auto& [key, reached, bundle] = found;
+    if (bundle.moves.front().from == links::token_link::mailbox_of(account_of(key))) {
+        TRY(check_reached(reached, bundle.coordinator(), effect));
+        return cancel_token_transfer(reached.nodes, bundle, key);
+    }
+    const auto ledgers = TRY(paying_ledgers(found));
+    bool is_cancelled = false;
+    for (const auto& node : reached.nodes) {
+        if (!ledgers.contains(node->ledger())) continue;
+        TRY(send_as_payer(options, found, *node,
+                          node->ledger() == bundle.coordinator() ? ledger::encode_cancel(bundle)
+                                                                 : ledger::encode_refuse(bundle)));
+        is_cancelled = true;
+    }
+    if (!is_cancelled) TRY(check_reached(reached, *ledgers.begin(), effect));
+    return ExitCode::ok;
 }
 
 }  // namespace

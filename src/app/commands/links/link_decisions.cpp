@@ -23,9 +23,10 @@ void add_correction_options(CLI::App& verb, LinkArguments& options) {
 }  // namespace
 
 void add_ledgers_option(CLI::App& verb, LinkArguments& options) {
+    options.ledgers = ledgers_in_environment();
     verb.add_option("--ledger", options.ledgers,
-                    "Node of a ledger, as NAME=HOST:PORT; repeat it for each ledger")
-        ->envname(ledgers_variable)
+                    "Node of a ledger, as NAME=HOST:PORT; repeat it for each ledger (default: "
+                    "HOLDFAST_LEDGERS)")
         ->delimiter(',');
 }
 

@@ -139,8 +139,10 @@ Result<ExitCode> move_home(const LinkArguments& options) {
     const auto done = TRY(run_bundle(*from, *to, std::move(moves),
                                      {.key = key, .within_s = 600, .wait_ms = options.wait_ms}));
     if (done.here != chain::BundleStatus::committed) {
-        fmt::print(stderr, "holdfast: not complete yet, {}: holdfast link show {}\n",
-                   done.waits_for, to_hex0x(done.bundle.view()));
+        fmt::print(
+            stderr, "holdfast: {}{}{}: holdfast link show {}\n",
+            done.here == chain::BundleStatus::aborted ? "the move was aborted" : "not complete yet",
+            done.waits_for.empty() ? "" : ", ", done.waits_for, to_hex0x(done.bundle.view()));
         return ExitCode::failed;
     }
     fmt::print("the home of {} is now {}\n", to_hex0x(account.view()), to->name());

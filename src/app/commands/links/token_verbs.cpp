@@ -50,7 +50,8 @@ json::array token_holdings_json(const TokenHoldings& holdings) {
 // In JSON, each row is about money. So the tokens are inside that of the ledger's own.
 Result<ExitCode> show_link_balances(const HoldingArguments& options) {
     const auto account = TRY(crypto::typed_address(options.link.account));
-    const auto nodes = TRY(connect_some(options.link));
+    const auto reached = TRY(connect_some(options.link));
+    const LinkedNodes& nodes = reached.nodes;
     json::array all;
     for (const auto& here : nodes) {
         const auto tokens = TRY(fetch_token_holdings(*here, nodes, account, options.newest));
@@ -76,6 +77,9 @@ Result<ExitCode> show_link_balances(const HoldingArguments& options) {
                        tokens.list_size_max);
     }
     if (options.link.json) print_json(all);
+    TRY(reached.check_all(
+        "the account may have more than is shown. To see only the other ledgers, name only those "
+        "with --ledger"));
     return ExitCode::ok;
 }
 
@@ -107,7 +111,11 @@ Result<ExitCode> withdraw_token(const HoldingArguments& options) {
     const auto key = TRY(read_account_key(options.link.key));
     Address owner = account_of(key);
     if (!options.link.account.empty()) owner = TRY(crypto::typed_address(options.link.account));
-    const auto nodes = TRY(connect_some(options.link));
+    const auto reached = TRY(connect_some(options.link));
+    const LinkedNodes& nodes = reached.nodes;
+    for (const std::string& name : {options.link.here, options.asset})
+        if (std::ranges::count(reached.unreached, name) != 0)
+            TRY(reached.check_all("nothing was withdrawn"));
     LinkedNode* node = TRY(linked_node_named(nodes, options.link.here));
     const Hash32 asset = TRY(typed_asset_name(nodes, options.asset));
     auto token = TRY(token_to_withdraw(nodes, asset));
