@@ -15,13 +15,6 @@ namespace {
 
 using Outcome = Finding::Outcome;
 
-/// How much `one` is above `other`. Totals wrap around, so half of all differences are negative.
-U256 excess_of(const U256& one, const U256& other) {
-    constexpr unsigned bits_max = 255;
-    const U256 difference = one - other;
-    return difference.bit_length() > bits_max ? U256{} : difference;
-}
-
 U256 distance_of(const U256& one, const U256& other) {
     return excess_of(one, other) + excess_of(other, one);
 }
@@ -254,7 +247,8 @@ Status add_findings(const LedgerGroup& group, std::span<const Asset> assets, uin
     if (std::ranges::any_of(before, &Tally::needs_bundles)) {
         std::set<Hash32> names;
         for (const Asset& asset : assets) names.insert(asset.name);
-        open = TRY(open_payments(group.ledgers, names, open_max));
+        const auto is_wanted = [&](const Hash32& name) { return names.contains(name); };
+        open = TRY(open_payments(group.ledgers, is_wanted, open_max));
         after = TRY(read_tallies(group, assets));
     }
     for (size_t i = 0; i < assets.size(); ++i) {

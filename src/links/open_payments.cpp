@@ -49,10 +49,13 @@ OpenPayment payment_of(const chain::Bundle& bundle, const chain::Move& move,
     OpenPayment it{.payer = move.from_ledger,
                    .receiver = move.to_ledger,
                    .amount = move.amount,
+                   .deadline = bundle.deadline,
                    .at_payer = payer.known().status,
                    .at_receiver = end.status,
                    .payer_decides = payer_bit == 0,
                    .receiver_decides = bundle.coordinator() == move.to_ledger,
+                   .receiver_pays = std::ranges::count(bundle.moves, move.to_ledger,
+                                                       &chain::Move::from_ledger) != 0,
                    .is_awaited = (end.awaited & payer_bit) != 0,
                    .is_cleared = end.status == BundleStatus::unknown &&
                                  receiver.certified.time >= bundle.deadline};
@@ -69,6 +72,12 @@ OpenPayment payment_of(const chain::Bundle& bundle, const chain::Move& move,
 }
 
 }  // namespace
+
+U256 excess_of(const U256& one, const U256& other) {
+    constexpr unsigned bits_max = 255;
+    const U256 difference = one - other;
+    return difference.bit_length() > bits_max ? U256{} : difference;
+}
 
 bool will_be_taken_again(const OpenPayment& it) {
     return it.is_held() && it.is_over_at_receiver();
@@ -100,9 +109,9 @@ bool is_in_no_stock(const OpenPayment& it) {
            (it.at_payer == BundleStatus::committed && it.is_unreserved && !it.is_cleared);
 }
 
-Result<std::optional<OpenPayments>> open_payments(std::span<Books* const> ledgers,
-                                                  const std::set<Hash32>& assets,
-                                                  uint64_t open_max) {
+Result<std::optional<OpenPayments>> open_payments(
+    std::span<Books* const> ledgers, const std::function<bool(const Hash32&)>& is_wanted,
+    uint64_t open_max) {
     std::map<Hash32, chain::Bundle> open;
     std::map<Hash32, std::vector<BundleSide>> sides;  // by ledger, in the order of `names`
     for (Books* at : ledgers) {
@@ -115,8 +124,7 @@ Result<std::optional<OpenPayments>> open_payments(std::span<Books* const> ledger
     }
     const auto counts = [&](const chain::Move& move) {
         return move.from_ledger != move.to_ledger && sides.contains(move.from_ledger) &&
-               sides.contains(move.to_ledger) && assets.contains(move.asset) &&
-               !move.amount.is_zero();
+               sides.contains(move.to_ledger) && is_wanted(move.asset) && !move.amount.is_zero();
     };
     std::vector<Hash32> names, keys;
     for (const auto& [name, bundle] : open) {

@@ -1,8 +1,6 @@
 // What open bundles move between ledgers, and how far each side has booked it.
 #pragma once
 
-#include <set>
-
 #include "links/books.h"
 
 namespace holdfast::links {
@@ -12,11 +10,13 @@ namespace holdfast::links {
 struct OpenPayment {
     Hash32 payer, receiver;
     U256 amount;
+    uint64_t deadline = 0;
     chain::BundleStatus at_payer = chain::BundleStatus::unknown,
                         at_receiver = chain::BundleStatus::unknown;
     bool payer_decides = false, receiver_decides = false;
-    bool is_counted = false;  ///< in the totals of a side that has committed it
-    bool is_awaited = false;  ///< the receiver waits for the payer's commit
+    bool receiver_pays = false;  ///< in another move of the bundle
+    bool is_counted = false;     ///< in the totals of a side that has committed it
+    bool is_awaited = false;     ///< the receiver waits for the payer's commit
     bool is_cleared = false;  ///< the receiver has forgotten it, or lost it: `release` then ends it
     bool is_unreserved = false;  ///< by the receiver's newest block, and it can still arrive
     bool will_return = false;    ///< by the newest blocks of both
@@ -32,6 +32,9 @@ struct OpenPayment {
     }
 };
 
+/// How much `one` is above `other`. Totals wrap around, so half of all differences are negative.
+U256 excess_of(const U256& one, const U256& other);
+
 /// The payer's backup holds what the receiver has credited, so no account has that money twice.
 bool will_be_taken_again(const OpenPayment& it);
 bool is_in_flight(const OpenPayment& it);
@@ -43,11 +46,11 @@ bool may_be_in_stock_twice(const OpenPayment& it);
 bool is_in_no_stock(const OpenPayment& it);
 
 using OpenPayments = std::map<Hash32, std::vector<OpenPayment>>;  ///< by asset
-/// Between any two of these ledgers. Null: one has more than `open_max` open bundles, or lacks the
-/// moves of one.
-Result<std::optional<OpenPayments>> open_payments(std::span<Books* const> ledgers,
-                                                  const std::set<Hash32>& assets,
-                                                  uint64_t open_max);
+/// Between any two of these ledgers, in each asset that `is_wanted`. Null: one has more than
+/// `open_max` open bundles, or lacks the moves of one.
+Result<std::optional<OpenPayments>> open_payments(
+    std::span<Books* const> ledgers, const std::function<bool(const Hash32&)>& is_wanted,
+    uint64_t open_max);
 
 /// A payer forgets a bundle at its deadline, by its own clock. If the receiver has lost it and has
 /// an earlier time, the payment seems missing but can still arrive. Returns for how many seconds.

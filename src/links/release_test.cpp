@@ -1,6 +1,7 @@
 // A lost payment arrives by its old proof, or the operators release it, but never both.
 #include <gtest/gtest.h>
 
+#include "links/lost_payments.h"
 #include "links/open_payments.h"
 #include "links/testing/restarting_world.h"
 
@@ -127,6 +128,53 @@ TEST_F(Release, MustWaitForWhatAFastPayerHasForgotten) {
 
     bank.clock_ahead_s = uint64_t{1} << 60;
     EXPECT_GT(wait_s(), 0U) << "the search ends";
+}
+
+/// The branch has lost a payment that is past its deadline, and that the bank still remembers.
+class RememberedPayment : public Release {
+  protected:
+    RememberedPayment() {
+        relay_all();
+        const auto before = branch.back_up();
+        late = pay_for_proof(7);
+        branch.restart_from(before);
+        pass(timeout_s);
+    }
+    /// The payment then arrives exactly if it was called restorable.
+    void expect_restorable(uint64_t amount) {
+        const Comparison it = comparison_of(bank, branch);
+        const auto lost =
+            lost_payments({it.other, branch.instance(), branch.now()}, it.all).value();
+        EXPECT_EQ(lost.empty() ? U256() : lost.front().restorable, U256(amount));
+        const U256 before = received();
+        branch.call(ann, late);
+        EXPECT_EQ(received() - before, U256(amount));
+    }
+
+    Bytes late;
+};
+
+TEST_F(RememberedPayment, CanBeRestored) {
+    expect_restorable(7);
+}
+
+TEST_F(RememberedPayment, CannotBeRestoredAfterARelease) {
+    ASSERT_TRUE(branch.call(ann, approved_release()));
+    expect_restorable(0);
+}
+
+TEST_F(RememberedPayment, CannotBeRestoredThreeDaysAfterAnotherOne) {
+    ASSERT_TRUE(branch.call(ben, small_arrivals[0]));
+    pass(window_s);
+    expect_restorable(0);
+}
+
+TEST_F(RememberedPayment, IsNotLostIfTheReceiverHasOnlyForgottenIt) {
+    const auto open =
+        comparison_of(bank, branch).one.open_bundles([](const Hash32&) { return false; });
+    ASSERT_TRUE(branch.call(ann, late));
+    for (const auto& [name, bundle] : open.value()) branch.call(ann, ledger::encode_forget(bundle));
+    expect_restorable(0);
 }
 
 class LackOfCertificates : public ::testing::Test, protected testing::RestartingWorld {};

@@ -57,6 +57,13 @@ bool is_forgotten_in(const U256& slot, uint64_t deadline) {
     return (slot.limbs[limb] & bit) != 0;
 }
 
+Hash32 released_at_slot() {
+    return slot_key(globals_area, 0, released_field);
+}
+Hash32 window_end_slot(const Hash32& instance, const Hash32& payer) {
+    return slot_of_both(window_area, instance, payer);
+}
+
 Hash32 remote_balance_slot(const Hash32& ledger, const Hash32& asset) {
     return slot_of_both(there_area, ledger, asset);
 }
@@ -194,17 +201,17 @@ bool LinksStore::may_have_forgotten(uint64_t deadline) {
 }
 
 uint64_t LinksStore::released_at() {
-    return storage_.read(slot_key(globals_area, 0, released_field)).low64();
+    return storage_.read(released_at_slot()).low64();
 }
 void LinksStore::put_released_at(uint64_t time) {
-    storage_.write(slot_key(globals_area, 0, released_field), time);
+    storage_.write(released_at_slot(), time);
 }
 
 uint64_t LinksStore::window_end(const Hash32& instance, const Hash32& payer) {
-    return storage_.read(slot_of_both(window_area, instance, payer)).low64();
+    return storage_.read(window_end_slot(instance, payer)).low64();
 }
 void LinksStore::put_window_end(const Hash32& instance, const Hash32& payer, uint64_t time) {
-    storage_.write(slot_of_both(window_area, instance, payer), time);
+    storage_.write(window_end_slot(instance, payer), time);
 }
 
 Consent LinksStore::consent(const Hash32& bundle, const Address& account) {
