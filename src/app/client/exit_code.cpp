@@ -376,6 +376,11 @@ constexpr std::array advices{
     Advice{"transfer.missing", ExitCode::failed,
            "the tokens were sent, but the receiver's ledger has lost them in a restart",
            "run `holdfast link list`: its operators must release them, unless they have done so"},
+    Advice{
+        "transfer.outcome_unknown", ExitCode::failed,
+        "the tokens have not arrived, and it is not known whether they are back",
+        "run the command again at a node that has all old blocks, or see in `holdfast link list` "
+        "whether they are missing; another reference can pay the receiver twice"},
     Advice{"transfer.reverted", ExitCode::failed, "executed, but reverted by the contract",
            "the contract's state has changed in the meantime: check your call, and run the command "
            "again"},

@@ -1,12 +1,16 @@
 // The name of money covers only its ledger, so no other field of its token is shown.
 #include "app/links/asset_text.h"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "app/client/decimal.h"
+#include "app/client/json_at.h"
 #include "base/saved_text.h"
 #include "chain/proposals/change.h"
 #include "crypto/typed_address.h"
+#include "ledger/contracts/abi.h"
 #include "links/listed_assets.h"
 
 namespace holdfast::app {
@@ -18,7 +22,40 @@ bool has_contract(const KnownAsset& asset) {
     return asset.token && !asset.token->origin.is_zero();
 }
 
+/// Null: the contract is gone, or its view fails. A node that refuses the call itself gives its
+/// error a name, and a failed execution has none.
+Result<std::optional<uint8_t>> fetch_decimals(LinkedNode& home, const Address& contract) {
+    constexpr uint64_t gas = 21'064 + 300'000;  // for the view, as much as the token link gives it
+    const auto output = home.client().call(
+        "eth_call", {boost::json::object{{"to", to_hex0x(contract.view())},
+                                         {"gas", U256(gas).to_hex_quantity()},
+                                         {"data", to_hex0x(ledger::abi::selector("decimals()"))}},
+                     "latest"});
+    if (!output) {
+        const CallError& error = output.error();
+        if (error.code == errc::rpc_refused && error.http_status == 0 && error.name.empty())
+            return std::nullopt;
+        return std::unexpected(error);
+    }
+    const auto bytes = from_hex(string_at(*output, ""));
+    if (!bytes || bytes->size() < ledger::abi::word_bytes) return std::nullopt;
+    const U256 word = ledger::abi::Decoder(*bytes).number();
+    if (word > U256(UINT8_MAX)) return std::nullopt;
+    return static_cast<uint8_t>(word.low64());
+}
+
+std::string changed_decimals_text(const KnownAsset& asset) {
+    if (!asset.home_decimals) return "";
+    return fmt::format(" [with {} decimals; {} {}]", asset.decimals(),
+                       asset.is_wrapped ? "at home, it now has" : "its wrappers have",
+                       asset.is_wrapped ? *asset.home_decimals : asset.token->decimals);
+}
+
 }  // namespace
+
+uint8_t KnownAsset::decimals() const {
+    return home_decimals && !is_wrapped ? *home_decimals : token->decimals;
+}
 
 LedgerNames ledger_names(const LinkedNodes& nodes) {
     LedgerNames names;
@@ -45,6 +82,21 @@ Result<std::vector<token_link::Token>> find_tokens(LinkedNode& node,
     return tokens;
 }
 
+Result<KnownAsset> present_token(const LinkedNodes& nodes, const token_link::Token& token) {
+    KnownAsset known{.name = token.asset(), .token = token};
+    const auto home =
+        std::ranges::find(nodes, token.home, [](const auto& one) { return one->ledger(); });
+    if (!has_contract(known) || token.is_unique || home == nodes.end()) return known;
+    const auto decimals = TRY(fetch_decimals(**home, token.origin));
+    if (decimals != token.decimals) known.home_decimals = decimals;
+    return known;
+}
+
+KnownAsset as_seen_on(const Hash32& ledger, KnownAsset asset) {
+    asset.is_wrapped = asset.token && asset.token->home != ledger;
+    return asset;
+}
+
 Result<KnownAsset> find_asset(const LinkedNodes& nodes, const Hash32& asset) {
     KnownAsset known{.name = asset};
     for (const auto& node : nodes) {
@@ -54,6 +106,7 @@ Result<KnownAsset> find_asset(const LinkedNodes& nodes, const Hash32& asset) {
         const auto tokens = TRY(find_tokens(*node, {asset}));
         if (!tokens.empty()) known.token = tokens.front();
     }
+    if (known.token) known.home_decimals = TRY(present_token(nodes, *known.token)).home_decimals;
     return known;
 }
 
@@ -67,13 +120,13 @@ std::string asset_text(const KnownAsset& asset, const U256& amount, const Ledger
         const token_link::Token& token = *asset.token;
         const std::string item = fmt::format("item {} of", token.number.to_decimal());
         // A bundle can name any amount of an item, and zero moves nothing.
-        const std::string count = !token.is_unique    ? decimal_text(amount, token.decimals)
+        const std::string count = !token.is_unique    ? decimal_text(amount, asset.decimals())
                                   : amount == U256(1) ? item
                                                       : amount.to_decimal() + " times " + item;
-        return fmt::format(R"({} "{}" ("{}", {}:{}))", count,
+        return fmt::format(R"({} "{}" ("{}", {}:{}){})", count,
                            issuer_text(token.symbol, symbol_bytes_max),
                            issuer_text(token.name, name_bytes_max), ledger_text(token.home, names),
-                           crypto::with_checksum(token.origin));
+                           crypto::with_checksum(token.origin), changed_decimals_text(asset));
     }
     if (!asset.issued)
         return fmt::format("{} of {}'s money", amount_text(amount), ledger_text(asset.name, names));
@@ -90,7 +143,11 @@ boost::json::object asset_json(const KnownAsset& asset) {
         all["origin"] = to_hex0x(token.origin.view());
         all["name"] = chain::escaped_text(token.name);
         all["symbol"] = chain::escaped_text(token.symbol);
-        all["decimals"] = token.decimals;
+        all["decimals"] = asset.decimals();
+        if (asset.home_decimals) {
+            all["homeDecimals"] = *asset.home_decimals;
+            all["wrapperDecimals"] = token.decimals;
+        }
         if (token.is_unique) all["item"] = token.number.to_decimal();
         return all;
     }

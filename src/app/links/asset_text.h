@@ -18,12 +18,24 @@ struct KnownAsset {
     Hash32 name;
     std::optional<ledger::IssuedAsset> issued = {};
     std::optional<links::token_link::Token> token = {};  ///< null: no token link knows it
+    /// Set only if the contract at home now has other decimals than `token`, which keeps those of
+    /// the first deposit. Wrappers keep them too.
+    std::optional<uint8_t> home_decimals = {};
+    bool is_wrapped = false;  ///< amounts are written as a wrapper shows them
+
+    /// With which amounts of `token` are written.
+    [[nodiscard]] uint8_t decimals() const;
 };
+/// Asks the token's own contract for its decimals, if `nodes` include its home.
+Result<KnownAsset> present_token(const LinkedNodes& nodes, const links::token_link::Token& token);
 /// What any of these ledgers knows. An answer counts only if its hash is the asset's name.
 Result<KnownAsset> find_asset(const LinkedNodes& nodes, const Hash32& asset);
 /// The same from the token link of one ledger, for many assets.
 Result<std::vector<links::token_link::Token>> find_tokens(LinkedNode& node,
                                                           const std::vector<Hash32>& assets);
+
+/// Makes the asset's amounts look as wallets show them on that ledger.
+KnownAsset as_seen_on(const Hash32& ledger, KnownAsset asset);
 
 /// Text that a contract chose, cut and escaped.
 std::string issuer_text(std::string_view raw, size_t bytes_max);

@@ -40,7 +40,15 @@ std::string bundle_state(const chain::Bundle& bundle, const BundleParts& parts,
     const auto decides = parts.find(bundle.coordinator());
     const std::string who = ledger_text(bundle.coordinator(), names);
     if (decides == parts.end()) return fmt::format("{}, which decides, does not answer", who);
-    switch (decides->second.record.status) {
+    const BundleStatus decision = decides->second.record.status;
+    for (const auto& [ledger, part] : parts)
+        if (ledger::is_over(decision) && ledger::is_over(part.record.status) &&
+            (decision == BundleStatus::committed) !=
+                (part.record.status == BundleStatus::committed))
+            return fmt::format(
+                "{} has {} it, but {} has {} it: `holdfast link list` shows any loss", who,
+                to_string(decision), ledger_text(ledger, names), to_string(part.record.status));
+    switch (decision) {
         case BundleStatus::committed:
             return "done: it happens on all of its ledgers";
         case BundleStatus::aborted:

@@ -165,6 +165,23 @@ Result<chain::Recoveries> LinkedNode::recoveries() {
     return fetch_recoveries(calls_of(client_));
 }
 
+Result<Hash32> LinkedNode::instance() {
+    const auto all = TRY(recoveries());
+    return all.empty() ? ledger_ : all.back().name();
+}
+
+Status LinkedNode::confirm_newest() {
+    if (is_final_by_work_) return {};
+    client_.read_surely(true);
+    const auto read = slot(ledger::open_count_slot());
+    client_.read_surely(false);
+    if (read) return {};
+    return fail(read.error().code,
+                fmt::format("the node of {} cannot confirm that it has the newest block, so name "
+                            "another member's: {}",
+                            name(), read.error().detail));
+}
+
 Result<bool> LinkedNode::has_gone_back() {
     return !TRY(fetch_recovery_names(calls_of(client_))).all.empty();
 }

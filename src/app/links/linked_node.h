@@ -43,7 +43,12 @@ class LinkedNode final : public links::LinkedLedger {
     [[nodiscard]] RpcClient& client() { return client_; }
     /// Whether another ledger keeps its blocks.
     Result<bool> is_private();
+    /// A node that is behind lacks payments in the same way as a ledger that has lost them. This
+    /// makes one linearizable read. Proof of work has none, so there it asks nothing.
+    Status confirm_newest();
     Result<chain::Recoveries> recoveries();
+    /// The name of its newest restart, or else its genesis hash.
+    Result<Hash32> instance();
     /// Of all open bundles. Unlike their moves, these need no old block.
     Result<std::vector<Hash32>> open_names();
     /// Null: it was not told of that ledger.

@@ -30,8 +30,10 @@ class HoldingsSearch {
             for (const auto& other : nodes)
                 TRY(add_list(ledger::AssetList::of_ledger(other->ledger(), is_unique)));
         }
-        TRY(find_owned());
+        TRY(find_owned(nodes));
         TRY(find_waiting(nodes, own));
+        for (TokenHolding& holding : found_.all)
+            holding.asset = as_seen_on(node_.ledger(), std::move(holding.asset));
         return std::move(found_);
     }
 
@@ -63,7 +65,7 @@ class HoldingsSearch {
                 "latest"};
     }
 
-    Status find_owned() {
+    Status find_owned(const LinkedNodes& nodes) {
         const auto tokens = TRY(find_tokens(node_, assets_));
         std::vector<Bytes> calls;
         for (const auto& token : tokens) calls.push_back(token_link::encode_wrapper_of(token));
@@ -91,7 +93,9 @@ class HoldingsSearch {
             holding.amount = holding.asset.token->is_unique
                                  ? U256(*word == ledger::abi::word_of(account_) ? 1 : 0)
                                  : *U256::from_big_endian(word->view());
-            if (!holding.amount.is_zero()) found_.all.push_back(std::move(holding));
+            if (holding.amount.is_zero()) continue;
+            holding.asset = TRY(present_token(nodes, *holding.asset.token));
+            found_.all.push_back(std::move(holding));
         }
         return {};
     }

@@ -2,6 +2,8 @@
 // and give better errors.
 #include "app/links/token_ledger.h"
 
+#include <thread>
+
 #include <fmt/format.h>
 
 #include "app/client/json_at.h"
@@ -11,7 +13,9 @@
 #include "app/links/link_transfer.h"
 #include "crypto/typed_address.h"
 #include "ledger/contracts/abi.h"
+#include "ledger/contracts/links/links.h"
 #include "ledger/contracts/links/links_install.h"
+#include "node/shared/config.h"
 
 namespace holdfast::app {
 namespace {
@@ -34,7 +38,10 @@ std::string revert_text(const CallError& error) {
 }  // namespace
 
 TokenLedger::TokenLedger(LinkedNode& node, TokenSigner signer)
-    : node_(&node), signer_(std::move(signer)), account_(account_of(signer_.key)) {}
+    : node_(&node),
+      signer_(std::move(signer)),
+      account_(account_of(signer_.key)),
+      can_confirm_(!node.is_final_by_work()) {}
 
 Result<TokenLedger> TokenLedger::open(LinkedNode& node, TokenSigner signer) {
     const chain::RuleSet rules = TRY(node.rules());
@@ -54,7 +61,9 @@ void TokenLedger::show(std::string_view text) const {
 
 std::unexpected<Error> TokenLedger::refusal(const CallError& error) const {
     constexpr size_t reason_bytes_max = 300;
-    if (error.code == errc::no_receipt) return fail(errc::transfer_unfinished, error.detail);
+    if (error.code == errc::no_receipt || error.is(node::errc::no_leader) ||
+        error.is(node::errc::read_timeout))
+        return fail(errc::transfer_unfinished, error.detail);
     if (error.code != errc::rpc_refused) return fail(error.code, error.detail);
     return fail(
         repair_of(error.detail).empty() ? errc::token_refused : error.code,
@@ -63,6 +72,27 @@ std::unexpected<Error> TokenLedger::refusal(const CallError& error) const {
 
 std::unexpected<Error> TokenLedger::invalid_output() const {
     return fail(errc::rpc_malformed, node_->client().url() + ": no output of the token link");
+}
+
+Status TokenLedger::await_confirmation() {
+    const auto until =
+        std::chrono::steady_clock::now() + std::chrono::milliseconds(signer_.wait_ms);
+    while (can_confirm_) {
+        const Status confirmed = node_->confirm_newest();
+        if (confirmed) break;
+        // A private ledger on proof of work always refuses, with the error of one that is cut off.
+        can_confirm_ = !TRY(node_->is_private());
+        if (can_confirm_ && std::chrono::steady_clock::now() >= until)
+            return fail(errc::transfer_unfinished, confirmed.error().detail);
+        std::this_thread::sleep_for(100ms);
+    }
+    return {};
+}
+
+std::string TokenLedger::warning() const {
+    if (can_confirm_) return "";
+    return fmt::format(". The node of {} may only be behind, so first ask another one",
+                       node_->name());
 }
 
 RpcResponse TokenLedger::simulate(const Address& from, const ContractSend& call) {
@@ -111,6 +141,24 @@ Result<token_link::Transfer> TokenLedger::transfer_of(const token_link::Order& o
 Result<Hash32> TokenLedger::arrival_of(const Hash32& from_ledger, const token_link::Order& order) {
     const Bytes output = TRY(view(token_link::encode_arrival_of(from_ledger, account_, order)));
     return ledger::abi::Decoder(output).hash();
+}
+
+// The state keeps no trace of a refund. Its log has the status that the receiver's ledger proved.
+Result<Refund> TokenLedger::refund_of(const chain::Bundle& bundle) {
+    const json::array topics{
+        json::string(to_hex0x(ledger::abi::topic(ledger::bundle_paid_event).view())),
+        json::string(to_hex0x(bundle.name().view()))};
+    const auto logs = node_->client().call(
+        "eth_getLogs", {json::object{{"address", to_hex0x(ledger::links_address().view())},
+                                     {"topics", topics},
+                                     {"fromBlock", "earliest"}}});
+    if (!logs && logs.error().code != errc::rpc_refused) return std::unexpected(logs.error());
+    if (!logs || list_at(*logs, "").empty()) return Refund::unknown;
+    const auto proven = fixed_from_hex<Hash32>(text_at(list_at(*logs, "").front(), "/data"));
+    if (!proven) return fail(errc::rpc_malformed, node_->client().url() + ": an invalid log");
+    for (const auto failed : {chain::BundleStatus::refused, chain::BundleStatus::aborted})
+        if (*proven == ledger::abi::word_of(static_cast<uint64_t>(failed))) return Refund::made;
+    return Refund::none;
 }
 
 Result<U256> TokenLedger::waiting(const Hash32& asset, const Address& owner) {

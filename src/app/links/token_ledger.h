@@ -21,6 +21,13 @@ struct TokenSigner {
     std::function<void(const std::string&)> on_step = {};
 };
 
+/// Whether the sender's ledger has returned a payment after it had committed it.
+enum class Refund : uint8_t {
+    unknown,  ///< the node has no log that tells
+    made,
+    none,
+};
+
 class TokenLedger {
   public:
     /// `node` outlives the result. Errors: errc::links_unknown, rpc.*.
@@ -31,6 +38,19 @@ class TokenLedger {
     /// A step on this ledger.
     void show(std::string_view text) const;
 
+    /// Runs `read` with linearizable reads, for a conclusion from something that the ledger lacks.
+    /// Errors: errc::transfer_unfinished if the node cannot confirm its newest block in time.
+    template <class Read>
+    std::invoke_result_t<Read> read_newest(const Read& read) {
+        TRY(await_confirmation());
+        node_->client().read_surely(can_confirm_);
+        auto result = read();
+        node_->client().read_surely(false);
+        return result;
+    }
+    /// Some ledgers have no linearizable reads. Then such a conclusion ends with this warning.
+    [[nodiscard]] std::string warning() const;
+
     // These send nothing, and work before the token link is installed.
     Result<token_link::Token> token_at(const Address& local, bool is_unique, const U256& number);
     /// The token's contract on this ledger. Zero: it is this ledger's money.
@@ -39,6 +59,8 @@ class TokenLedger {
     /// The bundle of any attempt of the signer's transfer from that ledger, if it is held or
     /// committed here. Otherwise zero.
     Result<Hash32> arrival_of(const Hash32& from_ledger, const token_link::Order& order);
+    /// Ask once this ledger has heard how the bundle has ended for the receiver.
+    Result<Refund> refund_of(const chain::Bundle& bundle);
     /// In the owner's mailbox.
     Result<U256> waiting(const Hash32& asset, const Address& owner);
     /// The token is of the order's kind, and the signer owns enough of it.
@@ -67,6 +89,7 @@ class TokenLedger {
   private:
     TokenLedger(LinkedNode& node, TokenSigner signer);
 
+    Status await_confirmation();
     RpcResponse simulate(const Address& from, const ContractSend& call);
     Result<Bytes> view(const Bytes& call);
     Result<Bytes> next_approval(const token_link::Order& order);
@@ -82,6 +105,7 @@ class TokenLedger {
     TokenSigner signer_;
     Address account_;
     bool is_installed_ = false;
+    bool can_confirm_;  ///< false: the ledger has no linearizable reads
 };
 
 }  // namespace holdfast::app

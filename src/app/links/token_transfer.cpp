@@ -11,6 +11,7 @@
 #include "app/links/asset_text.h"
 #include "app/links/link_service.h"
 #include "app/links/link_transfer.h"
+#include "base/utc.h"
 
 namespace holdfast::app {
 namespace {
@@ -23,12 +24,14 @@ bool is_cleared(const chain::Bundle& bundle, const ledger::BundlePart& part) {
     return part.record.status == BundleStatus::unknown && part.time >= bundle.deadline;
 }
 
-Status check_linked(LinkedNode& at, LinkedNode& other) {
-    if (!TRY(at.link(other.ledger())))
-        return fail(links::errc::no_link,
-                    fmt::format("{} does not know {}: holdfast link add --key FILE", at.name(),
-                                other.name()));
-    return {};
+Status check_linked(TokenLedger& at, const LinkedNode& other) {
+    const auto find_link = [&] { return at.node().link(other.ledger()); };
+    auto link = TRY(find_link());
+    if (!link) link = TRY(at.read_newest(find_link));
+    if (link) return {};
+    return fail(links::errc::no_link,
+                fmt::format("{} does not know {}: holdfast link add --key FILE", at.node().name(),
+                            other.name()));
 }
 
 class TokenAttempt {
@@ -41,19 +44,11 @@ class TokenAttempt {
     /// Null: the tokens are back, and the next attempt is due. This one had failed before this run,
     /// or the receiver's ledger has another.
     Result<std::optional<TokenReceipt>> run() {
-        // In this order, an arrival of another run's `send` does not look lost.
-        const Hash32 arrived = TRY(arrival());
-        const BundleStatus found = TRY(here_.transfer_of(transfer_.order)).status;
-        const bool is_new = found == BundleStatus::unknown;
-        if (is_new && !arrived.is_zero())
-            return fail(
-                errc::may_have_arrived,
-                fmt::format("{} has it as bundle {}, and {} has lost that", there_.node().name(),
-                            to_hex0x(arrived.view()), here_.node().name()));
-        if (is_new) TRY(start());
+        const bool is_new = TRY(send_once());
         auto receipt = finish(is_new);
         if (receipt || receipt.error().code == errc::transfer_aborted ||
             receipt.error().code == errc::transfer_missing ||
+            receipt.error().code == errc::outcome_unknown ||
             receipt.error().code == errc::transfer_unfinished)
             return receipt;
         return fail(errc::transfer_unfinished, describe(receipt.error()));
@@ -68,8 +63,8 @@ class TokenAttempt {
         if (token.home != from.ledger() && token.home != to.ledger())
             return fail(errc::token_refused,
                         "send the token home first, to ledger " + to_hex0x(token.home.view()));
-        TRY(check_linked(from, to));
-        TRY(check_linked(to, from));
+        TRY(check_linked(here_, to));
+        TRY(check_linked(there_, from));
         if (token.home == to.ledger() && !token.origin.is_zero())
             TRY(there_.check_payout(token, transfer_.order.to, transfer_.order.value));
         if (transfer_.is_relayed) return {};
@@ -86,6 +81,29 @@ class TokenAttempt {
         if (!transfer_.is_relayed) TRY(there_.install());
         return here_.send(order,
                           seconds_for_bundle(here_.node(), there_.node(), transfer_.within_s));
+    }
+
+    /// False: it was sent before.
+    Result<bool> send_once() {
+        const auto is_sent = [this]() -> Result<bool> {
+            return TRY(here_.transfer_of(transfer_.order)).status != BundleStatus::unknown;
+        };
+        // In this order, an arrival of another run's `send` does not look lost.
+        const Hash32 arrived = TRY(arrival());
+        if (TRY(is_sent())) return false;
+        if (!arrived.is_zero()) {
+            if (TRY(here_.read_newest(is_sent))) return false;
+            return fail(
+                errc::may_have_arrived,
+                fmt::format("{} has it as bundle {}, and {} has lost that{}", there_.node().name(),
+                            to_hex0x(arrived.view()), here_.node().name(), here_.warning()));
+        }
+        const Status started = start();
+        if (started) return true;
+        // The sender takes a refusal to mean that no run has sent the tokens.
+        if (started.error().code == errc::token_refused && TRY(here_.read_newest(is_sent)))
+            return false;
+        return std::unexpected(started.error());
     }
 
     Result<std::optional<TokenReceipt>> finish(bool is_new) {
@@ -108,10 +126,13 @@ class TokenAttempt {
         if (end == TokenOutcome::arrived || end == TokenOutcome::open) return receipt;
         const std::string name = to_hex0x(receipt.bundle->view());
         if (end == TokenOutcome::missing)
-            return fail(errc::transfer_missing,
-                        fmt::format("{} lacks bundle {}", there_.node().name(), name));
-        here_.show(fmt::format("bundle {} was aborted", name));
+            return fail(errc::transfer_missing, loss_text(*sent.bundle));
+        if (end != TokenOutcome::unknown) here_.show(fmt::format("bundle {} was aborted", name));
         TRY(here_.deliver(receipt.token, account_of(here_.signer().key)));
+        if (end == TokenOutcome::unknown)
+            return fail(errc::outcome_unknown,
+                        fmt::format("the node of {} has no log of the bundle's end, and {}",
+                                    here_.node().name(), loss_text(*sent.bundle)));
         // The next attempt finds out what became of the one that the receiver's ledger has.
         if (end == TokenOutcome::superseded) return std::nullopt;
         if (end == TokenOutcome::reversed)
@@ -121,12 +142,35 @@ class TokenAttempt {
         return fail(errc::transfer_aborted, problem_.empty() ? name : problem_);
     }
 
+    [[nodiscard]] std::string loss_text(const chain::Bundle& bundle) const {
+        const std::string name = to_hex0x(bundle.name().view());
+        if (!is_held_there_)
+            return fmt::format("{} lacks bundle {}{}", there_.node().name(), name,
+                               there_.warning());
+        return fmt::format("{} lacks the commit of bundle {}, and holds the bundle until {}{}",
+                           there_.node().name(), name,
+                           utc_text((bundle.deadline + ledger::loss_is_certain_after) * 1000),
+                           there_.warning());
+    }
+
     Result<TokenOutcome> outcome(const chain::Bundle& bundle) {
-        const auto here = TRY(here_.node().reports({bundle.name()}));
-        const auto there = TRY(there_.node().reports({bundle.name()}));
+        const auto here = TRY(here_.node().reports({bundle.name()})).front().part;
+        const auto there = TRY(there_.node().reports({bundle.name()})).front().part;
         const BundleStatus recorded = TRY(here_.transfer_of(transfer_.order)).status;
         const Hash32 arrived = TRY(arrival());
-        return token_outcome(bundle, recorded, here.front().part, there.front().part, arrived);
+        const auto end = token_outcome(bundle, recorded, here, there, arrived, Refund::unknown);
+        if (end != TokenOutcome::unknown) return end;
+
+        // The receiver seems to lack the tokens. But its node, or its certificates, can be behind.
+        is_held_there_ = there.record.status == BundleStatus::held;
+        const Refund refund = TRY(here_.refund_of(bundle));
+        return there_.read_newest([&]() -> Result<TokenOutcome> {
+            const U256 newest = TRY(there_.node().slot(ledger::status_slot(bundle.name())));
+            const Hash32 newest_arrival = TRY(arrival());
+            if (ledger::decode_status(newest).status != there.record.status)
+                return TokenOutcome::open;
+            return token_outcome(bundle, recorded, here, there, newest_arrival, refund);
+        });
     }
 
     /// Returns `open` only if others relay.
@@ -167,35 +211,43 @@ class TokenAttempt {
 
     TokenLedger &here_, &there_;
     TokenTransfer transfer_;
-    std::string problem_;  ///< the last one of the relayer
+    std::string problem_;         ///< the last one of the relayer
+    bool is_held_there_ = false;  ///< as last read
 };
 
 }  // namespace
 
 TokenOutcome token_outcome(const chain::Bundle& bundle, BundleStatus recorded,
                            const ledger::BundlePart& here, const ledger::BundlePart& there,
-                           const Hash32& arrival) {
+                           const Hash32& arrival, Refund refund) {
     const bool is_cleared_here = is_cleared(bundle, here) || here.record.is_kept;
     const BundleStatus decision = is_cleared_here ? recorded : here.record.status;
     const BundleStatus followed = there.record.status;
-    if (!ledger::is_over(decision) || followed == BundleStatus::held) return TokenOutcome::open;
+    if (!ledger::is_over(decision)) return TokenOutcome::open;
     // Also if a restart has reversed the decision: another attempt would pay the receiver twice.
     if (followed == BundleStatus::committed) return TokenOutcome::arrived;
     const auto returned = [&arrival](TokenOutcome how) {
         return arrival.is_zero() ? how : TokenOutcome::superseded;
     };
     if (decision != BundleStatus::committed) {
-        // In a block that is not final yet. The next attempt could not be held meanwhile.
-        const bool is_held = arrival == bundle.name() && !is_cleared(bundle, there);
+        // Also in a block that is not final yet. The next attempt could not be held meanwhile.
+        const bool is_held = followed == BundleStatus::held ||
+                             (arrival == bundle.name() && !is_cleared(bundle, there));
         return is_held ? TokenOutcome::open : returned(TokenOutcome::aborted);
     }
     // The other ledger may have lost it. Relayers repeat it there before they clear it here.
+    const bool has_reported =
+        ledger::is_over(followed) && ledger::have_all_reported(here.record, bundle);
+    if (!is_cleared_here && !has_reported) return TokenOutcome::open;
     if (followed == BundleStatus::unknown) {
-        if (!is_cleared_here || !is_cleared(bundle, there)) return TokenOutcome::open;
-        return arrival == bundle.name() ? TokenOutcome::arrived : TokenOutcome::missing;
+        if (!is_cleared(bundle, there)) return TokenOutcome::open;
+        if (arrival == bundle.name()) return TokenOutcome::arrived;
     }
-    const bool is_back = is_cleared_here || ledger::have_all_reported(here.record, bundle);
-    return is_back ? returned(TokenOutcome::reversed) : TokenOutcome::open;
+    // A restart can have changed the other ledger's end since this ledger heard of it. So that end
+    // does not show whether this ledger has taken the tokens back.
+    if (refund == Refund::unknown) return TokenOutcome::unknown;
+    if (refund == Refund::none) return TokenOutcome::missing;
+    return returned(TokenOutcome::reversed);
 }
 
 Result<TokenReceipt> transfer_token(TokenLedger& here, TokenLedger& there,

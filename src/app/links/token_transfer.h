@@ -10,6 +10,8 @@ namespace errc {
 inline constexpr Errc transfer_aborted{"transfer.aborted"};  ///< the sender has the tokens back
 inline constexpr Errc may_have_arrived{"transfer.may_have_arrived"};  ///< the sender has lost it
 inline constexpr Errc transfer_missing{"transfer.missing"};           ///< the receiver has lost it
+/// The receiver lacks the tokens, and no log shows whether the sender has them back.
+inline constexpr Errc outcome_unknown{"transfer.outcome_unknown"};
 }  // namespace errc
 
 struct TokenTransfer {
@@ -28,8 +30,8 @@ struct TokenReceipt {
 };
 
 /// Both ledgers may be the same. Errors: errc::transfer_unfinished once tokens may have moved,
-/// errc::transfer_aborted, errc::transfer_missing, and before that errc::token_refused,
-/// errc::may_have_arrived, links.*, rpc.*.
+/// errc::transfer_aborted, errc::transfer_missing, errc::outcome_unknown, and before that
+/// errc::token_refused, errc::may_have_arrived, links.*, rpc.*.
 Result<TokenReceipt> transfer_token(TokenLedger& here, TokenLedger& there,
                                     const TokenTransfer& transfer);
 
@@ -39,13 +41,14 @@ enum class TokenOutcome : uint8_t {
     aborted,     ///< in the sender's mailbox, and no longer held on the other ledger
     reversed,    ///< committed after a restart, but aborted there: in the sender's mailbox
     superseded,  ///< one of these two, but the other ledger has an attempt of this transfer
-    missing,     ///< committed and cleared, but the other ledger has lost it in a restart
+    missing,     ///< committed and not returned, but the other ledger has lost it in a restart
+    unknown,     ///< `reversed`, `superseded` or `missing`: only the refund's log can tell
 };
 /// From what both ledgers can prove. `recorded` is the token link's status, which was read after
 /// `here`. It counts once relayers have cleared the bundle. So does `arrival`, which was read after
 /// `there`: see TokenLedger::arrival_of.
 TokenOutcome token_outcome(const chain::Bundle& bundle, chain::BundleStatus recorded,
                            const ledger::BundlePart& here, const ledger::BundlePart& there,
-                           const Hash32& arrival);
+                           const Hash32& arrival, Refund refund);
 
 }  // namespace holdfast::app

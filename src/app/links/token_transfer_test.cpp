@@ -5,6 +5,11 @@
 
 #include "app/client/decimal.h"
 #include "app/links/asset_text.h"
+#include "app/links/bundle_text.h"
+#include "ledger/bundle_logs.h"
+#include "ledger/contracts/links/links_arrivals.h"
+#include "links/lost_payments.h"
+#include "links/testing/restarting_world.h"
 
 namespace holdfast::app {
 namespace {
@@ -16,9 +21,11 @@ class TokenOutcomes : public ::testing::Test {
     static ledger::BundlePart early(State status) { return {{.status = status}, 99}; }
     static ledger::BundlePart late(State status) { return {{.status = status}, 100}; }
     static TokenOutcome of(State recorded, const ledger::BundlePart& here,
-                           const ledger::BundlePart& there, std::optional<Hash32> arrival = {}) {
+                           const ledger::BundlePart& there, std::optional<Hash32> arrival = {},
+                           Refund refund = Refund::none) {
         const chain::Bundle bundle{.deadline = 100, .moves = {{.to_ledger = Hash32{{1}}}}};
-        return token_outcome(bundle, recorded, here, there, arrival.value_or(bundle.name()));
+        return token_outcome(bundle, recorded, here, there, arrival.value_or(bundle.name()),
+                             refund);
     }
 };
 
@@ -62,7 +69,7 @@ TEST_F(TokenOutcomes, FollowTheReceiverAfterARestart) {
     EXPECT_EQ(of(State::committed, committed, late(State::unknown)), TokenOutcome::open);
     EXPECT_EQ(of(State::committed, committed, late(State::aborted)), TokenOutcome::open);
     committed.record.reporters = 1;
-    EXPECT_EQ(of(State::committed, committed, late(State::aborted), Hash32{}),
+    EXPECT_EQ(of(State::committed, committed, late(State::aborted), Hash32{}, Refund::made),
               TokenOutcome::reversed);
 }
 
@@ -70,8 +77,178 @@ TEST_F(TokenOutcomes, AreSupersededByAnAttemptThatTheReceiverHas) {
     const auto aborted = early(State::aborted), cleared = late(State::unknown);
     const Hash32 other{{1}};
     EXPECT_EQ(of(State::aborted, aborted, early(State::refused), other), TokenOutcome::superseded);
-    EXPECT_EQ(of(State::committed, cleared, aborted, other), TokenOutcome::superseded);
+    EXPECT_EQ(of(State::committed, cleared, aborted, other, Refund::made),
+              TokenOutcome::superseded);
     EXPECT_EQ(of(State::aborted, cleared, cleared), TokenOutcome::superseded) << "by itself";
+}
+
+TEST_F(TokenOutcomes, AreReversedOnlyByARecordedRefund) {
+    const auto cleared = late(State::unknown);
+    for (const State there : {State::unknown, State::held, State::refused, State::aborted}) {
+        const auto with = [&](Refund refund) {
+            return of(State::committed, cleared, late(there), Hash32{}, refund);
+        };
+        EXPECT_EQ(with(Refund::made), TokenOutcome::reversed);
+        EXPECT_EQ(with(Refund::none), TokenOutcome::missing);
+        EXPECT_EQ(with(Refund::unknown), TokenOutcome::unknown);
+    }
+}
+
+TEST_F(TokenOutcomes, AreNotShownAsDoneIfTheLedgersDiffer) {
+    const Hash32 bank{{1}}, shop{{2}};
+    const chain::Bundle bundle{.moves = {{.from_ledger = bank, .to_ledger = shop}}};
+    const auto shown = [&](State here, State there) {
+        return bundle_state(bundle, {{bank, late(here)}, {shop, late(there)}},
+                            {{bank, "bank"}, {shop, "shop"}});
+    };
+    EXPECT_TRUE(shown(State::committed, State::held).starts_with("done"));
+    EXPECT_TRUE(shown(State::aborted, State::refused).starts_with("undone"));
+    EXPECT_TRUE(shown(State::committed, State::aborted).contains("but shop has aborted"));
+    EXPECT_TRUE(shown(State::aborted, State::committed).contains("but shop has committed"));
+}
+
+/// Ann sends 100 from the bank to Ben at the shop, in a bundle with a key, as the token link does.
+class TransferWithRestarts : links::testing::RestartingWorld {
+  public:
+    /// The number of steps before a ledger's backup. With `steps_max`, it does not restart.
+    struct Plan {
+        bool is_cancelled = false;
+        size_t bank_backup = 0, shop_backup = 0, steps = 0;
+    };
+    static constexpr size_t steps_max = 6;
+
+    explicit TransferWithRestarts(std::set<TokenOutcome>& seen) : seen_(seen) {
+        bundle_.salt = ledger::key_salt_mark;
+    }
+
+    void play(const Plan& plan) {
+        links::testing::RestartingLedger::Backup of_bank, of_shop;
+        for (size_t step = 0; step < plan.steps; ++step) {
+            if (step == plan.bank_backup) of_bank = bank.back_up();
+            if (step == plan.shop_backup) of_shop = shop.back_up();
+            take(step, plan.is_cancelled);
+        }
+        check();
+        if (of_bank) bank.restart_from(of_bank);
+        if (of_shop) shop.restart_from(of_shop);
+        check();
+        // The proof that the shop held the bundle can commit it, also after a lost cancellation.
+        if (plan.is_cancelled) bank.call(ben, vote_);
+        for (const uint64_t wait_s : {uint64_t{0}, timeout_s, ledger::loss_is_certain_after}) {
+            pass(wait_s);
+            check();
+            for (int rounds = 0; rounds < 8 && relay() > 0; ++rounds) check();
+        }
+        EXPECT_NE(outcome(), TokenOutcome::open);
+    }
+
+  private:
+    using State = chain::BundleStatus;
+
+    void take(size_t step, bool is_cancelled) {
+        if (step == 0) bank.call(ann, ledger::encode_begin(bundle_));
+        if (step == 1) shop.call(ann, ledger::encode_prepare(bundle_, bank.statement(bundle_)));
+        if (step == 2) {
+            vote_ = ledger::encode_vote(shop.id, bundle_, shop.statement(bundle_));
+            bank.call(ann, is_cancelled ? ledger::encode_cancel(bundle_) : vote_);
+        }
+        if (step == 3) shop.call(ann, ledger::encode_finish(bundle_, bank.statement(bundle_)));
+        if (step == 4)
+            bank.call(ann, ledger::encode_acknowledge(shop.id, bundle_, shop.statement(bundle_)));
+        if (step != 5) return;
+        pass(timeout_s);
+        for (auto* one : {&bank, &shop}) one->call(ann, ledger::encode_forget(bundle_));
+    }
+
+    [[nodiscard]] std::vector<chain::Log> bank_logs(std::string_view event) const {
+        const ledger::LedgerView reader = bank.chain.reader();
+        std::vector<chain::Log> all;
+        for (Height height(1); height <= reader.head(); ++height)
+            std::ranges::move(ledger::links_logs(reader, height, event), std::back_inserter(all));
+        return all;
+    }
+    [[nodiscard]] ledger::BundlePart part_of(const links::testing::RestartingLedger& one) const {
+        return {ledger::decode_status(one.slot(ledger::status_slot(bundle_.name()))), one.now()};
+    }
+
+    [[nodiscard]] TokenOutcome outcome() const {
+        const auto status = bank_logs(ledger::bundle_status_event).back().topics.back();
+        const auto paid = bank_logs(ledger::bundle_paid_event);
+        Refund refund = Refund::unknown;
+        if (!paid.empty())
+            refund = static_cast<State>(paid.front().data.back()) == State::aborted ? Refund::made
+                                                                                    : Refund::none;
+        const chain::Move& move = bundle_.moves.front();
+        const ledger::Call call{
+            .to = ledger::links_address(),
+            .data = ledger::encode_arrival_of({bank.id, move.from, move.to, bundle_.salt})};
+        const ledger::LedgerView reader = shop.chain.reader();
+        const auto arrival = ledger::simulate(reader, shop.chain.genesis(), reader.head(), call);
+        return token_outcome(bundle_, static_cast<State>(status.bytes.back()), part_of(bank),
+                             part_of(shop), ledger::abi::Decoder(arrival.value().output).hash(),
+                             refund);
+    }
+
+    /// What `link list` names as missing, now or after the wait for a held bundle.
+    U256 listed_as_missing() {
+        U256 sum;
+        for (const links::Difference& one : differences())
+            if (one.kind == links::Difference::Kind::missing) sum += one.amount;
+        const links::Comparison it = comparison_of(bank, shop);
+        const auto lost = links::lost_payments({it.other, shop.instance(), shop.now()}, it.all);
+        for (const links::LostPayments& one : lost.value()) sum += one.held;
+        return sum;
+    }
+
+    void check() {
+        const TokenOutcome end = outcome();
+        seen_.insert(end);
+        const bool is_back = bank.holding(bank.id, ann) == before_;
+        const bool has_arrived = shop.holding(bank.id, ben) == U256(100);
+        const auto is_right = [&] {
+            switch (end) {
+                case TokenOutcome::open:
+                    return true;
+                case TokenOutcome::arrived:
+                    return has_arrived;
+                case TokenOutcome::aborted:
+                case TokenOutcome::reversed:
+                    return is_back && !has_arrived;
+                case TokenOutcome::superseded:
+                    return is_back && has_arrived;
+                case TokenOutcome::missing:
+                    return !is_back && !has_arrived && listed_as_missing() == U256(100);
+                case TokenOutcome::unknown:
+                    break;
+            }
+            return false;
+        };
+        EXPECT_TRUE(is_right()) << "outcome " << static_cast<int>(end) << ", back " << is_back
+                                << ", arrived " << has_arrived;
+        EXPECT_TRUE((!is_back && !has_arrived) || listed_as_missing().is_zero());
+    }
+
+    std::set<TokenOutcome>& seen_;
+    chain::Bundle bundle_ = bundle_of({move(bank, ann, shop, ben, bank.id, 100)});
+    U256 before_ = bank.holding(bank.id, ann);
+    Bytes vote_;
+};
+
+// Each ledger restarts from each of its states, after each step from the decision on.
+TEST(TokenOutcomesAfterRestarts, AgreeWithTheBalances) {
+    constexpr size_t never = TransferWithRestarts::steps_max;
+    std::set<TokenOutcome> seen;
+    for (const bool is_cancelled : {false, true})
+        for (size_t steps = 3; steps <= never; ++steps)
+            for (const size_t bank : std::array<size_t, 4>{1, 3, 5, never})
+                for (const size_t shop : std::array<size_t, 4>{1, 2, 4, never}) {
+                    if ((bank >= steps && bank != never) || (shop >= steps && shop != never))
+                        continue;
+                    SCOPED_TRACE(fmt::format("cancelled {}, {} steps, backups after {} and {}",
+                                             is_cancelled, steps, bank, shop));
+                    TransferWithRestarts(seen).play({is_cancelled, bank, shop, steps});
+                }
+    EXPECT_EQ(seen.size(), 6U) << "all but `unknown`";
 }
 
 TEST(TokenAmounts, AreNeverRounded) {
@@ -96,6 +273,19 @@ TEST(AssetText, KeepsAnIssuersTextInItsQuotes) {
               R"(12.5 "存款存款存..." ("A\", x)\u{a}\u{1b}[2J\xff", bank:0x01)" +
                   std::string(38, '0') + ")");
     EXPECT_NO_THROW(boost::json::parse(boost::json::serialize(asset_json(asset))));
+}
+
+TEST(AssetText, CountsWithTheDecimalsOfItsLedger) {
+    const Hash32 bank{{1}}, shop{{2}};
+    const KnownAsset asset{
+        .token = token_link::Token{.home = bank, .origin = Address{{1}}, .decimals = 4},
+        .home_decimals = 2};
+    const std::string at_home = asset_text(as_seen_on(bank, asset), 1'250, {});
+    EXPECT_TRUE(at_home.starts_with("12.5 ")) << at_home;
+    EXPECT_TRUE(at_home.ends_with("[with 2 decimals; its wrappers have 4]")) << at_home;
+    EXPECT_TRUE(asset_text(as_seen_on(shop, asset), 1'250, {}).starts_with("0.125 "));
+    EXPECT_EQ(asset_json(as_seen_on(bank, asset)).at("decimals"), 2);
+    EXPECT_EQ(asset_json(as_seen_on(shop, asset)).at("decimals"), 4);
 }
 
 TEST(AssetText, ShowsThatAMoveOfZeroDeliversNoItem) {

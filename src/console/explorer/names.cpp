@@ -186,10 +186,16 @@ std::string Names::asset(const Hash32& asset, const U256& amount) {
     const auto [place, is_new] = assets_.try_emplace(asset);
     if (is_new && issued) place->second = linked_token(links::token_link::encode_token_of(asset));
     // A bundle can name any amount of an item.
-    if (const auto& token = place->second; token && (!token->is_unique || amount == U256(1)))
-        return this->amount({.symbol = token->symbol, .decimals = token->decimals},
-                            token->is_unique ? token->number : amount, token->is_unique,
+    if (const auto& token = place->second; token && (!token->is_unique || amount == U256(1))) {
+        Token about{.symbol = token->symbol, .decimals = token->decimals};
+        // The token link keeps the decimals of the first deposit, but the contract can change them.
+        if (!token->is_unique && token->home == context_.reader.genesis())
+            if (const auto present = this->token(token->origin).decimals;
+                present || token->decimals != 0)
+                about.decimals = present;
+        return this->amount(about, token->is_unique ? token->number : amount, token->is_unique,
                             home_of(*token));
+    }
     const std::string units = translate(
         "explorer.asset.units", {amount_text(amount, 0), short_code(to_hex0x(asset.view()))});
     return issued ? translate("explorer.asset.issued", {units, party(issued->home, issued->issuer)})

@@ -10,6 +10,7 @@ namespace holdfast::app {
 /// The options of `holdfast transfer` that only tokens have.
 struct TokenArguments {
     std::string contract, amount, item, reference;
+    std::optional<unsigned> decimals;
 };
 void add_token_options(CLI::App& transfer, TokenArguments& options);
 

@@ -62,9 +62,38 @@ Result<U256> typed_token_amount(const std::string& text, unsigned decimals) {
                     decimals == 0 ? "12" : "12.5", decimals));
 }
 
-Result<ExitCode> print_token_receipt(const TokenReceipt& receipt, TokenLedger& there,
-                                     const Address& to, const LedgerNames& names, bool is_json) {
-    const KnownAsset asset{.name = receipt.token.asset(), .token = receipt.token};
+/// If a token's decimals have changed, --amount has two meanings: its wrappers and earlier runs of
+/// the same command count with the first decimals, and wallets at home with the present ones.
+Result<KnownAsset> with_typed_decimals(KnownAsset asset, std::optional<unsigned> typed) {
+    const unsigned first = asset.token->decimals, present = asset.decimals();
+    asset.is_wrapped = typed == first;
+    if (typed ? *typed == asset.decimals() : first == present) return asset;
+    if (first == present)
+        return fail(errc::link_argument,
+                    fmt::format("--decimals: this token has {} decimals", present));
+    return fail(errc::link_argument,
+                fmt::format("--amount is ambiguous: this token has {0} decimals at home now, but "
+                            "had {1} at its first deposit. Add --decimals {0} for an amount as "
+                            "wallets show it at home. Add --decimals {1} for an amount as its "
+                            "wrappers show it, or to repeat a transfer from before that change",
+                            present, first));
+}
+
+Result<KnownAsset> typed_token(const TokenArguments& options, const token_link::Order& order,
+                               TokenLedger& here, const LinkedNodes& nodes) {
+    const auto read = [&] { return here.token_at(order.token, order.is_unique, order.value); };
+    auto token = read();
+    if (!token && token.error().code == errc::token_refused) token = here.read_newest(read);
+    if (!token) return std::unexpected(token.error());
+    return with_typed_decimals(TRY(present_token(nodes, *token)), options.decimals);
+}
+
+/// `asset`: as it was typed.
+Result<ExitCode> print_token_receipt(const TokenReceipt& receipt, KnownAsset asset,
+                                     TokenLedger& there, const Address& to,
+                                     const LedgerNames& names, bool is_json) {
+    asset.name = receipt.token.asset();
+    asset.token = receipt.token;
     const Address contract = TRY(there.contract_of(receipt.token));
     if (!receipt.is_new)
         fmt::print(stderr,
@@ -121,18 +150,18 @@ Result<ExitCode> run_token_transfer(const TokenArguments& options, const TokenRo
     const TokenSigner signer{.key = how.key, .wait_ms = how.wait_ms, .on_step = show_step};
     TokenLedger here = TRY(TokenLedger::open(*nodes.front(), signer));
     TokenLedger there = TRY(TokenLedger::open(*nodes.back(), signer));
-    const auto token = TRY(here.token_at(order.token, order.is_unique, order.value));
-    if (!order.is_unique) order.value = TRY(typed_token_amount(options.amount, token.decimals));
+    const KnownAsset asset = TRY(typed_token(options, order, here, nodes));
+    const token_link::Token& token = *asset.token;
+    if (!order.is_unique) order.value = TRY(typed_token_amount(options.amount, asset.decimals()));
     TRY(check_token_receiver(order, token, there));
     const LedgerNames names = ledger_names(nodes);
     show_step(fmt::format("{} to {}:{}",
-                          asset_text({.name = token.asset(), .token = token},
-                                     order.is_unique ? U256(1) : order.value, names),
+                          asset_text(asset, order.is_unique ? U256(1) : order.value, names),
                           there.node().name(), crypto::with_checksum(order.to)));
     const TokenTransfer transfer{
         .order = order, .token = token, .within_s = how.within_s, .is_relayed = how.is_relayed};
     const TokenReceipt receipt = TRY(transfer_token(here, there, transfer));
-    return print_token_receipt(receipt, there, order.to, names, is_json);
+    return print_token_receipt(receipt, asset, there, order.to, names, is_json);
 }
 
 void add_token_options(CLI::App& transfer, TokenArguments& options) {
@@ -144,6 +173,11 @@ void add_token_options(CLI::App& transfer, TokenArguments& options) {
                               .add_option("--amount", options.amount,
                                           "Amount of an ERC-20 as wallets show it, such as 12.5")
                               ->needs(token);
+    transfer
+        .add_option(
+            "--decimals", options.decimals,
+            "Decimals with which --amount counts; needed only if the token has changed them")
+        ->needs(amount);
     transfer.add_option("--item", options.item, "Token id of an ERC-721")
         ->needs(token)
         ->excludes(amount);

@@ -121,8 +121,11 @@ Result<ExitCode> withdraw_token(const HoldingArguments& options) {
     auto token = TRY(token_to_withdraw(nodes, asset));
     TokenLedger here = TRY(TokenLedger::open(*node, {key, options.link.wait_ms, print_token_step}));
     TRY(here.await_pending());
-    const U256 amount =
-        TRY(owner == account_of(key) ? here.withdraw(token) : here.deliver(token, owner));
+    const auto pay_out = [&] {
+        return owner == account_of(key) ? here.withdraw(token) : here.deliver(token, owner);
+    };
+    U256 amount = TRY(pay_out());
+    if (amount.is_zero()) amount = TRY(here.read_newest(pay_out));  // the node may be behind
     if (amount.is_zero()) {
         fmt::print("{}: nothing of this asset waits for {}{}\n", node->name(),
                    crypto::with_checksum(owner),
@@ -131,8 +134,8 @@ Result<ExitCode> withdraw_token(const HoldingArguments& options) {
     }
     token = TRY(token_to_withdraw(nodes, asset));  // money has its names now
     const Address contract = TRY(here.contract_of(token));
-    fmt::print("complete: {}{}\n",
-               asset_text({.name = asset, .token = token}, amount, ledger_names(nodes)),
+    const KnownAsset paid = as_seen_on(node->ledger(), TRY(present_token(nodes, token)));
+    fmt::print("complete: {}{}\n", asset_text(paid, amount, ledger_names(nodes)),
                contract.is_zero() ? "" : " at " + crypto::with_checksum(contract));
     return ExitCode::ok;
 }
