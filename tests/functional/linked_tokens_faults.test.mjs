@@ -160,7 +160,7 @@ it("a home that has lost its vault can settle its debts", async (t) => {
     await transferToken({ ...homeward(bob, bob), token, tokenId: 1n });
     assert.equal(await bonds.read("ownerOf", 1n), bob.address);
     const [release] = /link release .*/.exec(await linked.ok("link", "list"));
-    await linked.ok(...release.replace("ACCOUNT", "debt").split(" "), "--key", carrier);
+    await linked.ok(...release.split(" "), "--key", carrier);
     assert.doesNotMatch(await linked.ok("link", "list"), /owes/);
 });
 

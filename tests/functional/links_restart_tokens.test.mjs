@@ -99,8 +99,9 @@ it("a ledger that has lost round trips releases and repays them", async (t) => {
 
     const repay = [...(await advice("repay", 3_000_000)), "--key", payer];
     assert.match((await run(...repay)).error_out, /first run `holdfast link release`/);
-    const release = await advice("release", 7_000_000);
-    assert.match((await run(...release.with(-1, "debt"), "--key", carrier)).error_out, /is less/);
+    const whole = (await advice("release", 3_000_000)).with(-3, "7000000");
+    assert.match((await run(...whole, "--key", carrier)).error_out, /is less/);
+    const release = [...whole.with(-1, alice.address), "--force"];
     const file = path.join(linked.folder, "release.json");
     await linked.ok("proposals", "new", ...release.slice(1), "--out", file);
     await linked.ok("proposals", "approve", file, "--key", carrier);
@@ -110,7 +111,7 @@ it("a ledger that has lost round trips releases and repays them", async (t) => {
     assert.equal(await balance_of(alice.away, wrapped.contract, alice), 4_000_000n);
 
     assert.equal(await result(), "differ");
-    await linked.ok(...(await advice("release", 1)).with(-1, "debt"), "--key", carrier);
+    await linked.ok(...(await advice("release", 1)), "--key", carrier);
     assert.equal(await result(), "agree");
 });
 

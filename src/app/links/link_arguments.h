@@ -17,6 +17,7 @@ struct LinkArguments {
     std::string to, here, other, money_of, value, asset, token, item;
     uint64_t wait_ms = 30'000, assets_max = 0;
     std::optional<uint64_t> number;  ///< of a correction
+    bool is_forced = false;          ///< of a release
     bool once = false, json = false, prints_approval = false, is_unchecked = false;
 };
 

@@ -32,7 +32,8 @@ constexpr UncheckedOutcome unchecked_outcomes[] = {
      "the moves of an open bundle were not shown, or too many are open. Ask a node with all "
      "blocks"},
     {AuditOutcome::unexplained, "unfinished",
-     "open bundles may hide a loss. Relay them, and audit again"}};
+     "open bundles may hide a loss. Relay them, and audit again. If one stays open, `holdfast link "
+     "list` shows whether it is lost"}};
 
 class AuditRun {
   public:

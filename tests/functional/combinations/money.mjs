@@ -168,7 +168,7 @@ export class Money {
             await this.world.ok(["link", "repay", ...what, "--key", key]);
         } else {
             const operators = key_options(this.world.operators_of(debtor));
-            const to = ["--to", this.#account(buyer)];
+            const to = ["--to", this.#account(buyer), "--force"];
             await this.world.ok(["link", "release", ...what, ...to, ...operators]);
         }
         const verb = kind === "debt" ? "repay" : "release";

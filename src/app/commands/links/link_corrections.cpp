@@ -71,7 +71,9 @@ Status check_shown(const std::vector<Difference>& all, Difference::Kind kind, co
     if (found == all.end())
         return fail(
             errc::link_argument,
-            fmt::format("{} owes nothing of this kind: see `holdfast link list`", debtor.name()));
+            fmt::format(
+                "{} owes nothing of this kind that can be paid now: see `holdfast link list`",
+                debtor.name()));
     if (found->amount < amount)
         return fail(errc::link_argument, "--value is too high: " + difference_text(*found));
     return {};
@@ -122,13 +124,29 @@ Status demand_newest_blocks(LinkedNode& node, Difference::Kind kind) {
     // On proof of work, a private ledger cannot confirm them, and `repay` has no --unchecked.
     if (node.is_final_by_work() || (kind == Difference::Kind::debt && TRY(node.is_private())))
         return {};
+    TRY(node.confirm_newest());
     node.client().read_surely(true);
-    const auto read = node.slot(ledger::open_count_slot());
-    if (read) return {};
-    return fail(read.error().code,
-                fmt::format("the node of {} cannot confirm that it has the newest block, so name "
-                            "another member's: {}",
-                            node.name(), read.error().detail));
+    return {};
+}
+
+/// A relayer returns a payment to the very account that lost it. A release would prevent that for
+/// all late payments to this ledger, in any asset and from any other ledger.
+Status check_none_restorable(LinkedNode& debtor, const LinkedNodes& nodes) {
+    const auto lost = find_lost_payments(debtor, nodes);
+    if (!lost)
+        return fail(
+            errc::link_argument,
+            fmt::format("it is not known whether a relayer can still restore payments to "
+                        "{}: {}. Name nodes with all blocks, or add --force to release anyway",
+                        debtor.name(), describe(lost.error())));
+    for (const links::LostPayments& one : *lost)
+        if (!one.restorable.is_zero())
+            return fail(errc::link_argument,
+                        fmt::format("a relayer can still restore payments from {} to {}, and any "
+                                    "release would prevent that. Run `holdfast link relay` first, "
+                                    "or add --force to release anyway",
+                                    ledger_text(one.payer, ledger_names(nodes)), debtor.name()));
+    return {};
 }
 
 Result<PlannedCorrection> plan_correction(const LinkArguments& options, const LinkedNodes& nodes,
@@ -242,6 +260,19 @@ Status check_order(const PlannedCorrection& plan, Difference::Kind kind) {
                             is_debt ? "release" : "repay"));
 }
 
+/// The totals name no accounts, so they cannot tell a round trip from the losses of two accounts.
+Status check_no_round_trip(const PlannedCorrection& plan) {
+    if (plan.opposite.is_zero()) return {};
+    return fail(
+        errc::link_argument,
+        fmt::format("{} has lost payments in both directions. If this account got a "
+                    "payment and sent it back, it has lost nothing, and a release would pay "
+                    "it twice. Offset such round trips with --to debt, as `holdfast link "
+                    "list` prints it. If the account has really lost this amount, add "
+                    "--force",
+                    plan.debtor->name()));
+}
+
 void print_correction(const std::string& name, uint64_t block) {
     fmt::print("done on {}, in block {}\n", name, block);
 }
@@ -273,12 +304,16 @@ Result<Subject> draft_release(const LinkArguments& options, const LinkedNodes& n
     const Address to =
         options.to == "debt" ? ledger::links_address() : TRY(crypto::typed_address(options.to));
     const auto plan = TRY(plan_correction(options, nodes, Difference::Kind::missing));
-    if (to != ledger::links_address())
+    const bool is_for_debt = to == ledger::links_address();
+    if (!options.is_forced && !options.is_unchecked) {
+        TRY(check_none_restorable(*plan.debtor, nodes));
+        if (!is_for_debt) TRY(check_no_round_trip(plan));
+    }
+    if (!is_for_debt)
         TRY(check_order(plan, Difference::Kind::missing));
     else if (plan.opposite < plan.correction.amount)
         return fail(errc::link_argument, "--to debt: the debt in this asset is less than --value");
-    const auto recoveries = TRY(plan.debtor->recoveries());
-    const Hash32 instance = recoveries.empty() ? plan.debtor->ledger() : recoveries.back().name();
+    const Hash32 instance = TRY(plan.debtor->instance());
     return ReleaseSubject{.ledger = plan.debtor->ledger(),
                           .instance = instance,
                           .correction = plan.correction,

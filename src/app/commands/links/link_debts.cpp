@@ -9,7 +9,9 @@
 #include "app/links/asset_text.h"
 #include "app/links/difference_text.h"
 #include "app/links/link_audit.h"
+#include "base/utc.h"
 #include "ledger/contracts/links/links_store.h"
+#include "links/comparison.h"
 #include "links/listed_assets.h"
 
 namespace holdfast::app {
@@ -63,6 +65,99 @@ Result<ExitCode> audit_links(const LinkAuditArguments& options) {
     return audit.verdict() == LinkAudit::Verdict::differ ? ExitCode::failed : ExitCode::not_checked;
 }
 
+std::vector<links::Books*> books_of(const LinkedNodes& nodes) {
+    std::vector<links::Books*> all;
+    for (const auto& node : nodes) all.push_back(node.get());
+    return all;
+}
+
+/// A finding of `link list`, with the next step of the debtor's operators.
+struct ListedDebt {
+    links::Difference difference;
+    std::string_view next;  ///< "repay", "release", "offset", "relay" or "wait"
+    U256 opposite = {};     ///< the finding of the other kind in the same asset
+    uint64_t until = 0;     ///< the end of the wait, in seconds
+};
+
+std::vector<ListedDebt> with_next_steps(const std::vector<links::Difference>& own,
+                                        bool can_restore) {
+    std::vector<ListedDebt> all;
+    for (const links::Difference& one : own) {
+        ListedDebt debt{.difference = one, .next = "repay"};
+        for (const links::Difference& other : own)
+            if (other.kind != one.kind && other.asset == one.asset && other.other() == one.other())
+                debt.opposite = other.amount;
+        // A release ends the late arrivals of all assets, so none is advised before they are over.
+        if (one.kind == links::Difference::Kind::missing)
+            debt.next = can_restore ? "relay" : debt.opposite.is_zero() ? "release" : "offset";
+        all.push_back(std::move(debt));
+    }
+    return all;
+}
+
+Result<std::vector<ListedDebt>> debts_of(const FoundDebts& found, LinkedNode& debtor,
+                                         const LinkedNodes& nodes) {
+    std::vector<links::Difference> own;
+    for (const links::Difference& one : found.all)
+        if (one.debtor().ledger == debtor.ledger()) own.push_back(one);
+    const bool misses =
+        std::ranges::count(own, links::Difference::Kind::missing, &links::Difference::kind) != 0;
+    if (!misses && (found.in_flight.empty() || !TRY(debtor.has_gone_back())))
+        return with_next_steps(own, false);
+    const auto lost = find_lost_payments(debtor, nodes);
+    if (!lost) {
+        fmt::print(
+            stderr,
+            "holdfast: it is not known whether open bundles have payments that {} has lost: {}\n",
+            debtor.name(), describe(lost.error()));
+        return with_next_steps(own, false);
+    }
+    const auto is_restorable = [](const auto& one) { return !one.restorable.is_zero(); };
+    auto all = with_next_steps(own, std::ranges::any_of(*lost, is_restorable));
+    for (const links::LostPayments& one : *lost) {
+        const auto asset = found.in_flight.find(one.asset);
+        if (one.held.is_zero() || asset == found.in_flight.end()) continue;
+        const links::Difference held{
+            .kind = links::Difference::Kind::missing,
+            .payer = {.ledger = one.payer, .name = ledger_text(one.payer, ledger_names(nodes))},
+            .receiver = {.ledger = debtor.ledger(), .name = debtor.name()},
+            .asset = asset->second,
+            .amount = one.held};
+        all.push_back({.difference = held, .next = "wait", .until = one.held_until});
+    }
+    return all;
+}
+
+std::string next_step_text(const ListedDebt& debt, uint64_t number) {
+    links::Difference it = debt.difference;
+    if (debt.next == "wait")
+        return fmt::format(
+            "    {} still holds their bundles, so its operators cannot release them yet.\n"
+            "    After {}, end the bundles with a relayer, and then list again:\n"
+            "    holdfast link relay\n",
+            it.receiver.name, utc_text(debt.until * 1000));
+    if (debt.next == "relay")
+        return fmt::format(
+            "    A relayer can still restore payments to {}, and any release would prevent that.\n"
+            "    Run a relayer, and then list again:\n"
+            "    holdfast link relay\n",
+            it.receiver.name);
+    if (debt.opposite.is_zero()) return fmt::format("    {}\n", correcting_command(it, number));
+    if (debt.next == "repay")
+        return fmt::format(
+            "    Payments in this asset are also missing. Follow the advice for them first, and\n"
+            "    repay only the debt that remains:\n    {}\n",
+            correcting_command(it, number));
+    it.amount = std::min(it.amount, debt.opposite);
+    return fmt::format(
+        "    {} has lost payments in both directions. An account that got a payment and sent it\n"
+        "    back has lost nothing, so a release would pay it twice. Offset such round trips:\n"
+        "    {}\n"
+        "    If an account has really lost a payment, leave that amount out of --value, and\n"
+        "    release it with --to ACCOUNT --force.\n",
+        it.receiver.name, correcting_command(it, number, "debt"));
+}
+
 }  // namespace
 
 void add_assets_option(CLI::App& verb, uint64_t& assets_max) {
@@ -79,8 +174,12 @@ Result<FoundDebts> find_debts(const LinkedNodes& nodes, uint64_t assets_max) {
         for (size_t k = 0; k < i; ++k) {
             LinkedNode &one = *nodes[k], &other = *nodes[i];
             const auto listed = TRY(links::listed_assets(one, other, assets_max));
-            const auto some = TRY(differences_between(one, other, nodes, listed.names));
-            found.all.insert(found.all.end(), some.begin(), some.end());
+            const auto findings = TRY(
+                links::compare({.one = one, .other = other, .all = books_of(nodes)}, listed.names));
+            for (const links::Finding& it : findings) {
+                found.all.insert(found.all.end(), it.differences.begin(), it.differences.end());
+                if (!it.in_flight.is_zero()) found.in_flight.emplace(it.asset.name, it.asset);
+            }
             if (listed.longest <= assets_max) continue;
             found.has_all_assets = false;
             fmt::print(stderr, "holdfast: {}\n",
@@ -91,22 +190,37 @@ Result<FoundDebts> find_debts(const LinkedNodes& nodes, uint64_t assets_max) {
 
 Result<boost::json::array> list_debts(const FoundDebts& found, LinkedNode& debtor,
                                       const LinkedNodes& nodes, bool prints) {
+    const auto all = TRY(debts_of(found, debtor, nodes));
+    if (const Status confirmed = all.empty() ? Status() : debtor.confirm_newest(); !confirmed)
+        fmt::print(stderr, "holdfast: the findings about {} may be false: {}\n", debtor.name(),
+                   confirmed.error().detail);
     boost::json::array debts;
-    for (const links::Difference& one : found.all) {
-        if (one.debtor().ledger != debtor.ledger()) continue;
+    for (const ListedDebt& listed : all) {
+        const links::Difference& one = listed.difference;
         const uint64_t number =
             TRY(next_correction(debtor, one.other().ledger, one.asset.name, one.kind));
         auto debt = difference_json(one);
         debt["number"] = number;
+        debt["next"] = listed.next;
+        if (listed.until != 0) debt["until"] = listed.until;
         debts.push_back(std::move(debt));
         if (!prints) continue;
         fmt::print("  {}\n", difference_text(one));
         if (one.asset.is_issued())
             if (const auto known = find_asset(nodes, one.asset.name))
-                fmt::print("    that is {}\n", asset_text(*known, one.amount, ledger_names(nodes)));
-        fmt::print("    {}\n", correcting_command(one, number));
+                fmt::print("    that is {}\n", asset_text(as_seen_on(debtor.ledger(), *known),
+                                                          one.amount, ledger_names(nodes)));
+        fmt::print("{}", next_step_text(listed, number));
     }
     return debts;
+}
+
+Result<std::vector<links::LostPayments>> find_lost_payments(LinkedNode& receiver,
+                                                            const LinkedNodes& nodes) {
+    const Hash32 instance = TRY(receiver.instance());
+    const uint64_t time = TRY(receiver.time());
+    return links::lost_payments({.books = receiver, .instance = instance, .time = time},
+                                books_of(nodes));
 }
 
 Result<uint64_t> next_correction(LinkedNode& debtor, const Hash32& other, const Hash32& asset,

@@ -3,6 +3,7 @@
 
 #include "app/commands/verbs.h"
 #include "app/links/link_arguments.h"
+#include "links/lost_payments.h"
 
 namespace holdfast::app {
 
@@ -11,6 +12,7 @@ void add_assets_option(CLI::App& verb, uint64_t& assets_max);
 
 struct FoundDebts {
     std::vector<links::Difference> all;
+    std::map<Hash32, links::Asset> in_flight;  ///< the assets that open bundles move
     bool has_all_assets = true;
 };
 /// Between each two of them. Assets that are left out are reported on the terminal.
@@ -18,6 +20,9 @@ Result<FoundDebts> find_debts(const LinkedNodes& nodes, uint64_t assets_max);
 /// Those of one ledger. `prints`: also as text, with the commands that correct them.
 Result<boost::json::array> list_debts(const FoundDebts& found, LinkedNode& debtor,
                                       const LinkedNodes& nodes, bool prints);
+/// What `receiver` has lost of the payments from these ledgers, and must not release yet.
+Result<std::vector<links::LostPayments>> find_lost_payments(LinkedNode& receiver,
+                                                            const LinkedNodes& nodes);
 /// The number that the links contract of `debtor` expects of the next repayment, or release.
 Result<uint64_t> next_correction(LinkedNode& debtor, const Hash32& other, const Hash32& asset,
                                  links::Difference::Kind kind);

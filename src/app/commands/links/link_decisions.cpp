@@ -53,6 +53,9 @@ void add_release_options(CLI::App& verb, LinkArguments& options) {
     verb.add_flag(
         "--unchecked", options.is_unchecked,
         "Take --value as given, where `link list` cannot show it. Too much creates money");
+    verb.add_flag("--force", options.is_forced,
+                  "Release although an account may have lost nothing, or a relayer can still "
+                  "restore payments");
 }
 
 void add_reopen_options(CLI::App& verb, LinkArguments& options) {
