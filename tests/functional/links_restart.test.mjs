@@ -126,7 +126,7 @@ describe("a linked ledger that restarts from a backup", () => {
         assert.match((await holdfast(greedy, { env: linked.env })).error_out, /is too high/);
         const send = await as_proposal(release);
         await linked.ok(...release);
-        assert.equal((await linked.json(...send)).state, "superseded");
+        assert.equal((await linked.json(...send)).state, "passed", "the same release");
         assert.equal((await linked.balances(user))["bank/shop"], 3);
         assert.doesNotMatch(await linked.ok("link", "list"), /owes/);
     });

@@ -129,12 +129,26 @@ Status send_member_approvals(RpcClient& rpc, const MemberSubject& subject,
     return all;
 }
 
+/// A superseded proposal has an equal one that passed. A release only shares its number.
+Status check_not_outrun(const VoteProgress& closed, const Subject& subject) {
+    if (closed.state == ProposalState::superseded &&
+        std::holds_alternative<ReleaseSubject>(subject))
+        return fail(errc::proposal_closed,
+                    fmt::format("this run has paid nothing: the release is {}. See what is still "
+                                "missing with `holdfast link list`, and check the account's "
+                                "balance before you make a new release for it",
+                                closed.state_text()));
+    return {};
+}
+
 /// No ledger of a spread decides unless all can.
 Status send_to_undecided(const LedgerClients& clients, const ProposalFile& file,
                          const Delivery& delivery) {
     LedgerClients undecided;
     for (const LedgerClient& client : clients) {
-        if (TRY(fetch_progress({client}, file.subject)).is_closed()) continue;
+        const VoteProgress progress = TRY(fetch_progress({client}, file.subject));
+        TRY(check_not_outrun(progress, file.subject));
+        if (progress.is_closed()) continue;
         const std::string missing = missing_approvals(client, file.subject, file.approvals());
         if (!missing.empty())
             return fail(errc::proposal_too_few,
@@ -174,7 +188,9 @@ Status check_approvable(const LedgerClients& clients, const Subject& subject,
     return check_private_removal(client, delivery.payer, delivery.wait_ms, removed->id);
 }
 
-Result<VoteProgress> checked_end(const VoteProgress& closed, const ProposalFile& unsent) {
+Result<VoteProgress> checked_end(const VoteProgress& closed, const Subject& subject,
+                                 const ProposalFile& unsent) {
+    TRY(check_not_outrun(closed, subject));
     if (closed.state == ProposalState::failed) TRY(check_late_verdict(closed, Verdict::approve));
     for (const auto& [account, response] : unsent.responses)
         TRY(check_late_verdict(closed, response.position.verdict));
@@ -200,7 +216,7 @@ Result<VoteProgress> deliver_responses(const LedgerClients& clients, const Propo
     const auto* member = std::get_if<MemberSubject>(&file.subject);
     // Only the proposals contract records rejections, so others may have been sent before.
     if (proposal == nullptr && before.state == ProposalState::passed) return before;
-    if (before.is_closed()) return checked_end(before, unsent);
+    if (before.is_closed()) return checked_end(before, file.subject, unsent);
     // After a change of the operators, the approvals on the ledger can be enough.
     const bool needs_count = unsent.responses.empty() && before.tally && before.tally->passes();
     if (unsent.responses.empty() && !needs_count) {
@@ -223,7 +239,8 @@ Result<VoteProgress> deliver_responses(const LedgerClients& clients, const Propo
     // If another payer has closed it meanwhile, a refusal does not matter.
     const auto after = fetch_progress(clients, file.subject);
     if (after && after->is_closed())
-        return checked_end(*after, sent ? ProposalFile{} : unsent_part(clients, file, *after));
+        return checked_end(*after, file.subject,
+                           sent ? ProposalFile{} : unsent_part(clients, file, *after));
     TRY(sent);
     return after;
 }

@@ -132,14 +132,39 @@ Result<VoteProgress> progress_at(RpcClient& rpc, const SpreadSubject& subject) {
     return used_number(std::ranges::is_permutation(now.parts, subject.spread.parts));
 }
 
-// The state counts releases, but does not keep them.
+/// The state counts releases, but does not keep them. A log lacks the number, so two equal releases
+/// differ only in their transactions.
+Result<bool> is_shown_as_paid(RpcClient& rpc, const ReleaseSubject& subject) {
+    constexpr std::string_view event = "Released(bytes32,bytes32,address,uint256)";
+    const ledger::Correction& it = subject.correction;
+    json::array topics;
+    for (const Hash32& topic : {ledger::abi::topic(event), it.ledger, it.asset})
+        topics.emplace_back(to_hex0x(topic.view()));
+    const auto logs =
+        rpc.call("eth_getLogs", {json::object{{"address", to_hex0x(ledger::links_address().view())},
+                                              {"topics", std::move(topics)},
+                                              {"fromBlock", "earliest"}}});
+    if (!logs && logs.error().code != errc::rpc_refused) return std::unexpected(logs.error());
+    if (!logs) return false;
+    const Bytes data = ledger::abi::Encoder().address(subject.to).word(it.amount).take();
+    Bytes call = ledger::encode_release(it, subject.to, {});
+    call.resize(call.size() - ledger::abi::word_bytes);  // the length of the approvals follows
+    for (const json::value& log : list_at(*logs, "")) {
+        if (text_at(log, "/data") != to_hex0x(data)) continue;
+        const auto sent =
+            TRY(rpc.call("eth_getTransactionByHash", {text_at(log, "/transactionHash")}));
+        if (!sent.is_null() && text_at(sent, "/input").starts_with(to_hex0x(call))) return true;
+    }
+    return false;
+}
+
 Result<VoteProgress> progress_at(RpcClient& rpc, const ReleaseSubject& subject) {
     const ledger::Correction& it = subject.correction;
     const Hash32 slot = ledger::total_slot(it.ledger, it.asset, ledger::Total::releases);
     if (TRY(fetch_links_slot(rpc, slot)) <= U256(it.number)) return VoteProgress{};
-    return VoteProgress{
-        .state = ProposalState::superseded,
-        .reason = "this or another release was made: `holdfast link list` shows what is left"};
+    if (TRY(is_shown_as_paid(rpc, subject))) return VoteProgress{.state = ProposalState::passed};
+    return VoteProgress{.state = ProposalState::superseded,
+                        .reason = "its number is used up, and no log shows that it was paid"};
 }
 
 Result<VoteProgress> progress_at(RpcClient& rpc, const ReopenSubject& subject) {
