@@ -100,6 +100,7 @@ const elsewhere = {
     "links.cannot_arrive": "link_commands.test.mjs",
     "transfer.may_have_arrived": "linked_tokens_repeats.test.mjs",
     "transfer.missing": "linked_tokens_repeats.test.mjs",
+    "transfer.outcome_unknown": "link_outcomes.test.mjs",
 };
 
 it("each refusal of the manual that names a command is followed", () => {

@@ -28,6 +28,17 @@ it("carry returns the result of a cleared bundle, or says that it has none", lim
     await assert.rejects(links.carry(bundle, [ledger_at(100)]), { code: "links.unknown_bundle" });
 });
 
+it("carry returns no result that another ledger contradicts", limited, async () => {
+    const other = hex(2, 32);
+    const across = { ...bundle, moves: [{ ...bundle.moves[0], toLedger: other }] };
+    const ended = (ledger, fate) => ({ request: async () => ({ ledger, fate, time: 0 }) });
+    const carry = (here, there) => links.carry(across, [ended(name, here), ended(other, there)]);
+    assert.equal(await carry("committed", "committed"), "committed");
+    assert.equal(await carry("aborted", "refused"), "aborted");
+    await assert.rejects(carry("committed", "aborted"), { code: "links.ended_differently" });
+    await assert.rejects(carry("aborted", "committed"), { code: "links.ended_differently" });
+});
+
 it("a signal ends each wait", limited, async () => {
     const stop = new AbortController();
     const hanging = (method) => ({ ...ledger_at(100), [method]: () => new Promise(() => {}) });

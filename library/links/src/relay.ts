@@ -35,6 +35,7 @@ export const linksAbi = parseAbi([
     "function thisLedger() view returns (bytes32 ledger, bytes32 money)",
     "function install(bytes code) returns (address)",
     "event BundleFate(bytes32 indexed bundle, uint64 indexed fate)",
+    "event BundlePaid(bytes32 indexed bundle, bytes32 indexed ledger, uint64 fate)",
 ]);
 export const links = { address: linksAddress, abi: linksAbi };
 
@@ -43,6 +44,9 @@ export const fates = ["unknown", "preparing", "held", "refused", "committed", "a
 export type Fate = (typeof fates)[number];
 
 const isDecided = (fate: Fate | undefined) => fate === "committed" || fate === "aborted";
+
+export const hasFailed = (fate: Fate | undefined): boolean =>
+    fate === "refused" || fate === "aborted";
 
 const unknownBundle = (name: Hex, why: string) =>
     Object.assign(new Error(`the deciding ledger does not know the bundle ${name}: ${why}`), {
@@ -211,15 +215,12 @@ async function loggedFate(ledger: Ledger, name: Hex): Promise<Fate | undefined> 
     return logs.map(({ args }) => fates[Number(args.fate)]).find(isDecided);
 }
 
-/**
- * Relays a bundle until it is over on all of its ledgers. Throws an error with the `code`
- * "links.unknown_bundle" if its deadline has passed, and the deciding ledger has no trace of it.
- */
-export async function carry(
+/** Returns the result on the deciding ledger, and the last states on all of them. */
+export async function carryToEnd(
     bundle: Bundle,
     ledgers: readonly Ledger[],
-    options: Abortable = {},
-): Promise<Fate> {
+    options: Abortable,
+): Promise<{ fate: Fate; parts: Part[] }> {
     const name = bundleName(bundle);
     for (;;) {
         let fate: Fate | undefined = await carryOnce(bundle, ledgers, options);
@@ -235,7 +236,28 @@ export async function carry(
         const isOpen = parts.some(
             (other) => other.fate === "preparing" || other.fate === "held" || other.awaited,
         );
-        if (!isOpen && isDecided(fate)) return fate;
+        if (!isOpen && isDecided(fate)) return { fate, parts };
         await pause(carryIntervalMs, options);
     }
+}
+
+/**
+ * Relays a bundle until it is over on all of its ledgers. Throws an error with the `code`
+ * "links.unknown_bundle" if its deadline has passed, and the deciding ledger has no trace of it.
+ * The `code` is "links.ended_differently" if a restart has given two ledgers opposite results.
+ */
+export async function carry(
+    bundle: Bundle,
+    ledgers: readonly Ledger[],
+    options: Abortable = {},
+): Promise<Fate> {
+    const { fate, parts } = await carryToEnd(bundle, ledgers, options);
+    const other = parts.find((part) =>
+        fate === "committed" ? hasFailed(part.fate) : part.fate === "committed",
+    );
+    if (!other) return fate;
+    const what = `${bundleName(bundle)} is ${fate}, but the ledger ${other.ledger} has it as`;
+    throw Object.assign(new Error(`${what} ${other.fate}: run holdfast link list`), {
+        code: "links.ended_differently",
+    });
 }

@@ -20,6 +20,7 @@ export interface Token {
     /** Its contract at home; zero for money. */
     origin: Address;
     unique: boolean;
+    /** Of its first deposit, and of its wrappers. The contract at home may have others now. */
     decimals: number;
     number: bigint;
     /** These three are the bytes of texts: read them with `hexToString`. */

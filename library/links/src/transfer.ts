@@ -2,9 +2,10 @@
 // `holdfast transfer --token` can finish each other's transfers.
 import type { Address, Hex } from "viem";
 import { isAddressEqual, keccak256, stringToBytes, zeroAddress, zeroHash } from "viem";
-import { bundleName, decodeBundle } from "./bundle.js";
-import { type Ledger, transact } from "./ledger.js";
-import { carry, fates, links, nameOf, partOf } from "./relay.js";
+import { type Bundle, bundleName, decodeBundle, encodeBundle } from "./bundle.js";
+import { type Ledger, revertOf, transact } from "./ledger.js";
+import { newestOf } from "./newest.js";
+import { call, carryToEnd, fates, hasFailed, links, nameOf, type Part, partOf } from "./relay.js";
 import { tokenLink } from "./token_link.js";
 import type { Holding, Order, Token } from "./tokens.js";
 import { approve, deliver, failure, installTokenLink, isInstalled } from "./tokens.js";
@@ -39,6 +40,10 @@ export interface TransferResult {
 
 const defaultWithinSeconds = 600;
 const attemptsMax = 64;
+/** The code of JSON-RPC for blocks that a node has deleted. */
+const historyPruned = "4444";
+
+const codeOf = (error: unknown): string => String((error as { code?: unknown } | null)?.code);
 
 async function progressOf(ledger: Ledger, order: Order, options: Abortable) {
     type Output = [number, Hex, bigint, Hex];
@@ -58,16 +63,17 @@ async function arrivalOf({ from, to }: TokenTransfer, order: Order, options: Abo
 async function checkNotArrived(transfer: TokenTransfer, order: Order, options: Abortable) {
     const name = await arrivalOf(transfer, order, options);
     if (name === zeroHash) return;
+    const { warning } = await newestOf(transfer.from, options);
     const what = `the receiver's ledger has this transfer as ${name}, which the sender's has lost`;
-    throw failure("token.may_have_arrived", `${what}: run holdfast link list`);
+    throw failure("token.may_have_arrived", `${what}${warning}: run holdfast link list`);
 }
 
 /** Otherwise the token would be held until the deadline. */
 async function checkLinked(ledger: Ledger, other: Hex, options: Abortable) {
-    const [, , members] = await abortable(options, () =>
-        ledger.readContract({ ...links, functionName: "linkOf", args: [other] }),
-    );
-    if (members === zeroHash)
+    const query = { ...links, functionName: "linkOf", args: [other] } as const;
+    const knows = async (asked: Ledger) =>
+        (await abortable(options, () => asked.readContract(query)))[2] !== zeroHash;
+    if (!(await knows(ledger)) && !(await knows((await newestOf(ledger, options)).ledger)))
         throw failure("token.refused", "the ledgers are not linked: run `holdfast link add`");
 }
 
@@ -94,8 +100,9 @@ async function checkReceiver({ from }: TokenTransfer, order: Order, options: Abo
 /** False if it was sent before. */
 async function sendOnce(transfer: TokenTransfer, order: Order, options: Abortable) {
     const { from, to, onStep, withinSeconds = defaultWithinSeconds } = transfer;
-    const isSent = async () => (await progressOf(from, order, options)).fate !== "unknown";
-    if (await isSent()) return false;
+    const isSent = async (asked: Ledger) =>
+        (await progressOf(asked, order, options)).fate !== "unknown";
+    if (await isSent(from)) return false;
     const source = await nameOf(from, options);
     if (source !== order.toLedger) await checkLinked(to, source, options);
     try {
@@ -110,7 +117,10 @@ async function sendOnce(transfer: TokenTransfer, order: Order, options: Abortabl
         return true;
     } catch (error) {
         // The transaction of an interrupted call may have been executed meanwhile.
-        if (await isSent()) return false;
+        if (await isSent(from)) return false;
+        // The caller takes these errors to mean that the sender's ledger lacks the transfer.
+        const isVerdict = revertOf(error) !== undefined || /^token\./.test(codeOf(error));
+        if (isVerdict && (await isSent((await newestOf(from, options)).ledger))) return false;
         throw error;
     }
 }
@@ -129,6 +139,68 @@ async function isFinallyAborted(ledger: Ledger, order: Order, options: Abortable
     return false;
 }
 
+/**
+ * Whether the sender's ledger has returned the tokens after its commit. The state keeps no trace of
+ * that, but a log has the result that the receiver's ledger proved. Undefined: there is no log.
+ */
+async function isRefunded(ledger: Ledger, name: Hex, options: Abortable) {
+    const filter = { ...links, eventName: "BundlePaid", args: { bundle: name } } as const;
+    const [log] = await abortable(options, () =>
+        ledger.getContractEvents({ ...filter, fromBlock: "earliest" }),
+    ).catch((error) => {
+        if (codeOf(error) !== historyPruned) throw error;
+        return [];
+    });
+    return log && hasFailed(fates[Number(log.args.fate)]);
+}
+
+/** A committed bundle, and what the receiver's ledger has proven of it. */
+interface Committed {
+    bundle: Bundle;
+    token: Token;
+    there: Part;
+}
+
+/**
+ * For a commit that the receiver's ledger seems to lack. Returns if the tokens are back and that
+ * ledger has another attempt. Otherwise it throws.
+ */
+async function endLostCommit(
+    transfer: TokenTransfer,
+    order: Order,
+    { bundle, token, there }: Committed,
+    options: Abortable,
+): Promise<void> {
+    const { from, to, onStep } = transfer;
+    const name = bundleName(bundle);
+    const { ledger, warning } = await newestOf(to, options);
+    const query = { ...links, functionName: "fateOf", args: [name] } as const;
+    const newest = fates[Number(await abortable(options, () => ledger.readContract(query)))];
+    const arrival = await arrivalOf({ ...transfer, to: ledger }, order, options);
+    const mayArrive = newest === "unknown" && (there.time < bundle.deadline || arrival === name);
+    if (newest !== there.fate || mayArrive) throw new Error("the other node is behind: try again");
+
+    const here = await partOf(from, name, options);
+    if (here.fate !== "unknown") {
+        // The sender's ledger still remembers the bundle, so a relayer can bring it again.
+        if (!hasFailed(there.fate)) throw new Error(`${name} has not arrived yet: try again`);
+        const args = [order.toLedger, encodeBundle(bundle), there.word];
+        if (here.heard === 0) await call(from, ["acknowledge", args], options);
+    }
+    const refunded = await isRefunded(from, name, options);
+    const lost = `the receiver's ledger has lost ${name}${warning}`;
+    if (refunded === false) throw failure("token.missing", `${lost}: run holdfast link list`);
+    onStep?.("refund");
+    await deliver(from, token, from.account.address, options);
+    if (refunded === undefined) {
+        const what = "the sender's node has no log that shows whether the token is back";
+        throw failure("token.outcome_unknown", `${what}, and ${lost}: run holdfast link list`);
+    }
+    if (arrival !== zeroHash) return;
+    const what = "the bundle was aborted after a restart, and the token is back";
+    throw failure("token.aborted", `${what}: only another reference sends it again`);
+}
+
 /** Undefined if an earlier call's attempt has failed, so that the next one is due. */
 async function attempt(transfer: TokenTransfer, order: Order, options: Abortable) {
     const { from, to, onStep } = transfer;
@@ -145,18 +217,16 @@ async function attempt(transfer: TokenTransfer, order: Order, options: Abortable
     const isCleared = isLate && found.fate === "unknown";
     if (!isCleared) {
         onStep?.("relay");
-        await carry(bundle, [from, to], options);
+        await carryToEnd(bundle, [from, to], options);
     }
     const isAborted = (await progressOf(from, order, options)).fate === "aborted";
     // The two can differ after a restart from a backup. Then the receiver's ledger counts.
-    const { fate: there, time: timeThere } = await partOf(to, name, options);
-    if (there === "held" && !isAborted)
-        throw failure("links.unknown_bundle", `${name} is half lost: run holdfast link list`);
+    const there = await partOf(to, name, options);
     const arrival = await arrivalOf(transfer, order, options);
-    if (there === "aborted" || there === "refused" || (isAborted && there !== "committed")) {
+    if (isAborted && there.fate !== "committed") {
         onStep?.("refund");
         await deliver(from, token, from.account.address, options);
-        if (arrival === name && (there === "held" || timeThere < bundle.deadline))
+        if (arrival === name && (there.fate === "held" || there.time < bundle.deadline))
             throw new Error(`the receiver's ledger still holds ${name}: try again`);
         // The next attempt finds out what became of the one that the receiver's ledger has.
         if (arrival !== zeroHash) return undefined;
@@ -165,10 +235,9 @@ async function attempt(transfer: TokenTransfer, order: Order, options: Abortable
             throw failure("token.aborted", "the bundle was aborted, and the token goes back");
         return undefined;
     }
-    if (there !== "committed" && arrival !== name) {
-        if (timeThere < bundle.deadline) throw new Error("the other node is behind: try again");
-        const what = `the receiver's ledger has lost ${name}`;
-        throw failure("token.missing", `${what}: run holdfast link list`);
+    if (there.fate !== "committed" && (there.fate !== "unknown" || arrival !== name)) {
+        await endLostCommit(transfer, order, { bundle, token, there }, options);
+        return undefined;
     }
     onStep?.("deliver");
     await deliver(to, token, order.to, options);
