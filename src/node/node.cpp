@@ -162,6 +162,7 @@ Readiness::Facts Node::readiness_facts() const {
                             .state = now,
                             .target = now == NodeState::syncing ? finality_->target() : Height{},
                             .delivered = host_.delivered(),
+                            .last = host_.status().last,
                             .left_behind = finality_->left_behind()};
 }
 

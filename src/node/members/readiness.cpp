@@ -213,7 +213,7 @@ Readiness::Verdict Readiness::judge() const {
     if (auto verdict = judge_company(facts)) return *verdict;
     if (auto verdict = judge_distance(facts)) return *verdict;
     if (auto verdict = judge_progress(facts)) return *verdict;
-    if (context_.is_member() && context_.members.members.size() == 1) return {};
+    if (context_.is_member() && context_.members.members.size() == 1) return judge_replay(facts);
     // The store may be out of date, and no peer has reported its blocks yet.
     const bool knows =
         has_moved_ || contact_.others_at() > Height{} || context_.now() >= started_.at + start_max;
@@ -222,6 +222,16 @@ Readiness::Verdict Readiness::judge() const {
         return {.reason = NotReadyReason::catching_up,
                 .why = "catching up: waiting for a new block"};
     return {};
+}
+
+// A crash takes the newest blocks from the store, and the engine delivers them again. This is for
+// nodes that have no other member to report how far the ledger was.
+Readiness::Verdict Readiness::judge_replay(const Facts& facts) const {
+    const Height last = std::max(facts.last, facts.delivered);
+    has_replayed_ = has_replayed_ || context_.head.number >= last;
+    if (has_replayed_) return {};
+    return {.reason = NotReadyReason::catching_up,
+            .why = fmt::format("catching up: {} blocks behind", last - context_.head.number)};
 }
 
 // After a cut or a restart, connections and old blocks come before the ledger's height is known.
@@ -237,6 +247,8 @@ bool Readiness::may_have_missed_blocks() const {
 // If work decides, no votes are needed, but a miner is.
 Readiness::Verdict Readiness::judge_open(const Facts& facts) const {
     if (auto verdict = judge_distance(facts)) return *verdict;
+    if (Verdict verdict = judge_replay(facts); verdict.reason != NotReadyReason::none)
+        return verdict;
     const std::chrono::milliseconds interval(context_.genesis.pow.interval_ms);
     if (context_.now() - progress_.at >=
         std::max<Duration>(work_least, work_intervals_max * interval))
@@ -260,7 +272,7 @@ Readiness::Verdict Readiness::judge_open(const Facts& facts) const {
 // No other member has to be there, but the ledger that orders the payloads has to answer.
 Readiness::Verdict Readiness::judge_private(const Facts& facts) const {
     if (auto verdict = judge_distance(facts)) return *verdict;
-    if (facts.leader != NodeId{}) return {};
+    if (facts.leader != NodeId{}) return judge_replay(facts);
     const bool is_reading = facts.role == "catching up";
     return {.reason = is_reading ? NotReadyReason::catching_up : NotReadyReason::no_leader,
             .why = facts.note};

@@ -18,6 +18,7 @@ class Readiness {
         NodeState state = NodeState::running;
         Height target;                      ///< while syncing, else 0
         Height delivered;                   ///< by the engine, whether executed or not
+        Height last = {};                   ///< that the engine has, whether delivered or not
         std::string_view left_behind = {};  ///< Finality::left_behind
     };
 
@@ -72,6 +73,7 @@ class Readiness {
     [[nodiscard]] std::optional<Verdict> judge_company(const Facts& facts) const;
     [[nodiscard]] std::optional<Verdict> judge_distance(const Facts& facts) const;
     [[nodiscard]] std::optional<Verdict> judge_progress(const Facts& facts) const;
+    [[nodiscard]] Verdict judge_replay(const Facts& facts) const;
     [[nodiscard]] bool may_have_missed_blocks() const;
     /// The newest block that any node is known to have.
     [[nodiscard]] Height newest(const Facts& facts) const;
@@ -99,9 +101,10 @@ class Readiness {
     PeerMonitor contact_;
     Instant look_at_;
     ClockReading started_, progress_;
-    bool has_moved_ = false;  ///< the head, since the start
-    ClockReading led_;        ///< when a leader was known last
-    ClockReading lacking_;    ///< since when too few members are in contact
+    bool has_moved_ = false;             ///< the head, since the start
+    mutable bool has_replayed_ = false;  ///< once true, new blocks in flight do not change it
+    ClockReading led_;                   ///< when a leader was known last
+    ClockReading lacking_;               ///< since when too few members are in contact
     bool lacks_ = false;
     std::optional<Instant> cut_off_at_;  ///< the last time that it saw no working ledger
     /// The ledger's newest block at that time. Until the head has reached it, this node is behind.
