@@ -296,21 +296,22 @@ TEST_F(GatewayToTwo, HasRemovedAFilterIfOneLedgerHas) {
     EXPECT_EQ(query("eth_uninstallFilter", filter), "true");
 }
 
-TEST_F(GatewayToTwo, ReturnsTheLogsOfOneLedgerAndThenTheErrorOfAnother) {
+TEST_F(GatewayToTwo, HoldsTheLogsOfOneLedgerWhileAnotherFails) {
     const std::string filter = query("eth_newFilter", "{}");
     const std::string logs = R"([{"blockTimestamp":"0x2"}])";
     own.set_result("eth_getFilterChanges", logs);
     other.set_result("eth_getFilterChanges", "error pruned");
-    for (int round = 0; round < 2; ++round) {
-        EXPECT_EQ(query("eth_getFilterChanges", filter), logs);
-        own.take_requested();
-        EXPECT_TRUE(query("eth_getFilterChanges", filter).contains("pruned"));
-        EXPECT_TRUE(own.take_requested().empty());
-    }
+    EXPECT_TRUE(query("eth_getFilterChanges", filter).contains("pruned"));
+    own.set_result("eth_getFilterChanges", "[]");
+    EXPECT_TRUE(query("eth_getFilterChanges", filter).contains("pruned"));
+    other.set_result("eth_getFilterChanges", "[]");
+    EXPECT_EQ(query("eth_getFilterChanges", filter), logs);
+    EXPECT_EQ(query("eth_getFilterChanges", filter), "[]");
     own.set_result("eth_getFilterLogs", logs);
     EXPECT_EQ(query("eth_getFilterLogs", filter), logs);
     other.stop();
-    EXPECT_TRUE(query("eth_getFilterLogs", filter).contains("gateway.ledger_silent"));
+    for (const char* method : {"eth_getFilterLogs", "eth_getFilterChanges"})
+        EXPECT_TRUE(query(method, filter).contains("gateway.ledger_silent")) << method;
 }
 
 TEST_F(GatewayToTwo, StartsAFilterFromTheNewestNumberOnAShorterLedgerToo) {

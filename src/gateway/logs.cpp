@@ -21,6 +21,8 @@ constexpr size_t looked_up_max = 16;
 constexpr size_t filter_id_bytes = 17;
 /// They may wait, and must leave connections to other requests.
 constexpr size_t logs_after_calls_max = Client::connections_max / 2;
+/// Of the logs that wait for a poll, of all filters. Above it, the filters with such logs end.
+constexpr size_t held_bytes_max = api::response_bytes_max;
 
 json::array logs_in(const std::string& text) {
     boost::system::error_code error;
@@ -177,7 +179,8 @@ boost::asio::awaitable<api::RpcResult> GatewayRouter::new_filter(RoutedCall rout
 boost::asio::awaitable<std::expected<std::vector<api::RpcResult>, api::RpcError>>
 GatewayRouter::query_filter(RoutedCall routed) {
     const auto* known = filters_.find(std::string(*routed.call.params().text(0)));
-    if (known == nullptr) co_return api::rpc_fail(api::rpc_code::server_error, "filter not found");
+    if (known == nullptr || known->empty())
+        co_return api::rpc_fail(api::rpc_code::server_error, "filter not found");
     std::vector<Awaitable<RpcResults>> steps;
     const CallOptions how{.timeout = timeout_, .is_linearizable = is_linearizable(routed)};
     for (const FilterAt& filter : *known) {
@@ -191,31 +194,42 @@ GatewayRouter::query_filter(RoutedCall routed) {
     co_return responses;
 }
 
-// If a ledger does not answer now, its logs come later, unless its node has forgotten the filter.
-// If one returns an error, the filters of the others have advanced. So their logs are returned
-// first, and the error with the next poll.
+// Clients take the answer to a poll as complete, so it fails if one ledger fails. The filters of
+// the other ledgers have advanced by then. So their logs are held until a poll succeeds.
 boost::asio::awaitable<api::RpcResult> GatewayRouter::filter_changes(RoutedCall routed) {
     const std::string id(*routed.call.params().text(0));
-    if (const auto* unreported = unreported_errors_.find(id);
-        unreported != nullptr && *unreported) {
-        api::RpcError earlier = **unreported;
-        unreported_errors_.put(id, std::nullopt);
-        co_return std::unexpected(std::move(earlier));
-    }
     const auto responses = co_await query_filter(routed);
     if (!responses) co_return std::unexpected(responses.error());
     std::vector<json::array> logs;
+    if (const auto held = held_logs_.extract(id)) {
+        held_bytes_ -= held.mapped().size();
+        logs.push_back(logs_in(held.mapped()));
+    }
     std::optional<api::RpcError> error;
     for (const RpcResult& response : *responses) {
         if (response)
             logs.push_back(logs_in(*response));
-        else if (response.error().name != errc::ledger_silent || responses->size() == 1)
+        else if (!error || error->name == errc::ledger_silent)
             error = response.error();
     }
-    const json::array merged = merge_logs(std::move(logs));
-    if (error && merged.empty()) co_return std::unexpected(std::move(*error));
-    if (error) unreported_errors_.put(id, std::move(error));
-    co_return json::serialize(merged);
+    std::string merged = json::serialize(merge_logs(std::move(logs)));
+    if (merged.size() > api::response_bytes_max) {
+        filters_.put(id, {});
+        co_return api::rpc_fail(api::rpc_code::server_error,
+                                "filter not found: it was deleted, because its changes do not fit "
+                                "into one answer. Read them with eth_getLogs");
+    }
+    if (!error) co_return merged;
+    if (held_bytes_ + merged.size() > held_bytes_max) {
+        for (const auto& [filter, dropped] : std::exchange(held_logs_, {}))
+            filters_.put(filter, {});
+        held_bytes_ = 0;
+    }
+    if (merged != "[]") {
+        held_bytes_ += merged.size();
+        held_logs_.emplace(id, std::move(merged));
+    }
+    co_return std::unexpected(std::move(*error));
 }
 
 boost::asio::awaitable<api::RpcResult> GatewayRouter::filter_logs(RoutedCall routed) {

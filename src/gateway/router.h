@@ -150,8 +150,10 @@ class GatewayRouter {
         Hash32 ledger;
         std::string id;  ///< as that ledger returned it, in quotes
     };
-    FifoCache<std::string, std::vector<FilterAt>> filters_;
-    FifoCache<std::string, std::optional<api::RpcError>> unreported_errors_;  ///< by filter
+    FifoCache<std::string, std::vector<FilterAt>> filters_;  ///< empty: it was deleted
+    /// By filter, as JSON arrays: what some ledgers returned in polls that failed at others.
+    std::unordered_map<std::string, std::string> held_logs_;
+    size_t held_bytes_ = 0;
     FifoCache<Hash32, Hash32> sent_to_;  ///< by transaction: the ledger that got it
 };
 

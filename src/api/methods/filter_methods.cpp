@@ -153,6 +153,8 @@ namespace {
 /// Only after so long does a closed connection mean that the client gave up. Some clients close
 /// their sending side at once, and still read the response.
 constexpr Duration slow_poll_min = 250ms;
+/// Limits the work of one poll: pages.h has the limits of a page.
+constexpr size_t poll_pages_max = 64;
 
 /// One call of eth_getFilterChanges, for logs or blocks.
 struct Poll {
@@ -175,12 +177,49 @@ std::optional<BlockRange> unreported(const Filter& filter, const ledger::LedgerV
     return BlockRange{from, to};
 }
 
+/// All blocks that the filter has yet to report, as one page. Clients take the answer to a poll as
+/// complete, and may move their checkpoint to the head. [firefly-evmconnect event_stream.go]
+/// Errors: errc::too_old if that is too much, errc::pruned, errc::timeout.
 Result<std::optional<BlockPage>> read_changes(Service& service, const ledger::LedgerView& reader,
-                                              const Filter& filter) {
-    const auto range = unreported(filter, reader);
+                                              const Poll& poll) {
+    const auto range = unreported(poll.filter, reader);
     if (!range) return std::nullopt;
-    if (filter.topic == Topic::new_heads) return page_of_hashes(reader, range->from, range->to);
-    return page_of_logs(service, reader, filter.logs, range->from, range->to);
+    const auto page_from = [&](Height from) {
+        return poll.filter.topic == Topic::new_heads
+                   ? page_of_hashes(reader, from, range->to)
+                   : page_of_logs(service, reader, poll.filter.logs, from, range->to);
+    };
+    BlockPage all = TRY(page_from(range->from));
+    // The time before the filter can be of any length, so it comes in pages.
+    if (all.last.next() < poll.filter.first_new) return all;
+    for (size_t pages = 1; all.last < range->to; ++pages) {
+        if (poll.call.is_over()) return fail(errc::timeout);
+        if (pages == poll_pages_max) return fail(errc::too_old);
+        const BlockPage next = TRY(page_from(all.last.next()));
+        all.last = next.last;
+        all.last_hash = next.last_hash;
+        if (next.is_empty()) continue;
+        if (all.is_empty())
+            all.items = next.items;
+        else
+            all.items.replace(all.items.size() - 1, 1, ",").append(next.items, 1);
+        if (all.items.size() > logs_bytes_max) return fail(errc::too_old);
+    }
+    return all;
+}
+
+/// Later polls would fail too. After geth's words, clients create a new filter, or read the blocks
+/// since their checkpoint in smaller ranges.
+void end_overfull_filter(Service& service, const Call& call, std::string_view id) {
+    service.filters().remove(id);
+    call.reply(rpc_fail(rpc_code::server_error,
+                        "filter not found: it was deleted, because its changes do not fit into one "
+                        "answer. Poll more often, and read missed logs with eth_getLogs"));
+}
+
+void fail_poll(Service& service, const Poll& poll, const Error& error) {
+    if (error.code == errc::too_old) return end_overfull_filter(service, poll.call, poll.id);
+    poll.call.reply(rpc_fail(error));
 }
 
 /// On the loop's thread. The filter advances only together with a response that has the page.
@@ -200,7 +239,7 @@ void finish_poll(Service& service, Poll& poll) {
         }
     }
     if (filters.rollbacks() != poll.rollbacks) return get_filter_changes(service, call);
-    if (!poll.page) return call.reply(rpc_fail(poll.page.error()));
+    if (!poll.page) return fail_poll(service, poll, poll.page.error());
     // There is no new block, or another poll has reported it meanwhile.
     call.reply("[]");
 }
@@ -226,9 +265,11 @@ void get_filter_changes(Service& service, const Call& call) {
     if (!filter) return call.reply(no_filter());
 
     if (filter->topic == Topic::pending_transactions) {
+        const auto hashes = service.filters().take_pending(*id);
+        if (!hashes) return end_overfull_filter(service, call, *id);
         JsonOut out;
         out.array();
-        for (const Hash32& hash : service.filters().take_pending(*id)) out.data(hash);
+        for (const Hash32& hash : *hashes) out.data(hash);
         return call.reply(out.end_array().take());
     }
     const auto range = unreported(*filter, service.backend().reader());
@@ -237,12 +278,13 @@ void get_filter_changes(Service& service, const Call& call) {
         std::make_shared<Poll>(Poll{call, *id, *filter, rollbacks, service.now(), std::nullopt});
     service.read(
         [&service, poll](const LedgerView& reader) -> Service::Completion {
-            if (!poll->call.is_over()) poll->page = read_changes(service, reader, poll->filter);
+            if (!poll->call.is_over()) poll->page = read_changes(service, reader, *poll);
             return [&service, poll] {
                 service.dispatch([&service, poll] { finish_poll(service, *poll); });
             };
         },
-        call.error_reply(), work_for_page(range->from, range->to));
+        [&service, poll](const Error& error) { fail_poll(service, *poll, error); },
+        work_for_page(range->from, range->to));
 }
 
 void get_filter_logs(Service& service, const Call& call) {

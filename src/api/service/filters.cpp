@@ -90,13 +90,13 @@ void Filters::skip_past(std::string_view id) {
         entry->filter.next_block = std::max(entry->filter.next_block, entry->filter.first_new);
 }
 
-std::vector<Hash32> Filters::take_pending(std::string_view id) {
+std::optional<std::vector<Hash32>> Filters::take_pending(std::string_view id) {
     const MutexLock lock(mutex_);
     Entry* entry = entry_of(id);
-    if (entry == nullptr) return {};
+    if (entry == nullptr) return std::vector<Hash32>();
     const uint64_t unreported = pending_end_ - std::exchange(entry->next_pending, pending_end_);
-    const auto kept = static_cast<ptrdiff_t>(std::min<uint64_t>(unreported, pending_.size()));
-    return {pending_.end() - kept, pending_.end()};
+    if (unreported > pending_.size()) return std::nullopt;
+    return std::vector(pending_.end() - static_cast<ptrdiff_t>(unreported), pending_.end());
 }
 
 void Filters::on_pending(const Hash32& hash) {

@@ -62,8 +62,8 @@ class Filters {
     void move_back(std::string_view id, Height to);
     /// The filter reports no blocks that are older than itself.
     void skip_past(std::string_view id);
-    /// The hashes since the last call. Those that have left the ring are missing.
-    std::vector<Hash32> take_pending(std::string_view id);
+    /// The hashes since the last call. Null: some of them have left the ring.
+    std::optional<std::vector<Hash32>> take_pending(std::string_view id);
 
     void on_pending(const Hash32& hash);
     void on_rolled_back(Height first);

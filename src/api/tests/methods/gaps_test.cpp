@@ -36,10 +36,48 @@ TEST_F(Gaps, PollsDoNotRepeatThePastThatGetFilterLogsHasReturned) {
     EXPECT_EQ(changes(filter), "2");
 }
 
-TEST_F(Gaps, AFilterReturnsWhatFitsAndTheRestLater) {
+TEST_F(Gaps, APollReturnsAllNewLogs) {
     const auto filter = new_filter();
-    emit({11'000, 10'000});
-    for (const char* logs : {"11000", "10000", "0"}) EXPECT_EQ(changes(filter), logs);
+    emit({11'000, 0, 10'000, 1});
+    for (const char* logs : {"21001", "0"}) EXPECT_EQ(changes(filter), logs);
+}
+
+TEST_F(Gaps, APollReturnsAllNewBlocks) {
+    const json::array filter(1, query("eth_newBlockFilter", {}).at("result"));
+    for (int i = 0; i < 1001; ++i) emit({0});
+    EXPECT_EQ(changes(filter), "1001");
+}
+
+TEST_F(Gaps, APollReadsOnThroughTheArchive) {
+    const auto filter = new_filter();
+    emit({1, 2, 4});
+    archive_upto(2);
+    EXPECT_EQ(changes(filter), "7");
+}
+
+// viem creates a deleted filter again with the same fromBlock, so it would never get a log.
+TEST_F(Gaps, AFilterThatStartsFarBackCatchesUp) {
+    constexpr size_t blocks = OldBlocks::ranges_max + 2;
+    for (size_t i = 0; i < blocks; ++i) emit({1});
+    archive_upto(blocks - 1);
+    const auto filter = new_filter("0x1");
+    size_t logs = 0;
+    for (size_t poll = 0; poll < blocks; ++poll)
+        logs += query("eth_getFilterChanges", filter).at("result").as_array().size();
+    EXPECT_EQ(logs, blocks);
+}
+
+TEST_F(Gaps, AFilterEndsIfItsChangesDoNotFitIntoOneAnswer) {
+    const auto logs = new_filter();
+    for (size_t i = 0; i < OldBlocks::ranges_max + 2; ++i) emit({1});
+    archive_upto(OldBlocks::ranges_max + 1);
+    const json::array pending(1, query("eth_newPendingTransactionFilter", {}).at("result"));
+    for (size_t i = 0; i <= pending_ring_max; ++i) service->announce_pending({});
+    for (const json::array& filter : {logs, pending}) {
+        const json::value response = query("eth_getFilterChanges", filter);
+        EXPECT_TRUE(response.at("error").at("message").as_string().starts_with("filter not found"));
+    }
+    EXPECT_EQ(service->filters().count(), 0U);
 }
 
 TEST_F(Gaps, AFailedPollLosesNothing) {
@@ -90,8 +128,7 @@ TEST_F(Gaps, FiltersKeepFailingAtASnapshot) {
     emit({1});
     skip_three_blocks();
     for (const json::array& filter : {logs, blocks})
-        for (const char* expected : {"1", "api.pruned", "api.pruned"})
-            EXPECT_EQ(changes(filter), expected);
+        for (int poll = 0; poll < 2; ++poll) EXPECT_EQ(changes(filter), "api.pruned");
 }
 
 TEST_F(Gaps, ASnapshotEndsTheSubscriptionsToBlocks) {

@@ -50,12 +50,14 @@ TEST(HubFilters, AdvanceOnlyFromWhatThePollHasRead) {
     EXPECT_TRUE(filters.advance("id", Height(5), Height(7), 1));
 }
 
-TEST(HubFilters, ForgetTheOldestPendingHashes) {
+TEST(HubFilters, ReturnAllPendingHashesOrNone) {
     Filters filters(1);
     ASSERT_TRUE(filters.add("id", {.topic = Topic::pending_transactions}, nullptr));
-    for (size_t i = 0; i < pending_ring_max + 5; ++i) filters.on_pending({});
-    EXPECT_EQ(filters.take_pending("id").size(), pending_ring_max);
-    EXPECT_TRUE(filters.take_pending("id").empty());
+    for (size_t i = 0; i < pending_ring_max; ++i) filters.on_pending({});
+    EXPECT_EQ(filters.take_pending("id").value().size(), pending_ring_max);
+    EXPECT_TRUE(filters.take_pending("id").value().empty());
+    for (size_t i = 0; i <= pending_ring_max; ++i) filters.on_pending({});
+    EXPECT_FALSE(filters.take_pending("id"));
 }
 
 TEST(ReceiptWaiters, AreDueEachAtItsOwnTime) {
