@@ -5,6 +5,8 @@ metadata:
   name: holdfast
 spec:
   selector: {app: holdfast}
+  # Only one node knows a client's filters, and all its waiting transactions.
+  sessionAffinity: ClientIP
   ports:
     - {name: api, port: 8545}
 ---

@@ -8,6 +8,8 @@ metadata:
   name: observers
 spec:
   selector: {app: holdfast-observer}
+  # Only one node knows a client's filters, and all its waiting transactions.
+  sessionAffinity: ClientIP
   ports:
     - {name: api, port: 8545}
 ---

@@ -377,6 +377,12 @@ void Node::read(Reads::Done done) {
     if (const auto id = reads_.begin(std::move(done))) host_.step(consensus::Read{*id});
 }
 
+bool Node::offers_reads() const {
+    if (context_.genesis.traits().is_open) return false;
+    if (is_declared_observer(context_)) return true;
+    return context_.is_member() && host_.status().role != "reader";
+}
+
 Status Node::transfer_leadership(NodeId to) {
     if (context_.stopped()) return fail(errc::stopped, context_.problem);
     host_.step(

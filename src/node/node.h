@@ -46,6 +46,9 @@ class Node final : private EngineClient {
     /// Transactions that `calls` submit are proposed together.
     void together(const std::function<void()>& calls);
     void read(Reads::Done done);
+    /// False if `read` fails however well the ledger works: with proof of work, and at a node that
+    /// has no seat and is no observer.
+    [[nodiscard]] bool offers_reads() const;
     /// An old block, from its pieces.
     void fetch_range(Height height, const Archive::OnRange& done) {
         archive_.fetch_range(height, done);

@@ -4,6 +4,7 @@
 #include "api/methods/fill.h"
 #include "api/methods/methods.h"
 #include "api/methods/sendable.h"
+#include "api/methods/signing_nonce.h"
 #include "api/wire/eth_values.h"
 #include "api/wire/params_scalar.h"
 #include "chain/rlp.h"
@@ -135,23 +136,24 @@ RpcResult filled(Service& service, const Call& call, const ledger::LedgerView& r
 void fill_transaction(Service& service, const Call& call) {
     auto fill = read_to_fill(call.params(), service.tx_rules().chain_id);
     if (!fill) return call.reply(std::unexpected(fill.error()));
+    const auto complete = [self = service.shared_from_this(), call,
+                           unfilled = *fill](uint64_t nonce) {
+        TransactionArgs numbered = unfilled;
+        numbered.transaction.nonce = nonce;
+        self->read(
+            [self, call, numbered](const ledger::LedgerView& reader) -> Service::Completion {
+                if (call.is_over()) return [] {};
+                return [call, response = filled(*self, call, reader, numbered)] {
+                    call.reply(response);
+                };
+            },
+            call.error_reply(), Work::long_read);
+    };
+    if (!fill->nonce)
+        return read_signing_nonce(service, call, fill->from.value_or(Address{}), complete);
     if (const Status current = call.check_current(); !current)
         return call.reply(rpc_fail(current.error()));
-    const Address from = fill->from.value_or(Address{});
-    service.backend().next_nonce(
-        from, [self = service.shared_from_this(), call,
-               fill = std::move(*fill)](const Result<uint64_t>& next) mutable {
-            if (!next) return call.reply(rpc_fail(next.error()));
-            fill.transaction.nonce = fill.nonce.value_or(*next);
-            self->read(
-                [self, call, fill](const ledger::LedgerView& reader) -> Service::Completion {
-                    if (call.is_over()) return [] {};
-                    return [call, response = filled(*self, call, reader, fill)] {
-                        call.reply(response);
-                    };
-                },
-                call.error_reply(), Work::long_read);
-        });
+    complete(*fill->nonce);
 }
 
 }  // namespace method

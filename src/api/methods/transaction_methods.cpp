@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "api/methods/methods.h"
+#include "api/methods/signing_nonce.h"
 #include "api/service/finding.h"
 #include "api/service/sending.h"
 #include "api/wire/eth_values.h"
@@ -33,6 +34,16 @@ RpcResult absent(const Whereabouts& where) {
 
 RpcResult receipt_in(const Whereabouts& where) {
     return where.placed ? receipt_json(*where.placed) : absent(where);
+}
+
+void reply_with_count(Service& service, const Call& call) {
+    service.read_briefly(
+        [self = service.shared_from_this(), call](const ledger::LedgerView& reader) {
+            return [call, response = get_transaction_count(*self, call, reader)] {
+                call.reply(response);
+            };
+        },
+        call.error_reply());
 }
 
 }  // namespace
@@ -121,25 +132,23 @@ void transaction_status(Service& service, const Call& call) {
     });
 }
 
-// Only the tag `pending` needs the pool.
+// Only the tag `pending` needs the pool. Some libraries, such as web3.py, sign from `latest`.
 void get_transaction_count(Service& service, const Call& call) {
     const auto block = call.params().block(1);
     if (block && block->kind == BlockRef::Kind::pending) {
         const auto address = call.params().address(0);
         if (!address) return call.reply(std::unexpected(address.error()));
-        if (const Status current = call.check_current(); !current)
-            return call.reply(rpc_fail(current.error()));
-        return service.backend().next_nonce(*address, [call](const Result<uint64_t>& nonce) {
-            call.reply(nonce ? RpcResult(json_quantity(*nonce)) : rpc_fail(nonce.error()));
-        });
+        return read_signing_nonce(service, call, *address,
+                                  [call](uint64_t nonce) { call.reply(json_quantity(nonce)); });
     }
-    service.read_briefly(
-        [self = service.shared_from_this(), call](const ledger::LedgerView& reader) {
-            return [call, response = get_transaction_count(*self, call, reader)] {
-                call.reply(response);
-            };
-        },
-        call.error_reply());
+    if (!block || block->kind != BlockRef::Kind::latest) return reply_with_count(service, call);
+    await_acknowledged(service, call,
+                       [self = service.shared_from_this(), call](const Status& waited) {
+                           // A node that knows that it is outdated still serves its state.
+                           if (waited || !call.check_current())
+                               return reply_with_count(*self, call);
+                           call.reply(rpc_fail(waited.error()));
+                       });
 }
 
 }  // namespace holdfast::api::method

@@ -112,6 +112,10 @@ class Backend {  // NOLINTBEGIN(performance-unnecessary-value-param): others kee
     /// A point in the order that is at or after everything acknowledged before the call: once
     /// `done` is called, `reader()` shows it. Errors: node.no_leader, node.stopped, node.timeout.
     virtual void linearizable(std::function<void(Result<Height>)> done) { done(reader().head()); }
+    /// The same, but a node that never serves such reads reports its own head.
+    virtual void linearizable_if_offered(std::function<void(Result<Height>)> done) {
+        linearizable(std::move(done));
+    }
     virtual void status(std::function<void(node::NodeStatus)> done) = 0;
     [[nodiscard]] virtual std::vector<PeerStatus> peers() const { return {}; }
     /// With the ledgers that this node relays for. Null: it has not compared any totals.

@@ -215,6 +215,13 @@ void NodeAdapter::linearizable(std::function<void(Result<Height>)> done) {
     post_call(core_, EventPriority::less, done, [this, done] { node_->read(done); });
 }
 
+void NodeAdapter::linearizable_if_offered(std::function<void(Result<Height>)> done) {
+    post_call(core_, EventPriority::less, done, [this, done] {
+        if (!are_reads_offered_ || !node_->offers_reads()) return done(node_->head());
+        node_->read(done);
+    });
+}
+
 void NodeAdapter::fetch_range(Height height, std::function<void(Result<Buffer>)> done) {
     post_call(core_, EventPriority::less, done,
               [this, height, done] { node_->fetch_range(height, done); });

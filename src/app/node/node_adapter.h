@@ -43,6 +43,7 @@ class NodeAdapter final : public api::Backend, public node::Events {
                    std::function<void(Result<mempool::Mempool::SenderQueue>)> done) override;
     void pooled(std::function<void(Result<mempool::BySender>)> done) override;
     void linearizable(std::function<void(Result<Height>)> done) override;
+    void linearizable_if_offered(std::function<void(Result<Height>)> done) override;
     void fetch_range(Height height, std::function<void(Result<Buffer>)> done) override;
     void status(std::function<void(node::NodeStatus)> done) override;
     [[nodiscard]] std::vector<api::PeerStatus> peers() const override;
@@ -71,6 +72,10 @@ class NodeAdapter final : public api::Backend, public node::Events {
     [[nodiscard]] OwnLedger own_ledger();
     /// From any thread.
     void set_free_space(const node::FreeSpace& space);
+
+    /// Whether this private node's shared node serves linearizable reads, without which it cannot
+    /// serve any itself. From any thread.
+    void set_reads_offered(bool are_offered) { are_reads_offered_ = are_offered; }
 
     // node::Events, on the core thread
     void on_block(const std::shared_ptr<const ledger::Executed>& executed) override;
@@ -110,7 +115,7 @@ class NodeAdapter final : public api::Backend, public node::Events {
     std::vector<std::unique_ptr<const chain::Genesis>> geneses_;
     std::atomic<const chain::Genesis*> genesis_;
     Hash32 genesis_hash_, instance_;
-    std::atomic<bool> is_outdated_ = true, has_stopped_ = false;
+    std::atomic<bool> is_outdated_ = true, has_stopped_ = false, are_reads_offered_ = true;
     std::filesystem::path genesis_file_;
     Config::Bootstrap bootstrap_;
     env::StateStore& store_;

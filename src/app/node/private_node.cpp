@@ -36,13 +36,15 @@ Status RunningNode::open_private_network(std::function<void(NodeId, Buffer)> rec
             core_->stop();
         });
     };
-    network_ = TRY(start_private_network(config_, genesis_, keys_, needs_restart_,
-                                         {.reader = [this] { return adapter_->reader(); },
-                                          .flush = [this] { store_->flush(); },
-                                          .received = std::move(received),
-                                          .stop = [this](Error why) { stop_for(std::move(why)); },
-                                          .restart = restart},
-                                         logger_));
+    network_ = TRY(start_private_network(
+        config_, genesis_, keys_, needs_restart_,
+        {.reader = [this] { return adapter_->reader(); },
+         .flush = [this] { store_->flush(); },
+         .received = std::move(received),
+         .stop = [this](Error why) { stop_for(std::move(why)); },
+         .restart = restart,
+         .on_reads_offered = [this](bool are) { adapter_->set_reads_offered(are); }},
+        logger_));
     return {};
 }
 

@@ -30,8 +30,8 @@ Status connect_to_shared(const Config& config, const chain::Genesis& genesis, co
                          PrivateNetwork::Setup& setup) {
     if (!has_no_seat(config)) {
         const auto payer = TRY(read_account_key(config.key_source(config.shared.key)));
-        setup.shared =
-            std::make_unique<SharedNode>(config.shared.nodes, inbox_of(config, genesis), payer);
+        setup.shared = std::make_unique<SharedNode>(config.shared.nodes, inbox_of(config, genesis),
+                                                    payer, setup.node.on_reads_offered);
         return {};
     }
     const auto warn = [logger](const Error& why) {

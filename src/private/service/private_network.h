@@ -25,6 +25,7 @@ class PrivateNetwork final : public net::Network {
         std::function<void(NodeId from, Buffer message)> received;
         std::function<void(Error reason)> stop;          ///< ends the node
         std::function<void(chain::Recoveries)> restart;  ///< starts it again, with these
+        std::function<void(bool)> on_reads_offered;      ///< see SharedNode
     };
     struct Setup {
         group::GroupClient::Setup client;

@@ -42,8 +42,9 @@ Result<group::SharedBlock> block_from(const json::value& value) {
 }  // namespace
 
 SharedNode::SharedNode(std::vector<std::string> nodes, const Address& inbox,
-                       const crypto::AccountKey& payer)
+                       const crypto::AccountKey& payer, std::function<void(bool)> on_reads_offered)
     : nodes_(std::move(nodes)),
+      on_reads_offered_(std::move(on_reads_offered)),
       inbox_(inbox),
       key_(payer),
       account_(account_of(payer)),
@@ -92,7 +93,20 @@ Result<group::SharedBlock> SharedNode::newest(bool surely) {
     }
     auto response = header("finalized");
     if (client_) client_->read_surely(false);
+    if (response && on_reads_offered_) look_at_reads();
     return block_from(TRY(std::move(response)));
+}
+
+// A node can get or lose its seat, so the question is repeated.
+void SharedNode::look_at_reads() {
+    constexpr std::chrono::seconds interval(10);
+    const auto now = std::chrono::steady_clock::now();
+    if (now < reads_known_until_) return;
+    reads_known_until_ = now + interval;
+    const auto status = call("holdfast_status");
+    if (!status) return;
+    on_reads_offered_(text_at(*status, "/engine") != "pow" &&
+                      (is_true_at(*status, "/isMember") || is_true_at(*status, "/isObserver")));
 }
 
 // A member that is cut off still serves its last block, so it looks like an idle ledger.

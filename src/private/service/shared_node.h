@@ -20,9 +20,10 @@ inline constexpr Errc shared_unreachable{"shared.unreachable"};
 class SharedNode final : public group::Host {
   public:
     /// `nodes`: addresses as in node_address.h, each trusted like this machine. The first that
-    /// answers is used. `payer` pays for the posts.
+    /// answers is used. `payer` pays for the posts. `on_reads_offered` learns whether the node
+    /// in use serves linearizable reads: none does with proof of work, or without a seat.
     SharedNode(std::vector<std::string> nodes, const Address& inbox,
-               const crypto::AccountKey& payer);
+               const crypto::AccountKey& payer, std::function<void(bool)> on_reads_offered = {});
 
     Result<group::SharedBlock> newest(bool surely) override;
     Status check_current() override;
@@ -66,8 +67,11 @@ class SharedNode final : public group::Host {
     Result<U256> query_quantity(std::string_view method, const boost::json::array& params = {});
     Result<uint64_t> count_of_transactions(std::string_view block);
     Status look_at_prices();
+    void look_at_reads();
 
     std::vector<std::string> nodes_;
+    std::function<void(bool)> on_reads_offered_;
+    std::chrono::steady_clock::time_point reads_known_until_;
     size_t used_ = 0;
     std::unique_ptr<RpcClient> client_;
     bool requests_headers_ = true;

@@ -41,6 +41,13 @@ class LaggingBackend final : public TestBackend {
         return ledger::LedgerView(std::make_shared<WithoutEarlyHashes>(TestBackend::reader(),
                                                                        Height(first_block.load())));
     }
+    void linearizable(std::function<void(Result<Height>)> done) override {
+        if (reads_refused > 0 && reads_refused-- > 0) return done(fail(node::errc::no_leader));
+        if (is_a_block_behind.exchange(false)) mine();
+        TestBackend::linearizable(std::move(done));
+    }
+    std::atomic<int> reads_refused = 0;
+    std::atomic<bool> is_a_block_behind = false;
     std::atomic<bool> is_cut_off = false;
     std::atomic<uint64_t> first_block = 0;
 };
@@ -73,6 +80,9 @@ class SafeRetries : public ServerTest {
     static std::string hash_param(const ledger::TransactionPtr& one) {
         return param(hex(one->hash));
     }
+    static std::string count_params(std::string_view tag) {
+        return fmt::format(R"(["{}","{}"])", to_hex0x(payment(0)->sender.view()), tag);
+    }
     json::value rpc_with(const std::string& header, std::string_view method,
                          std::string_view params) {
         const auto body =
@@ -100,6 +110,23 @@ TEST_F(SafeRetries, TheSameBytesGetTheSameHash) {
     EXPECT_TRUE(post_to_rest(payment(0), false).body.contains("transaction.already_known"));
     EXPECT_EQ(named_error(at_once, bytes_param(payment(0, 6))).at("code"),
               "transaction.nonce_too_low");
+}
+
+TEST_F(SafeRetries, ANonceWaitsForAcknowledgedBlocksAlsoDuringAnElection) {
+    result(at_once, bytes_param(payment(0)));
+    member.is_a_block_behind = true;
+    member.reads_refused = 2;
+    EXPECT_EQ(result("eth_getTransactionCount", count_params("latest")), "0x1");
+    result("eth_getTransactionCount", count_params("pending"));
+    result("eth_fillTransaction",
+           fmt::format(R"([{{"from":"{0}","to":"{0}"}}])", to_hex0x(payment(0)->sender.view())));
+    EXPECT_EQ(member.linearizable_calls, 3);
+
+    rpc_with("Holdfast-Consistency: linearizable", "eth_getTransactionCount",
+             count_params("pending"));
+    rpc_with("Holdfast-Consistency: latest", "eth_getTransactionCount", count_params("pending"));
+    result("eth_getTransactionCount", count_params("0x1"));
+    EXPECT_EQ(member.linearizable_calls, 4) << "only the first of them waits, and only once";
 }
 
 TEST_F(SafeRetries, WithoutTheSettingAnswersAreThoseOfGeth) {
