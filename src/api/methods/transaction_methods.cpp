@@ -6,6 +6,7 @@
 #include "api/service/finding.h"
 #include "api/service/sending.h"
 #include "api/wire/eth_values.h"
+#include "mempool/mempool.h"
 
 namespace holdfast::api::method {
 namespace {
@@ -51,9 +52,17 @@ void reply_with_count(Service& service, const Call& call) {
 void send_raw_transaction(Service& service, const Call& call) {
     auto raw = call.params().data(0, raw_bytes_max);
     if (!raw) return call.reply(std::unexpected(raw.error()));
-    send(service, std::move(*raw), call.retries(), [call](const SendResult& sent) {
-        call.reply(sent ? RpcResult(json_data(sent->hash.view())) : std::unexpected(sent.error()));
-    });
+    const auto reply = [call, as_besu = service.config().besu_errors](const SendResult& sent) {
+        if (!sent)
+            return call.reply(
+                std::unexpected(as_besu ? in_besu_words(sent.error()) : sent.error()));
+        // A signer that chooses the nonces makes the same bytes of two equal payments.
+        if (as_besu && sent->is_repeated)
+            return call.reply(std::unexpected(
+                in_besu_words(to_rpc_error({.code = mempool::errc::already_known}))));
+        call.reply(json_data(sent->hash.view()));
+    };
+    send(service, std::move(*raw), call.retries(), reply);
 }
 
 // [EIP-7966]

@@ -48,6 +48,7 @@ struct ServerConfig {
     std::shared_ptr<ServerTls> tls = {};  ///< null: plain HTTP for all [server_tls.h]
     bool has_console = true;
     bool safe_retries = false;                  ///< see Retries in sending.h
+    bool besu_errors = false;                   ///< for eth_sendRawTransaction: see in_besu_words
     std::shared_ptr<Telemetry> telemetry = {};  ///< null: no past is kept [telemetry.h]
     std::shared_ptr<TokenAuth> tokens = {};     ///< null: no JWT is accepted [token_auth.h]
 };

@@ -128,6 +128,17 @@ std::unexpected<RpcError> rpc_fail(const Error& error) {
     return std::unexpected(to_rpc_error(error));
 }
 
+RpcError in_besu_words(RpcError error) {
+    if (error.name == mempool::errc::already_known) error.message = "Known transaction";
+    if (error.name == mempool::errc::replacement_underpriced)
+        error.message = "Replacement transaction underpriced";
+    if (error.name == mempool::errc::nonce_too_low) {
+        error.code = rpc_code::resource_not_found;
+        error.message = "Nonce too low";
+    }
+    return error;
+}
+
 std::string to_json(const RpcError& error) {
     JsonOut out;
     out.object().key("code");

@@ -50,6 +50,9 @@ std::unexpected<RpcError> history_pruned();
 /// `more_keys`: JSON text for that object, such as `"blockNumber":"0x1"`.
 RpcError to_rpc_error(const Error& error, std::string_view more_keys = {});
 std::unexpected<RpcError> rpc_fail(const Error& error);
+/// Web3Signer signs again with a new nonce only after three errors with Besu's exact code and text.
+/// This gives those three that form, and keeps their names. Other errors stay as they are.
+RpcError in_besu_words(RpcError error);
 /// Geth's text for a named error; without one, `error.detail` or the name.
 std::string message_of(const Error& error);
 

@@ -69,6 +69,7 @@ struct Config {
         uint64_t filters_max = 4096;
         uint64_t request_timeout_ms = 30'000;
         bool safe_retries = false;  ///< `init` writes true
+        bool besu_errors = false;
         bool console = true;
         std::string public_url;  ///< where browsers reach this node; empty: at listen.api
     } api;

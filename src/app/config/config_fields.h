@@ -88,6 +88,9 @@ void visit_clients(AnyConfig& c, Visitor& v) {
     v.field("safe_retries", c.api.safe_retries,
             "While cut off or behind, refuse transactions, and never answer \"not found\". Accept\n"
             "a repeated transaction. This protects clients from paying twice: `init` turns it on.");
+    v.field("besu_errors", c.api.besu_errors,
+            "Refuse a repeated transaction and a used nonce with Besu's errors. Turn this on for\n"
+            "Web3Signer, which otherwise reports equal payments as made although only one is.");
     v.field("console", c.api.console, "Serve the web console at /console.");
     v.field("public_url", c.api.public_url,
             "Where browsers reach this API, as \"https://host:port\", perhaps with a path. The\n"

@@ -32,7 +32,8 @@ Result<api::ServerConfig> api_settings(const Config& config) {
                              .request_timeout_ms = config.api.request_timeout_ms,
                              .config_file = config.path(config.file_name),
                              .has_console = config.api.console,
-                             .safe_retries = config.api.safe_retries};
+                             .safe_retries = config.api.safe_retries,
+                             .besu_errors = config.api.besu_errors};
 }
 
 std::shared_ptr<api::TokenAuth> start_token_auth(const Config& config, const Logger& logger) {
