@@ -102,7 +102,7 @@ it("an auditor without a seat", async (t) => {
         await Promise.all([node(), observer, ...group.nodes].map((one) => one.stop()));
         observer.close();
         cluster.nodes.splice(hosts.length);
-        await steps.restart_from(backup, cluster);
+        await steps.restart_from(backup, cluster, "--without-observer", "5");
         node().set_config("shared", "nodes", [observer, ...hosts].map(door));
         await steps.expect_stop(node());
         await auditor.type(again);

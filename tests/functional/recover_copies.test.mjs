@@ -40,7 +40,7 @@ const has_payments = (node, count) =>
 
 /** The ledger has these payments, and takes another. */
 async function continues_with(nodes, count) {
-    await each(nodes, (node) => node.start());
+    await each(nodes, (node) => node.is_running || node.start());
     await each(nodes, in_touch_with_all);
     await each(nodes, (node) => has_payments(node, count));
     await pay(nodes[0], 1);
@@ -97,6 +97,24 @@ it("a later member refuses a restart that lacks payments of its journal", async 
     await continues_with(cluster.nodes, 5);
 });
 
+it("a store that has applied an abandoned plan hides no journal from the next one", async (t) => {
+    const { cluster, behind, ahead, others } = await crashed(t);
+    const own_store = path.join(cluster.folder, "own-store");
+    cpSync(store_of(ahead), own_store, { recursive: true });
+    const approving = [behind, ...others];
+    for (const node of approving) await holdfast_ok(refound(node));
+    await refused("(recovery.drops_blocks)", refound(ahead));
+    rmSync(path.join(cluster.home, "refound.json"));
+
+    put_store(store_of(approving.at(-1)), ahead);
+    const said = await refused("(recovery.drops_blocks)", refound(ahead));
+    assert.match(said, /no block has followed that plan.*Use the store that belongs to it/);
+
+    for (const node of cluster.nodes) put_store(own_store, node);
+    for (const node of [ahead, ...approving]) await holdfast_ok(refound(node));
+    await continues_with(cluster.nodes, 5);
+});
+
 // The first members get the approvals from their peers, who send at most 256 uncertified blocks.
 it("a restart keeps more blocks of journals than members can fetch", async (t) => {
     const init = is_bft ? ["--epoch-blocks", 100_000] : [];
@@ -110,8 +128,17 @@ it("a restart keeps more blocks of journals than members can fetch", async (t) =
     await load.stop();
     await each(cluster.nodes, (node) => node.kill());
     for (const node of cluster.nodes) put_store(first_store, node);
+    // The keys are offline, so only the first member applies the plan. It also starts first, and
+    // deletes the file that all members of this machine share.
+    const keys = cluster.nodes.map((node) => `${operator_key(node)}.offline`);
+    cluster.nodes.forEach((node, index) => renameSync(operator_key(node), keys[index]));
     await holdfast_ok(refound(first, ...others.flatMap((node) => ["--journal", journal_of(node)])));
     for (const node of others) await holdfast_ok(refound(node));
+    const file = path.join(cluster.home, "refound.json");
+    for (const key of keys) await holdfast_ok(["recover", "approve", file, "--key", key]);
+    await holdfast_ok(refound(first));
+    cluster.nodes.forEach((node, index) => renameSync(keys[index], operator_key(node)));
+    await first.start();
     await continues_with(cluster.nodes, 0);
     await check_acknowledged(cluster.nodes, load.acknowledged);
 });

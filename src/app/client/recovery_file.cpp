@@ -18,10 +18,6 @@ namespace {
 namespace fs = std::filesystem;
 namespace json = boost::json;
 
-fs::path restart_file_of(const Config& config) {
-    return config.path(config.genesis).parent_path() / restart_file_name;
-}
-
 }  // namespace
 
 void RecoveryFile::add(const crypto::RecoverableSignature& approval) {
@@ -85,17 +81,12 @@ Result<RecoveryFile> read_recovery_file(const std::filesystem::path& file) {
     return content;
 }
 
-std::optional<RecoveryFile> restart_file_for(const Config& config, const Hash32& instance) {
-    std::error_code error;
-    if (!fs::exists(restart_file_of(config), error)) return std::nullopt;
-    auto plan = read_recovery_file(restart_file_of(config));
-    if (!plan || plan->decision().name() != instance) return std::nullopt;
-    return std::move(*plan);
-}
-
 void forget_restart_file(const Config& config, const Hash32& instance) {
     std::error_code error;
-    if (restart_file_for(config, instance)) fs::remove(restart_file_of(config), error);
+    const fs::path file = config.path(config.genesis).parent_path() / restart_file_name;
+    if (!fs::exists(file, error)) return;
+    const auto plan = read_recovery_file(file);
+    if (plan && plan->decision().name() == instance) fs::remove(file, error);
 }
 
 }  // namespace holdfast::app

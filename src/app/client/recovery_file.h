@@ -43,8 +43,6 @@ Status write_recovery_file(const std::filesystem::path& file, const RecoveryFile
 /// Errors: node::errc::recovery_malformed, those of storage.
 Result<RecoveryFile> read_recovery_file(const std::filesystem::path& file);
 
-/// The plan next to this node's genesis.json, if it is that of the restart as `instance`.
-std::optional<RecoveryFile> restart_file_for(const Config& config, const Hash32& instance);
 /// Deletes the restart plan of `instance`, once the node starts with it. After a later loss of its
 /// data, the node must not use the plan again and forget its votes.
 void forget_restart_file(const Config& config, const Hash32& instance);

@@ -110,7 +110,8 @@ Status set_aside_all_but_store(const fs::path& data) {
     TRY(storage::set_aside(journal_folder(data)));
     for (const std::string_view name :
          {shared_records_name, restart_plan_name, restart_approval_name, restart_note_name,
-          log_index_name, history_folder_name, contract_sources_name, manifest_name})
+          prepared_plan_name, log_index_name, history_folder_name, contract_sources_name,
+          manifest_name})
         TRY(storage::rename_aside(data / name));
     return {};
 }
@@ -130,6 +131,7 @@ Status prepare_restart(const fs::path& data, const journal::Identity& identity,
 void forget_restart(const fs::path& data) {
     std::error_code ignored;
     fs::remove(data / restart_note_name, ignored);
+    fs::remove(data / prepared_plan_name, ignored);
 }
 
 std::optional<Hash32> prepared_restart(const fs::path& data) {

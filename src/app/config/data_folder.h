@@ -22,6 +22,9 @@ Status check_links(const std::filesystem::path& data);
 
 /// The file next to the store that describes the backup.
 inline constexpr std::string_view manifest_name = "backup.json";
+/// A prepared member's copy of refound.json. Members on one machine share that file, and the first
+/// one that starts deletes it.
+inline constexpr std::string_view prepared_plan_name = "prepared-plan.json";
 // Other entries that follow from the store: see set_aside_all_but_store.
 inline constexpr std::string_view shared_records_name = "shared";
 inline constexpr std::string_view restart_plan_name = "restart-plan";

@@ -75,13 +75,16 @@ Status check_fits(const RecoveryFile& plan, const chain::Recovery& here, const M
                   const fs::path& file) {
     const chain::Recovery& there = plan.decision();
     if (there.instance != here.instance || there.height != here.height || there.block != here.block)
-        return fail(node::errc::recovery_impossible,
-                    fmt::format("{} restarts from block {} {}, and this store ends with block {} "
-                                "{}: give every member the same store. If the file is left from an "
-                                "earlier loss, delete it on every machine, and repeat this command "
-                                "for every member",
-                                file.string(), there.height, to_hex0x(there.block.view()),
-                                here.height, to_hex0x(here.block.view())));
+        return fail(
+            node::errc::recovery_impossible,
+            fmt::format("{} restarts from block {} {}, and this store ends with block {} "
+                        "{}: give every member the same store. If `restore` has kept this "
+                        "member's journal after an earlier recovery, its store has that "
+                        "recovery too: see docs/operate/recover.md. If the file is left from an "
+                        "earlier loss, delete it on every machine, and repeat this command "
+                        "for every member",
+                        file.string(), there.height, to_hex0x(there.block.view()), here.height,
+                        to_hex0x(here.block.view())));
     if (there.certified != here.certified)
         return fail(node::errc::recovery_impossible,
                     fmt::format("{} is for a store whose newest certificate is for block {}, and "
@@ -288,6 +291,7 @@ Result<Refounded> refound(const Config& config, const RefoundOptions& options) {
         plan.restarted.push_back(config.id);
     TRY(write_recovery_file(file, plan));
     if (!planned.missing.empty()) {
+        TRY(write_recovery_file(data / prepared_plan_name, plan));
         TRY(prepare_restart(data, identity, plan.decision().name()));
     } else {
         lock.reset();

@@ -51,12 +51,20 @@ std::optional<Hash32> other_instance_of(const fs::path& folder, const Hash32& ex
     return fixed_from_hex<Hash32>(found.note);
 }
 
+/// Whether the ledger of `store` has made a block after it left this instance. The operators have
+/// then decided which blocks of the instance count. A recovery without a later block proves less:
+/// its plan may have been abandoned, because it lacked the blocks of another member.
+bool has_moved_on_from(const Hash32& instance, const env::StateView& store) {
+    const Height head = ledger::reader_at_head(store).head();
+    return std::ranges::any_of(ledger::recoveries(store), [&](const chain::Recovery& one) {
+        return one.instance == instance && one.height < head;
+    });
+}
+
 void add_own_journal(LocalCopies& copies, const fs::path& folder, const Hash32& instance,
-                     const chain::Recoveries& earlier) {
+                     const env::StateView& store) {
     const auto other = other_instance_of(folder, instance);
-    // The operators have already decided which blocks of an earlier instance count.
-    if (other && std::ranges::find(earlier, *other, &chain::Recovery::instance) != earlier.end())
-        return;
+    if (other && has_moved_on_from(*other, store)) return;
     auto journal = read_journal(folder, other.value_or(instance));
     if (!journal) {
         if (journal.error().code != journal::errc::missing)
@@ -65,9 +73,14 @@ void add_own_journal(LocalCopies& copies, const fs::path& folder, const Hash32& 
     } else if (!other) {
         copies.journals.push_back(std::move(*journal));
     } else if (!journal->records.empty()) {
+        const chain::Recoveries known = ledger::recoveries(store);
+        const bool is_earlier =
+            std::ranges::find(known, *other, &chain::Recovery::instance) != known.end();
         copies.not_comparable.push_back(fmt::format(
-            "{} was written after a recovery that this store does not know, or for another ledger",
-            folder.string()));
+            "{} was written {}", folder.string(),
+            is_earlier ? "before the plan that this store has applied, and no block has followed "
+                         "that plan"
+                       : "after a recovery that this store does not know, or for another ledger"));
     }
 }
 
@@ -102,9 +115,8 @@ std::string dropped_from_discarded_store(const fs::path& folder, const env::Stat
         return {};
     }
     const ledger::LedgerView copy = ledger::reader_at_head(**store);
-    const chain::Recoveries here = ledger::recoveries(kept), there = ledger::recoveries(**store);
-    const bool is_of_earlier_instance = there.size() < here.size() && ledger::follows(here, there);
-    if (is_of_earlier_instance || copy.genesis() != ledger::reader_at_head(kept).genesis())
+    if (copy.genesis() != ledger::reader_at_head(kept).genesis() ||
+        has_moved_on_from(ledger::newest_instance(**store, copy.genesis()), kept))
         return {};
     return dropped_from(folder, copy, plan);
 }
@@ -217,8 +229,7 @@ Result<LocalCopies> read_local_copies(const fs::path& data, const env::StateView
         copies.journals.push_back(TRY(read_journal(folder, instance)));
     std::vector<fs::path> own = discarded_copies_of(journal_folder(data));
     if (storage::has_content(journal_folder(data))) own.push_back(journal_folder(data));
-    const chain::Recoveries earlier = ledger::recoveries(store);
-    for (const fs::path& folder : own) add_own_journal(copies, folder, instance, earlier);
+    for (const fs::path& folder : own) add_own_journal(copies, folder, instance, store);
     return copies;
 }
 
@@ -243,8 +254,9 @@ Status check_nothing_dropped(const RecoveryFile& plan, const env::StateView& sto
             continue;
         if (const auto what = dropped_from_journal(journal, store, genesis, next); !what.empty())
             return refuse_to_drop(what, next,
-                                  "Create the new plan from the newest store, and name a copy of "
-                                  "that journal with --journal FOLDER");
+                                  "Create the new plan at this member, or name a copy of that "
+                                  "journal with --journal FOLDER. Use no store that has already "
+                                  "applied the present plan");
     }
     if (copies.not_comparable.empty()) return {};
     return fail(errc::recovery_drops_blocks,

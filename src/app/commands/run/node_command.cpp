@@ -131,7 +131,8 @@ Status take_turn(const Config& config, const RunningNode::PendingRestart& turn) 
     // Peers announce the approvals of a restart, but the blocks that it takes from journals are
     // only in its file.
     node::RecoveryPlan plan = turn.recovery;
-    if (auto file = restart_file_for(config, plan.newest().name())) {
+    auto file = read_recovery_file(config.path(config.data) / prepared_plan_name);
+    if (file && file->decision().name() == plan.newest().name()) {
         plan.tail_from = file->recovery.tail_from;
         plan.tail = std::move(file->recovery.tail);
     }
