@@ -206,6 +206,26 @@ it("a lost round trip is offset, and each account keeps its money", with_clock, 
     assert.equal((await linked.balances(bob.address))["away/home"], 2);
 });
 
+for (const name of ["away", "home"])
+    it(`a round trip that ${name} has lost is offset before any relayer`, with_clock, async (t) => {
+        const { linked, alice, home, away, pay, findings, ...world } = await two_ledgers(t);
+        const restart = await back_up(linked, { home, away }[name]);
+        await pay(home, away, alice, "5ether");
+        await pay(away, home, alice, "5ether");
+        await restart();
+        await world.skip_ahead(hour);
+
+        assert.doesNotMatch(await linked.ok("link", "list"), /holdfast link relay/);
+        const offset = await world.release();
+        assert.deepEqual(offset.slice(-3), [String(parseEther("5")), "--to", "debt"]);
+        const at_home = (await linked.balances(alice.address))["home/home"];
+        await linked.ok(...offset, "--key", carrier);
+        await world.clear();
+        assert.deepEqual(await findings(), []);
+        const balances = await linked.balances(alice.address);
+        assert.deepEqual([balances["home/home"], balances["away/home"]], [at_home, 0]);
+    });
+
 it("a payment that can still arrive is relayed, and not released", with_clock, async (t) => {
     const { linked, bob, home, away, pay, findings, ...world } = await two_ledgers(t);
     const restart = await back_up(linked, away);

@@ -146,6 +146,15 @@ Status check_none_restorable(LinkedNode& debtor, const LinkedNodes& nodes) {
                                     "release would prevent that. Run `holdfast link relay` first, "
                                     "or add --force to release anyway",
                                     ledger_text(one.payer, ledger_names(nodes)), debtor.name()));
+    // Any account can link a ledger, so one that the user has not named is no reason to refuse.
+    const LedgerNames names = ledger_names(nodes);
+    const auto linked = TRY(debtor.followed());
+    for (const auto& [ledger, followed] : linked)
+        if (!names.contains(ledger))
+            fmt::print(stderr,
+                       "holdfast: the linked ledger {} was not checked. After this release, a "
+                       "relayer can no longer restore payments from it that {} has lost\n",
+                       to_hex0x(ledger.view()), debtor.name());
     return {};
 }
 
@@ -305,9 +314,9 @@ Result<Subject> draft_release(const LinkArguments& options, const LinkedNodes& n
         options.to == "debt" ? ledger::links_address() : TRY(crypto::typed_address(options.to));
     const auto plan = TRY(plan_correction(options, nodes, Difference::Kind::missing));
     const bool is_for_debt = to == ledger::links_address();
-    if (!options.is_forced && !options.is_unchecked) {
+    if (!is_for_debt && !options.is_forced && !options.is_unchecked) {
+        TRY(check_no_round_trip(plan));
         TRY(check_none_restorable(*plan.debtor, nodes));
-        if (!is_for_debt) TRY(check_no_round_trip(plan));
     }
     if (!is_for_debt)
         TRY(check_order(plan, Difference::Kind::missing));

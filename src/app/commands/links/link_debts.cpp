@@ -74,7 +74,7 @@ std::vector<links::Books*> books_of(const LinkedNodes& nodes) {
 /// A finding of `link list`, with the next step of the debtor's operators.
 struct ListedDebt {
     links::Difference difference;
-    std::string_view next;  ///< "repay", "release", "offset", "relay" or "wait"
+    std::string_view next;  ///< "repay", "release", "offset", "later", "relay" or "wait"
     U256 opposite = {};     ///< the finding of the other kind in the same asset
     uint64_t until = 0;     ///< the end of the wait, in seconds
 };
@@ -87,10 +87,20 @@ std::vector<ListedDebt> with_next_steps(const std::vector<links::Difference>& ow
         for (const links::Difference& other : own)
             if (other.kind != one.kind && other.asset == one.asset && other.other() == one.other())
                 debt.opposite = other.amount;
-        // A release ends the late arrivals of all assets, so none is advised before they are over.
-        if (one.kind == links::Difference::Kind::missing)
-            debt.next = can_restore ? "relay" : debt.opposite.is_zero() ? "release" : "offset";
         all.push_back(std::move(debt));
+    }
+    const bool has_round_trips =
+        std::ranges::any_of(all, [](const ListedDebt& one) { return !one.opposite.is_zero(); });
+    // A release ends the late arrivals of all assets, so none is advised before they are over. An
+    // offset comes before them, because a relayer would bring one half of a round trip again.
+    for (ListedDebt& debt : all) {
+        if (debt.difference.kind != links::Difference::Kind::missing) continue;
+        if (!debt.opposite.is_zero())
+            debt.next = "offset";
+        else if (can_restore)
+            debt.next = has_round_trips ? "later" : "relay";
+        else
+            debt.next = "release";
     }
     return all;
 }
@@ -136,6 +146,10 @@ std::string next_step_text(const ListedDebt& debt, uint64_t number) {
             "    After {}, end the bundles with a relayer, and then list again:\n"
             "    holdfast link relay\n",
             it.receiver.name, utc_text(debt.until * 1000));
+    if (debt.next == "later")
+        return fmt::format(
+            "    First offset the round trips that {} has lost, and then list again.\n",
+            it.receiver.name);
     if (debt.next == "relay")
         return fmt::format(
             "    A relayer can still restore payments to {}, and any release would prevent that.\n"
@@ -151,7 +165,9 @@ std::string next_step_text(const ListedDebt& debt, uint64_t number) {
     it.amount = std::min(it.amount, debt.opposite);
     return fmt::format(
         "    {} has lost payments in both directions. An account that got a payment and sent it\n"
-        "    back has lost nothing, so a release would pay it twice. Offset such round trips:\n"
+        "    back has lost nothing, so a release or a relayer would pay it twice. Stop the "
+        "relayers,\n"
+        "    and offset such round trips:\n"
         "    {}\n"
         "    If an account has really lost a payment, leave that amount out of --value, and\n"
         "    release it with --to ACCOUNT --force.\n",
