@@ -123,11 +123,11 @@ class Counting(InFolder):
         self.assertEqual(tally.line(), "1 passed, 0 failed, 0 skipped")
         self.assertEqual(steps.read_log(self.folder / "logs/bft.other.log"), "still running")
 
-    def run_with_minutes_left(self, minutes):
+    def run_with_minutes_left(self, minutes, tag=""):
         self.enterContext(mock.patch.multiple(
             functional, LOGS=self.folder / "logs", install_packages=mock.DEFAULT))
         self.write({"a.test.mjs": ""})
-        runs, tally = functional.every_run([tags.parse(f"{self.folder}/a.test.mjs", "")]), Tally()
+        runs, tally = functional.every_run([tags.parse(f"{self.folder}/a.test.mjs", tag)]), Tally()
         clock = Clock(75, started_s=time.time() - (75 - minutes) * 60)
         with mock.patch.object(functional, "run_into", wraps=steps.run_into) as run_into:
             started = functional.functional(tally, runs, functional.Settings(clock=clock))
@@ -138,6 +138,9 @@ class Counting(InFolder):
         self.assertEqual(tally.summary(), "skipped: it did not fit into 75 minutes\n    bft.a\n"
                                           "0 passed, 0 failed, 1 skipped")
         self.assertEqual((started, run_into.call_count), ([], 0))
+
+    def test_a_slow_file_needs_more_time_to_start(self):
+        self.assertEqual(self.run_with_minutes_left(14, "// @slow")[1], [])
 
     def test_a_late_run_cannot_outlast_the_limit(self):
         tally, started, run_into = self.run_with_minutes_left(14)
@@ -184,7 +187,7 @@ class Plan(unittest.TestCase):
 
     def test_ci_runs_the_tests_of_durability_with_each_engine(self):
         names = {run.name for run in plan.ci_runs(self.files, "a")[0]}
-        for file in ("crash_kill", "power_cut", "disk_damage", "upgrade_rolling"):
+        for file in ("crash_kill", "power_cut", "disk_damage", "disk_full", "upgrade_rolling"):
             self.assertLessEqual({f"{engine}.{file}" for engine in plan.ENGINES}, names)
         self.assertIn("bft-pos.malicious_member", names)
         self.assertLessEqual(set(plan.WITH_MORE_ENGINES), {file.name for file in self.files})

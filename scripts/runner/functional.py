@@ -37,7 +37,7 @@ class Run:
 class Settings:
     program: Path = PROGRAM
     at_once: int = CORES * 5 // 2  # real nodes wait for half of their time
-    minutes_max: int = 15  # for one file
+    minutes_max: int = 20  # for one file
     clock: Clock = Clock()  # for all files
     is_in_memory: bool = True
     variables: dict[str, str] = dataclasses.field(default_factory=dict)
@@ -77,7 +77,7 @@ def node_command(path: str, minutes_max: float) -> list[str]:
 
 def run_one(run: Run, settings: Settings, variables: dict[str, str]) -> Tally | None:
     """Returns nothing if it is too late to start."""
-    if settings.clock.is_too_late():
+    if settings.clock.is_too_late(run.file.is_slow):
         return None
     engine, _, policy = run.engine.partition("-")
     log, start = LOGS / f"{run.name.replace('/', '.')}.log", time.monotonic()

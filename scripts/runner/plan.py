@@ -14,9 +14,10 @@ STAKES = ("bft-pos", "bft-dpos")
 # CI runs these files with each of these engines that their tags name. What survives a crash or a
 # damaged disk depends on the engine's journal, and what a member forfeits depends on its stake.
 WITH_MORE_ENGINES: dict[str, tuple[str, ...]] = {
-    **dict.fromkeys(("crash_kill", "crash_kill_several", "disk_damage", "disk_full",
-                     "disk_lost_node", "disk_read_errors", "fault_matrix", "observers_losses",
-                     "old_copy", "power_cut", "recover", "restart_from_backup"), ENGINES),
+    **dict.fromkeys(("crash_kill", "crash_kill_several", "damaged_stores", "disk_damage",
+                     "disk_full", "disk_lost_node", "disk_read_errors", "fault_matrix",
+                     "kept_copies", "lone_restart", "observers_losses", "old_copy", "power_cut",
+                     "recover", "recover_copies", "restart_from_backup"), ENGINES),
     **dict.fromkeys(("malicious_member", "stake_followers"), STAKES),
     "upgrade_rolling": (*ENGINES, *STAKES)}
 SAMPLE_RUNS = 24

@@ -1,6 +1,7 @@
 // A disk that fills up. The node ends while there is still room to end in order, says how much is
 // needed, says the same at every start until there is room, and then goes on as if nothing had
 // been.
+// @engines voting pow
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { cpSync, readdirSync, rmSync } from "node:fs";

@@ -2,6 +2,7 @@
 // with the repair. Prometheus runs the rules with durations that are thirty times shorter. The disk
 // that fills takes eleven minutes, because the node watches it for ten.
 // @run bft pow
+// @slow
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { copyFileSync, cpSync, rmSync, writeFileSync } from "node:fs";
