@@ -8,7 +8,7 @@ import { existsSync, rmSync } from "node:fs";
 import path from "node:path";
 import { it } from "node:test";
 import { parseEther, toHex } from "viem";
-import { filter_api } from "./lib/api_filter.mjs";
+import { filter_api, refusal } from "./lib/api_filter.mjs";
 import { holdfast } from "./lib/binary.mjs";
 import { links_library } from "./lib/bundles.mjs";
 import { back_up } from "./lib/link_audit.mjs";
@@ -245,6 +245,19 @@ it("a payment that can still arrive is relayed, and not released", with_clock, a
     await world.clear();
     assert.deepEqual(await findings(), []);
     assert.equal((await linked.balances(bob.address))["away/home"], 3);
+});
+
+it("a balance that the node could not read is not shown as none", async (t) => {
+    const { linked, alice, home, line } = await one_transfer(t);
+    await linked.ok(...line);
+    const balance_of_selector = "0x70a08231";
+    const overloaded = refusal("too many requests in flight", { code: "api.overloaded" });
+    const is_for_balance = (method, params) =>
+        method === "eth_call" && params[0].data.startsWith(balance_of_selector);
+    const filter = (...call) => is_for_balance(...call) && overloaded;
+    const door = await filter_api(t, home.nodes[0], filter);
+    const asked = ["link", "balance", alice.address, "--ledger", `home=${door}`];
+    await refused(linked, asked, /too many requests in flight/);
 });
 
 it("amounts count with the decimals that a token has now", async (t) => {

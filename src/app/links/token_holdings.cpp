@@ -86,6 +86,11 @@ class HoldingsSearch {
         }
         const auto responses = TRY(node_.client().batch("eth_call", queries));
         for (size_t i = 0; i < candidates.size(); ++i) {
+            // A contract may revert, as for an item that was burnt. If the node itself has failed,
+            // it is unknown what the account owns.
+            if (!responses[i] && (responses[i].error().name.starts_with("api.") ||
+                                  responses[i].error().name.starts_with("node.")))
+                return std::unexpected(responses[i].error());
             const auto word =
                 responses[i] ? fixed_from_hex<Hash32>(string_at(*responses[i], "")) : std::nullopt;
             if (!word) continue;
