@@ -457,7 +457,36 @@ Status RunningNode::open_api() {
     return {};
 }
 
+namespace {
+
+/// The store keeps writes in memory, because a voter executes them again from its journal. But no
+/// journal has the blocks that came from peers, and an engine that does not vote need not record
+/// any. So the store of a node that does not vote is flushed each second.
+class UnjournaledBlocks {
+  public:
+    void on_tick(Instant now, const node::Node& node, env::StateStore& store, env::Lanes& lanes) {
+        if (now < look_at_) return;
+        look_at_ = now + std::chrono::seconds(1);
+        if (is_flushing_ || node.head() == flushed_) return;
+        const node::NodeStatus status = node.status();
+        if (status.is_member && node::participation_of(status) == node::Participation::votes)
+            return;
+        flushed_ = status.head;
+        is_flushing_ = true;
+        lanes.run(env::Lane::bulk, [&store] { store.flush(); }, [this] { is_flushing_ = false; });
+    }
+    [[nodiscard]] Instant deadline() const { return look_at_; }
+
+  private:
+    Instant look_at_;
+    Height flushed_;
+    bool is_flushing_ = false;
+};
+
+}  // namespace
+
 std::optional<Error> RunningNode::run() {
+    UnjournaledBlocks unjournaled;
     std::optional<SpaceWatch> watch(
         std::in_place, config_.path(config_.data), space_needed_bytes(),
         SpaceWatch::Hooks{.full = [this](const Error& full) { stop_for(full); },
@@ -473,8 +502,9 @@ std::optional<Error> RunningNode::run() {
                      .status = [this] { return adapter_->status_now(); },
                      .api_port = api_port()});
     core_->loop({.on_tick =
-                     [this] {
+                     [this, &unjournaled] {
                          node_->on_tick();
+                         unjournaled.on_tick(clock_.now(), *node_, *store_, *core_);
                          adapter_->on_tick();
                          report_phase();
                          report_load();
@@ -487,9 +517,9 @@ std::optional<Error> RunningNode::run() {
                          adapter_->on_idle();
                      },
                  .deadline =
-                     [this] {
-                         return std::min(node_->deadline().value_or(Instant::max()),
-                                         monitor_->deadline());
+                     [this, &unjournaled] {
+                         return std::min({node_->deadline().value_or(Instant::max()),
+                                          monitor_->deadline(), unjournaled.deadline()});
                      },
                  .flush = [this] { network_->flush(); }});
     watch.reset();

@@ -18,8 +18,6 @@ constexpr size_t pipeline_busy_depth = 16;
 /// The same while blocks are slow. Transactions then wait in the pool, where a higher tip goes
 /// first, and not in ordered blocks, which nothing overtakes.
 constexpr size_t pipeline_busy_depth_if_slow = 2;
-/// How long a block may stay in memory if the journal cannot bring it back after a crash.
-constexpr Duration unjournaled_time_max = 1s;
 /// A member of a private ledger that has attested so recently may still be at the newest blocks.
 constexpr Duration attestation_lag_max = 5s;
 
@@ -117,8 +115,6 @@ void CertifiedFinality::on_executed(PipelineItem& item) {
                  to_hex0x(item.expected_hash->view()))});
         return;
     }
-    if (!flush_at_) flush_at_ = context_.now() + unjournaled_time_max;
-    has_fetched_block_ = has_fetched_block_ || item.expected_hash;
     if (executed.is_at_turn) return context_.ports.events.on_turn({}, {});
     const chain::MemberSet attesting = context_.members;
     context_.counters.transactions_executed += executed.block.transactions.size();
@@ -282,26 +278,7 @@ void CertifiedFinality::poll_when_quiet() {
     sync_.explore();
 }
 
-// The store keeps writes in memory, because a voter executes them again from its journal. But no
-// journal has the blocks that came from peers, and an engine that does not vote need not record
-// any. The store of a private ledger syncs each block with transactions by itself.
-void CertifiedFinality::flush_unjournaled() {
-    if (!flush_at_ || context_.now() < *flush_at_) return;
-    if (is_flushing_) {
-        flush_at_ = context_.now() + unjournaled_time_max;
-        return;
-    }
-    flush_at_.reset();
-    const std::string role = parts_.host.status().role;
-    const bool votes = role != "abstaining" && role != "learner" && role != "reader";
-    const bool is_journaled = !std::exchange(has_fetched_block_, false) && votes;
-    if (is_journaled || context_.genesis.traits().is_private) return;
-    is_flushing_ = true;
-    context_.once_flushed([this] { is_flushing_ = false; });
-}
-
 void CertifiedFinality::on_tick() {
-    flush_unjournaled();
     attestor_.on_tick();
     if (feed_)
         feed_->on_tick();
@@ -311,10 +288,9 @@ void CertifiedFinality::on_tick() {
 }
 
 std::optional<Instant> CertifiedFinality::deadline() const {
-    if (feed_)
-        return earliest_of({attestor_.deadline(), sync_.deadline(), flush_at_, feed_->deadline()});
+    if (feed_) return earliest_of({attestor_.deadline(), sync_.deadline(), feed_->deadline()});
     const bool polls = context_.genesis.traits().members_vote && !context_.is_member();
-    return earliest_of({attestor_.deadline(), sync_.deadline(), flush_at_,
+    return earliest_of({attestor_.deadline(), sync_.deadline(),
                         polls ? std::optional(moved_at_ + stall_timeout()) : std::nullopt});
 }
 

@@ -40,7 +40,6 @@ class CertifiedFinality final : public Finality {
     [[nodiscard]] Height head_for_engine() const;
     void log_if_outside() const;
     void poll_when_quiet();
-    void flush_unjournaled();
     [[nodiscard]] uint64_t count_signers() const;
     [[nodiscard]] Duration stall_timeout() const;
 
@@ -49,9 +48,6 @@ class CertifiedFinality final : public Finality {
     std::optional<Feed> feed_;  ///< of an observer
     /// A change of membership. The engine learns of it when its block is certified.
     std::optional<consensus::MembersChanged> members_ahead_;
-    std::optional<Instant> flush_at_;  ///< set while new blocks may be in memory only
-    bool has_fetched_block_ = false;   ///< one of them came from a peer, and not from the engine
-    bool is_flushing_ = false;
 
     struct LastAttestation {
         Height height;

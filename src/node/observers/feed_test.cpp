@@ -36,19 +36,6 @@ TEST_F(FeedTest, BlocksPassThroughAChainWithinRounds) {
     for (const auto& one : machines_) EXPECT_EQ(refused(one->id), 0U) << one->id;
 }
 
-TEST_F(FeedTest, WhatWasServedIsOnDiskASecondLater) {
-    found();
-    const Height paid = pay(3);
-    pass(1200ms);
-    for (const uint64_t id : {4U, 5U}) {
-        machine(id).crash();
-        machine(id).store.undo_to(0);
-        const ledger::LedgerView reader(machine(id).store.snapshot());
-        EXPECT_GE(reader.head(), paid) << id;
-        EXPECT_GE(reader.certified(), paid) << id;
-    }
-}
-
 TEST_F(FeedTest, NoForgedBlockIsExecuted) {
     const std::vector<std::function<void(SyncBlock&)>> forgeries{
         [](SyncBlock& block) { block.certificate.reset(); },
