@@ -117,12 +117,16 @@ class FollowedLedger : public ::testing::Test {
         ASSERT_TRUE(led::take_snapshot(backend.history.ledger(), ahead));
     }
     void archive_upto(uint64_t last) {
+        archive_while_serving(last);
+        restart_service();
+    }
+    /// The service keeps its filters and caches.
+    void archive_while_serving(uint64_t last) {
         for (Height height(1); height.value <= last; ++height)
             backend.ranges[height] =
                 make_buffer(archive::read_range(backend.reader(), height, height).value());
         set_meta(ledger::keys::archived, last);
         backend.history.ledger().prune(Height(last + 1));
-        restart_service();
     }
     void set_meta(std::string_view key, uint64_t number) {
         backend.history.store->write(

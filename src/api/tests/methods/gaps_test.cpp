@@ -50,8 +50,8 @@ TEST_F(Gaps, APollReturnsAllNewBlocks) {
 
 TEST_F(Gaps, APollReadsOnThroughTheArchive) {
     const auto filter = new_filter();
-    emit({1, 2, 4});
-    archive_upto(2);
+    for (const int logs : {1, 2, 4}) emit_on(backend.history, logs);
+    archive_while_serving(2);
     EXPECT_EQ(changes(filter), "7");
 }
 
@@ -69,13 +69,14 @@ TEST_F(Gaps, AFilterThatStartsFarBackCatchesUp) {
 
 TEST_F(Gaps, AFilterEndsIfItsChangesDoNotFitIntoOneAnswer) {
     const auto logs = new_filter();
-    for (size_t i = 0; i < OldBlocks::ranges_max + 2; ++i) emit({1});
-    archive_upto(OldBlocks::ranges_max + 1);
+    for (size_t i = 0; i < OldBlocks::ranges_max + 2; ++i) emit_on(backend.history, 1);
+    archive_while_serving(OldBlocks::ranges_max + 1);
     const json::array pending(1, query("eth_newPendingTransactionFilter", {}).at("result"));
     for (size_t i = 0; i <= pending_ring_max; ++i) service->announce_pending({});
     for (const json::array& filter : {logs, pending}) {
         const json::value response = query("eth_getFilterChanges", filter);
-        EXPECT_TRUE(response.at("error").at("message").as_string().starts_with("filter not found"));
+        const json::string& message = response.at("error").at("message").as_string();
+        EXPECT_TRUE(message.starts_with("filter not found: it was deleted")) << message;
     }
     EXPECT_EQ(service->filters().count(), 0U);
 }
