@@ -57,13 +57,13 @@ const appointed = {
         await voter_again(newcomer);
         assert.deepEqual(await ask_doctor(cluster, newcomer), []);
     },
-    async "removed at block"({ cluster, newcomer }) {
+    async "removed at block 64: stop"({ cluster, newcomer }) {
         for (const one of cluster.nodes.slice(0, Math.floor((few + 1) / 2) + 1))
             await type(
                 `holdfast member remove --id ${newcomer.id} --key ${operator_key(one)}`,
                 { rpc: one },
             );
-        await to_say(newcomer, "removed at block");
+        await to_say(newcomer, "removed at block 64: stop");
         const [ill] = await ask_doctor(cluster, newcomer);
         await type(ill.command);
         assert.equal((await newcomer.exit).code, 0);
@@ -144,7 +144,10 @@ const by_stake = {
 };
 
 /** Other files follow these rows. */
-const elsewhere = { "no quorum": "breakdowns.test.mjs" };
+const elsewhere = {
+    "no quorum": "breakdowns.test.mjs",
+    "no member has sent block": "kept_copies.test.mjs",
+};
 
 const none_pays = (node) => node.set_config("", "report_key", "");
 const nobody_appointed = (is_pow || has_stakes) && "it needs appointed members";
