@@ -7,19 +7,20 @@ import { json } from "node:stream/consumers";
  * let the node answer.
  */
 export async function filter_api(t, node, filter) {
-    const forward = async (call) => {
+    const forward = async (call, consistency) => {
         const headers = { "content-type": "application/json" };
+        if (consistency) headers["holdfast-consistency"] = consistency;
         const request = { method: "POST", headers, body: JSON.stringify(call) };
         return (await fetch(`http://127.0.0.1:${node.rpc_port}`, request)).json();
     };
-    const answer = async (call) => {
-        if (Array.isArray(call)) return Promise.all(call.map(answer));
+    const answer = async (call, consistency) => {
+        if (Array.isArray(call)) return Promise.all(call.map((one) => answer(one, consistency)));
         const own = await filter(call.method, call.params);
-        return own ? { jsonrpc: "2.0", id: call.id, ...own } : forward(call);
+        return own ? { jsonrpc: "2.0", id: call.id, ...own } : forward(call, consistency);
     };
     const server = createServer((request, response) => {
         json(request)
-            .then(answer)
+            .then((call) => answer(call, request.headers["holdfast-consistency"]))
             .then((all) => response.end(JSON.stringify(all)))
             .catch(() => response.destroy());
     });
