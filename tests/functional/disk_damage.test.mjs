@@ -3,6 +3,7 @@
 // from the others; these go on; in the end all hold the same and every store is sound.
 // @run none
 // @engines voting pow
+// @slow
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, rmSync, statfsSync, statSync, truncateSync, writeFileSync } from "node:fs";

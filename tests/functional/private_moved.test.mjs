@@ -2,6 +2,7 @@
 // that inbox cannot be had again.
 // @run none
 // @engines bft
+// @slow
 import assert from "node:assert/strict";
 import { readFileSync, rmSync } from "node:fs";
 import path from "node:path";

@@ -2,6 +2,7 @@
 // following, serve and relay for their clients, and take part again as soon as they have a seat.
 // @run none
 // @engines bft-pos bft-dpos
+// @slow
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { createPublicClient, http, toEventSelector } from "viem";

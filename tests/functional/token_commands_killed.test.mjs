@@ -2,6 +2,7 @@
 // @run none
 // @engines raft
 // @covers src/app/links/token
+// @slow
 import assert from "node:assert/strict";
 import { after, it } from "node:test";
 import { holdfast_ok } from "./lib/binary.mjs";

@@ -1,5 +1,6 @@
 // Each fault for each member, from the page and under load. "Heal all" heals it, and no
 // acknowledged transfer is lost. The first screen has all combinations; the others each fault once.
+// @slow
 import { it } from "node:test";
 import { Browser, screens } from "../lib/browser.mjs";
 import { start_local } from "../lib/lab.mjs";

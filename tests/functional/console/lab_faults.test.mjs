@@ -1,5 +1,6 @@
 // Each fault of the lab on a member under load, with each engine: the others notice it and keep
 // working, "heal all" brings the member back, and no acknowledged transfer is lost.
+// @slow
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { start_local } from "../lib/lab.mjs";

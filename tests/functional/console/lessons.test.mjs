@@ -1,5 +1,6 @@
 // Each lesson by keyboard alone, on the real program. A step comes only when the run shows what it
 // says, so to reach the last one is the test. The time is reported: it depends on the machine.
+// @slow
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { lessons } from "../../../src/console/stage/lessons.js";

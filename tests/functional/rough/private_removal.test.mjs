@@ -1,5 +1,6 @@
 // A restart of the shared ledger loses the cards, the private ledger, and two changes of its
 // members. A removal waits a minute for the signatures of the change before it, so this takes long.
+// @slow
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import path from "node:path";
