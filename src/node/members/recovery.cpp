@@ -123,7 +123,7 @@ Status execute_and_adopt(env::StateStore& store, const chain::Genesis& genesis,
 Result<std::vector<consensus::Ordered>> replay_journals(
     env::StateStore& scratch, const chain::Genesis& genesis, const consensus::Salvage& salvage,
     std::span<const consensus::JournalRecords> journals, consensus::GapPolicy gap) {
-    const std::vector<consensus::Ordered> nothing;
+    std::vector<consensus::Ordered> nothing;
     if (std::ranges::all_of(journals, [](const auto& one) { return one.empty(); })) return nothing;
     const auto ledger = TRY(ledger::Ledger::open(scratch, genesis));
     if (ledger->awaited())

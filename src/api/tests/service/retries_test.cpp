@@ -42,7 +42,10 @@ class LaggingBackend final : public TestBackend {
                                                                        Height(first_block.load())));
     }
     void linearizable(std::function<void(Result<Height>)> done) override {
-        if (reads_refused > 0 && reads_refused-- > 0) return done(fail(node::errc::no_leader));
+        if (reads_refused > 0) {
+            --reads_refused;
+            return done(fail(node::errc::no_leader));
+        }
         if (is_a_block_behind.exchange(false)) mine();
         TestBackend::linearizable(std::move(done));
     }
