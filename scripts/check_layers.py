@@ -18,9 +18,9 @@ LEVELS = {
     3: "consensus/raft consensus/paxos consensus/bft consensus/pow private ledger evm mempool "
        "session journal health links archive ethereum/chain",
     4: "node console",
-    5: "api rpc_client net sockets storage pkcs11 sim private/sim dev log_index ethereum/explore "
+    5: "api rpc_client net sockets storage pkcs11 sim dev log_index ethereum/explore "
        "solidity/folder oidc stages",
-    6: "app gateway private/service",
+    6: "app gateway",
 }
 IO_LEVEL = 5  # below it: no threads, clocks, files, sockets, global randomness
 
@@ -34,7 +34,7 @@ SEPARATIONS = [
     (LEDGER + "|journal|session|health", ENGINES, "it must work with every engine"),
     ("sim_model", "sim_world", "the model must be independent of the world that it checks"),
     ("sim_world", "sim_model", "the world must be independent of the model that checks it"),
-    ("app", "sim_(?!options).*|private_sim", "the simulator is a separate program"),
+    ("app", "sim_(?!options).*", "the simulator is a separate program"),
     (".*", "api|consensus_testing", "that module is only for TEST_DEPS"),
 ]
 

@@ -197,7 +197,7 @@ def modules_with_threads(tree: changes.Tree) -> list[str]:
     """Only modules with I/O can have threads, and they say EXCEPTIONS. The simulator has none.
     Tests of other modules can give them workers with threads."""
     found = {tree.tested_module(path) for path in tree.files
-             if re.fullmatch(r"src/(?!sim/|private/sim/).*/CMakeLists\.txt", path)
+             if re.fullmatch(r"src/(?!sim/).*/CMakeLists\.txt", path)
              and "EXCEPTIONS" in tree.text(path)}
     workers = "src/base/testing/test_workers.h"
     found |= {tree.tested_module(path) for path in [workers, *tree.users(workers)]}

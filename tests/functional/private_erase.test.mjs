@@ -1,7 +1,7 @@
 // After `private erase`, nothing that the member has opens the ledger, and nothing else is harmed.
 // @run none
 // @engines raft
-// @covers src/private/service/eras src/private/service/membership src/app/commands/links/erase
+// @covers src/app/private/eras src/app/private/membership src/app/commands/links/erase
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";

@@ -1,5 +1,5 @@
 // Private ledgers as operators use them: created with the commands of the manual, on real nodes.
-// @covers src/private/group src/private/sealing src/private/service src/app/commands/links/private
+// @covers src/private/group src/private/sealing src/app/private src/app/commands/links/private
 // @slow
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";

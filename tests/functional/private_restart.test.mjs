@@ -1,6 +1,6 @@
 // The shared ledger restarts from a backup, and the members of a private one follow the manual.
 // @engines none
-// @covers src/private/service/private_restart src/private/service/restart_ src/private/group/loss
+// @covers src/app/private/private_restart src/app/private/restart_ src/private/group/loss
 // @slow
 import assert from "node:assert/strict";
 import { once } from "node:events";

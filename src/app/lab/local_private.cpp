@@ -7,9 +7,9 @@
 #include <fmt/format.h>
 
 #include "app/client/rpc_client.h"
+#include "app/private/membership.h"
+#include "app/private/publish_card.h"
 #include "app/setup/new_node.h"
-#include "private/service/membership.h"
-#include "private/service/publish_card.h"
 
 namespace holdfast::app {
 namespace {

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "app/config/keys.h"
-#include "private/service/free_port.h"
+#include "app/private/free_port.h"
 
 namespace holdfast::app {
 

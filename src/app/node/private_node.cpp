@@ -1,8 +1,8 @@
 // What a running node does differently for a private ledger.
 #include "app/node/running_node.h"
+#include "app/private/private_network.h"
+#include "app/private/restart_files.h"
 #include "ledger/recovery/recoveries.h"
-#include "private/service/private_network.h"
-#include "private/service/restart_files.h"
 
 namespace holdfast::app {
 

@@ -8,8 +8,8 @@
 #include "ledger/contracts/abi.h"
 #include "ledger/queries/prove_run.h"
 #include "private/auditor/errors.h"
-#include "private/sim/member_setup.h"
 #include "sim/combined/link_steps.h"
+#include "sim/private/member_setup.h"
 
 namespace holdfast::sim {
 namespace {

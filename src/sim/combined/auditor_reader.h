@@ -5,8 +5,8 @@
 #pragma once
 
 #include "private/auditor/proven_ledger.h"
-#include "private/sim/inbox.h"
 #include "sim/combined/site.h"
+#include "sim/private/inbox.h"
 
 namespace holdfast::sim {
 

@@ -5,11 +5,11 @@
 
 #include "ledger/contracts/governance/rights.h"
 #include "ledger/contracts/links/links.h"
-#include "private/sim/inbox.h"
 #include "sim/combined/extremes.h"
 #include "sim/combined/tokens.h"
 #include "sim/plan/draw.h"
 #include "sim/plan/fixture.h"
+#include "sim/private/inbox.h"
 
 namespace holdfast::sim {
 namespace {

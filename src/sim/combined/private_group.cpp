@@ -9,7 +9,7 @@
 #include "ledger/recovery/recoveries.h"
 #include "private/group/errors.h"
 #include "private/group/member_state.h"
-#include "private/sim/member_setup.h"
+#include "sim/private/member_setup.h"
 
 namespace holdfast::sim {
 

@@ -10,10 +10,10 @@
 #pragma once
 
 #include "private/group/loss.h"
-#include "private/sim/group_client_thread.h"
 #include "sim/combined/auditor_reader.h"
 #include "sim/combined/durability_checker.h"
 #include "sim/combined/operator_actions.h"
+#include "sim/private/group_client_thread.h"
 
 namespace holdfast::sim {
 

@@ -10,9 +10,9 @@
 #include "ledger/recovery/recoveries.h"
 #include "ledger/validators_slots.h"
 #include "private/sealing/key_layout.h"
-#include "private/sim/member_setup.h"
 #include "sim/combined/link_steps.h"
 #include "sim/combined/private_group.h"
+#include "sim/private/member_setup.h"
 
 namespace holdfast::sim {
 

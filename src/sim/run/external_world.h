@@ -1,4 +1,4 @@
-// What a simulated ledger needs from outside of its world. Private ledgers do (src/private/sim):
+// What a simulated ledger needs from outside of its world. Private ledgers do (src/sim/private):
 // the ledger that orders their payloads has a world of its own.
 #pragma once
 

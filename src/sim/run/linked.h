@@ -22,7 +22,7 @@ class Run;
 /// rule. `ends` may be null.
 Outcome link_and_run(std::vector<Run*> runs, BundleOutcomes* ends = nullptr);
 
-/// The same for plans. It leaves out private ledgers: private/sim adds them.
+/// The same for plans. It leaves out private ledgers: sim/private adds them.
 Outcome run_linked(std::span<const Plan> plans, const RunOptions& options = {},
                    BundleOutcomes* ends = nullptr);
 

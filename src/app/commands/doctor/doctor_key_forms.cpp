@@ -6,7 +6,7 @@
 
 #include "app/commands/doctor/doctor.h"
 #include "app/config/node_keys.h"
-#include "private/service/own_keys.h"
+#include "app/private/own_keys.h"
 
 namespace holdfast::app {
 

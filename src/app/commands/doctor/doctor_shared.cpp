@@ -5,14 +5,14 @@
 #include "app/client/sender.h"
 #include "app/commands/doctor/doctor.h"
 #include "app/config/keys.h"
+#include "app/private/audited_ledger.h"
+#include "app/private/cards.h"
+#include "app/private/inbox_claims.h"
+#include "app/private/restart_files.h"
+#include "app/private/shared_node.h"
 #include "crypto/typed_address.h"
 #include "private/group/errors.h"
 #include "private/sealing/post.h"
-#include "private/service/audited_ledger.h"
-#include "private/service/cards.h"
-#include "private/service/inbox_claims.h"
-#include "private/service/restart_files.h"
-#include "private/service/shared_node.h"
 
 namespace holdfast::app {
 namespace {

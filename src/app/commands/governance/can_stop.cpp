@@ -13,11 +13,11 @@
 #include "app/client/json_at.h"
 #include "app/commands/governance/stake_forecast.h"
 #include "app/config/config.h"
+#include "app/private/found_posts.h"
 #include "app/proposals/member_checks.h"
 #include "chain/members/tolerance.h"
 #include "ledger/contracts/policy/policy_poa.h"
 #include "private/sealing/card.h"
-#include "private/service/found_posts.h"
 
 namespace holdfast::app {
 namespace {

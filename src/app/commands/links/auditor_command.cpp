@@ -6,14 +6,14 @@
 #include "app/client/member_changes.h"
 #include "app/client/operators_line.h"
 #include "app/config/genesis_file.h"
+#include "app/private/auditor_folder.h"
+#include "app/private/membership.h"
+#include "app/private/private_restart.h"
+#include "app/private/restart_files.h"
 #include "crypto/typed_address.h"
 #include "ledger/contracts/members/member_guards.h"
 #include "ledger/contracts/members/validators.h"
 #include "private/auditor/errors.h"
-#include "private/service/auditor_folder.h"
-#include "private/service/membership.h"
-#include "private/service/private_restart.h"
-#include "private/service/restart_files.h"
 #include "storage/files.h"
 
 namespace holdfast::app {

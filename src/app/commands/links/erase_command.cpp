@@ -8,7 +8,7 @@
 #include <fmt/ranges.h>
 #include <unistd.h>
 
-#include "private/service/erasure.h"
+#include "app/private/erasure.h"
 
 namespace holdfast::app {
 namespace {

@@ -10,12 +10,12 @@
 #include "app/commands/verbs.h"
 #include "app/config/genesis_file.h"
 #include "app/config/node_keys.h"
+#include "app/private/membership.h"
+#include "app/private/private_restart.h"
+#include "app/private/publish_card.h"
+#include "app/private/restart_files.h"
 #include "app/setup/typed.h"
 #include "crypto/typed_address.h"
-#include "private/service/membership.h"
-#include "private/service/private_restart.h"
-#include "private/service/publish_card.h"
-#include "private/service/restart_files.h"
 
 namespace holdfast::app {
 namespace {

@@ -1,0 +1,99 @@
+// Sends no card that would not count.
+#include "app/private/publish_card.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "app/client/json_at.h"
+#include "app/client/member_changes.h"
+#include "app/client/sender.h"
+#include "app/config/node_keys.h"
+#include "app/private/cards.h"
+#include "app/private/inbox.h"
+#include "crypto/typed_address.h"
+#include "storage/files.h"
+
+namespace holdfast::app {
+
+Result<std::optional<crypto::AccountKey>> find_operator_key(const Config& node,
+                                                            const chain::Member& member) {
+    for (const std::string& place : {std::string("keys/operator.key"), node.report_key}) {
+        if (place.empty()) continue;
+        const std::string source = node.key_source(place);
+        if (!is_in_device(source) && !storage::is_there(source)) continue;
+        auto key = TRY(read_account_key(source));
+        if (account_of(key) == member.operator_account) return key;
+    }
+    return std::nullopt;
+}
+
+std::string CardPosts::to_text() const {
+    return to_hex0x(card) + to_hex(offer);
+}
+
+std::optional<CardPosts> CardPosts::from_text(std::string_view text) {
+    const auto bytes = from_hex(text);
+    if (!bytes || bytes->size() < sealing::card_post_bytes) return std::nullopt;
+    CardPosts posts{.offer = to_bytes(ByteView(*bytes).subspan(sealing::card_post_bytes)),
+                    .card = to_bytes(ByteView(*bytes).first(sealing::card_post_bytes))};
+    if (!sealing::read_card(posts.card)) return std::nullopt;
+    if (!posts.offer.empty() && !sealing::read_offer(posts.offer)) return std::nullopt;
+    return posts;
+}
+
+Status publish_card(RpcClient& shared, const CardPosts& posts,
+                    const crypto::AccountKey& operator_key) {
+    shared.read_as(operator_key);
+    const auto card = TRY(sealing::read_card(posts.card));
+    const auto members = TRY(fetch_members(shared));
+    const chain::Member* member = members.find(card.member);
+    if (member == nullptr)
+        return fail(errc::not_a_member, fmt::format("the ledger has no member {}", card.member));
+    if (account_of(operator_key) != member->operator_account)
+        return fail(errc::private_no_operator,
+                    fmt::format("the key is that of {}, but {} operates member {}",
+                                crypto::with_checksum(account_of(operator_key)),
+                                crypto::with_checksum(member->operator_account), member->id));
+    const Hash32 ledger = TRY(fetch_first_block(shared));
+    TRY(sealing::verify_card(posts.card, ledger, member->voting_key));
+    // First the offer: a founder that found only the card would use the common key.
+    if (!posts.offer.empty()) {
+        TRY(sealing::verify_offer(posts.offer, ledger, card.sealing_key));
+        TRY(create_contract(shared, operator_key, card_creation(posts.offer)));
+    }
+    TRY(create_contract(shared, operator_key, card_creation(posts.card)));
+    return {};
+}
+
+// The data after the code costs as much as in any call.
+Result<boost::json::object> create_contract(RpcClient& shared, const crypto::AccountKey& key,
+                                            const Bytes& creation) {
+    constexpr uint64_t gas_of_the_code = 60'000, receipt_wait_ms = 30'000;
+    const auto make = [&]() -> Result<chain::Transaction> {
+        auto transaction = TRY(prepare(shared, account_of(key), {}, {}, creation, 1));
+        transaction.to.reset();
+        transaction.gas_limit =
+            std::max(chain::floor_gas(transaction), chain::intrinsic_gas(transaction)) +
+            gas_of_the_code;
+        return transaction;
+    };
+    auto sent = build_and_send(shared, key, make, receipt_wait_ms);
+    // The operator gave no such key, and may not know which account this is.
+    if (!sent && sent.error().code == errc::rpc_refused)
+        return fail(errc::rpc_refused, fmt::format("{}, for a contract of {}", sent.error().detail,
+                                                   crypto::with_checksum(account_of(key))));
+    const Sent done = TRY(std::move(sent));
+    if (text_at(done.receipt, "/status") != "0x1")
+        return fail(errc::reverted, "the shared ledger did not create the contract");
+    return done.receipt;
+}
+
+Result<Address> create_inbox(RpcClient& shared, const crypto::AccountKey& key) {
+    const auto receipt = TRY(create_contract(shared, key, inbox_creation()));
+    const auto inbox = fixed_from_hex<Address>(text_at(receipt, "/contractAddress"));
+    if (!inbox) return fail(errc::rpc_malformed, "the receipt names no contract");
+    return *inbox;
+}
+
+}  // namespace holdfast::app
