@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "app/client/refusals.h"
+#include "app/config/print.h"
 
 namespace holdfast::app {
 namespace {
@@ -437,7 +438,7 @@ std::string explain(const Error& error) {
 }
 
 ExitCode report(const Error& error) {
-    fmt::print(stderr, "holdfast: {}\n", explain(error));
+    print_err("holdfast: {}\n", explain(error));
     return exit_of(error);
 }
 

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "app/config/data_folder.h"
+#include "app/config/print.h"
 #include "node/shared/service_unit.h"
 #include "storage/placed_folder.h"
 
@@ -28,9 +29,8 @@ struct stat owner_of(const Config& config) {
 
 void give_to(const struct stat& owner, const fs::path& path) {
     if (::lchown(path.c_str(), owner.st_uid, owner.st_gid) == 0) return;
-    fmt::print(stderr,
-               "holdfast: cannot change the owner of {}: give it to the node's user with chown\n",
-               path.string());
+    print_err("holdfast: cannot change the owner of {}: give it to the node's user with chown\n",
+              path.string());
 }
 
 /// A linked folder may also have files of other programs. They keep their owner.
@@ -71,8 +71,8 @@ void restore_owner(const Config& config) {
         if (target.st_uid == owner.st_uid)
             give_content_to(owner, folder, /*is_linked=*/true);
         else
-            fmt::print(stderr, "holdfast: give {}/ and its files to the node's user: chown -R\n",
-                       folder.string());
+            print_err("holdfast: give {}/ and its files to the node's user: chown -R\n",
+                      folder.string());
     }
 }
 
@@ -99,7 +99,7 @@ std::string with_config_file(const Config& config, const fs::path& config_file,
 }
 
 ExitCode report_for(const Config& config, const fs::path& config_file, const Error& error) {
-    fmt::print(stderr, "holdfast: {}\n", with_config_file(config, config_file, explain(error)));
+    print_err("holdfast: {}\n", with_config_file(config, config_file, explain(error)));
     return exit_of(error);
 }
 

@@ -30,12 +30,12 @@ void add_identity_option(CLI::App& command, std::vector<std::string>& files) {
 }
 
 ExitCode print_json(const boost::json::value& value) {
-    fmt::print("{}\n", boost::json::serialize(value));
+    print_out("{}\n", boost::json::serialize(value));
     return ExitCode::ok;
 }
 
 ExitCode refuse_option(std::string_view why) {
-    fmt::print(stderr, "holdfast: {}\n", why);
+    print_err("holdfast: {}\n", why);
     return ExitCode::usage;
 }
 

@@ -7,6 +7,7 @@
 #include <boost/json/value.hpp>
 
 #include "app/commands/commands.h"
+#include "app/config/print.h"
 
 namespace holdfast::app {
 

@@ -13,6 +13,7 @@
 #include <utf8proc.h>
 
 #include "app/config/keys.h"
+#include "app/config/print.h"
 #include "base/mutex.h"
 #include "base/saved_text.h"
 #include "crypto/passphrase.h"
@@ -157,14 +158,14 @@ Result<std::string> typed_secret(const std::string& prompt) {
     termios silent = before;
     silent.c_lflag &= ~static_cast<tcflag_t>(ECHO | ISIG);  // a node blocks the signals of Ctrl-C
     ::tcsetattr(STDIN_FILENO, TCSAFLUSH, &silent);
-    fmt::print(stderr, "{}: ", prompt);
+    print_err("{}: ", prompt);
     constexpr char ctrl_c = 3;
     std::string line;
     char c = ctrl_c;
     // NOLINTNEXTLINE(clang-analyzer-unix.BlockInCriticalSection): one prompt at a time
     while (::read(STDIN_FILENO, &c, 1) == 1 && c != '\n' && c != ctrl_c) line.push_back(c);
     ::tcsetattr(STDIN_FILENO, TCSAFLUSH, &before);
-    fmt::print(stderr, "\n");
+    print_err("\n");
     if (c != '\n') return fail(errc::key_locked, "no passphrase was typed");
     return line;
 }
@@ -257,10 +258,10 @@ Result<std::string> new_passphrase() {
     if (passphrase.empty()) return fail(errc::key_locked, "the passphrase is empty");
     static bool has_warned = false;
     if (as_ethers_has_it(passphrase) != passphrase && !std::exchange(has_warned, true))
-        fmt::print(stderr,
-                   "holdfast: the passphrase has characters that ethers replaces (Unicode's NFKC), "
-                   "such as full-width ones. geth opens the file; ethers only with the "
-                   "passphrase as bytes: toUtf8Bytes(passphrase)\n");
+        print_err(
+            "holdfast: the passphrase has characters that ethers replaces (Unicode's NFKC), "
+            "such as full-width ones. geth opens the file; ethers only with the "
+            "passphrase as bytes: toUtf8Bytes(passphrase)\n");
     return passphrase;
 }
 

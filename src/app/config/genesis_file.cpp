@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "app/config/print.h"
 #include "chain/errors.h"
 #include "chain/genesis/genesis_reading.h"
 #include "storage/files.h"
@@ -84,7 +85,7 @@ Result<chain::Genesis> read_first_genesis(const fs::path& file) {
     std::vector<std::string> warnings = diagnostics.warnings();
     warn_of_old_rules(genesis, warnings);
     for (const std::string& warning : warnings)
-        fmt::print(stderr, "holdfast: {}: {}\n", file.string(), warning);
+        print_err("holdfast: {}: {}\n", file.string(), warning);
     return genesis;
 }
 

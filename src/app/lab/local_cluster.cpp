@@ -12,6 +12,7 @@
 #include "app/client/json_at.h"
 #include "app/config/development.h"
 #include "app/config/genesis_file.h"
+#include "app/config/print.h"
 #include "base/check.h"
 
 namespace holdfast::app {
@@ -157,9 +158,9 @@ std::string LocalCluster::log_tail(uint64_t id) const {
 
 void print_endpoints(const LocalCluster& cluster) {
     for (const ClusterNode& node : cluster.nodes())
-        fmt::print("  node {:<2} JSON-RPC and WebSocket {}{}   log {}\n", node.id,
-                   node.api.starts_with("https://") ? "" : "http://", node.api,
-                   (node.folder / "log").string());
+        print_out("  node {:<2} JSON-RPC and WebSocket {}{}   log {}\n", node.id,
+                  node.api.starts_with("https://") ? "" : "http://", node.api,
+                  (node.folder / "log").string());
 }
 
 std::string gateway_of(const LocalCluster& cluster) {
@@ -171,14 +172,14 @@ void print_accounts(const LocalCluster& cluster) {
     const auto genesis =
         read_genesis(cluster.nodes().front().folder.parent_path() / "genesis.json");
     if (!genesis) return;
-    fmt::print("\nChain id {}. ", genesis->chain_id);
+    print_out("\nChain id {}. ", genesis->chain_id);
     if (!genesis->dev) {
-        fmt::print("The accounts with money are in genesis.json.\n");
+        print_out("The accounts with money are in genesis.json.\n");
         return;
     }
-    fmt::print("Accounts for development (their keys are public):\n");
+    print_out("Accounts for development (their keys are public):\n");
     for (const DevelopmentAccount& account : development_accounts())
-        fmt::print("  {}  {}\n", to_hex0x(account.address.view()), to_hex0x(account.key.view()));
+        print_out("  {}  {}\n", to_hex0x(account.address.view()), to_hex0x(account.key.view()));
 }
 
 }  // namespace holdfast::app

@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "app/config/keys.h"
+#include "app/config/print.h"
 #include "ledger/contracts/links/links.h"
 #include "ledger/contracts/links/links_corrections.h"
 #include "ledger/queries/link_proof.h"
@@ -61,7 +62,7 @@ Result<ReachedLedgers> connect_some(const LinkArguments& options) {
         }
         reached.unreached.push_back(place.name);
         last = node.error();
-        fmt::print(stderr, "holdfast: {}: {}\n", place.name, describe(*last));
+        print_err("holdfast: {}: {}\n", place.name, describe(*last));
     }
     if (reached.nodes.empty()) return std::unexpected(std::move(*last));
     return reached;
@@ -169,11 +170,11 @@ Status admit_each_other(const LinkArguments& options, const LinkedNodes& nodes,
             if (known && allowance.is_zero()) continue;
             const auto genesis = TRY(other->encoded_genesis());
             TRY(here->transact(key, ledger::encode_admit(genesis, allowance), options.wait_ms));
-            fmt::print("{} knows {} ({}){}\n", here->name(), other->name(),
-                       to_hex0x(other->ledger().view()),
-                       allowance.is_zero()
-                           ? ""
-                           : fmt::format(", and allows it {} more", amount_text(allowance)));
+            print_out("{} knows {} ({}){}\n", here->name(), other->name(),
+                      to_hex0x(other->ledger().view()),
+                      allowance.is_zero()
+                          ? ""
+                          : fmt::format(", and allows it {} more", amount_text(allowance)));
             std::fflush(stdout);
         }
     return {};
@@ -190,15 +191,15 @@ Status register_ledgers(const LinkArguments& options, const LinkedNodes& nodes) 
     // No call lowers an allowance, and each run adds to it.
     for (const auto& here : nodes)
         if (Status tried = try_allowances(*here, nodes, account_of(key), *allowance); !tried) {
-            fmt::print(stderr, "holdfast: the trial has failed on {}, so no ledger was changed\n",
-                       here->name());
+            print_err("holdfast: the trial has failed on {}, so no ledger was changed\n",
+                      here->name());
             return tried;
         }
     Status done = admit_each_other(options, nodes, key, *allowance);
     if (!done)
-        fmt::print(stderr,
-                   "holdfast: the command has stopped before its end. Each allowance that it has "
-                   "printed is granted, and the next one may be. Another run adds them again\n");
+        print_err(
+            "holdfast: the command has stopped before its end. Each allowance that it has "
+            "printed is granted, and the next one may be. Another run adds them again\n");
     return done;
 }
 

@@ -5,6 +5,7 @@
 
 #include "app/client/operator_approvals.h"
 #include "app/config/keys.h"
+#include "app/config/print.h"
 #include "crypto/typed_address.h"
 
 namespace holdfast::app {
@@ -15,15 +16,15 @@ void print_approvals(const LedgerClients& clients, const Subject& subject,
                      const ApprovalSignatures& approvals) {
     for (const crypto::AccountKey& key : keys)
         if (!operators_of(clients).contains(account_of(key)))
-            fmt::print(stderr, "holdfast: {} operates no member, so its approval does not count\n",
-                       crypto::with_checksum(account_of(key)));
-    fmt::print(stderr,
-               "{}\n"
-               "Send this to the operator who runs the command without --print-approval, for "
-               "--approval:\n",
-               subject_text(subject));
+            print_err("holdfast: {} operates no member, so its approval does not count\n",
+                      crypto::with_checksum(account_of(key)));
+    print_err(
+        "{}\n"
+        "Send this to the operator who runs the command without --print-approval, for "
+        "--approval:\n",
+        subject_text(subject));
     for (const auto& approval : approvals)
-        fmt::print("{}\n", to_hex0x(chain::encode_approval(approval)));
+        print_out("{}\n", to_hex0x(chain::encode_approval(approval)));
 }
 
 }  // namespace

@@ -10,6 +10,7 @@
 
 #include "app/config/chain_ids.h"
 #include "app/config/development.h"
+#include "app/config/print.h"
 #include "app/setup/init.h"
 #include "base/check.h"
 
@@ -124,11 +125,9 @@ std::vector<std::string> warnings_about(const InitOptions& options, size_t nodes
 }
 
 void print_warnings(const std::vector<std::string>& warnings) {
-    for (const std::string& warning : warnings)
-        fmt::print(stderr, "holdfast: warning: {}\n", warning);
+    for (const std::string& warning : warnings) print_err("holdfast: warning: {}\n", warning);
     if (!warnings.empty())
-        fmt::print(
-            stderr,
+        print_err(
             "holdfast: to change this, delete the new folder before the first start, and run "
             "`holdfast init` again\n");
 }

@@ -11,6 +11,7 @@
 #include "app/client/rpc_client.h"
 #include "app/config/data_folder.h"
 #include "app/config/genesis_file.h"
+#include "app/config/print.h"
 #include "chain/members/recovery_restart.h"
 #include "crypto/hash.h"
 #include "env/overlay_store.h"
@@ -110,8 +111,8 @@ std::string dropped_from_discarded_store(const fs::path& folder, const env::Stat
                                          const chain::Recovery& plan) {
     const auto store = storage::open_rocks_store(folder, {.read_only = true, .check_tables = true});
     if (!store) {
-        fmt::print(stderr, "holdfast: {} is not compared with the plan: {}\n", folder.string(),
-                   describe(store.error()));
+        print_err("holdfast: {} is not compared with the plan: {}\n", folder.string(),
+                  describe(store.error()));
         return {};
     }
     const ledger::LedgerView copy = ledger::reader_at_head(**store);
@@ -200,7 +201,7 @@ Result<JournalCopy> read_journal(const fs::path& folder, const Hash32& instance)
         return fail(journal::errc::missing, folder.string());
     if (found.finding == journal::Finding::unsupported)
         return fail(journal::errc::unsupported, fmt::format("{}: {}", folder.string(), found.note));
-    if (!found.note.empty()) fmt::print(stderr, "holdfast: {}: {}\n", folder.string(), found.note);
+    if (!found.note.empty()) print_err("holdfast: {}: {}\n", folder.string(), found.note);
     return JournalCopy{
         .folder = folder, .member = identity.node, .records = std::move(found.records)};
 }
@@ -313,11 +314,11 @@ Status check_observers(const chain::Recovery& plan, const ledger::LedgerView& re
         if (!settled.contains(one.id.value) && !was_given_up(reader, one.id))
             standbys.push_back(one.id.value);
     if (!standbys.empty())
-        fmt::print(stderr,
-                   "holdfast: these nodes follow the ledger without a seat, and may have blocks "
-                   "after {}: {}. To compare one with the plan, create the plan again with "
-                   "--observer-rpc HOST:PORT\n",
-                   plan.height, fmt::join(standbys, ","));
+        print_err(
+            "holdfast: these nodes follow the ledger without a seat, and may have blocks "
+            "after {}: {}. To compare one with the plan, create the plan again with "
+            "--observer-rpc HOST:PORT\n",
+            plan.height, fmt::join(standbys, ","));
     return {};
 }
 

@@ -14,6 +14,7 @@
 #include "app/config/development.h"
 #include "app/config/first_store.h"
 #include "app/config/node_address.h"
+#include "app/config/print.h"
 #include "app/setup/init.h"
 #include "base/loopback.h"
 #include "base/saved_text.h"
@@ -163,9 +164,8 @@ Result<std::map<Address, U256>> typed_alloc(const std::vector<std::string>& type
                               "a unit, such as 20gwei");
         // The amount was probably meant in wei, as everywhere else on Ethereum.
         if (const U256 most = ether(1'000'000'000'000); *amount >= most)
-            fmt::print(stderr,
-                       "holdfast: --alloc {}: that is {}; for wei write it behind the number\n",
-                       text, amount_text(*amount));
+            print_err("holdfast: --alloc {}: that is {}; for wei write it behind the number\n",
+                      text, amount_text(*amount));
         if (!amounts.emplace(address, *amount).second)
             return fail_typed(
                 "--alloc", text,

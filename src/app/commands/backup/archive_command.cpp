@@ -41,32 +41,31 @@ ArchiveShape shape_of(const json::value& status) {
 void print_status(const json::value& status) {
     const ArchiveShape shape = shape_of(status);
     if (shape.ranges == 0) {
-        fmt::print(
+        print_out(
             "the archive is empty, and each node has all blocks. With four members or more, old "
             "blocks are cut into pieces, some megabytes at a time\n");
         return;
     }
     const uint64_t at_risk = number(status, "atRisk"), lost = number(status, "outOfReach");
-    fmt::print("{} of {} ranges of blocks would not survive the loss of one more node\n", at_risk,
-               shape.ranges);
+    print_out("{} of {} ranges of blocks would not survive the loss of one more node\n", at_risk,
+              shape.ranges);
     if (const auto losses = number(status, "mayLose"); losses != 0)
-        fmt::print("if any {} more members are lost, all old blocks can still be read\n", losses);
+        print_out("if any {} more members are lost, all old blocks can still be read\n", losses);
     if (lost != 0)
-        fmt::print("{} ranges cannot be read now: too many of their pieces are missing\n", lost);
-    fmt::print("blocks 1 to {} are archived, {}; any {} of {} pieces restore a range\n",
-               number(status, "upto"), size_text(shape.bytes), shape.code.needed,
-               shape.code.pieces);
-    fmt::print("this node has blocks from {} on, and {} pieces; it lacks its pieces of {} ranges\n",
-               number(status, "hereFrom"), number(status, "files"), number(status, "lacking"));
+        print_out("{} ranges cannot be read now: too many of their pieces are missing\n", lost);
+    print_out("blocks 1 to {} are archived, {}; any {} of {} pieces restore a range\n",
+              number(status, "upto"), size_text(shape.bytes), shape.code.needed, shape.code.pieces);
+    print_out("this node has blocks from {} on, and {} pieces; it lacks its pieces of {} ranges\n",
+              number(status, "hereFrom"), number(status, "files"), number(status, "lacking"));
     if (const uint64_t id = number(status, "heldUpBy"); id != 0)
-        fmt::print("this node could delete more blocks, but member {} lacks its pieces of them\n",
-                   id);
+        print_out("this node could delete more blocks, but member {} lacks its pieces of them\n",
+                  id);
     if (field_at(status, "/archive/lacksRoom") != nullptr)
-        fmt::print(
+        print_out(
             "this node could delete more blocks, but too few members have room for the pieces: see "
             "`holdfast member capacity`\n");
     if (const uint64_t left = number(status, "unread"); left != 0)
-        fmt::print(
+        print_out(
             "{} ranges are not indexed yet: this node does not find their transactions by hash\n",
             left);
 }
@@ -76,7 +75,7 @@ Result<ExitCode> show(const ArchiveArguments& options) {
     const auto status = TRY(fetch_status(*client));
     const json::value* archive = field_at(status, "/archive");
     if (options.json)
-        fmt::print("{}\n", archive == nullptr ? "{}" : json::serialize(*archive));
+        print_out("{}\n", archive == nullptr ? "{}" : json::serialize(*archive));
     else
         print_status(status);
     return ExitCode::ok;
@@ -104,15 +103,15 @@ std::string problem_with_newcomer(const std::string& text) {
 }
 
 void print_plan(const ArchivePlan& plan, const ArchiveShape& shape) {
-    fmt::print("{:>6}  {:<12} {:>10} {:>10}\n", "member", "zone", "pieces now", "then");
+    print_out("{:>6}  {:<12} {:>10} {:>10}\n", "member", "zone", "pieces now", "then");
     for (const KeeperForecast& one : plan.keepers)
-        fmt::print("{:>6}  {:<12} {:>10} {:>10}{}{}\n", one.note.id,
-                   one.note.zone.empty() ? "-" : one.note.zone, one.now, one.then,
-                   one.why_none.empty() ? "" : "  none: ", one.why_none);
-    fmt::print("{} of {} pieces move, {}\n", plan.moved, plan.pieces,
-               size_text(plan.moved * shape.piece_bytes()));
-    fmt::print("after that, if any {} members are lost, all old blocks can still be read\n",
-               plan.may_lose);
+        print_out("{:>6}  {:<12} {:>10} {:>10}{}{}\n", one.note.id,
+                  one.note.zone.empty() ? "-" : one.note.zone, one.now, one.then,
+                  one.why_none.empty() ? "" : "  none: ", one.why_none);
+    print_out("{} of {} pieces move, {}\n", plan.moved, plan.pieces,
+              size_text(plan.moved * shape.piece_bytes()));
+    print_out("after that, if any {} members are lost, all old blocks can still be read\n",
+              plan.may_lose);
 }
 
 Result<ExitCode> plan(const ArchiveArguments& options) {
@@ -163,8 +162,8 @@ Result<ExitCode> write_out(const ArchiveArguments& options) {
                                 {"pieces", written.pieces},
                                 {"bytes", written.bytes}});
     else
-        fmt::print("wrote {} pieces of {} ranges to {}, {}\n", written.pieces, written.ranges,
-                   options.out, size_text(written.bytes));
+        print_out("wrote {} pieces of {} ranges to {}, {}\n", written.pieces, written.ranges,
+                  options.out, size_text(written.bytes));
     return ExitCode::ok;
 }
 

@@ -46,7 +46,7 @@ class Progress {
     /// `whole` may grow during the backup.
     Progress(std::string name, const uint64_t& whole) : name_(std::move(name)), whole_(whole) {}
     ~Progress() {
-        if (is_open_) fmt::print(stderr, "\n");
+        if (is_open_) print_err("\n");
     }
     Progress(const Progress&) = delete;
     Progress& operator=(const Progress&) = delete;
@@ -55,9 +55,8 @@ class Progress {
         const auto now = std::chrono::steady_clock::now();
         if (now < next_) return;
         next_ = now + (is_terminal_ ? std::chrono::milliseconds(200) : std::chrono::seconds(10));
-        fmt::print(stderr, "{}{}: {} of about {}{}", is_terminal_ ? "\r" : "", name_,
-                   size_text(written), size_text(std::max(whole_, written)),
-                   is_terminal_ ? "  " : "\n");
+        print_err("{}{}: {} of about {}{}", is_terminal_ ? "\r" : "", name_, size_text(written),
+                  size_text(std::max(whole_, written)), is_terminal_ ? "  " : "\n");
         is_open_ = is_terminal_;
     }
 
@@ -85,8 +84,7 @@ Result<BackupOrigin> find_origin(const BackupArguments& options) {
 void print_result(const BackupArguments& options, const Manifest& made,
                   const BackupOrigin& origin) {
     const Config& config = origin.config;
-    if (!origin.note.empty())
-        fmt::print(stderr, "holdfast: the backup may lack blocks: {}\n", origin.note);
+    if (!origin.note.empty()) print_err("holdfast: the backup may lack blocks: {}\n", origin.note);
     if (options.json) {
         print_json(boost::json::object{{"folder", options.folder},
                                        {"node", config.id},
@@ -99,7 +97,7 @@ void print_result(const BackupArguments& options, const Manifest& made,
                                        {"note", origin.note}});
         return;
     }
-    fmt::print(
+    print_out(
         "{0} is a complete backup, without keys and journal\n"
         "block    {1} {2}\n"
         "time     {3}\n"
@@ -176,22 +174,21 @@ Result<AddedBackup> add_to(storage::Objects& vault, BackupOrigin& origin,
 
 ExitCode print_added(const BackupArguments& options, const AddedBackup& added,
                      const BackupOrigin& origin) {
-    if (!origin.note.empty())
-        fmt::print(stderr, "holdfast: the backup may lack blocks: {}\n", origin.note);
+    if (!origin.note.empty()) print_err("holdfast: the backup may lack blocks: {}\n", origin.note);
     if (added.is_stranger)
-        fmt::print(stderr,
-                   "holdfast: earlier backups there have other recipients, or were made by another "
-                   "machine or user: so all data was stored again\n");
+        print_err(
+            "holdfast: earlier backups there have other recipients, or were made by another "
+            "machine or user: so all data was stored again\n");
     if (added.has_other_recipients)
-        fmt::print(stderr,
-                   "holdfast: the backup before this one has other recipients, who may not be able "
-                   "to read this one\n");
+        print_err(
+            "holdfast: the backup before this one has other recipients, who may not be able "
+            "to read this one\n");
     if (added.lost_parts != 0)
-        fmt::print(stderr,
-                   "holdfast: {} parts of earlier backups were missing or damaged. This backup "
-                   "does not depend on them, but earlier ones may be incomplete. Check the disk, "
-                   "or the bucket's lifecycle rules\n",
-                   added.lost_parts);
+        print_err(
+            "holdfast: {} parts of earlier backups were missing or damaged. This backup "
+            "does not depend on them, but earlier ones may be incomplete. Check the disk, "
+            "or the bucket's lifecycle rules\n",
+            added.lost_parts);
     const VaultBackup& made = added.backup;
     if (options.json)
         print_json(boost::json::object{{"place", options.folder},
@@ -202,7 +199,7 @@ ExitCode print_added(const BackupArguments& options, const AddedBackup& added,
                                        {"lost_parts", added.lost_parts},
                                        {"note", origin.note}});
     else
-        fmt::print(
+        print_out(
             "backup {0} is in {1}: up to block {2}, {3}, of which {4} are new\n"
             "check    holdfast backup check {1}{5}\n"
             "restore  holdfast restore {1}{6} --config config.toml, on the node's machine\n",
@@ -269,12 +266,12 @@ Result<ExitCode> list(const BackupArguments& options) {
                                                {"first_block", first_block(one)},
                                                {"bytes", one.bytes}});
         else
-            fmt::print("{}  {}  up to block {}, {}{}\n", one.name, utc_text(one.time_ms),
-                       one.height, size_text(one.bytes), first_block_text(one));
+            print_out("{}  {}  up to block {}, {}{}\n", one.name, utc_text(one.time_ms), one.height,
+                      size_text(one.bytes), first_block_text(one));
     }
     if (options.json) print_json(list);
     for (const std::string& problem : all.problems)
-        fmt::print(stderr, "holdfast: the list is incomplete: {}\n", problem);
+        print_err("holdfast: the list is incomplete: {}\n", problem);
     return all.problems.empty() ? ExitCode::ok : ExitCode::bad_data;
 }
 
@@ -283,9 +280,9 @@ Result<ExitCode> check(const BackupArguments& options) {
     if (!is_vault(options) && !is_backup_file(options.folder)) {
         const auto config = TRY(read_config(std::filesystem::path(options.folder) / "config.toml"));
         const auto found = TRY(verify_data(config));
-        for (const std::string& problem : found.ledger.problems) fmt::print("{}\n", problem);
-        fmt::print("{}: {}, up to block {}\n", options.folder,
-                   found.is_sound() ? "sound" : "damaged", found.ledger.head);
+        for (const std::string& problem : found.ledger.problems) print_out("{}\n", problem);
+        print_out("{}: {}, up to block {}\n", options.folder,
+                  found.is_sound() ? "sound" : "damaged", found.ledger.head);
         return found.is_sound() ? ExitCode::ok : ExitCode::bad_data;
     }
     const auto identities = TRY(read_identities(options.identities));
@@ -298,8 +295,8 @@ Result<ExitCode> check(const BackupArguments& options) {
             check_backup(*vault, backup, [&](uint64_t read) { progress.show(read); }, identities);
     }
     if (!sound) return std::unexpected(sound.error());
-    fmt::print("backup {}: all {} parts are intact, {}, up to block {}\n", backup.name,
-               backup.chunks.size(), size_text(backup.bytes), backup.height);
+    print_out("backup {}: all {} parts are intact, {}, up to block {}\n", backup.name,
+              backup.chunks.size(), size_text(backup.bytes), backup.height);
     return ExitCode::ok;
 }
 

@@ -13,6 +13,7 @@
 #include "app/config/data_folder.h"
 #include "app/config/first_store.h"
 #include "app/config/keys.h"
+#include "app/config/print.h"
 #include "app/lab/scratch.h"
 #include "app/setup/init_refound.h"
 #include "app/setup/new_node.h"
@@ -127,7 +128,7 @@ class Drill {
         auto child = TRY(Process::start(command_line, log, {.is_disposable = true}));
         while (!child.ended()) std::this_thread::sleep_for(drill_pause);
         if (child.ended() != 0) {
-            fmt::print(stderr, "{}\n", last_line_of(log));
+            print_err("{}\n", last_line_of(log));
             return fail(errc::drill_failed, "the backup was not restored");
         }
         report_.backup = TRY(read_manifest(out / "data"));

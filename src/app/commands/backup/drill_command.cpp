@@ -30,26 +30,26 @@ boost::json::object drilled_keys_json(const DrillReport::Keys& keys) {
 
 void print_drilled_keys(const DrillReport::Keys& keys) {
     for (const uint64_t id : keys.fitting) {
-        fmt::print("node {:<11} the voting and transport keys fit\n", id);
+        print_out("node {:<11} the voting and transport keys fit\n", id);
         if (const chain::Member* member = keys.members.find(NodeId(id)))
-            fmt::print("operator {:<7} {}\n", id,
-                       is_operator_checked(keys, *member)
-                           ? "the key fits"
-                           : "not checked: where the key is, `holdfast key show --kind account "
-                             "FILE` must print " +
-                                 to_hex0x(member->operator_account.view()));
+            print_out("operator {:<7} {}\n", id,
+                      is_operator_checked(keys, *member)
+                          ? "the key fits"
+                          : "not checked: where the key is, `holdfast key show --kind account "
+                            "FILE` must print " +
+                                to_hex0x(member->operator_account.view()));
     }
     for (const uint64_t id : keys.unknown)
-        fmt::print("node {:<11} not checked: it is not in this backup\n", id);
+        print_out("node {:<11} not checked: it is not in this backup\n", id);
     for (const Address& account : keys.others)
-        fmt::print("other key        {} is no operator's account\n", to_hex0x(account.view()));
-    if (keys.are_quorum) return fmt::print("a real restart   needs no other keys\n");
+        print_out("other key        {} is no operator's account\n", to_hex0x(account.view()));
+    if (keys.are_quorum) return print_out("a real restart   needs no other keys\n");
     std::vector<uint64_t> all;
     all.reserve(keys.members.members.size());
     for (const chain::Member& member : keys.members.members) all.push_back(member.id.value);
-    fmt::print("a real restart   needs the nodes and operators of more than {} of members {}\n",
-               keys.rule == chain::QuorumRule::majority ? "half" : "two thirds of the weight",
-               fmt::join(all, ", "));
+    print_out("a real restart   needs the nodes and operators of more than {} of members {}\n",
+              keys.rule == chain::QuorumRule::majority ? "half" : "two thirds of the weight",
+              fmt::join(all, ", "));
 }
 
 Result<ExitCode> drill_and_report(const DrillArguments& given) {
@@ -71,7 +71,7 @@ Result<ExitCode> drill_and_report(const DrillArguments& given) {
             out["lost"] = {{"blocks", lost->blocks}, {"transactions", lost->transactions}};
         return print_json(out);
     }
-    fmt::print(
+    print_out(
         "backup           block {} of {}, {}\n"
         "restore, verify  {:.1f} s\n"
         "approve          {:.1f} s\n"

@@ -25,16 +25,15 @@ Result<ExitCode> run_export(const ExportArguments& given) {
     const auto progress = [&](Height done, Height all) {
         if (Clock::now() < reported + report_every) return;
         reported = Clock::now();
-        fmt::print(stderr, "holdfast: block {} of {}\n", done, all);
+        print_err("holdfast: block {} of {}\n", done, all);
     };
     const boost::json::value facts =
         TRY(export_ledger(config, {.out = given.out, .state = given.state, .progress = progress}));
     if (const uint64_t later = number_at(facts, "/blocksLeftOut"); later != 0)
-        fmt::print(stderr,
-                   "holdfast: {} later blocks are left out: they are not certified or final\n",
-                   later);
+        print_err("holdfast: {} later blocks are left out: they are not certified or final\n",
+                  later);
     if (given.json) return print_json(facts);
-    fmt::print(
+    print_out(
         "{0}/genesis.json   the state after block {1}: {2} accounts, root {3}\n"
         "{0}/history.jsonl  blocks 0 to {1}, with receipts\n",
         given.out, number_at(facts, "/height"), number_at(facts, "/accounts"),

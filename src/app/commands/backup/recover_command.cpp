@@ -85,11 +85,11 @@ void warn_if_moved(const Config& config, const chain::Recovery& next) {
     const bool has_address = self != nullptr && parse_endpoint(self->endpoint).has_value();
     if (!has_address || !parse_endpoint(config.listen.peers) || listens_at(config, self->endpoint))
         return;
-    fmt::print(stderr,
-               "holdfast: this node listens at {}, but its address in the ledger is {}. If the "
-               "other nodes have new addresses too, they are not lost: see \"All machines have new "
-               "addresses\" in docs/operate/recover.md\n",
-               config.listen.peers, self->endpoint);
+    print_err(
+        "holdfast: this node listens at {}, but its address in the ledger is {}. If the "
+        "other nodes have new addresses too, they are not lost: see \"All machines have new "
+        "addresses\" in docs/operate/recover.md\n",
+        config.listen.peers, self->endpoint);
 }
 
 struct Plan {
@@ -197,7 +197,7 @@ Result<ExitCode> plan(const RecoverArguments& options) {
         plan["notAsked"] = json::value_from(made.not_consulted);
         return print_json(plan);
     }
-    fmt::print(
+    print_out(
         "The decision in {}:\n"
         "  {}\n"
         "Any later block is lost with the members that are given up. Clients with a receipt from "
@@ -205,11 +205,11 @@ Result<ExitCode> plan(const RecoverArguments& options) {
         "must send that transaction again.\n",
         options.file, file.decision().text());
     for (const uint64_t id : made.not_consulted)
-        fmt::print(
+        print_out(
             "The journal of member {0} was not read. It may hold blocks from {1} on. This plan "
             "discards them, with all payments in them.\n",
             id, file.decision().height.next());
-    fmt::print(
+    print_out(
         "Nothing has changed yet. The operators must approve the plan, those of lost members too:\n"
         "  holdfast recover approve {0} --key OPERATOR_KEY\n"
         "Then apply it at each remaining node:\n"
@@ -224,17 +224,17 @@ Result<ExitCode> approve(const RecoverArguments& options) {
     const auto approval = TRY(add_approval(file, key));
     TRY(write_recovery_file(options.file, file));
     if (chain::is_restart(file.decision())) {
-        fmt::print(
+        print_out(
             "{}\nThe approval is in {}. Run `holdfast init --refound` for the next member, or for "
             "the last one again. When it prints that the file is complete, start all members.\n",
             file.decision().text(), options.file);
         return ExitCode::ok;
     }
-    fmt::print(stderr,
-               "{}\n"
-               "The approval is in {} now. For another copy of the file, use it as --approval:\n",
-               file.decision().text(), options.file);
-    fmt::print("{}\n", to_hex0x(chain::encode_approval(approval)));
+    print_err(
+        "{}\n"
+        "The approval is in {} now. For another copy of the file, use it as --approval:\n",
+        file.decision().text(), options.file);
+    print_out("{}\n", to_hex0x(chain::encode_approval(approval)));
     return ExitCode::ok;
 }
 
@@ -272,7 +272,7 @@ Result<ExitCode> apply(const RecoverArguments& options) {
     restore_owner(config);
     if (!done) return report_for(config, options.config, done.error());
     if (options.json) return print_json(to_json(file.recovery, options.file));
-    fmt::print(
+    print_out(
         "node {} continues after block {}. Start it:\n"
         "  holdfast node --config {}\n"
         "On the other remaining nodes do the same, or only start them: they receive the plan from "

@@ -45,8 +45,7 @@ Result<BackupOrigin> find_backup_origin(const RestoreArguments& options) {
 /// signatures.
 Result<Manifest> write_verified(const fs::path& folder, BackupOrigin& origin) {
     auto made = TRY(write_backup(folder, origin, [](uint64_t) {}));
-    if (!origin.note.empty())
-        fmt::print(stderr, "holdfast: the backup may lack blocks: {}\n", origin.note);
+    if (!origin.note.empty()) print_err("holdfast: the backup may lack blocks: {}\n", origin.note);
     const auto config = TRY(read_config(folder / "config.toml"));
     const auto found = TRY(verify_data(config));
     if (found.is_sound()) return made;
@@ -64,8 +63,7 @@ Result<std::string> put_in_place(const Config& config, const chain::Genesis& gen
     const auto lock = TRY(storage::FolderLock::take(config.path(config.data)));
     const auto replaced = TRY(replace_store(config, genesis, restored / "data", discard));
     if (replaced.old_head > height)
-        fmt::print(
-            stderr,
+        print_err(
             "holdfast: the old store reaches block {}, the backup only block {}. The old "
             "store stays, as store.discarded-N. The node must fetch the later blocks from other "
             "members\n",
@@ -79,7 +77,7 @@ Result<ExitCode> restore(const RestoreArguments& options) {
     if (options.config.empty()) {
         const auto made = write_verified(options.out, *origin);
         if (!made) return std::unexpected(as_backup_error(made.error()));
-        fmt::print(
+        print_out(
             "{} contains the ledger up to block {}, and is sound; {}/README.txt describes how to "
             "use it\n",
             options.out, made->height, options.out);
@@ -103,7 +101,7 @@ Result<ExitCode> restore(const RestoreArguments& options) {
     fs::remove_all(beside, error);
     restore_owner(config);
     if (!placed) return std::unexpected(made ? placed.error() : as_backup_error(made.error()));
-    fmt::print(
+    print_out(
         "node {} has the ledger up to block {}, and will fetch later blocks from the other "
         "members. {}\n"
         "start it: holdfast node --config {}\n"

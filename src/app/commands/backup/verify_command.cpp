@@ -44,17 +44,17 @@ LastBlock find_last_block(const Config& config, const Verified& found) {
 
 void print_last_block(const Result<Height>& last, Height head) {
     if (!last)
-        fmt::print("last block    unknown, because the journal does not continue the store: {}\n",
-                   last.error().detail);
+        print_out("last block    unknown, because the journal does not continue the store: {}\n",
+                  last.error().detail);
     else if (*last == head)
-        fmt::print("last block    {}; the journal has no later one\n", head);
+        print_out("last block    {}; the journal has no later one\n", head);
     else
-        fmt::print("last block    {}; the blocks after {} are only in the journal\n", *last, head);
+        print_out("last block    {}; the blocks after {} are only in the journal\n", *last, head);
 }
 
 void print_report(const Verified& found, const LastBlock& last) {
     const ledger::VerifyReport& ledger = found.ledger;
-    fmt::print(
+    print_out(
         "head          {} {}\n"
         "blocks        {}\n"
         "transactions  {}\n"
@@ -64,15 +64,15 @@ void print_report(const Verified& found, const LastBlock& last) {
         ledger.head, to_hex0x(ledger.head_hash.view()), ledger.blocks, ledger.transactions,
         ledger.certificates, ledger.accounts, ledger.total_balance.to_decimal(),
         to_string(found.journal), found.journal_records);
-    if (!found.journal_note.empty()) fmt::print("              {}\n", found.journal_note);
+    if (!found.journal_note.empty()) print_out("              {}\n", found.journal_note);
     if (last) print_last_block(*last, ledger.head);
     if (ledger.recoveries > 0)
-        fmt::print(
+        print_out(
             "recoveries    {}, approved by the operators after the loss of a quorum or of all "
             "disks\n",
             ledger.recoveries);
-    for (const std::string& problem : ledger.problems) fmt::print("PROBLEM       {}\n", problem);
-    fmt::print("{}\n", conclusion(found));
+    for (const std::string& problem : ledger.problems) print_out("PROBLEM       {}\n", problem);
+    print_out("{}\n", conclusion(found));
 }
 
 boost::json::object json_of(const Verified& found, const LastBlock& last) {

@@ -40,7 +40,7 @@ struct ProofArguments {
 std::optional<ProofQuery> query_from(const ProofArguments& options, ProofQuery::Kind kind) {
     ProofQuery query{.kind = kind};
     const auto refuse = [](std::string_view what, const std::string& text) {
-        fmt::print(stderr, "holdfast: {} is not a {}\n", text, what);
+        print_err("holdfast: {} is not a {}\n", text, what);
         return std::nullopt;
     };
     if (options.block) query.height = Height(*options.block);
@@ -156,10 +156,10 @@ Result<ExitCode> write_proof(const ProofArguments& options, ProofQuery::Kind kin
                                        {"height", proven.height.value},
                                        {"membershipChanges", proven.changes},
                                        {"genesis", to_hex0x(genesis.view())}});
-    fmt::print("{}: {} bytes, block {}, {} changes of the members\n", options.out, text.size(),
-               proven.height, proven.changes);
-    fmt::print("check it anywhere: holdfast verify-proof {} --genesis {}\n", options.out,
-               to_hex0x(genesis.view()));
+    print_out("{}: {} bytes, block {}, {} changes of the members\n", options.out, text.size(),
+              proven.height, proven.changes);
+    print_out("check it anywhere: holdfast verify-proof {} --genesis {}\n", options.out,
+              to_hex0x(genesis.view()));
     return ExitCode::ok;
 }
 

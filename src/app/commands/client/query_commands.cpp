@@ -50,8 +50,8 @@ Result<ExitCode> balance(const QueryArguments& options) {
             TRY(fetch_number(*client, "eth_getTransactionCount", {address, "pending"}));
         const uint64_t waiting = next > sent ? next - sent : 0;
         if (!options.json)
-            fmt::print("{}  {}{}\n", crypto::with_checksum(account), amount_text(wei),
-                       waiting == 0 ? "" : fmt::format("  ({} transactions pending)", waiting));
+            print_out("{}  {}{}\n", crypto::with_checksum(account), amount_text(wei),
+                      waiting == 0 ? "" : fmt::format("  ({} transactions pending)", waiting));
         list.push_back(json::object{{"account", crypto::with_checksum(account)},
                                     {"balance", wei.to_decimal()},
                                     {"transactions", sent},
@@ -77,23 +77,23 @@ Result<ExitCode> transaction(const QueryArguments& options) {
     if (options.json) {
         print_json(reported);
     } else if (status == "pruned") {
-        fmt::print("in block {}, which this node has deleted: another may know if it succeeded\n",
-                   number_at("/blockNumber"));
+        print_out("in block {}, which this node has deleted: another may know if it succeeded\n",
+                  number_at("/blockNumber"));
     } else if (!field_text(reported, "/blockNumber").empty()) {
-        fmt::print("{} in block {}{}\n", status, number_at("/blockNumber"),
-                   is_final ? ", final" : "; not final yet, so it can still be reverted");
+        print_out("{} in block {}{}\n", status, number_at("/blockNumber"),
+                  is_final ? ", final" : "; not final yet, so it can still be reverted");
     } else if (status == "pending") {
-        fmt::print("pending: accepted, but not in a block yet\n");
+        print_out("pending: accepted, but not in a block yet\n");
     } else if (client->is_outdated()) {
-        fmt::print("unknown to {}, which is cut off or behind: ask another node\n", client->url());
+        print_out("unknown to {}, which is cut off or behind: ask another node\n", client->url());
     } else if (status == "dropped") {
-        fmt::print("dropped: {}\n", field_text(reported, "/reason"));
+        print_out("dropped: {}\n", field_text(reported, "/reason"));
     } else if (!field_text(reported, "/historyFrom").empty()) {
-        fmt::print("unknown to {}, whose history begins at block {}: ask another node\n",
-                   client->url(), number_at("/historyFrom"));
+        print_out("unknown to {}, whose history begins at block {}: ask another node\n",
+                  client->url(), number_at("/historyFrom"));
     } else {
-        fmt::print("unknown to {}: it was never sent there, or the node has forgotten it\n",
-                   client->url());
+        print_out("unknown to {}: it was never sent there, or the node has forgotten it\n",
+                  client->url());
     }
     return status == "executed" && is_final ? ExitCode::ok : ExitCode::failed;
 }
@@ -102,11 +102,11 @@ Result<ExitCode> peers(const QueryArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
     const auto response = TRY(client->call("holdfast_peers"));
     if (options.json || !response.is_array()) return print_json(response);
-    if (response.get_array().empty()) fmt::print("{} has no peers\n", client->url());
+    if (response.get_array().empty()) print_out("{} has no peers\n", client->url());
     for (const json::value& one : response.get_array()) {
         const bool connected = field_text(one, "/connected") == "true";
-        fmt::print("node {:<4} {:<24} {}\n", field_text(one, "/id"), field_text(one, "/endpoint"),
-                   connected ? "connected" : "away: " + field_text(one, "/lastError"));
+        print_out("node {:<4} {:<24} {}\n", field_text(one, "/id"), field_text(one, "/endpoint"),
+                  connected ? "connected" : "away: " + field_text(one, "/lastError"));
     }
     return ExitCode::ok;
 }
@@ -121,20 +121,20 @@ Result<ExitCode> faults(const QueryArguments& options) {
     for (const json::value& one : members->as_array()) {
         const std::string since = field_text(one, "/silentSince"), lies = field_text(one, "/lies");
         if (!since.empty() && since != "null")
-            fmt::print("open    member {} has been silent since block {}, as a quorum reported\n",
-                       field_text(one, "/id"), since);
+            print_out("open    member {} has been silent since block {}, as a quorum reported\n",
+                      field_text(one, "/id"), since);
         if (lies != "0")
-            fmt::print("proven  member {} has lied in {} views\n", field_text(one, "/id"), lies);
+            print_out("proven  member {} has lied in {} views\n", field_text(one, "/id"), lies);
         is_any = is_any || lies != "0";
     }
     for (const json::value& one : reports->as_array()) {
         is_any = true;
-        fmt::print("{}  member {} {} (block {})\n",
-                   utc_text(one.at("timeMs").to_number<WallMillis>()), field_text(one, "/id"),
-                   field_text(one, "/condition") == "silent" ? "is silent" : "is back",
-                   field_text(one, "/block"));
+        print_out("{}  member {} {} (block {})\n",
+                  utc_text(one.at("timeMs").to_number<WallMillis>()), field_text(one, "/id"),
+                  field_text(one, "/condition") == "silent" ? "is silent" : "is back",
+                  field_text(one, "/block"));
     }
-    if (!is_any) fmt::print("no faults have been reported to the ledger\n");
+    if (!is_any) print_out("no faults have been reported to the ledger\n");
     return ExitCode::ok;
 }
 
@@ -148,10 +148,10 @@ Result<ExitCode> leader(const QueryArguments& options) {
         print_json(
             json::object{{"leader", id.empty() ? json::value() : json::value(std::stoull(id))}});
     else if (options.to != 0 && id != std::to_string(options.to))
-        fmt::print("asked node {} to lead; currently {} leads\n", options.to,
-                   id.empty() ? "no node" : "node " + id);
+        print_out("asked node {} to lead; currently {} leads\n", options.to,
+                  id.empty() ? "no node" : "node " + id);
     else
-        fmt::print("{} leads\n", id.empty() ? "no node" : "node " + id);
+        print_out("{} leads\n", id.empty() ? "no node" : "node " + id);
     return ExitCode::ok;
 }
 

@@ -45,23 +45,23 @@ void print_archive(const std::string& endpoint, const json::value& status) {
         return U256::parse(field(status, "/archive/" + name)).value_or(U256{}).low64();
     };
     if (number("outOfReach") != 0)
-        fmt::print("{} cannot read {} ranges of old blocks: too many of their pieces are missing\n",
-                   endpoint, number("outOfReach"));
+        print_out("{} cannot read {} ranges of old blocks: too many of their pieces are missing\n",
+                  endpoint, number("outOfReach"));
     if (number("atRisk") != 0)
-        fmt::print("{}: one more lost node could destroy {} ranges of old blocks\n", endpoint,
-                   number("atRisk"));
+        print_out("{}: one more lost node could destroy {} ranges of old blocks\n", endpoint,
+                  number("atRisk"));
     if (number("heldUpBy") != 0)
-        fmt::print("{} keeps more blocks than configured, until member {} has its pieces of them\n",
-                   endpoint, number("heldUpBy"));
+        print_out("{} keeps more blocks than configured, until member {} has its pieces of them\n",
+                  endpoint, number("heldUpBy"));
 }
 
 /// Prints only problems of the API's certificate.
 void print_certificate(const std::string& endpoint, const json::value& status) {
     const std::string problem = field(status, "/certificate/trouble");
-    if (problem != "-") fmt::print("{} keeps its old certificate: {}\n", endpoint, problem);
+    if (problem != "-") print_out("{} keeps its old certificate: {}\n", endpoint, problem);
     if (field(status, "/certificate/expiresSoon") == "true")
-        fmt::print("{}: the API's certificate expires in {} seconds\n", endpoint,
-                   field(status, "/certificate/secondsLeft"));
+        print_out("{}: the API's certificate expires in {} seconds\n", endpoint,
+                  field(status, "/certificate/secondsLeft"));
 }
 
 /// Prints overload and missing members, one a line. Nodes of earlier versions do not report them.
@@ -71,62 +71,62 @@ void print_missing(const std::string& endpoint, const json::value& status) {
         std::string refused;
         for (const json::value& one : work->get_array())
             refused += (refused.empty() ? "" : ", ") + field(one, "");
-        fmt::print("{} is overloaded, and rejects {}\n", endpoint, refused);
+        print_out("{} is overloaded, and rejects {}\n", endpoint, refused);
     }
     print_archive(endpoint, status);
     print_certificate(endpoint, status);
     for (const json::value& one : list_at(status, "/missing")) {
         const auto since = U256::parse(field(one, "/sinceMs"));
         const auto until = U256::parse(field(one, "/awayUntil"));
-        fmt::print("{} misses member {} at {}: {} since {}{}\n", endpoint, field(one, "/id"),
-                   field(one, "/endpoint"),
-                   field(one, "/connected") == "true" ? "connected but silent" : "away",
-                   since ? utc_text(since->low64()) : "-",
-                   until ? ", announced until " + utc_text(until->low64() * 1000) : "");
+        print_out("{} misses member {} at {}: {} since {}{}\n", endpoint, field(one, "/id"),
+                  field(one, "/endpoint"),
+                  field(one, "/connected") == "true" ? "connected but silent" : "away",
+                  since ? utc_text(since->low64()) : "-",
+                  until ? ", announced until " + utc_text(until->low64() * 1000) : "");
     }
 }
 
 void print_non_voters(const std::string& endpoint, const json::value& status) {
     for (const json::value& one : list_at(status, "/notVoting"))
-        fmt::print("{}: member {} is {}\n", endpoint, field(one, "/id"), non_voter_text(one));
+        print_out("{}: member {} is {}\n", endpoint, field(one, "/id"), non_voter_text(one));
     if (const std::string source = field(status, "/follows"); source != "-")
-        fmt::print("{} is an observer, and follows node {}\n", endpoint, source);
+        print_out("{} is an observer, and follows node {}\n", endpoint, source);
     if (const std::string observers = observers_text(status); !observers.empty())
-        fmt::print("{}: observer {}\n", endpoint, observers);
+        print_out("{}: observer {}\n", endpoint, observers);
 }
 
 void print_duties(const PolledNode& polled) {
     if (lacks_pass(*polled.status))
-        return fmt::print(
+        return print_out(
             "{} shows members and proposals only to readers: add --key, or use --config\n",
             polled.endpoint);
     for (const ListedDecision& one : listed_decisions(polled.proposals))
-        fmt::print("{}: {} waits for {} until {}: {}\n", polled.endpoint, one.name,
-                   one.is_waiting ? "the operator of member " + field(*polled.status, "/self")
-                                  : "other operators",
-                   one.until, one.summary);
+        print_out("{}: {} waits for {} until {}: {}\n", polled.endpoint, one.name,
+                  one.is_waiting ? "the operator of member " + field(*polled.status, "/self")
+                                 : "other operators",
+                  one.until, one.summary);
 }
 
 void print_table(const std::vector<PolledNode>& all) {
-    fmt::print("{:<22} {:<5} {:<9} {:<10} {:>6} {:>7} {:>9} {:>9} {:>9} {:>8}  {}\n", "endpoint",
-               "node", "state", "role", "view", "leader", "head", "final", "certified", "pending",
-               "trouble");
+    print_out("{:<22} {:<5} {:<9} {:<10} {:>6} {:>7} {:>9} {:>9} {:>9} {:>8}  {}\n", "endpoint",
+              "node", "state", "role", "view", "leader", "head", "final", "certified", "pending",
+              "trouble");
     std::map<std::string, std::map<std::string, std::string>> hash_at;  // head -> hash -> endpoints
     for (const PolledNode& polled : all) {
         if (!polled.status) {
-            fmt::print("{:<22} {}\n", polled.endpoint, explain(polled.status.error()));
+            print_out("{:<22} {}\n", polled.endpoint, explain(polled.status.error()));
             continue;
         }
         const json::value& status = *polled.status;
         const std::string problem = field(status, "/trouble");
         const std::string note = field(status, "/agreement/note");
         const std::string head = field(status, "/head/number");
-        fmt::print("{:<22} {:<5} {:<9} {:<10} {:>6} {:>7} {:>9} {:>9} {:>9} {:>8}  {}\n",
-                   polled.endpoint, field(status, "/self"), field(status, "/state"),
-                   field(status, "/agreement/role"), field(status, "/agreement/view"),
-                   field(status, "/agreement/leader"), head, field(status, "/agreement/final"),
-                   field(status, "/certified"), field(status, "/pool/transactions"),
-                   problem != "-" && !problem.empty() ? problem : (note == "-" ? "" : note));
+        print_out("{:<22} {:<5} {:<9} {:<10} {:>6} {:>7} {:>9} {:>9} {:>9} {:>8}  {}\n",
+                  polled.endpoint, field(status, "/self"), field(status, "/state"),
+                  field(status, "/agreement/role"), field(status, "/agreement/view"),
+                  field(status, "/agreement/leader"), head, field(status, "/agreement/final"),
+                  field(status, "/certified"), field(status, "/pool/transactions"),
+                  problem != "-" && !problem.empty() ? problem : (note == "-" ? "" : note));
         hash_at[head][field(status, "/head/hash")] += " " + polled.endpoint;
     }
     for (const PolledNode& polled : all) {
@@ -139,10 +139,10 @@ void print_table(const std::vector<PolledNode>& all) {
     const auto newest = std::ranges::max_element(
         all, {}, [](const PolledNode& polled) { return polled.parameters.size(); });
     if (newest != all.end() && !newest->parameters.empty())
-        fmt::print("parameters that were changed by a vote:\n{}", newest->parameters);
+        print_out("parameters that were changed by a vote:\n{}", newest->parameters);
     for (const auto& [head, hashes] : hash_at)
         if (hashes.size() > 1)
-            fmt::print("THE NODES DISAGREE about block {}: see docs/operate/repair.md\n", head);
+            print_out("THE NODES DISAGREE about block {}: see docs/operate/repair.md\n", head);
 }
 
 bool is_serving(const PolledNode& polled) {
@@ -235,8 +235,8 @@ ExitCode show_can_stop(const StatusClients& clients, const std::vector<PolledNod
         entry["canStop"] = json::object{{"result", verdict.outcome_text()}, {"why", verdict.why}};
         list.push_back(std::move(entry));
         if (!options.json)
-            fmt::print("can {} stop? {}: {}\n", all[i].endpoint, verdict.outcome_text(),
-                       verdict.why);
+            print_out("can {} stop? {}: {}\n", all[i].endpoint, verdict.outcome_text(),
+                      verdict.why);
     }
     if (options.json) print_json(list);
     if (worst.allows_stop()) return ExitCode::ok;

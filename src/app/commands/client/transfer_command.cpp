@@ -56,16 +56,15 @@ Result<ExitCode> transfer_elsewhere(const TransferArguments& options, const Remo
                                        {"there", to_string(receipt.there)},
                                        {"waitsFor", receipt.waits_for}});
     else if (receipt.here == chain::BundleStatus::committed)
-        fmt::print("{} is complete and final{}\n", name,
-                   receipt.there == chain::BundleStatus::committed
-                       ? ""
-                       : fmt::format(": {} has not confirmed it yet", to.ledger));
+        print_out("{} is complete and final{}\n", name,
+                  receipt.there == chain::BundleStatus::committed
+                      ? ""
+                      : fmt::format(": {} has not confirmed it yet", to.ledger));
     else if (receipt.here == chain::BundleStatus::aborted)
-        fmt::print("{} was aborted: the money is back{}{}\n", name,
-                   receipt.waits_for.empty() ? "" : "\nThe last problem was at ",
-                   receipt.waits_for);
+        print_out("{} was aborted: the money is back{}{}\n", name,
+                  receipt.waits_for.empty() ? "" : "\nThe last problem was at ", receipt.waits_for);
     else
-        fmt::print(
+        print_out(
             "{} waits for {}{}{}\n"
             "It may still complete, so running this again can pay twice.\n"
             "If it is not complete {} s after its start, a relayer returns the money: holdfast "
@@ -91,9 +90,8 @@ void warn_of_public_key(RpcClient& client, const Address& to) {
     if (!is_well_known(to)) return;
     const auto chain_id = fetch_number(client, "eth_chainId");
     if (chain_id && *chain_id != development_chain_id)
-        fmt::print(stderr,
-                   "holdfast: warning: the key of {} is public, so the money can be stolen\n",
-                   to_hex0x(to.view()));
+        print_err("holdfast: warning: the key of {} is public, so the money can be stolen\n",
+                  to_hex0x(to.view()));
 }
 
 Result<ExitCode> transfer_once(const TransferArguments& options) {
@@ -124,7 +122,7 @@ Result<ExitCode> transfer_once(const TransferArguments& options) {
     const auto sent = TRY(build_and_send(client, key, make, options.wait_ms));
     const auto done = TRY(executed_of(sent));
     if (options.json) return print_json(done.receipt);
-    fmt::print("{} is in block {}, final\n", to_hex0x(done.transaction.view()), done.height());
+    print_out("{} is in block {}, final\n", to_hex0x(done.transaction.view()), done.height());
     return ExitCode::ok;
 }
 
@@ -177,8 +175,7 @@ Result<ExitCode> run_load(TransferArguments options) {
     for (uint64_t second = 0; second < options.seconds && is_interrupted == 0; ++second) {
         std::this_thread::sleep_for(std::chrono::seconds(1));
         const uint64_t now = load.acknowledged();
-        if (!options.json)
-            fmt::print(stderr, "{:>4} s  {:>7} per second\n", second + 1, now - before);
+        if (!options.json) print_err("{:>4} s  {:>7} per second\n", second + 1, now - before);
         before = now;
     }
     const LoadReport done = load.finish();
@@ -198,13 +195,13 @@ Result<ExitCode> run_load(TransferArguments options) {
                                        {"switches", done.switches},
                                        {"last_error", done.last_error}});
     else
-        fmt::print(
+        print_out(
             "{} acknowledged in {:.1f} s ({} per second), {} not acknowledged; longest silence {} "
             "ms; 50 % within {} ms, 99 % within {} ms\n",
             done.acknowledged, done.seconds, rate, done.unacknowledged, done.silence_max_ms,
             done.latency_p50_ms, done.latency_p99_ms);
     if (done.acknowledged == 0 && !done.last_error.empty())
-        fmt::print(stderr, "holdfast: nothing was acknowledged; last error: {}\n", done.last_error);
+        print_err("holdfast: nothing was acknowledged; last error: {}\n", done.last_error);
     return done.unacknowledged == 0 && done.acknowledged > 0 ? ExitCode::ok : ExitCode::failed;
 }
 

@@ -201,15 +201,14 @@ Result<ExitCode> verify_file(const VerifyProofArguments& options) {
     const Status anchored = proven ? check_anchor(options, *proven, *genesis) : Status();
     const std::chrono::duration<double, std::milli> took = std::chrono::steady_clock::now() - start;
     if (!proven || !anchored) {
-        fmt::print(stderr, "NOT PROVEN: {}\n",
-                   one_line(proven ? anchored.error() : proven.error()));
+        print_err("NOT PROVEN: {}\n", one_line(proven ? anchored.error() : proven.error()));
         return ExitCode::failed;
     }
     Lines lines = lines_of(*proven, *genesis);
     if (!options.anchor.empty()) lines.emplace_back("anchored in", options.anchor_genesis);
     if (options.json) return print_json(json_of(*proven, lines, took.count()));
-    for (const auto& [name, value] : lines) fmt::print("{:<11} {}\n", name, value);
-    fmt::print("{:<11} in {:.1f} ms\n", "checked", took.count());
+    for (const auto& [name, value] : lines) print_out("{:<11} {}\n", name, value);
+    print_out("{:<11} in {:.1f} ms\n", "checked", took.count());
     return ExitCode::ok;
 }
 

@@ -51,14 +51,14 @@ Result<ExitCode> verify_source(const VerifySourceArguments& options) {
                                        {"file", verified.file},
                                        {"compiler", verified.compiler},
                                        {"match", match}});
-    fmt::print("{} is {} of {}: {} match with solc {}\n", address, verified.name, verified.file,
-               match, verified.compiler);
+    print_out("{} is {} of {}: {} match with solc {}\n", address, verified.name, verified.file,
+              match, verified.compiler);
     if (!verified.is_exact)
-        fmt::print("{}, so comments and names may differ\n",
-                   solidity::puts_hash_in_code(verified.settings)
-                       ? "the hash of the metadata differs"
-                       : "the code has no hash of the metadata");
-    fmt::print("this node now shows the source at /console/contract/{}\n", address);
+        print_out("{}, so comments and names may differ\n",
+                  solidity::puts_hash_in_code(verified.settings)
+                      ? "the hash of the metadata differs"
+                      : "the code has no hash of the metadata");
+    print_out("this node now shows the source at /console/contract/{}\n", address);
     return ExitCode::ok;
 }
 

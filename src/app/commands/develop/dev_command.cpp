@@ -9,6 +9,7 @@
 #include "app/commands/commands.h"
 #include "app/commands/develop/fork_options.h"
 #include "app/commands/stop_signals.h"
+#include "app/config/print.h"
 #include "app/dev/dev_ledger.h"
 #include "app/dev/dev_output.h"
 #include "app/dev/serving_options.h"
@@ -39,22 +40,22 @@ std::vector<dev::Account> wallet_accounts(const DevLedger& ledger) {
 }
 
 void print_welcome(const DevArguments& options, const DevLedger& ledger, uint16_t port) {
-    fmt::print("Holdfast for development: JSON-RPC and WebSocket at http://{}\n",
-               sockets::endpoint_text(options.serving.host, port));
+    print_out("Holdfast for development: JSON-RPC and WebSocket at http://{}\n",
+              sockets::endpoint_text(options.serving.host, port));
     std::fflush(stdout);
     if (options.has_only_logs) return;
-    fmt::print("Chain id {}. {}\n", ledger.genesis.chain_id,
-               options.ledger.folder.empty()
-                   ? "The ledger is in memory, and is lost when this command ends."
-                   : "The ledger is stored in " + options.ledger.folder + ".");
-    fmt::print(
+    print_out("Chain id {}. {}\n", ledger.genesis.chain_id,
+              options.ledger.folder.empty()
+                  ? "The ledger is in memory, and is lost when this command ends."
+                  : "The ledger is stored in " + options.ledger.folder + ".");
+    print_out(
         "\nAccounts{}:\n",
         ledger.is_new ? fmt::format(" with {} ether each", options.ledger.balance_ether) : "");
     for (const DevelopmentAccount& account : ledger.accounts)
-        fmt::print("  {}  {}\n", to_hex0x(account.address.view()), to_hex0x(account.key.view()));
-    fmt::print("Mnemonic: {}\n", options.ledger.phrase);
-    fmt::print("These keys are public: do not use them on another network.\n");
-    fmt::print("\nCtrl-C stops it.\n\n");
+        print_out("  {}  {}\n", to_hex0x(account.address.view()), to_hex0x(account.key.view()));
+    print_out("Mnemonic: {}\n", options.ledger.phrase);
+    print_out("These keys are public: do not use them on another network.\n");
+    print_out("\nCtrl-C stops it.\n\n");
     std::fflush(stdout);
 }
 

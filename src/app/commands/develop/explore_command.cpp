@@ -42,7 +42,7 @@ Result<ExitCode> run_explore(const ExploreArguments& options) {
     config.own_methods = &methods;
     config.log_locator = &log_locator;
     const auto server = TRY(api::Server::start(std::move(config), *explorer, {}));
-    fmt::print(
+    print_out(
         "Chain {} up to block {}: JSON-RPC and WebSocket at http://{}\n"
         "Ctrl-C stops it.\n",
         explorer->forks().chain_id, explorer->reader().head(),

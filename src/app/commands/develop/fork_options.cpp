@@ -6,6 +6,8 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include "app/config/print.h"
+
 namespace holdfast::app {
 namespace {
 
@@ -52,7 +54,7 @@ void add_fork_options(CLI::App& command, dev::fork::Options& options) {
         [&options](Duration time) { options.retry.backoff = time; },
         "Milliseconds before the first retry; later waits are longer");
     options.cache = cache_folder();
-    options.report = [](const std::string& problem) { fmt::print(stderr, "{}\n", problem); };
+    options.report = [](const std::string& problem) { print_err("{}\n", problem); };
     command.add_flag_callback(
         "--no-fork-cache,--no-storage-caching", [&options] { options.cache.clear(); },
         "Do not keep on disk what was read from that node");
@@ -61,8 +63,8 @@ void add_fork_options(CLI::App& command, dev::fork::Options& options) {
 void print_fork(const dev::fork::ForkedStore& store) {
     if (store.remote() == nullptr) return;
     const ledger::ForkPoint& point = store.remote()->point();
-    fmt::print("Forked from block {} of {} (chain id {}).\n", point.header.number,
-               store.remote()->node_name(), point.chain_id);
+    print_out("Forked from block {} of {} (chain id {}).\n", point.header.number,
+              store.remote()->node_name(), point.chain_id);
     std::fflush(stdout);
 }
 

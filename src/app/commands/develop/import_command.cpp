@@ -77,7 +77,7 @@ Status add_all(ethereum::Import& import, const std::string& path) {
         const Height before = import.head();
         TRY(import.add(*block));
         if (import.head() != before && import.head().value % progress_interval == 0)
-            fmt::print(stderr, "holdfast: block {}\n", import.head());
+            print_err("holdfast: block {}\n", import.head());
     }
 }
 
@@ -97,10 +97,10 @@ Result<ExitCode> run_import(const ImportArguments& options) {
     store->flush();
     if (!added) {
         report(added.error());
-        fmt::print(stderr, "Blocks up to {} are stored in {}.\n", import->head(), options.out);
+        print_err("Blocks up to {} are stored in {}.\n", import->head(), options.out);
         return exit_of(added.error());
     }
-    fmt::print(
+    print_out(
         "Blocks 0 to {} are in {}; the hash of the last one is {}.\n"
         "To read them: holdfast explore {}\n",
         import->head(), options.out, to_hex0x(import->head_hash().view()), options.out);

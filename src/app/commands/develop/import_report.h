@@ -6,6 +6,7 @@
 
 #include "app/client/sender.h"
 #include "app/config/imported_state.h"
+#include "app/config/print.h"
 
 namespace holdfast::app {
 
@@ -13,8 +14,8 @@ namespace holdfast::app {
 
 inline void print_imported(const ImportedState& imported) {
     if (imported.accounts == 0) return;
-    fmt::print("Imported {} account{} with {}\n", imported.accounts,
-               imported.accounts == 1 ? "" : "s", amount_text(imported.in_genesis.supply));
+    print_out("Imported {} account{} with {}\n", imported.accounts,
+              imported.accounts == 1 ? "" : "s", amount_text(imported.in_genesis.supply));
 }
 
 inline void add_imported(boost::json::object& report, const ImportedState& imported) {

@@ -11,6 +11,7 @@
 #include "app/commands/commands.h"
 #include "app/config/data_folder.h"
 #include "app/config/development.h"
+#include "app/config/print.h"
 #include "app/lab/load.h"
 #include "app/lab/local_cluster.h"
 #include "app/lab/scratch.h"
@@ -50,7 +51,7 @@ class Tour {
     template <class... Args>
     void print_line(fmt::format_string<Args...> format, Args&&... args) {
         const double seconds = std::chrono::duration<double>(Clock::now() - started_).count();
-        fmt::print("{:6.1f} s  {}\n", seconds, fmt::format(format, std::forward<Args>(args)...));
+        print_out("{:6.1f} s  {}\n", seconds, fmt::format(format, std::forward<Args>(args)...));
         std::fflush(stdout);
     }
     template <class... Args>

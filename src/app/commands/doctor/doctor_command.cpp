@@ -38,9 +38,9 @@ Result<ExitCode> run_doctor(const DoctorArguments& options) {
         print_diagnoses(all, is_well);
     } else {
         for (const Diagnosis& one : all) {
-            fmt::print("{:<4}  {:<16}  {}{}{}\n", to_string(one.health), one.subject, one.found,
-                       one.repair.empty() ? "" : ". Repair: ", one.repair);
-            if (!one.command.empty()) fmt::print("{:<24}$ {}\n", "", one.command);
+            print_out("{:<4}  {:<16}  {}{}{}\n", to_string(one.health), one.subject, one.found,
+                      one.repair.empty() ? "" : ". Repair: ", one.repair);
+            if (!one.command.empty()) print_out("{:<24}$ {}\n", "", one.command);
         }
     }
     return is_well ? ExitCode::ok : ExitCode::failed;

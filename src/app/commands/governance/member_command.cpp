@@ -7,6 +7,7 @@
 #include "app/client/json_at.h"
 #include "app/commands/governance/member_options.h"
 #include "app/config/keys.h"
+#include "app/config/print.h"
 #include "app/proposals/drafts.h"
 #include "app/proposals/member_checks.h"
 #include "base/utc.h"
@@ -48,20 +49,20 @@ Result<ExitCode> list_members(const MemberArguments& options) {
     const json::value* members = field_at(response, "/members");
     if (members == nullptr || !members->is_array())
         return fail(errc::rpc_malformed, "the answer contains no members");
-    fmt::print("{:<4} {:<22} {:>6}  {}\n", "id", "endpoint", "weight", "operator");
+    print_out("{:<4} {:<22} {:>6}  {}\n", "id", "endpoint", "weight", "operator");
     for (const json::value& member : members->as_array()) {
         const auto account = fixed_from_hex<Address>(text_at(member, "/operatorAccount"));
-        fmt::print("{:<4} {:<22} {:>6}  {}\n", number_at(member, "/id"),
-                   chain::escaped_text(text_at(member, "/endpoint")), number_at(member, "/weight"),
-                   account ? crypto::with_checksum(*account) : "");
+        print_out("{:<4} {:<22} {:>6}  {}\n", number_at(member, "/id"),
+                  chain::escaped_text(text_at(member, "/endpoint")), number_at(member, "/weight"),
+                  account ? crypto::with_checksum(*account) : "");
         if (const std::string zone = text_at(member, "/zone"); !zone.empty())
-            fmt::print("     in zone {}\n", zone);
+            print_out("     in zone {}\n", zone);
         if (const uint64_t until = number_at(member, "/awayUntil"); until != 0)
-            fmt::print("     may be away until {}\n", utc_text(until * 1000));
+            print_out("     may be away until {}\n", utc_text(until * 1000));
     }
     for (const chain::Member& one : observers)
-        fmt::print("{:<4} {:<20} observer  {}\n", one.id.value, chain::escaped_text(one.endpoint),
-                   crypto::with_checksum(one.operator_account));
+        print_out("{:<4} {:<20} observer  {}\n", one.id.value, chain::escaped_text(one.endpoint),
+                  crypto::with_checksum(one.operator_account));
     return ExitCode::ok;
 }
 
@@ -70,7 +71,7 @@ Result<ExitCode> list_proposals(const MemberArguments& options) {
     const auto changes = TRY(fetch_changes(*client));
     if (options.json) return print_json(changes_json(changes));
     const std::string text = changes_text(changes);
-    fmt::print("{}", text.empty() ? "no open proposals, and no pending changes\n" : text);
+    print_out("{}", text.empty() ? "no open proposals, and no pending changes\n" : text);
     return ExitCode::ok;
 }
 
@@ -91,18 +92,18 @@ void report_approval(const MemberArguments& options, const Executed& done) {
         print_json(out);
         return;
     }
-    fmt::print("approved in transaction {}", to_hex0x(done.transaction.view()));
-    if (!approval) return fmt::print("\n");
-    fmt::print(", by {} of {} needed operators\n", approval->approvals, approval->needed);
+    print_out("approved in transaction {}", to_hex0x(done.transaction.view()));
+    if (!approval) return print_out("\n");
+    print_out(", by {} of {} needed operators\n", approval->approvals, approval->needed);
     if (approval->is_in_force)
-        fmt::print("decided: in force since block {}\n", done.height());
+        print_out("decided: in force since block {}\n", done.height());
     else if (approval->is_expected)
-        fmt::print("decided: the node becomes a member once it has caught up. Start it now\n");
+        print_out("decided: the node becomes a member once it has caught up. Start it now\n");
     else if (approval->boundary)
-        fmt::print("decided: in force after block {}, the last of this epoch\n",
-                   *approval->boundary);
+        print_out("decided: in force after block {}, the last of this epoch\n",
+                  *approval->boundary);
     else
-        fmt::print(
+        print_out(
             "the other operators approve it with\n"
             "  holdfast {} approve {} --key OPERATOR_KEY\n",
             options.is_observer ? "proposals" : "member",
@@ -111,7 +112,7 @@ void report_approval(const MemberArguments& options, const Executed& done) {
 }
 
 ExitCode report_decided(const MemberArguments& options) {
-    fmt::print(stderr, "holdfast: nothing to do: this change is already decided\n");
+    print_err("holdfast: nothing to do: this change is already decided\n");
     return options.json ? print_json(json::object{{"decided", true}}) : ExitCode::ok;
 }
 
@@ -126,7 +127,7 @@ Result<ExitCode> approve(const MemberArguments& options, const LedgerClient& cli
         TRY(check_private_removal(client, key, options.wait_ms, change.member.id));
     }
     for (const std::string& warning : member_warnings(*client.rpc, changes, change))
-        fmt::print(stderr, "holdfast: {}\n", warning);
+        print_err("holdfast: {}\n", warning);
     const ContractSend call{.to = ledger::validators_address(),
                             .data = member_call(change),
                             .wait_ms = options.wait_ms};
@@ -152,7 +153,7 @@ Result<ExitCode> approve_observer(const MemberArguments& options, chain::Member 
     TRY(check_knows_observers(client.rules));
     const auto admitted = TRY(fetch_observers(*client.rpc));
     if (std::ranges::find(admitted, observer) != admitted.end()) return report_decided(options);
-    fmt::print(stderr, "holdfast: an observer stores the whole ledger, whatever the roles say\n");
+    print_err("holdfast: an observer stores the whole ledger, whatever the roles say\n");
     const auto key = TRY(read_account_key(options.key));
     const ContractSend call{.to = ledger::proposals_address(),
                             .data = ledger::encode_approve_change(chain::AddObserver{observer}),

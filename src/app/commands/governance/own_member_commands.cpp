@@ -44,7 +44,7 @@ Result<Executed> execute_own(const OwnArguments& options, RpcClient& client,
 ExitCode confirm_own(const OwnArguments& options, const Executed& done,
                      std::string_view confirmation) {
     if (options.json) return print_json(done.to_json());
-    fmt::print("{}\n", confirmation);
+    print_out("{}\n", confirmation);
     return ExitCode::ok;
 }
 
@@ -60,8 +60,7 @@ Result<ExitCode> send(const OwnArguments& options, RpcClient& client, Bytes call
 void warn_if_needed(RpcClient& client, NodeId member) {
     if (const StopVerdict verdict = judge_stop(client, {member});
         verdict.outcome == StopVerdict::Outcome::no)
-        fmt::print(stderr, "holdfast: the ledger will pause while this node restarts: {}\n",
-                   verdict.why);
+        print_err("holdfast: the ledger will pause while this node restarts: {}\n", verdict.why);
 }
 
 Result<ExitCode> send(const OwnArguments& options, Bytes call, std::string_view confirmation) {
@@ -110,21 +109,21 @@ Result<ExitCode> make_keys(const OwnArguments& options) {
     const auto member = TRY(fetch_member(*client, NodeId(config.id)));
     const auto next = TRY(next_keys(config, genesis, member));
     warn_if_needed(*client, member.id);
-    fmt::print(stderr, "holdfast: the new keys are in {} and {}. Keep the old ones next to them\n",
-               next.voting_file, next.transport_file);
+    print_err("holdfast: the new keys are in {} and {}. Keep the old ones next to them\n",
+              next.voting_file, next.transport_file);
     if (form_of_node_keys(config) == KeyForm::encrypted)
-        fmt::print(stderr,
-                   "holdfast: they are encrypted. If the node was started without the passphrase, "
-                   "restart it with the passphrase, or it cannot vote\n");
+        print_err(
+            "holdfast: they are encrypted. If the node was started without the passphrase, "
+            "restart it with the passphrase, or it cannot vote\n");
     if (next.was_in_device)
-        fmt::print(stderr,
-                   "holdfast: the voting key {} was in the device before. If you did not create "
-                   "it, run this command again once it is in force\n",
-                   to_hex0x(next.change.voting_key.view()));
+        print_err(
+            "holdfast: the voting key {} was in the device before. If you did not create "
+            "it, run this command again once it is in force\n",
+            to_hex0x(next.change.voting_key.view()));
     if (!options.key.empty())
         return send(options, *client, ledger::encode_change_keys(next.change, next.proof),
                     rekeyed_text(member.id));
-    fmt::print(
+    print_out(
         "the member's operator must send the new keys to the ledger, from any machine:\n"
         "  holdfast member rekey --id {} --voting-key {} --transport-key {} --proof {} --key "
         "OPERATOR_KEY\n",
@@ -177,7 +176,7 @@ std::string capacity_warning(RpcClient& client, const OwnArguments& options) {
 Result<ExitCode> set_capacity(const OwnArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
     if (const std::string warning = capacity_warning(*client, options); !warning.empty())
-        fmt::print(stderr, "holdfast: {}\n", warning);
+        print_err("holdfast: {}\n", warning);
     return send(
         options, *client, ledger::encode_set_capacity(NodeId(options.id), options.gigabytes),
         fmt::format(
@@ -236,7 +235,7 @@ Result<ExitCode> leave(const OwnArguments& options) {
                                        : "which still stands: end it with `holdfast member back`"));
     }
     if (!verdict.allows_stop())
-        fmt::print(stderr, "holdfast: stopping this node may stop the ledger: {}\n", verdict.why);
+        print_err("holdfast: stopping this node may stop the ledger: {}\n", verdict.why);
     return confirm_own(
         options, done,
         fmt::format("member {} may be away until {}{}", member, utc_text(until * 1000),

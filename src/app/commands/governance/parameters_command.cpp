@@ -28,7 +28,7 @@ Result<ExitCode> show(const ParametersArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
     const auto response = TRY(client->call("holdfast_parameters"));
     if (options.json) return print_json(response);
-    fmt::print("{}", parameters_text(response, true));
+    print_out("{}", parameters_text(response, true));
     return ExitCode::ok;
 }
 
@@ -36,10 +36,10 @@ Result<ExitCode> show(const ParametersArguments& options) {
 Result<ExitCode> change(const ParametersArguments& options) {
     const auto client = TRY(connect_ledger(endpoints_of(options.connection)));
     const auto wanted = TRY(typed_parameter_change(client, options.changes, Height(options.from)));
-    fmt::print(stderr, "{}", TRY(checked_effects(client, wanted)));
+    print_err("{}", TRY(checked_effects(client, wanted)));
     const Subject subject = TRY(draft_parameters(client, wanted));
     if (options.vote.prints_approval && wanted.from != Height(options.from))
-        fmt::print(stderr, "The others need the same block: --from {}\n", wanted.from);
+        print_err("The others need the same block: --from {}\n", wanted.from);
     const auto print = [&](const LedgerClient&, const Executed& done) {
         const uint64_t from = std::max(wanted.from.value, done.height() + 1);
         json::object result = done.to_json();
@@ -47,7 +47,7 @@ Result<ExitCode> change(const ParametersArguments& options) {
         if (options.json)
             print_json(result);
         else
-            fmt::print("decided in block {}; it applies from block {} on\n", done.height(), from);
+            print_out("decided in block {}; it applies from block {} on\n", done.height(), from);
     };
     TRY(decide_at_once({client}, subject, options.vote, errc::parameters_invalid, print));
     return ExitCode::ok;

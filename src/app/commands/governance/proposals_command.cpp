@@ -6,6 +6,7 @@
 
 #include "app/commands/links/link_decisions.h"
 #include "app/config/keys.h"
+#include "app/config/print.h"
 #include "app/proposals/delivery.h"
 #include "app/proposals/errors.h"
 #include "app/proposals/proposal_report.h"
@@ -82,14 +83,12 @@ Result<ExitCode> list_decisions(const ProposalsArguments& options) {
             listed.push_back(proposal_json({.subject = one.subject}, one.progress));
         return print_json(json::object{{"proposals", std::move(listed)}});
     }
-    for (const ListedProposal& one : all) fmt::print("{}", summary_report(one));
+    for (const ListedProposal& one : all) print_out("{}", summary_report(one));
     if (all.empty())
-        fmt::print("no proposal {}\n",
-                   options.only_waiting ? "waits for this operator" : "is open");
+        print_out("no proposal {}\n", options.only_waiting ? "waits for this operator" : "is open");
     if (!client.rules.has_proposals())
-        fmt::print(stderr,
-                   "holdfast: under rules {}, the ledger knows only proposals about members\n",
-                   client.rules.number);
+        print_err("holdfast: under rules {}, the ledger knows only proposals about members\n",
+                  client.rules.number);
     return ExitCode::ok;
 }
 
@@ -97,21 +96,21 @@ Result<ExitCode> show_proposal(const ProposalsArguments& options) {
     const auto [clients, file, progress] = TRY(find_named_proposal(options, id_digits_to_show));
     if (!options.out.empty()) TRY(write_out_file(options, file));
     if (!options.json)
-        fmt::print("{}{}", subject_report(file.subject),
-                   review_report(file.review, review_source(clients)));
+        print_out("{}{}", subject_report(file.subject),
+                  review_report(file.review, review_source(clients)));
     return print_proposal(options, clients, file, progress);
 }
 
 void warn_if_irrevocable(const ProposalFile& file, const Address& signer) {
     const auto* proposal = std::get_if<chain::Proposal>(&file.subject);
     if (proposal == nullptr)
-        fmt::print(stderr,
-                   "holdfast: this has no deadline by the clock, and an approval that you send or "
-                   "hand over cannot be taken back\n");
+        print_err(
+            "holdfast: this has no deadline by the clock, and an approval that you send or "
+            "hand over cannot be taken back\n");
     else if (!file.review.is_on_ledger && signer != proposal->proposer)
-        fmt::print(stderr,
-                   "holdfast: this is a draft. An approval that you hand over cannot be taken back "
-                   "until the proposal is on the ledger\n");
+        print_err(
+            "holdfast: this is a draft. An approval that you hand over cannot be taken back "
+            "until the proposal is on the ledger\n");
 }
 
 Result<crypto::AccountKey> sign_after_review(const ProposalsArguments& options,
@@ -125,10 +124,10 @@ Result<crypto::AccountKey> sign_after_review(const ProposalsArguments& options,
     const auto position = TRY(next_position(file, account, verdict, unix_time_s()));
     if (is_guarded) TRY(check_revocable(file.subject, position, unix_time_s()));
     warn_if_irrevocable(file, account);
-    fmt::print(stderr, "Signing \"{}\" as {}, with the {} {}\n", chain::to_string(verdict),
-               crypto::with_checksum(account),
-               std::holds_alternative<MemberSubject>(file.subject) ? "nonce" : "counter",
-               position.counter);
+    print_err("Signing \"{}\" as {}, with the {} {}\n", chain::to_string(verdict),
+              crypto::with_checksum(account),
+              std::holds_alternative<MemberSubject>(file.subject) ? "nonce" : "counter",
+              position.counter);
     TRY(sign_response(file, position, key));
     return key;
 }
@@ -136,14 +135,13 @@ Result<crypto::AccountKey> sign_after_review(const ProposalsArguments& options,
 Result<ExitCode> respond_in_file(const ProposalsArguments& options, chain::Verdict verdict) {
     auto file = TRY(read_proposal_files({options.proposal}));
     if (!options.connection.rpc.empty())
-        fmt::print(stderr,
-                   "holdfast: --rpc is not used for a file. For your node's trial, first run: "
-                   "holdfast proposals show FILE --out FILE\n");
+        print_err(
+            "holdfast: --rpc is not used for a file. For your node's trial, first run: "
+            "holdfast proposals show FILE --out FILE\n");
     TRY(sign_after_review(options, {}, file, verdict));
     TRY(write_proposal_file(options.proposal, file));
     if (!file.plan)
-        fmt::print(stderr,
-                   "It counts once it is sent: holdfast proposals send FILE --key PAYER_KEY\n");
+        print_err("It counts once it is sent: holdfast proposals send FILE --key PAYER_KEY\n");
     return print_proposal(options, {}, file, std::nullopt);
 }
 
@@ -171,8 +169,7 @@ Status check_all_counted(const LedgerClients& clients, const ProposalFile& file,
         const std::string ignored =
             fmt::format("\"{}\" of {} does not count", chain::to_string(wanted),
                         crypto::with_checksum(account));
-        if (!signers.contains(account))
-            fmt::print(stderr, "holdfast: {}: it operates no member\n", ignored);
+        if (!signers.contains(account)) print_err("holdfast: {}: it operates no member\n", ignored);
         if (!progress.has(account, response.position)) continue;
         const chain::Verdict kept = progress.positions.at(account).verdict;
         if (kept == wanted) continue;
@@ -181,7 +178,7 @@ Status check_all_counted(const LedgerClients& clients, const ProposalFile& file,
                         ignored +
                             ": the ledger keeps its approval. To replace that, fetch the proposal "
                             "again, and sign again");
-        fmt::print(stderr, "holdfast: {}: the ledger has a later answer\n", ignored);
+        print_err("holdfast: {}: the ledger has a later answer\n", ignored);
     }
     return {};
 }
@@ -245,14 +242,13 @@ Result<Address> own_operator(const ProposalsArguments& options, const LedgerClie
 
 Status write_out_file(const ProposalsArguments& options, const ProposalFile& file) {
     if (const auto copy = TRY(keep_replaced_file(options.out, file)))
-        fmt::print(stderr, "holdfast: the answers that were in {} are now in {}\n", options.out,
-                   *copy);
+        print_err("holdfast: the answers that were in {} are now in {}\n", options.out, *copy);
     return write_proposal_file(options.out, file);
 }
 
 void print_before_signing(const ProposalFile& file, const LedgerClients& clients) {
-    fmt::print(stderr, "{}{}", subject_report(file.subject),
-               review_report(file.review, review_source(clients)));
+    print_err("{}{}", subject_report(file.subject),
+              review_report(file.review, review_source(clients)));
 }
 
 ExitCode print_proposal(const ProposalsArguments& options, const LedgerClients& clients,
@@ -264,7 +260,7 @@ ExitCode print_proposal(const ProposalsArguments& options, const LedgerClients& 
         return print_json(out);
     }
     const auto members = clients.size() == 1 ? clients.front().members : chain::MemberSet{};
-    fmt::print("{}", progress_report(file, progress, members));
+    print_out("{}", progress_report(file, progress, members));
     return ExitCode::ok;
 }
 

@@ -5,6 +5,7 @@
 #include "app/commands/governance/member_options.h"
 #include "app/commands/governance/proposals_command.h"
 #include "app/commands/links/link_decisions.h"
+#include "app/config/print.h"
 #include "app/proposals/drafts.h"
 #include "app/proposals/errors.h"
 #include "app/proposals/parameter_checks.h"
@@ -42,9 +43,9 @@ Result<ExitCode> propose_subject(const ProposalsArguments& options, const Ledger
     print_before_signing(file, clients);
     if (!options.force) TRY(check_no_objection(file.review));
     TRY(write_out_file(options, file));
-    fmt::print(stderr,
-               "Nothing is signed yet. Where the key is, run: holdfast proposals approve FILE "
-               "--key OPERATOR_KEY\n");
+    print_err(
+        "Nothing is signed yet. Where the key is, run: holdfast proposals approve FILE "
+        "--key OPERATOR_KEY\n");
     return print_proposal(options, clients, file, VoteProgress{});
 }
 
@@ -65,16 +66,16 @@ Result<ExitCode> propose_change(const NewProposalArguments& options, const Ledge
     const auto subject = TRY(draft_subject(client, change, terms));
     if (!client.rules.has_proposals() &&
         (!terms.note.empty() || terms.days != chain::proposal_days_usual))
-        fmt::print(stderr, "holdfast: rules {} keep no note, and no deadline by the clock\n",
-                   client.rules.number);
+        print_err("holdfast: rules {} keep no note, and no deadline by the clock\n",
+                  client.rules.number);
     const auto open = TRY(fetch_open_proposals(client));
     // Not refused: a member could block its removal by proposing it, and withdrawing.
     for (const ListedProposal& one : open)
         if (change_of(one.subject) == change && id_of(one.subject) != id_of(subject))
-            fmt::print(stderr,
-                       "holdfast: proposal {} has the same change, and its answers do not count "
-                       "for this one\n",
-                       to_hex0x(id_of(one.subject).view()));
+            print_err(
+                "holdfast: proposal {} has the same change, and its answers do not count "
+                "for this one\n",
+                to_hex0x(id_of(one.subject).view()));
     return propose_subject(options.common, {client}, subject);
 }
 

@@ -55,7 +55,7 @@ Result<ExitCode> list(const RightsArguments& options) {
     if (!options.json) {
         const std::string demanded =
             fmt::format("{}", fmt::join(names_of(in_force.rules.demanded), ", "));
-        fmt::print(
+        print_out(
             "demanded roles: {}\n"
             "{}\n",
             demanded.empty() ? "none" : demanded, quota_text(in_force.rules.quota));
@@ -65,8 +65,8 @@ Result<ExitCode> list(const RightsArguments& options) {
         if (one.roles == 0 && one.own_gas == 0) continue;
         const auto names = names_of(one.roles);
         if (!options.json)
-            fmt::print("{}  {}{}\n", crypto::with_checksum(one.account), fmt::join(names, ", "),
-                       one.own_gas == 0 ? "" : fmt::format("  {} gas", one.own_gas));
+            print_out("{}  {}{}\n", crypto::with_checksum(one.account), fmt::join(names, ", "),
+                      one.own_gas == 0 ? "" : fmt::format("  {} gas", one.own_gas));
         all.push_back(json::object{{"account", to_hex0x(one.account.view())},
                                    {"roles", json::value_from(names)},
                                    {"gas", one.own_gas}});
@@ -90,7 +90,7 @@ Result<ExitCode> send(const RightsArguments& options, const Bytes& call,
     if (options.json)
         print_json(done.to_json());
     else
-        fmt::print("done, in block {}\n", done.height());
+        print_out("done, in block {}\n", done.height());
     if (afterwards != nullptr) afterwards(in_force);
     return ExitCode::ok;
 }
@@ -115,10 +115,10 @@ Result<ExitCode> demand(const RightsArguments& options) {
 /// If gas is free, new accounts cost nothing, and each has its own quota.
 void warn_of_new_accounts(const RightsSettings& in_force) {
     if ((in_force.rules.demanded & ledger::sender_role) == 0)
-        fmt::print(stderr,
-                   "new accounts cost nothing, and each has this quota. To stop that, let only "
-                   "accounts with a role send: holdfast rights demand {}\n",
-                   fmt::join(names_of(in_force.rules.demanded | ledger::sender_role), " "));
+        print_err(
+            "new accounts cost nothing, and each has this quota. To stop that, let only "
+            "accounts with a role send: holdfast rights demand {}\n",
+            fmt::join(names_of(in_force.rules.demanded | ledger::sender_role), " "));
 }
 
 Result<ExitCode> limit(const RightsArguments& options) {
@@ -135,7 +135,7 @@ Result<ExitCode> appoint(const RightsArguments& options) {
     const auto client = TRY(connect_ledger(endpoints_of(options.connection)));
     const Subject subject = TRY(draft_administrator(client, account));
     const auto print = [](const LedgerClient&, const Executed& done) {
-        fmt::print("done, in block {}\n", done.height());
+        print_out("done, in block {}\n", done.height());
     };
     TRY(decide_at_once({client}, subject, options.vote, errc::rights_argument, print));
     return ExitCode::ok;

@@ -41,16 +41,16 @@ Result<ExitCode> show_rules(const RulesArguments& options) {
     const auto connected = connect_to(endpoints_of(options.connection));
     const auto response = TRY(fetch_rules(*connected));
     if (options.json) return print_json(response);
-    fmt::print("rules {} apply; this node knows rules up to {}\n",
-               json::serialize(response.at("rules")), json::serialize(response.at("known")));
+    print_out("rules {} apply; this node knows rules up to {}\n",
+              json::serialize(response.at("rules")), json::serialize(response.at("known")));
     if (const std::string risk = risk_under({response.at("rules").to_number<uint64_t>()});
         !risk.empty())
-        fmt::print("{}: vote for rules {}\n", risk, chain::final_rules.number);
+        print_out("{}: vote for rules {}\n", risk, chain::final_rules.number);
     for (const json::value& member : response.at("members").as_array()) {
         const json::value& known = member.at("known");
-        fmt::print("node {}: {}\n", json::serialize(member.at("id")),
-                   known.is_null() ? "unknown; it is away, or runs the first release"
-                                   : "knows rules up to " + json::serialize(known));
+        print_out("node {}: {}\n", json::serialize(member.at("id")),
+                  known.is_null() ? "unknown; it is away, or runs the first release"
+                                  : "knows rules up to " + json::serialize(known));
     }
     return ExitCode::ok;
 }
@@ -64,14 +64,14 @@ Result<ExitCode> approve(const RulesArguments& options) {
         return fail(errc::rules_bad_approval,
                     to_hex0x(account.view()) + " operates no member of this ledger");
     const auto genesis = TRY(fetch_genesis_of(client));
-    fmt::print(stderr, "{}", activated_contracts(genesis, client.rules, {options.number}));
+    print_err("{}", activated_contracts(genesis, client.rules, {options.number}));
     const auto signature = TRY(key.sign(digest_of(subject, {})));
-    fmt::print(stderr,
-               "{}\n"
-               "Send this approval to the operator who runs: holdfast rules adopt --number {} "
-               "--until {} --approval ...\n",
-               subject_text(subject), options.number, subject.until);
-    fmt::print("{}\n", to_hex0x(chain::encode_approval(signature)));
+    print_err(
+        "{}\n"
+        "Send this approval to the operator who runs: holdfast rules adopt --number {} "
+        "--until {} --approval ...\n",
+        subject_text(subject), options.number, subject.until);
+    print_out("{}\n", to_hex0x(chain::encode_approval(signature)));
     return ExitCode::ok;
 }
 
@@ -115,7 +115,7 @@ Result<ExitCode> adopt(const RulesArguments& options) {
     const uint64_t from = TRY(send_approvals(client, subject, approvals, delivery)).height() + 1;
     if (options.json)
         return print_json(json::object{{"rules", options.number}, {"fromBlock", from}});
-    fmt::print("rules {} apply from block {} on\n", options.number, from);
+    print_out("rules {} apply from block {} on\n", options.number, from);
     return ExitCode::ok;
 }
 

@@ -51,8 +51,8 @@ Result<ExitCode> list_candidates(const StakeArguments& options) {
         const std::string standing =
             standing_of(one, members, candidates.epoch, is_expected(one.member.id));
         if (!options.json)
-            fmt::print("{:<5} {:>24}  {}  {}  {}\n", one.member.id, amount_text(one.stake), account,
-                       one.member.endpoint, standing);
+            print_out("{:<5} {:>24}  {}  {}  {}\n", one.member.id, amount_text(one.stake), account,
+                      one.member.endpoint, standing);
         list.push_back(json::object{{"id", one.member.id.value},
                                     {"stake", one.stake.to_decimal()},
                                     {"account", account},
@@ -72,8 +72,8 @@ Result<ExitCode> show_holdings(const StakeArguments& options) {
     const auto account = TRY(crypto::typed_address(options.account));
     const auto client = connect_to(endpoints_of(options.connection));
     const auto holdings = TRY(fetch_holdings(*client, account));
-    fmt::print("{}\n",
-               options.json ? json::serialize(holdings_json(holdings)) : holdings_text(holdings));
+    print_out("{}\n",
+              options.json ? json::serialize(holdings_json(holdings)) : holdings_text(holdings));
     return ExitCode::ok;
 }
 
@@ -85,7 +85,7 @@ Result<ExitCode> send(const StakeArguments& options, const U256& value, Bytes ca
     const auto client = connect_to(endpoints_of(options.connection));
     if (move) {
         const auto forecast = TRY(fetch_forecast(*client, account_of(key), *move));
-        if (!forecast.text.empty()) fmt::print(stderr, "holdfast: {}\n", forecast.text);
+        if (!forecast.text.empty()) print_err("holdfast: {}\n", forecast.text);
         if (!options.force) TRY(check_quorum_after(*client, forecast));
     }
     const auto done = TRY(execute(*client, key,
@@ -96,7 +96,7 @@ Result<ExitCode> send(const StakeArguments& options, const U256& value, Bytes ca
     if (options.json)
         print_json(done.to_json());
     else
-        fmt::print(
+        print_out(
             "{}\n"
             "block {}, transaction {}\n",
             confirmation, done.height(), to_hex0x(done.transaction.view()));
@@ -108,8 +108,8 @@ std::optional<U256> amount_of(const StakeArguments& options, bool may_be_all) {
     if (may_be_all && options.value == "all") return U256{} - U256(1);
     const auto amount = parse_amount(options.value);
     if (!amount || amount->is_zero())
-        fmt::print(stderr, "holdfast: --value {} is not an amount: use for example 1.5ether{}\n",
-                   options.value, may_be_all ? ", or all" : "");
+        print_err("holdfast: --value {} is not an amount: use for example 1.5ether{}\n",
+                  options.value, may_be_all ? ", or all" : "");
     return amount && !amount->is_zero() ? amount : std::nullopt;
 }
 

@@ -6,6 +6,7 @@
 
 #include "app/commands/commands.h"
 #include "app/commands/help/command_help.h"
+#include "app/config/print.h"
 
 namespace holdfast::app {
 
@@ -14,7 +15,7 @@ void add_manual_command(CLI::App& app, Run& chosen) {
         app.add_subcommand("manual", "Print the manual page: holdfast manual | man -l -");
     command->callback([&app, &chosen] {
         chosen = [&app] {
-            fmt::print("{}", manual_page(help_of(app)));
+            print_out("{}", manual_page(help_of(app)));
             return ExitCode::ok;
         };
     });
@@ -29,9 +30,9 @@ void add_completion_command(CLI::App& app, Run& chosen) {
     command->callback([shell, &app, &chosen] {
         chosen = [shell, &app] {
             const ProgramHelp program = help_of(app);
-            fmt::print("{}", *shell == "bash"  ? bash_completion(program)
-                             : *shell == "zsh" ? zsh_completion(program)
-                                               : fish_completion(program));
+            print_out("{}", *shell == "bash"  ? bash_completion(program)
+                            : *shell == "zsh" ? zsh_completion(program)
+                                              : fish_completion(program));
             return ExitCode::ok;
         };
     });

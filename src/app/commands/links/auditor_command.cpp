@@ -6,6 +6,7 @@
 #include "app/client/member_changes.h"
 #include "app/client/operators_line.h"
 #include "app/config/genesis_file.h"
+#include "app/config/print.h"
 #include "app/private/auditor_folder.h"
 #include "app/private/membership.h"
 #include "app/private/private_restart.h"
@@ -32,7 +33,7 @@ Result<ExitCode> new_auditor(const AuditorArguments& options) {
     const std::filesystem::path folder = options.folder;
     const auto card =
         TRY(create_auditor(folder, options.encrypts ? KeyForm::encrypted : KeyForm::plain));
-    fmt::print(
+    print_out(
         "card:         {}\n"
         "fingerprint:  {}\n"
         "id:           {}\n"
@@ -78,8 +79,7 @@ Result<bool> approve_auditor(const Config& node, const crypto::AccountKey& key,
     if (!done && done.error().detail != ledger::id_used_before)
         return std::unexpected(done.error());
     if (const auto approval = done ? ledger::read_approval(done->logs()) : std::nullopt)
-        fmt::print("approved by {} of {} needed operators\n", approval->approvals,
-                   approval->needed);
+        print_out("approved by {} of {} needed operators\n", approval->approvals, approval->needed);
     const auto members = TRY(fetch_members(client));
     const chain::Member* found = members.find(entry.id);
     const bool is_member = found != nullptr && *found == entry;
@@ -103,14 +103,13 @@ Result<ExitCode> add_auditor(const AuditorArguments& options) {
     const auto key = TRY(read_account_key(
         options.key.empty() ? (member.keys() / PrivateKeys::operator_file).string() : options.key));
     const chain::Member entry = auditor::member_of(card);
-    fmt::print(stderr, "holdfast: auditor {} will be able to read everything since block 0\n",
-               entry.id);
+    print_err("holdfast: auditor {} will be able to read everything since block 0\n", entry.id);
     if (!TRY(approve_auditor(node, key, entry))) {
-        fmt::print("the others approve it with the same command\n");
+        print_out("the others approve it with the same command\n");
         return ExitCode::ok;
     }
     const std::string ledgers = TRY(options_to_join(options, node, member));
-    fmt::print(
+    print_out(
         "if the shared ledger demands the role `reader`, grant it to {}\n"
         "in a few seconds, auditor {} can join:\n"
         "  holdfast private auditor join {} {} --shared URL\n",
@@ -133,13 +132,13 @@ Result<ExitCode> join_auditor(const AuditorArguments& options) {
         .inbox = {},
         .first_block = options.first_block,
         .port = options.port,
-        .report = [](const std::string& text) { fmt::print(stderr, "holdfast: {}\n", text); }};
+        .report = [](const std::string& text) { print_err("holdfast: {}\n", text); }};
     if (!options.inbox.empty()) joining.inbox = TRY(crypto::typed_address(options.inbox));
     const auto [config, genesis] = TRY(join_as_auditor(joining));
     if (!ledger)
-        fmt::print("compare the private ledger's genesis hash with an operator: {}\n",
-                   to_hex0x(chain::genesis_hash(genesis).view()));
-    fmt::print(
+        print_out("compare the private ledger's genesis hash with an operator: {}\n",
+                  to_hex0x(chain::genesis_hash(genesis).view()));
+    print_out(
         "start its node:  holdfast node --config {}\n"
         "its URL:         http://{}\n",
         config.path("config.toml").string(), config.listen.api);
@@ -151,7 +150,7 @@ Result<ExitCode> audit_again(const AuditorArguments& options) {
     const auto restarted = restart_auditor(config);
     restore_owner(config);
     const Height kept = TRY(restarted);
-    fmt::print("blocks up to {} are still on the shared ledger: start the node\n", kept);
+    print_out("blocks up to {} are still on the shared ledger: start the node\n", kept);
     return ExitCode::ok;
 }
 

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 #include <unistd.h>
 
+#include "app/config/print.h"
 #include "app/private/erasure.h"
 
 namespace holdfast::app {
@@ -38,9 +39,9 @@ std::string_view what_was_erased(const ErasureNote& note) {
 void print_what_stays(const Erasure& erasure) {
     const ErasureNote& note = erasure.note();
     const auto line = [](std::string_view holder, std::string_view what) {
-        fmt::print("  {:<18} {}\n", holder, what);
+        print_out("  {:<18} {}\n", holder, what);
     };
-    fmt::print("after the erasure:\n");
+    print_out("after the erasure:\n");
     line("this member", access_after(note));
     if (!note.others.empty())
         line("other members",
@@ -62,7 +63,7 @@ void print_what_stays(const Erasure& erasure) {
 bool is_name_typed(const std::string& name) {
     if (::isatty(STDIN_FILENO) == 0) return false;
     std::fflush(stdout);
-    fmt::print(stderr, "This cannot be undone. To erase the ledger, type its name: ");
+    print_err("This cannot be undone. To erase the ledger, type its name: ");
     std::string typed;
     return std::getline(std::cin, typed) && typed == name;
 }
@@ -73,8 +74,8 @@ Result<ExitCode> erase_ledger(const EraseArguments& options) {
                                          .installed = options.installed,
                                          .history = options.rpc}));
     const auto warnings = erasure.warnings();
-    for (const std::string& warning : warnings) fmt::print(stderr, "holdfast: {}\n", warning);
-    for (const std::string& risk : erasure.risks()) fmt::print(stderr, "holdfast: {}\n", risk);
+    for (const std::string& warning : warnings) print_err("holdfast: {}\n", warning);
+    for (const std::string& risk : erasure.risks()) print_err("holdfast: {}\n", risk);
     if (!erasure.risks().empty() && !options.is_forced)
         return fail(errc::private_at_risk, "nothing was erased");
     print_what_stays(erasure);
@@ -82,12 +83,11 @@ Result<ExitCode> erase_ledger(const EraseArguments& options) {
         return refuse_option("nothing was erased: type the name in a terminal, or give --yes");
     const auto left = TRY(erasure.carry_out());
     for (const std::string& warning : erasure.warnings() | std::views::drop(warnings.size()))
-        fmt::print(stderr, "holdfast: {}\n", warning);
-    fmt::print("erased {} of \"{}\"\n", what_was_erased(erasure.note()), options.name);
+        print_err("holdfast: {}\n", warning);
+    print_out("erased {} of \"{}\"\n", what_was_erased(erasure.note()), options.name);
     for (const auto& folder : left)
-        fmt::print("{} has other files, which stay: check them\n", folder.string());
-    if (!options.installed.empty())
-        fmt::print("disable its service, which cannot start any more\n");
+        print_out("{} has other files, which stay: check them\n", folder.string());
+    if (!options.installed.empty()) print_out("disable its service, which cannot start any more\n");
     return ExitCode::ok;
 }
 

@@ -73,7 +73,7 @@ Result<std::vector<std::string>> list_closed_links(const LinkArguments& options,
         if (!link) continue;
         closed.emplace_back(to_hex0x(other->ledger().view()));
         if (!options.json)
-            fmt::print(
+            print_out(
                 "  {0} cannot follow the restart of {1}, so no payment passes\n    holdfast link "
                 "reopen {0} {1}\n",
                 node.name(), other->name());
@@ -91,8 +91,8 @@ Result<json::array> list_unchecked_links(const LinkArguments& options, LinkedNod
     for (const auto& [ledger, followed] : linked)
         if (!names.contains(ledger)) unchecked.emplace_back(to_hex0x(ledger.view()));
     if (!options.json && !unchecked.empty())
-        fmt::print("  not compared with {} of its linked ledgers, so debts with them are unknown\n",
-                   unchecked.size());
+        print_out("  not compared with {} of its linked ledgers, so debts with them are unknown\n",
+                  unchecked.size());
     return unchecked;
 }
 
@@ -111,21 +111,21 @@ Result<ExitCode> list(const LinkArguments& options) {
         const auto& node = nodes[i];
         const OpenBundles open = TRY(bundles[i]);
         if (!options.json)
-            fmt::print(
+            print_out(
                 "{}  {}  {} open{}\n", node->name(), to_hex0x(node->ledger().view()),
                 open.unfinished.size(),
                 open.done == 0 ? "" : fmt::format(", {} done but not cleared yet", open.done));
         const auto rules = TRY(node->rules());
         if (const std::string risk = risk_under(rules); !risk.empty() && !options.json)
-            fmt::print("  {}: its operators should vote for rules {}\n", risk,
-                       chain::final_rules.number);
+            print_out("  {}: its operators should vote for rules {}\n", risk,
+                      chain::final_rules.number);
         json::value debts;
         if (differences) debts = TRY(list_debts(*differences, *node, nodes, !options.json));
         const auto closed = TRY(list_closed_links(options, *node, nodes));
         json::array names;
         for (const Hash32& name : open.unfinished) {
             names.push_back(json::string(to_hex0x(name.view())));
-            if (!options.json) fmt::print("  {}\n", to_hex0x(name.view()));
+            if (!options.json) print_out("  {}\n", to_hex0x(name.view()));
         }
         auto unchecked = TRY(list_unchecked_links(options, *node, nodes));
         const bool is_partial =
@@ -205,15 +205,15 @@ Result<ExitCode> show(const LinkArguments& options) {
     if (options.json)
         print_json(bundle_json(bundle, parts, names, assets));
     else
-        fmt::print("{}", bundle_text(bundle, parts, names, assets));
+        print_out("{}", bundle_text(bundle, parts, names, assets));
     // A participant may have no right to read the coordinator's ledger, and so does not name it.
     const Status decided =
         check_reached(reached, bundle.coordinator(), "the bundle's outcome is unknown");
     if (!decided && !reached.unreached.empty()) return std::unexpected(decided.error());
-    if (!decided) fmt::print(stderr, "holdfast: {}\n", decided.error().detail);
+    if (!decided) print_err("holdfast: {}\n", decided.error().detail);
     for (const Hash32& ledger : bundle.participants())
         if (const Status seen = check_reached(reached, ledger, "a part is not shown"); !seen)
-            fmt::print(stderr, "holdfast: {}\n", seen.error().detail);
+            print_err("holdfast: {}\n", seen.error().detail);
     return ExitCode::ok;
 }
 
@@ -232,10 +232,10 @@ Result<ExitCode> run_relay(const LinkArguments& options) {
         const links::AccountMover::Round moves = mover.move(time_now());
         const links::Relayer::Round round = relayer.relay(time_now());
         for (const std::string& problem : new_problems(reported, moves, round))
-            fmt::print(stderr, "holdfast: {}\n", problem);
-        if (moves.moved > 0) fmt::print("moving {} accounts to their home ledgers\n", moves.moved);
+            print_err("holdfast: {}\n", problem);
+        if (moves.moved > 0) print_out("moving {} accounts to their home ledgers\n", moves.moved);
         if (round.sent > 0)
-            fmt::print("relayed {} steps; {} bundles are open\n", round.sent, round.open);
+            print_out("relayed {} steps; {} bundles are open\n", round.sent, round.open);
         std::fflush(stdout);
         if (options.once) return reported.empty() ? ExitCode::ok : ExitCode::failed;
         std::this_thread::sleep_for(links::relay_interval);
@@ -269,7 +269,7 @@ Result<std::set<Hash32>> paying_ledgers(const PayersBundle& found) {
 Status send_as_payer(const LinkArguments& options, const PayersBundle& found, LinkedNode& node,
                      Bytes call) {
     const auto done = TRY(node.transact(found.key, std::move(call), options.wait_ms));
-    fmt::print("done on {}, in block {}\n", node.name(), done.height());
+    print_out("done on {}, in block {}\n", node.name(), done.height());
     return {};
 }
 
@@ -277,7 +277,7 @@ Result<ExitCode> agree(const LinkArguments& options) {
     const auto found = TRY(find_payers_bundle(options));
     auto ledgers = TRY(paying_ledgers(found));
     ledgers.erase(found.bundle.coordinator());  // it has held the money since `begin`
-    if (ledgers.empty()) fmt::print("this account has agreed already, when the bundle began\n");
+    if (ledgers.empty()) print_out("this account has agreed already, when the bundle began\n");
     for (const Hash32& ledger : ledgers)
         TRY(check_reached(found.reached, ledger, "no consent was given"));
     for (const auto& node : found.reached.nodes)

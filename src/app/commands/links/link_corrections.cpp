@@ -9,6 +9,7 @@
 #include "app/commands/links/link_debts.h"
 #include "app/commands/links/link_decisions.h"
 #include "app/config/keys.h"
+#include "app/config/print.h"
 #include "app/links/asset_text.h"
 #include "app/links/difference_text.h"
 #include "app/links/token_ledger.h"
@@ -151,10 +152,10 @@ Status check_none_restorable(LinkedNode& debtor, const LinkedNodes& nodes) {
     const auto linked = TRY(debtor.followed());
     for (const auto& [ledger, followed] : linked)
         if (!names.contains(ledger))
-            fmt::print(stderr,
-                       "holdfast: the linked ledger {} was not checked. After this release, a "
-                       "relayer can no longer restore payments from it that {} has lost\n",
-                       to_hex0x(ledger.view()), debtor.name());
+            print_err(
+                "holdfast: the linked ledger {} was not checked. After this release, a "
+                "relayer can no longer restore payments from it that {} has lost\n",
+                to_hex0x(ledger.view()), debtor.name());
     return {};
 }
 
@@ -232,7 +233,7 @@ Result<U256> fund_repayment(const LinkArguments& options, const PlannedCorrectio
     }
     const TokenSigner signer{.key = key,
                              .wait_ms = options.wait_ms,
-                             .on_step = [](const std::string& line) { fmt::print("{}\n", line); }};
+                             .on_step = [](const std::string& line) { print_out("{}\n", line); }};
     auto debtor = TRY(TokenLedger::open(*plan.debtor, signer));
     const auto token = TRY(token_to_deposit(options, asset, debtor));
     TRY(debtor.deliver(token, account_of(key)));  // an aborted transfer returns to the mailbox
@@ -283,7 +284,7 @@ Status check_no_round_trip(const PlannedCorrection& plan) {
 }
 
 void print_correction(const std::string& name, uint64_t block) {
-    fmt::print("done on {}, in block {}\n", name, block);
+    print_out("done on {}, in block {}\n", name, block);
 }
 
 Result<ExitCode> approve_correction(const LinkArguments& options, decltype(draft_release)& draft) {
@@ -305,7 +306,7 @@ Result<ExitCode> repay_debt(const LinkArguments& options) {
     const auto done = TRY(plan.debtor->transact(key, ledger::encode_repay(paid), options.wait_ms));
     print_correction(plan.debtor->name(), done.height());
     if (paid.amount != plan.correction.amount)
-        fmt::print("the token took a fee, so only {} units are repaid\n", paid.amount.to_decimal());
+        print_out("the token took a fee, so only {} units are repaid\n", paid.amount.to_decimal());
     return ExitCode::ok;
 }
 

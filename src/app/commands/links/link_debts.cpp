@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "app/commands/links/link_decisions.h"
+#include "app/config/print.h"
 #include "app/links/asset_text.h"
 #include "app/links/difference_text.h"
 #include "app/links/link_audit.h"
@@ -60,7 +61,7 @@ Result<ExitCode> audit_links(const LinkAuditArguments& options) {
     if (options.links.json)
         print_json(audit_json(audit));
     else
-        fmt::print("{}", audit_text(audit));
+        print_out("{}", audit_text(audit));
     if (audit.verdict() == LinkAudit::Verdict::agree) return ExitCode::ok;
     return audit.verdict() == LinkAudit::Verdict::differ ? ExitCode::failed : ExitCode::not_checked;
 }
@@ -116,8 +117,7 @@ Result<std::vector<ListedDebt>> debts_of(const FoundDebts& found, LinkedNode& de
         return with_next_steps(own, false);
     const auto lost = find_lost_payments(debtor, nodes);
     if (!lost) {
-        fmt::print(
-            stderr,
+        print_err(
             "holdfast: it is not known whether open bundles have payments that {} has lost: {}\n",
             debtor.name(), describe(lost.error()));
         return with_next_steps(own, false);
@@ -198,8 +198,7 @@ Result<FoundDebts> find_debts(const LinkedNodes& nodes, uint64_t assets_max) {
             }
             if (listed.longest <= assets_max) continue;
             found.has_all_assets = false;
-            fmt::print(stderr, "holdfast: {}\n",
-                       left_out_text(one.name(), other.name(), listed.longest));
+            print_err("holdfast: {}\n", left_out_text(one.name(), other.name(), listed.longest));
         }
     return found;
 }
@@ -208,8 +207,8 @@ Result<boost::json::array> list_debts(const FoundDebts& found, LinkedNode& debto
                                       const LinkedNodes& nodes, bool prints) {
     const auto all = TRY(debts_of(found, debtor, nodes));
     if (const Status confirmed = all.empty() ? Status() : debtor.confirm_newest(); !confirmed)
-        fmt::print(stderr, "holdfast: the findings about {} may be false: {}\n", debtor.name(),
-                   confirmed.error().detail);
+        print_err("holdfast: the findings about {} may be false: {}\n", debtor.name(),
+                  confirmed.error().detail);
     boost::json::array debts;
     for (const ListedDebt& listed : all) {
         const links::Difference& one = listed.difference;
@@ -221,12 +220,12 @@ Result<boost::json::array> list_debts(const FoundDebts& found, LinkedNode& debto
         if (listed.until != 0) debt["until"] = listed.until;
         debts.push_back(std::move(debt));
         if (!prints) continue;
-        fmt::print("  {}\n", difference_text(one));
+        print_out("  {}\n", difference_text(one));
         if (one.asset.is_issued())
             if (const auto known = find_asset(nodes, one.asset.name))
-                fmt::print("    that is {}\n", asset_text(as_seen_on(debtor.ledger(), *known),
-                                                          one.amount, ledger_names(nodes)));
-        fmt::print("{}", next_step_text(listed, number));
+                print_out("    that is {}\n", asset_text(as_seen_on(debtor.ledger(), *known),
+                                                         one.amount, ledger_names(nodes)));
+        print_out("{}", next_step_text(listed, number));
     }
     return debts;
 }

@@ -6,6 +6,7 @@
 #include "app/client/json_at.h"
 #include "app/commands/links/link_decisions.h"
 #include "app/config/keys.h"
+#include "app/config/print.h"
 #include "app/links/link_transfer.h"
 #include "ledger/contracts/links/links.h"
 #include "placement/ring.h"
@@ -70,16 +71,16 @@ Result<ExitCode> show_parts(const LinkArguments& options) {
         all.push_back(json::object{{"name", node->name()}, {"says", parts}});
         if (options.json) continue;
         if (parts.is_null()) {
-            fmt::print("{}: accounts are not spread over several ledgers\n", node->name());
+            print_out("{}: accounts are not spread over several ledgers\n", node->name());
             continue;
         }
-        fmt::print("{}: decision {}\n", node->name(), amount_at(parts, "/decision").to_decimal());
+        print_out("{}: decision {}\n", node->name(), amount_at(parts, "/decision").to_decimal());
         for (const json::value& part : parts.at("parts").as_array()) {
             const auto is_it = [&](const auto& one) {
                 return to_hex0x(one->ledger().view()) == text_at(part, "/ledger");
             };
             const auto named = std::ranges::find_if(nodes, is_it);
-            fmt::print(
+            print_out(
                 "  {:<16} weight {}\n",
                 named == nodes.end() ? std::string(text_at(part, "/ledger")) : (*named)->name(),
                 amount_at(part, "/weight").to_decimal());
@@ -98,7 +99,7 @@ Result<Subject> draft_spread(const LinkArguments& options, const LinkedNodes& no
 Status decide_parts(const LinkArguments& options, const LinkedNodes& nodes) {
     const auto subject = TRY(draft_spread(options, nodes));
     return decide_for_links(options, nodes, subject, [](const std::string& name, uint64_t block) {
-        fmt::print("{}: decided in block {}\n", name, block);
+        print_out("{}: decided in block {}\n", name, block);
     });
 }
 
@@ -139,13 +140,13 @@ Result<ExitCode> move_home(const LinkArguments& options) {
     const auto done = TRY(run_bundle(*from, *to, std::move(moves),
                                      {.key = key, .within_s = 600, .wait_ms = options.wait_ms}));
     if (done.here != chain::BundleStatus::committed) {
-        fmt::print(
-            stderr, "holdfast: {}{}{}: holdfast link show {}\n",
+        print_err(
+            "holdfast: {}{}{}: holdfast link show {}\n",
             done.here == chain::BundleStatus::aborted ? "the move was aborted" : "not complete yet",
             done.waits_for.empty() ? "" : ", ", done.waits_for, to_hex0x(done.bundle.view()));
         return ExitCode::failed;
     }
-    fmt::print("the home of {} is now {}\n", to_hex0x(account.view()), to->name());
+    print_out("the home of {} is now {}\n", to_hex0x(account.view()), to->name());
     return ExitCode::ok;
 }
 

@@ -48,11 +48,11 @@ Result<std::optional<Address>> typed_inbox(const std::string& text) {
 
 void print_wait(const PrivateMember& member) {
     if (member.has_to_wait())
-        fmt::print("the others see that when its block is final: with proof of work, in minutes\n");
+        print_out("the others see that when its block is final: with proof of work, in minutes\n");
 }
 
 void print_start(const PrivateMember::Joined& joined) {
-    fmt::print(
+    print_out(
         "start its node:  holdfast node --config {}\n"
         "its URL:         http://{}\n",
         joined.config.string(), joined.api);
@@ -63,27 +63,26 @@ template <Result<ExitCode> (*Act)(const PrivateArguments&, PrivateMember&)>
 Result<ExitCode> as_member(const PrivateArguments& options) {
     auto member = TRY(PrivateMember::find(options.config, options.rpc));
     auto result = Act(options, member);
-    for (const std::string& warning : member.warnings())
-        fmt::print(stderr, "holdfast: {}\n", warning);
+    for (const std::string& warning : member.warnings()) print_err("holdfast: {}\n", warning);
     return result;
 }
 
 Result<ExitCode> publish_keys(const PrivateArguments& options, PrivateMember& member) {
     const auto published = TRY(member.publish(options.key));
     if (published.is_new && published.had_keys)
-        fmt::print(stderr,
-                   "holdfast: the keys in {} were there before. If you did not create them, move "
-                   "that folder away and run this command again\n",
-                   member.keys().string());
+        print_err(
+            "holdfast: the keys in {} were there before. If you did not create them, move "
+            "that folder away and run this command again\n",
+            member.keys().string());
     if (published.waiting.empty())
-        fmt::print("the keys of member {} for private ledgers are {} the shared ledger\n",
-                   member.id(), published.is_new ? "on" : "already on");
-    fmt::print(
+        print_out("the keys of member {} for private ledgers are {} the shared ledger\n",
+                  member.id(), published.is_new ? "on" : "already on");
+    print_out(
         "copy {} to a safe place: it opens all private ledgers of this member, and without it "
         "they are lost with this machine\n",
         member.keys().string());
     if (!published.waiting.empty()) {
-        fmt::print(
+        print_out(
             "the member's operator must publish the keys, from any machine:\n"
             "  holdfast private on --card {} --key OPERATOR_KEY\n",
             published.waiting);
@@ -107,8 +106,8 @@ Result<ExitCode> send_card(const PrivateArguments& options) {
             "--card is not signed by the member's present voting key on this ledger: run "
             "`private on` on the node's machine again, and copy the whole command");
     TRY(sent);
-    fmt::print("the keys of member {} for private ledgers are on the shared ledger\n",
-               sealing::read_card(posts->card)->member);
+    print_out("the keys of member {} for private ledgers are on the shared ledger\n",
+              sealing::read_card(posts->card)->member);
     return ExitCode::ok;
 }
 
@@ -126,42 +125,42 @@ Result<ExitCode> create(const PrivateArguments& options, PrivateMember& member) 
                                            .alloc = {alloc.begin(), alloc.end()},
                                            .inbox = *inbox,
                                            .port = options.port}));
-    fmt::print("the private ledger \"{}\" is there\n", options.name);
+    print_out("the private ledger \"{}\" is there\n", options.name);
     print_wait(member);
     print_start(joined);
     if (!options.others.empty())
-        fmt::print("members {} join it with:  holdfast private join {} --config FILE\n",
-                   fmt::join(options.others, ", "), options.name);
+        print_out("members {} join it with:  holdfast private join {} --config FILE\n",
+                  fmt::join(options.others, ", "), options.name);
     return ExitCode::ok;
 }
 
 Result<ExitCode> list(const PrivateArguments& /*options*/, PrivateMember& member) {
     const auto all = TRY(member.list());
-    if (all.empty()) fmt::print("member {} is in no private ledger\n", member.id());
+    if (all.empty()) print_out("member {} is in no private ledger\n", member.id());
     for (const auto& one : all)
-        fmt::print("{:<20} chain id {:<10} members {}   {}\n", one.name, one.genesis.chain_id,
-                   fmt::join(ids_of(one.genesis), ", "),
-                   one.is_joined ? "joined"
-                   : one.refusal ? "do not join: " + one.refusal->detail
-                                 : "not joined");
+        print_out("{:<20} chain id {:<10} members {}   {}\n", one.name, one.genesis.chain_id,
+                  fmt::join(ids_of(one.genesis), ", "),
+                  one.is_joined ? "joined"
+                  : one.refusal ? "do not join: " + one.refusal->detail
+                                : "not joined");
     return ExitCode::ok;
 }
 
 Result<ExitCode> invite(const PrivateArguments& options, PrivateMember& member) {
-    fmt::print(stderr,
-               "holdfast: member {} will be able to read everything since block 0; to hide it, "
-               "create another private ledger\n",
-               options.id);
+    print_err(
+        "holdfast: member {} will be able to read everything since block 0; to hide it, "
+        "create another private ledger\n",
+        options.id);
     const auto approval = TRY(member.invite(options.name, NodeId(options.id), options.only_reads));
     if (approval.differs)
         return refuse_option(fmt::format(
             "another operator has proposed member {} {} --auditor: agree on one of both",
             options.id, options.only_reads ? "without" : "with"));
-    fmt::print("approved by {} of {} needed operators\n", approval.approvals, approval.needed);
+    print_out("approved by {} of {} needed operators\n", approval.approvals, approval.needed);
     if (approval.approvals < approval.needed)
-        fmt::print("the others approve it with the same command\n");
+        print_out("the others approve it with the same command\n");
     else
-        fmt::print(
+        print_out(
             "in a few seconds, member {} can join:  holdfast private join {}{} --config FILE\n",
             options.id, options.name,
             approval.id == NodeId(options.id) ? "" : fmt::format(" --id {}", approval.id));
@@ -194,32 +193,32 @@ Result<bool> is_node_of(const Config& config, std::string_view name) {
 Result<ExitCode> send_lost(const PrivateArguments& options, const std::filesystem::path& folder,
                            const Config& config) {
     if (const Status card = restore_card(options); !card)
-        fmt::print(stderr, "holdfast: {}; run `holdfast private on`\n", describe(card.error()));
+        print_err("holdfast: {}; run `holdfast private on`\n", describe(card.error()));
     const auto usual_key = folder / "keys" / "operator.key";
     const auto sent = TRY(resend_lost(
         {.config = config.path(config.file_name),
          .operator_key = options.again_key.empty() ? usual_key.string() : options.again_key,
          .is_alone = options.is_alone}));
     if (sent.has_restarted)
-        fmt::print(
+        print_out(
             "the private ledger has restarted. Linked ledgers accept only its new blocks after:  "
             "holdfast link relay --once\n");
     if (!sent.were_clients_waiting && sent.executed == 0 && !sent.are_some_left) {
-        fmt::print("no transaction waits to be sent\n");
+        print_out("no transaction waits to be sent\n");
         return ExitCode::ok;
     }
-    fmt::print("{} transactions were executed again\n", sent.executed);
-    for (const std::string& one : sent.reverted) fmt::print("reverted: {}\n", one);
-    for (const std::string& one : sent.refused) fmt::print("refused: {}\n", one);
+    print_out("{} transactions were executed again\n", sent.executed);
+    for (const std::string& one : sent.reverted) print_out("reverted: {}\n", one);
+    for (const std::string& one : sent.refused) print_out("refused: {}\n", one);
     if (sent.are_some_left)
-        fmt::print(
+        print_out(
             "some are left in {}. Repeat this command after the other members have sent theirs, "
             "or delete that file to give them up. Do not restart the node before: clients could "
             "take their nonces\n",
             left_transactions_file(config).string());
     if (options.is_alone)
-        fmt::print("the node signs no block until the operators run this without --alone\n");
-    if (!sent.are_some_left) fmt::print("restart the node: then it answers clients again\n");
+        print_out("the node signs no block until the operators run this without --alone\n");
+    if (!sent.are_some_left) print_out("restart the node: then it answers clients again\n");
     return sent.refused.empty() ? ExitCode::ok : ExitCode::failed;
 }
 
@@ -241,28 +240,28 @@ Result<ExitCode> start_again(const PrivateArguments& options) {
     restore_owner(config);
     const RestartResult again = TRY(begun);
     if (again.moved_to)
-        fmt::print("its inbox is now {}. The other members find it with `private again`\n",
-                   crypto::with_checksum(*again.moved_to));
+        print_out("its inbox is now {}. The other members find it with `private again`\n",
+                  crypto::with_checksum(*again.moved_to));
     if (again.is_founded)
-        fmt::print("the shared ledger had lost the private one, which is now created again\n");
+        print_out("the shared ledger had lost the private one, which is now created again\n");
     else if (!again.may_lack_transactions)
-        fmt::print("blocks up to {} are still on the shared ledger\n", again.kept);
+        print_out("blocks up to {} are still on the shared ledger\n", again.kept);
     if (!has_lost_transactions(config)) {
-        fmt::print("{}: start the node\n", again.is_auditor ? "the other members send what was lost"
-                                                            : "no transaction was lost");
+        print_out("{}: start the node\n", again.is_auditor ? "the other members send what was lost"
+                                                           : "no transaction was lost");
         return ExitCode::ok;
     }
     if (again.may_lack_transactions)
-        fmt::print(
+        print_out(
             "this node has deleted blocks that may be lost: only other members can send their "
             "transactions. The {} of its later blocks are in {}\n",
             again.lost, left_transactions_file(config).string());
     else if (TRY(read_transactions(lost_transactions_file(config))).empty())
-        fmt::print("this node has lost no transaction, but other members may have\n");
+        print_out("this node has lost no transaction, but other members may have\n");
     else
-        fmt::print("{} transactions of later ones are in {}\n", again.lost,
-                   lost_transactions_file(config).string());
-    fmt::print(
+        print_out("{} transactions of later ones are in {}\n", again.lost,
+                  lost_transactions_file(config).string());
+    print_out(
         "start the node, which answers no clients until you approve the restart and send what was "
         "lost:\n"
         "  holdfast private again {} --send --config {}{}\n",

@@ -4,6 +4,7 @@
 #include "app/client/decimal.h"
 #include "app/commands/links/token_commands.h"
 #include "app/config/keys.h"
+#include "app/config/print.h"
 #include "app/links/asset_text.h"
 #include "app/links/token_transfer.h"
 #include "crypto/typed_address.h"
@@ -96,9 +97,9 @@ Result<ExitCode> print_token_receipt(const TokenReceipt& receipt, KnownAsset ass
     asset.token = receipt.token;
     const Address contract = TRY(there.contract_of(receipt.token));
     if (!receipt.is_new)
-        fmt::print(stderr,
-                   "holdfast: note: an earlier run sent this transfer, so it was not sent again. "
-                   "For a second transfer, give another --reference\n");
+        print_err(
+            "holdfast: note: an earlier run sent this transfer, so it was not sent again. "
+            "For a second transfer, give another --reference\n");
     if (is_json) {
         boost::json::object all{
             {"token", asset_json(asset)}, {"amount", receipt.amount.to_decimal()},
@@ -110,16 +111,16 @@ Result<ExitCode> print_token_receipt(const TokenReceipt& receipt, KnownAsset ass
     }
     const std::string& name = there.node().name();
     if (receipt.is_delivered)
-        fmt::print("complete{}: {}\n", receipt.is_new ? "" : ", sent earlier",
-                   asset_text(asset, receipt.amount, names));
+        print_out("complete{}: {}\n", receipt.is_new ? "" : ", sent earlier",
+                  asset_text(asset, receipt.amount, names));
     else
-        fmt::print(
+        print_out(
             "bundle {} is left to relayers. After it has arrived, any account can deliver it:\n"
             "  holdfast link withdraw {} {} --for {} --key KEY\n",
             to_hex0x(receipt.bundle->view()), name, to_hex0x(asset.name.view()),
             crypto::with_checksum(to));
     if (receipt.bundle && !contract.is_zero())
-        fmt::print("on {}, the token's address is {}\n", name, crypto::with_checksum(contract));
+        print_out("on {}, the token's address is {}\n", name, crypto::with_checksum(contract));
     return ExitCode::ok;
 }
 
@@ -144,7 +145,7 @@ Result<ExitCode> run_token_transfer(const TokenArguments& options, const TokenRo
             "the receiver's ledger has the same money: give --value, and no --token");
 
     const auto show_step = [is_json](const std::string& line) {
-        fmt::print(is_json ? stderr : stdout, "{}\n", line);
+        print_text(is_json ? stderr : stdout, fmt::format("{}\n", line));
         std::fflush(stdout);
     };
     const TokenSigner signer{.key = how.key, .wait_ms = how.wait_ms, .on_step = show_step};

@@ -5,6 +5,7 @@
 #include "app/commands/links/link_decisions.h"
 #include "app/commands/links/token_commands.h"
 #include "app/config/keys.h"
+#include "app/config/print.h"
 #include "app/links/token_holdings.h"
 #include "app/links/token_ledger.h"
 #include "crypto/typed_address.h"
@@ -27,12 +28,12 @@ bool can_withdraw(const KnownAsset& asset) {
 
 void print_token_holding(const TokenHolding& holding, const std::string& on,
                          const LedgerNames& names) {
-    fmt::print("{:<16} {} {}\n", on, asset_text(holding.asset, holding.amount, names),
-               holding.contract ? "at " + crypto::with_checksum(*holding.contract)
-                                : "in the links contract");
+    print_out("{:<16} {} {}\n", on, asset_text(holding.asset, holding.amount, names),
+              holding.contract ? "at " + crypto::with_checksum(*holding.contract)
+                               : "in the links contract");
     if (!holding.contract && can_withdraw(holding.asset))
-        fmt::print("{:<16}   holdfast link withdraw {} {} --key KEY\n", "", on,
-                   to_hex0x(holding.asset.name.view()));
+        print_out("{:<16}   holdfast link withdraw {} {} --key KEY\n", "", on,
+                  to_hex0x(holding.asset.name.view()));
 }
 
 json::array token_holdings_json(const TokenHoldings& holdings) {
@@ -66,15 +67,15 @@ Result<ExitCode> show_link_balances(const HoldingArguments& options) {
                 row.insert({{"tokens", token_holdings_json(tokens)}, {"allTokens", has_all}});
             all.push_back(std::move(row));
             if (!options.link.json && (is_own || !amount.is_zero()))
-                fmt::print("{:<16} {} of {}'s money\n", here->name(), amount_text(amount),
-                           home->name());
+                print_out("{:<16} {} of {}'s money\n", here->name(), amount_text(amount),
+                          home->name());
         }
         if (options.link.json) continue;
         for (const TokenHolding& holding : tokens.all)
             print_token_holding(holding, here->name(), ledger_names(nodes));
         if (!has_all)
-            fmt::print("{:<16} older tokens may be missing: give --newest {}\n", here->name(),
-                       tokens.list_size_max);
+            print_out("{:<16} older tokens may be missing: give --newest {}\n", here->name(),
+                      tokens.list_size_max);
     }
     if (options.link.json) print_json(all);
     TRY(reached.check_all(
@@ -84,7 +85,7 @@ Result<ExitCode> show_link_balances(const HoldingArguments& options) {
 }
 
 void print_token_step(const std::string& line) {
-    fmt::print("{}\n", line);
+    print_out("{}\n", line);
     std::fflush(stdout);
 }
 
@@ -127,16 +128,16 @@ Result<ExitCode> withdraw_token(const HoldingArguments& options) {
     U256 amount = TRY(pay_out());
     if (amount.is_zero()) amount = TRY(here.read_newest(pay_out));  // the node may be behind
     if (amount.is_zero()) {
-        fmt::print("{}: nothing of this asset waits for {}{}\n", node->name(),
-                   crypto::with_checksum(owner),
-                   owner == account_of(key) ? "" : " that another key can withdraw");
+        print_out("{}: nothing of this asset waits for {}{}\n", node->name(),
+                  crypto::with_checksum(owner),
+                  owner == account_of(key) ? "" : " that another key can withdraw");
         return ExitCode::ok;
     }
     token = TRY(token_to_withdraw(nodes, asset));  // money has its names now
     const Address contract = TRY(here.contract_of(token));
     const KnownAsset paid = as_seen_on(node->ledger(), TRY(present_token(nodes, token)));
-    fmt::print("complete: {}{}\n", asset_text(paid, amount, ledger_names(nodes)),
-               contract.is_zero() ? "" : " at " + crypto::with_checksum(contract));
+    print_out("complete: {}{}\n", asset_text(paid, amount, ledger_names(nodes)),
+              contract.is_zero() ? "" : " at " + crypto::with_checksum(contract));
     return ExitCode::ok;
 }
 

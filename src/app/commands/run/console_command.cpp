@@ -26,8 +26,8 @@ Result<ExitCode> print_console_link(const std::string& config_file) {
     }
     Endpoint place = TRY(parse_endpoint(listens));
     if (place.host == "0.0.0.0" || place.host == "::") place.host = "127.0.0.1";
-    fmt::print("{}://{}/console{}\n", local_address(config, listens).is_https ? "https" : "http",
-               sockets::endpoint_text(place.host, place.port), fragment);
+    print_out("{}://{}/console{}\n", local_address(config, listens).is_https ? "https" : "http",
+              sockets::endpoint_text(place.host, place.port), fragment);
     return ExitCode::ok;
 }
 

@@ -53,22 +53,22 @@ Status start(const Clusters& clusters) {
 
 void print_overview(const LocalArguments& options, const Clusters& clusters) {
     for (const auto& cluster : clusters) {
-        if (clusters.size() > 1) fmt::print("{}\n", cluster->folder().filename().string());
+        if (clusters.size() > 1) print_out("{}\n", cluster->folder().filename().string());
         print_endpoints(*cluster);
     }
     print_accounts(*clusters.front());
     if (clusters.size() == 1)
-        fmt::print("\nholdfast status --cluster {}   shows their state. Ctrl-C stops all.\n",
-                   options.data);
+        print_out("\nholdfast status --cluster {}   shows their state. Ctrl-C stops all.\n",
+                  options.data);
     else
-        fmt::print("\nWallets see one ledger at http://{}. Ctrl-C stops all.\n",
-                   gateway_of(*clusters.front()));
+        print_out("\nWallets see one ledger at http://{}. Ctrl-C stops all.\n",
+                  gateway_of(*clusters.front()));
     std::fflush(stdout);
 }
 
 void print_group(const std::vector<PrivateNodes>& group) {
     if (group.empty()) return;
-    fmt::print("\nThe private ledger, which only these members can read:\n");
+    print_out("\nThe private ledger, which only these members can read:\n");
     for (const auto& member : group) print_endpoints(*member);
     std::fflush(stdout);
 }
@@ -88,13 +88,13 @@ size_t report_ended(const Clusters& clusters, const std::vector<PrivateNodes>& g
     size_t running = 0;
     for (const auto& cluster : clusters) {
         for (const auto& [id, how] : cluster->take_ended())
-            fmt::print(stderr, "node {} ended with {}: {}\n", id, how, cluster->log_tail(id));
+            print_err("node {} ended with {}: {}\n", id, how, cluster->log_tail(id));
         running += cluster->running();
     }
     for (const auto& member : group)
         for (const auto& [id, how] : member->take_ended())
-            fmt::print(stderr, "the private ledger's node {} ended with {}: {}\n", id, how,
-                       member->log_tail(id));
+            print_err("the private ledger's node {} ended with {}: {}\n", id, how,
+                      member->log_tail(id));
     return running;
 }
 
@@ -114,13 +114,13 @@ Result<ExitCode> run_local(const LocalArguments& options) {
     const auto group = TRY(start_private(*clusters.front(), options.private_members));
     size_t nodes = 0;
     for (const auto& cluster : clusters) nodes += cluster->nodes().size();
-    fmt::print("Holdfast is running, with {} nodes. See how they are: http://{}\n", nodes,
-               clusters.front()->endpoints().front());
+    print_out("Holdfast is running, with {} nodes. See how they are: http://{}\n", nodes,
+              clusters.front()->endpoints().front());
     if (lab) {
         lab->serve();
-        fmt::print("Break it, and watch it survive: {}\n", lab->address());
+        print_out("Break it, and watch it survive: {}\n", lab->address());
     } else {
-        fmt::print("There is no page to break it: {}.\n", why_no_lab);
+        print_out("There is no page to break it: {}.\n", why_no_lab);
     }
     print_overview(options, clusters);
     print_group(group);
@@ -133,13 +133,13 @@ Result<ExitCode> run_local(const LocalArguments& options) {
             return ExitCode::failed;
         signal = sigtimedwait(&signals, nullptr, &second);
     }
-    fmt::print("\nStopping ...\n");
+    print_out("\nStopping ...\n");
     lab.reset();
     bool is_clean = true;
     for (const auto& member : group) is_clean &= member->stop_all();
     for (const auto& cluster : clusters) is_clean &= cluster->stop_all();
-    fmt::print("{}\n", is_clean ? "All nodes have stopped; everything is on disk."
-                                : "A node did not stop cleanly. It recovers at the next start.");
+    print_out("{}\n", is_clean ? "All nodes have stopped; everything is on disk."
+                               : "A node did not stop cleanly. It recovers at the next start.");
     return is_clean ? ExitCode::ok : ExitCode::failed;
 }
 

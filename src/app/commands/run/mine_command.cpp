@@ -31,16 +31,16 @@ Result<ExitCode> mine(const MineArguments& options) {
     const json::value* on = field_at(response, "/on");
     if (on == nullptr || !on->is_bool()) return fail(errc::rpc_malformed, client->url());
     if (options.json) return print_json(response);
-    fmt::print("mining is {}: {:.0f} threads, {:.0f} hashes per second\n",
-               on->get_bool() ? "on" : "off", number(response, "/threads"),
-               number(response, "/hashesPerSecond"));
-    fmt::print(
+    print_out("mining is {}: {:.0f} threads, {:.0f} hashes per second\n",
+              on->get_bool() ? "on" : "off", number(response, "/threads"),
+              number(response, "/hashesPerSecond"));
+    print_out(
         "a block is final after {:.0f} more blocks. Probability that an attacker still reverts "
         "it:\n",
         number(response, "/finalDepth"));
     for (const json::value& one : list_at(response, "/reversal"))
-        fmt::print("  with {:.0f} % of all computing power: {:.2g} %\n",
-                   number(one, "/attackerPercent"), 100 * number(one, "/probability"));
+        print_out("  with {:.0f} % of all computing power: {:.2g} %\n",
+                  number(one, "/attackerPercent"), 100 * number(one, "/probability"));
     return ExitCode::ok;
 }
 

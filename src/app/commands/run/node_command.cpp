@@ -16,6 +16,7 @@
 #include "app/client/recovery_file.h"
 #include "app/commands/commands.h"
 #include "app/config/data_folder.h"
+#include "app/config/print.h"
 #include "app/node/logging.h"
 #include "app/node/service_manager.h"
 #include "base/mutex.h"
@@ -99,7 +100,7 @@ ExitCode refuse(const Config& config, const std::string& config_file, const Logg
     const std::string why = with_config_file(config, config_file, explain(error));
     if (is_for_machines || !config.log.file.empty()) logger.error("app", "{}", why);
     flush_logging();
-    if (!is_for_machines || !config.log.file.empty()) fmt::print(stderr, "holdfast: {}\n", why);
+    if (!is_for_machines || !config.log.file.empty()) print_err("holdfast: {}\n", why);
     return exit_of(error);
 }
 

@@ -20,8 +20,8 @@ void add_config_command(CLI::App& app, Run& chosen) {
         chosen = [file]() -> Result<ExitCode> {
             const auto config = TRY(file->empty() ? Result<Config>(Config{}) : read_config(*file));
             for (const std::string& warning : warnings_of(config))
-                fmt::print(stderr, "holdfast: {}: {}\n", *file, warning);
-            fmt::print("{}", config_to_toml(without_passwords(config)));
+                print_err("holdfast: {}: {}\n", *file, warning);
+            print_out("{}", config_to_toml(without_passwords(config)));
             return ExitCode::ok;
         };
     });

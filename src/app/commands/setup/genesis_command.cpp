@@ -49,26 +49,26 @@ std::string text_of_tolerance(const chain::Genesis& genesis) {
 }
 
 void print_text(const chain::Genesis& genesis, const std::vector<std::string>& warnings) {
-    fmt::print("hash      {}\nchain id  {}\nengine    {}\npurpose   {}\naccounts  {}\n",
-               to_hex0x(chain::genesis_hash(genesis).view()), genesis.chain_id,
-               chain::to_string(genesis.engine), genesis.dev ? "development" : "production",
-               genesis.alloc.size());
+    print_out("hash      {}\nchain id  {}\nengine    {}\npurpose   {}\naccounts  {}\n",
+              to_hex0x(chain::genesis_hash(genesis).view()), genesis.chain_id,
+              chain::to_string(genesis.engine), genesis.dev ? "development" : "production",
+              genesis.alloc.size());
     if (genesis.imported)
-        fmt::print("imported  more accounts with {}, root {}\n",
-                   amount_text(genesis.imported->supply), to_hex0x(genesis.imported->root.view()));
-    fmt::print("money     {}\n", amount_text(genesis.supply().value_or(U256{})));
+        print_out("imported  more accounts with {}, root {}\n",
+                  amount_text(genesis.imported->supply), to_hex0x(genesis.imported->root.view()));
+    print_out("money     {}\n", amount_text(genesis.supply().value_or(U256{})));
     if (genesis.has_stakes())
-        fmt::print("stakes    {}, not included in money\n", amount_text(genesis.founding_stake()));
-    fmt::print("rules     {}\n", genesis.rules.number);
+        print_out("stakes    {}, not included in money\n", amount_text(genesis.founding_stake()));
+    print_out("rules     {}\n", genesis.rules.number);
     if (genesis.engine == chain::EngineKind::bft)
-        fmt::print("policy    {}: {}\n", chain::to_string(genesis.bft.policy),
-                   policy_text(genesis.bft.policy));
-    fmt::print("survives  {}\n", text_of_tolerance(genesis));
+        print_out("policy    {}: {}\n", chain::to_string(genesis.bft.policy),
+                  policy_text(genesis.bft.policy));
+    print_out("survives  {}\n", text_of_tolerance(genesis));
     for (const chain::Member& member : genesis.members.members)
-        fmt::print("member {:<3} {}  operator {}  weight {}  balance {}\n", member.id.value,
-                   member.endpoint, to_hex0x(member.operator_account.view()), member.weight,
-                   amount_text(balance_of(genesis, member.operator_account)));
-    for (const std::string& warning : warnings) fmt::print("warning   {}\n", warning);
+        print_out("member {:<3} {}  operator {}  weight {}  balance {}\n", member.id.value,
+                  member.endpoint, to_hex0x(member.operator_account.view()), member.weight,
+                  amount_text(balance_of(genesis, member.operator_account)));
+    for (const std::string& warning : warnings) print_out("warning   {}\n", warning);
 }
 
 json::object json_of(const chain::Member& member, const chain::Genesis& genesis) {
@@ -112,10 +112,9 @@ json::object json_of(const chain::Genesis& genesis, const std::vector<std::strin
 }
 
 void print_parameters(const chain::Genesis& genesis) {
-    fmt::print(
-        "parameters at the start; `holdfast parameters show` has those of a running node:\n");
+    print_out("parameters at the start; `holdfast parameters show` has those of a running node:\n");
     for (const auto& [name, value] : chain::values_of(chain::terms_of(genesis), genesis.engine))
-        fmt::print("{:<18} {}\n", name, value.to_decimal());
+        print_out("{:<18} {}\n", name, value.to_decimal());
 }
 
 Result<ExitCode> show(const GenesisArguments& options) {
@@ -130,13 +129,13 @@ Result<ExitCode> show(const GenesisArguments& options) {
     }
     const auto client = connect_to(endpoints_of(options.connection));
     const auto now = TRY(client->call("holdfast_parameters"));
-    fmt::print("parameters of the running ledger:\n{}", parameters_text(now, true));
+    print_out("parameters of the running ledger:\n{}", parameters_text(now, true));
     return ExitCode::ok;
 }
 
 Result<ExitCode> print_hash(const GenesisArguments& options) {
     const auto genesis = TRY(read_genesis(options.file));
-    fmt::print("{}\n", to_hex0x(chain::genesis_hash(genesis).view()));
+    print_out("{}\n", to_hex0x(chain::genesis_hash(genesis).view()));
     return ExitCode::ok;
 }
 

@@ -70,13 +70,13 @@ void print_genesis(const chain::Genesis& genesis, const ImportedState& imported,
         return;
     }
     print_imported(imported);
-    fmt::print("{}", capacity.text());
-    fmt::print("Created {}: chain id {}, engine {}, {} members\n", options.out, genesis.chain_id,
-               chain::to_string(genesis.engine), members.size());
+    print_out("{}", capacity.text());
+    print_out("Created {}: chain id {}, engine {}, {} members\n", options.out, genesis.chain_id,
+              chain::to_string(genesis.engine), members.size());
     for (const chain::Member& member : members)
-        fmt::print("  {:<3} {}  operator {}\n", member.id.value, member.endpoint,
-                   crypto::with_checksum(member.operator_account));
-    fmt::print(
+        print_out("  {:<3} {}  operator {}\n", member.id.value, member.endpoint,
+                  crypto::with_checksum(member.operator_account));
+    print_out(
         "hash {}\n"
         "Send the file to all founders. Each puts it next to the folder of their node, and\n"
         "runs this command, which must print the same hash:\n"

@@ -97,8 +97,8 @@ Result<ExitCode> create_ledger(const InitArguments& options) {
     print_warnings(warnings);
     if (options.json) return print_ledger(ledger, genesis, imported, capacity);
     print_imported(imported);
-    fmt::print("{}", capacity.text());
-    fmt::print(
+    print_out("{}", capacity.text());
+    print_out(
         "Created {0}/genesis.json and a folder for each node. Start each node with its own file:\n"
         "  holdfast node --config {0}/node1/config.toml\n",
         options.out);
@@ -118,7 +118,7 @@ void print_next_steps(const Joined& joined, const InitArguments& options) {
         fmt::format("--id {} --voting-key {} \\\n    --transport-key {} \\\n", member.id,
                     to_hex0x(member.voting_key.view()), to_hex0x(member.transport_key.view()));
     if (options.observer.on) {
-        fmt::print(
+        print_out(
             "Created {}. A member's operator proposes this observer, and more than half approve:\n"
             "  holdfast proposals new add-observer {}    --account {} --endpoint {} --key "
             "OPERATOR_KEY\n"
@@ -129,7 +129,7 @@ void print_next_steps(const Joined& joined, const InitArguments& options) {
         return;
     }
     if (!joined.stake) {
-        fmt::print(
+        print_out(
             "Created {}. More than half of the members' operators must run:\n"
             "  holdfast member add {}    --account {} --endpoint {} --key OPERATOR_KEY\n"
             "Then start the node:\n"
@@ -138,7 +138,7 @@ void print_next_steps(const Joined& joined, const InitArguments& options) {
             joined.config.string());
         return;
     }
-    fmt::print(
+    print_out(
         "Created {0}. Start the node first; it waits for its stake:\n"
         "  holdfast node --config {6}\n"
         "Members are chosen by stake: its operator {1} needs the stake,\n"
@@ -171,13 +171,13 @@ Result<ExitCode> create_member(const InitArguments& options) {
         if (options.observer.on) made["observer"] = true;
         print_json(made);
     } else if (options.id == 0) {
-        fmt::print(
+        print_out(
             "Created {0}. Any node may join this ledger. Start the node:\n"
             "  holdfast node --config {1}\n",
             options.out, joined.config.string());
         if (!options.observer.on)
-            fmt::print("Then start mining:\n  holdfast mine on --operator 127.0.0.1:{}\n",
-                       options.ledger.port_base + 2);
+            print_out("Then start mining:\n  holdfast mine on --operator 127.0.0.1:{}\n",
+                      options.ledger.port_base + 2);
     } else {
         print_next_steps(joined, options);
     }
@@ -195,7 +195,7 @@ Result<ExitCode> create_founder(const InitArguments& options) {
         made["file"] = founder.file.string();
         return print_json(made);
     }
-    fmt::print(
+    print_out(
         "Created {0}, for a node at {1}.\n"
         "Send {2} to the founder who creates the genesis. It contains no secrets.\n"
         "Keep {0}/keys here. With the files of all founders, that founder runs\n"
@@ -213,7 +213,7 @@ Result<ExitCode> found_node(const InitArguments& options) {
     if (!hash) return report_for(config, options.config, hash.error());
     const std::string text = to_hex0x(hash->view());
     if (options.json) return print_json(json::object{{"id", config.id}, {"hash", text}});
-    fmt::print(
+    print_out(
         "node {} has block 0 and an empty journal. The hash of its genesis is\n"
         "  {}\n"
         "Compare it with the other founders: all must have the same. Then start the node:\n"
@@ -235,7 +235,7 @@ Result<ExitCode> begin_again(const InitArguments& options) {
     const auto done = init_rejoin(config, discard, options.state);
     restore_owner(config);
     if (!done) return report_for(config, file, done.error());
-    fmt::print("node {}: {}\n", config.id, *done);
+    print_out("node {}: {}\n", config.id, *done);
     return ExitCode::ok;
 }
 
@@ -250,21 +250,21 @@ Result<ExitCode> restart_from_backup(const InitArguments& options) {
                          .accept_loss = options.accept_loss});
     restore_owner(config);
     if (!done) return report_for(config, options.config, done.error());
-    fmt::print("node {} restarts from block {}.\n", config.id, done->head);
+    print_out("node {} restarts from block {}.\n", config.id, done->head);
     const std::string file = done->file.string();
     if (done->file.empty()) {
-        fmt::print("Start it:\n  holdfast node --config {}\n", options.config);
+        print_out("Start it:\n  holdfast node --config {}\n", options.config);
         return ExitCode::ok;
     }
-    fmt::print("The other members will connect to it at {}; it listens at {}.\n", done->endpoint,
-               config.listen.peers);
+    print_out("The other members will connect to it at {}; it listens at {}.\n", done->endpoint,
+              config.listen.peers);
     if (done->missing.empty())
-        fmt::print(
+        print_out(
             "{} is complete. Run this command for every remaining member, then start them all:\n"
             "  holdfast node --config {}\n",
             file, options.config);
     else
-        fmt::print(
+        print_out(
             "{0} is not complete: {1}. Run this command for the next member. If that is on another "
             "machine, first copy {0} there, next to its genesis.json.\n"
             "If an operator's key is elsewhere:\n"

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "app/commands/commands.h"
+#include "app/config/print.h"
 #include "app/setup/install_node.h"
 
 namespace holdfast::app {
@@ -30,14 +31,14 @@ Result<ExitCode> install(const std::string& folder, const std::string& name) {
         service += "@" + name;
     }
     const auto installed = TRY(install_node(folder, place));
-    fmt::print("Installed node {} as the service {}: settings in {}, data in {}.\n", installed.id,
-               service, place.settings.string(), place.data.string());
+    print_out("Installed node {} as the service {}: settings in {}, data in {}.\n", installed.id,
+              service, place.settings.string(), place.data.string());
     if (!installed.has_data)
-        fmt::print(
+        print_out(
             "It has no ledger yet. A founder first runs\n"
             "  runuser -u holdfast -- holdfast init --found --config {}\n",
             installed.config.string());
-    fmt::print(
+    print_out(
         "Start it now, and whenever the machine starts:\n"
         "  systemctl enable --now {}\n",
         service);

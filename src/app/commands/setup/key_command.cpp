@@ -61,9 +61,9 @@ Result<ExitCode> new_key(const KeyArguments& options) {
     if (options.json)
         print_json(json_of(halves, options.file));
     else if (options.kind == "node")
-        fmt::print("{}: public key {}\n", options.file, halves.of_node);
+        print_out("{}: public key {}\n", options.file, halves.of_node);
     else
-        fmt::print("{}: account {}\n", options.file, halves.of_account);
+        print_out("{}: account {}\n", options.file, halves.of_account);
     return ExitCode::ok;
 }
 
@@ -78,13 +78,13 @@ Result<ExitCode> show_key(const KeyArguments& options) {
         if (key) halves.of_account = account_text(*key);
     }
     if (options.json) return print_json(json_of(halves));
-    fmt::print("{}\n", options.kind == "node" ? halves.of_node : halves.of_account);
+    print_out("{}\n", options.kind == "node" ? halves.of_node : halves.of_account);
     std::fflush(stdout);
     if (options.kind == "node" && !halves.of_account.empty())
-        fmt::print(stderr,
-                   "This is the public key, if the file contains a node's key (voting, transport). "
-                   "If it contains an account's key, the account is {} (--kind account).\n",
-                   halves.of_account);
+        print_err(
+            "This is the public key, if the file contains a node's key (voting, transport). "
+            "If it contains an account's key, the account is {} (--kind account).\n",
+            halves.of_account);
     return ExitCode::ok;
 }
 
@@ -92,7 +92,7 @@ Result<ExitCode> show_key(const KeyArguments& options) {
 Result<ExitCode> rewrite_keys(const std::vector<std::string>& files, KeyForm form) {
     for (const std::string& file : files) {
         TRY(rewrite_key(file, form));
-        fmt::print("{}: {}\n", file, form == KeyForm::encrypted ? "encrypted" : "not encrypted");
+        print_out("{}: {}\n", file, form == KeyForm::encrypted ? "encrypted" : "not encrypted");
     }
     return ExitCode::ok;
 }

@@ -22,10 +22,10 @@ Result<ExitCode> print_pass(const PassArguments& options) {
     const auto key = TRY(read_account_key(options.key));
     const auto client = connect_to(endpoints_of(options.connection));
     const auto pass = TRY(make_pass(*client, key, std::chrono::days(options.days)));
-    fmt::print(stderr, "Pass for {}, valid until {:%Y-%m-%d %H:%M} UTC:\n",
-               crypto::with_checksum(account_of(key)),
-               fmt::gmtime(static_cast<std::time_t>(pass.until)));
-    fmt::print("{}\n", api::to_token(pass));
+    print_err("Pass for {}, valid until {:%Y-%m-%d %H:%M} UTC:\n",
+              crypto::with_checksum(account_of(key)),
+              fmt::gmtime(static_cast<std::time_t>(pass.until)));
+    print_out("{}\n", api::to_token(pass));
     return ExitCode::ok;
 }
 
