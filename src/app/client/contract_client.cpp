@@ -1,7 +1,6 @@
 // Calls the ledger's contracts, and reads the receipts.
 #include "app/client/contract_client.h"
 
-#include "app/client/json_at.h"
 #include "app/config/keys.h"
 
 namespace holdfast::app {
@@ -37,26 +36,13 @@ Result<std::vector<Bytes>> query_contract(RpcClient& client, const Address& cont
     return outputs;
 }
 
-uint64_t Executed::height() const {
-    return quantity_at(json::value(receipt), "/blockNumber");
-}
-
 json::object Executed::to_json() const {
     return {{"transaction", to_hex0x(transaction.view())}, {"block", height()}};
 }
 
 std::vector<chain::Log> Executed::logs() const {
     std::vector<chain::Log> logs;
-    const json::value whole(receipt);
-    for (const json::value& one : list_at(whole, "/logs")) {
-        if (field_at(one, "/data") == nullptr) continue;
-        chain::Log log{
-            .address = fixed_from_hex<Address>(string_at(one, "/address")).value_or(Address{}),
-            .data = from_hex(string_at(one, "/data")).value_or(Bytes{})};
-        for (const json::value& topic : list_at(one, "/topics"))
-            log.topics.push_back(fixed_from_hex<Hash32>(string_at(topic, "")).value_or(Hash32{}));
-        logs.push_back(std::move(log));
-    }
+    for (const LogResponse& one : receipt.logs) logs.push_back(one.log);
     return logs;
 }
 
@@ -71,8 +57,7 @@ Result<Executed> execute(RpcClient& client, const crypto::AccountKey& key,
 }
 
 Result<Executed> executed_of(Sent sent) {
-    const json::value* status = sent.receipt.if_contains("status");
-    if (status == nullptr || *status != "0x1")
+    if (!sent.receipt.has_succeeded)
         return fail(errc::reverted, to_hex0x(sent.transaction.hash.view()));
     return Executed{.transaction = sent.transaction.hash, .receipt = std::move(sent.receipt)};
 }

@@ -23,8 +23,8 @@ struct ContractSend {
 };
 struct Executed {
     Hash32 transaction;
-    boost::json::object receipt;
-    [[nodiscard]] uint64_t height() const;
+    ReceiptResponse receipt;
+    [[nodiscard]] uint64_t height() const { return receipt.block.value; }
     [[nodiscard]] std::vector<chain::Log> logs() const;
     /// For --json: the transaction and its block.
     [[nodiscard]] boost::json::object to_json() const;

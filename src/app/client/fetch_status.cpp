@@ -36,4 +36,12 @@ Result<boost::json::value> fetch_status(RpcClient& client) {
     return status;
 }
 
+Result<StatusResponse> fetch_whole_status(RpcClient& client) {
+    const auto whole = TRY(fetch_status(client));
+    auto status = TRY(decode_response<StatusResponse>("holdfast_status", whole));
+    if (!status.facts || !status.details)
+        return fail(errc::rpc_malformed, "the status lacks the facts about the node");
+    return status;
+}
+
 }  // namespace holdfast::app

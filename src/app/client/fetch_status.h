@@ -2,6 +2,7 @@
 #pragma once
 
 #include "app/client/rpc_client.h"
+#include "app/client/status_response.h"
 
 namespace holdfast::app {
 
@@ -13,5 +14,7 @@ bool lacks_pass(const boost::json::value& status);
 /// The whole status. One without facts, as from an overloaded node, is refused. Errors: those of
 /// RpcClient::call.
 Result<boost::json::value> fetch_status(RpcClient& client);
+/// The same, decoded. It has `facts` and `details`.
+Result<StatusResponse> fetch_whole_status(RpcClient& client);
 
 }  // namespace holdfast::app

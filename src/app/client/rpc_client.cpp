@@ -91,12 +91,9 @@ Result<api::Pass> make_pass(RpcClient& client, const crypto::AccountKey& key,
     return pass_for(client.call(genesis_hash), key, valid);
 }
 
-Result<std::optional<json::object>> fetch_receipt(RpcClient& client, const Hash32& hash) {
-    const auto value = TRY(client.call("eth_getTransactionReceipt", {to_hex0x(hash.view())}));
-    if (value.is_null()) return std::optional<json::object>();
-    const json::object* object = value.if_object();
-    if (object == nullptr) return fail(errc::rpc_malformed, "the receipt is not an object");
-    return *object;
+Result<std::optional<ReceiptResponse>> fetch_receipt(RpcClient& client, const Hash32& hash) {
+    return client.fetch<std::optional<ReceiptResponse>>("eth_getTransactionReceipt",
+                                                        {to_hex0x(hash.view())});
 }
 
 }  // namespace holdfast::app

@@ -3,8 +3,10 @@
 
 #include <chrono>
 #include <optional>
+#include <utility>
 
 #include "api/wire/pass.h"
+#include "app/client/responses.h"
 #include "app/config/node_address.h"
 #include "base/bytes.h"
 #include "base/u256.h"
@@ -24,6 +26,15 @@ using RpcResponse = rpc_client::Response;
 bool requires_pass(const CallError& refusal);
 bool requires_pass(const Error&) = delete;  ///< it has lost the name
 
+/// The answer to `method` as a `T`. See rpc_client/decode.h.
+template <class T>
+CallResult<T> decode_response(std::string_view method, const RpcResponse& response,
+                              NumberForm form = NumberForm::plain) {
+    if (!response) return std::unexpected(response.error());
+    return TRY(
+        decode<T>(*response, fmt::format("the answer to {}", method), errc::rpc_malformed, form));
+}
+
 class RpcClient {
   public:
     /// `url`: see node_address.h.
@@ -31,6 +42,11 @@ class RpcClient {
         : client_(node_address(url), timeout_ms) {}
 
     RpcResponse call(std::string_view method, boost::json::array params = {});
+    /// Use an optional `T` for a method that may answer null.
+    template <class T>
+    CallResult<T> fetch(std::string_view method, boost::json::array params = {}) {
+        return decode_response<T>(method, call(method, std::move(params)));
+    }
     /// Sends many calls in a few requests. Returns an answer for each, or one error for all.
     Result<std::vector<RpcResponse>> batch(std::string_view method,
                                            const std::vector<boost::json::array>& params);
@@ -45,8 +61,21 @@ class RpcClient {
     void read_as(const crypto::AccountKey& key) {
         if (client_.address.pass.empty()) reader_ = key;
     }
-    /// Answers are no older than any that another client has got. [docs/develop/api.md,
-    /// Consistency]
+    /// While it lives, answers are no older than any that another client has got.
+    /// [docs/develop/api.md, Consistency]
+    class SureReads {
+      public:
+        explicit SureReads(RpcClient& client)
+            : consistency_(client.client_.consistency),
+              before_(std::exchange(consistency_, api::Consistency::linearizable)) {}
+        ~SureReads() { consistency_ = before_; }
+        SureReads(const SureReads&) = delete;
+        SureReads& operator=(const SureReads&) = delete;
+
+      private:
+        api::Consistency& consistency_;
+        api::Consistency before_;
+    };
     void read_surely(bool on) {
         client_.consistency = on ? api::Consistency::linearizable : api::Consistency::latest;
     }
@@ -74,6 +103,6 @@ Result<U256> fetch_balance(RpcClient& client, const Address& account);
 Result<api::Pass> make_pass(RpcClient& client, const crypto::AccountKey& key,
                             std::chrono::seconds valid);
 /// Null until the transaction is in a block.
-Result<std::optional<boost::json::object>> fetch_receipt(RpcClient& client, const Hash32& hash);
+Result<std::optional<ReceiptResponse>> fetch_receipt(RpcClient& client, const Hash32& hash);
 
 }  // namespace holdfast::app

@@ -91,8 +91,8 @@ bool is_refusal(const CallError& error) {
 
 /// Once the node may have the transaction, each error names its hash. Otherwise the user would pay
 /// again.
-CallResult<boost::json::object> send_and_wait(RpcClient& client, const Signed& transaction,
-                                              uint64_t wait_ms) {
+CallResult<ReceiptResponse> send_and_wait(RpcClient& client, const Signed& transaction,
+                                          uint64_t wait_ms) {
     const std::string hash = to_hex0x(transaction.hash.view());
     const auto send = [&] {
         return client.call("eth_sendRawTransaction", {to_hex0x(transaction.raw)});

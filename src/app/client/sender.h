@@ -45,7 +45,7 @@ bool was_outrun(const Error&) = delete;  ///< it has lost the name
 
 struct Sent {
     Signed transaction;
-    boost::json::object receipt;
+    ReceiptResponse receipt;
 };
 /// Signs and sends the result of `make`, and waits for the receipt. If another transaction has used
 /// the nonce, for example of a node with the same key, calls `make` again after a pause. But first

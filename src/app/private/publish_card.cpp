@@ -84,9 +84,9 @@ Result<boost::json::object> create_contract(RpcClient& shared, const crypto::Acc
         return fail(errc::rpc_refused, fmt::format("{}, for a contract of {}", sent.error().detail,
                                                    crypto::with_checksum(account_of(key))));
     const Sent done = TRY(std::move(sent));
-    if (text_at(done.receipt, "/status") != "0x1")
+    if (!done.receipt.has_succeeded)
         return fail(errc::reverted, "the shared ledger did not create the contract");
-    return done.receipt;
+    return done.receipt.whole;
 }
 
 Result<Address> create_inbox(RpcClient& shared, const crypto::AccountKey& key) {

@@ -181,7 +181,7 @@ Result<bool> Refounding::create_inbox_with(uint64_t wanted) {
     };
     for (uint64_t count = 0; count <= searched_nonces_max; ++count) {
         const Sent sent = TRY(build_and_send(shared_, setup_.payer, make, founding_wait_ms));
-        if (text_at(sent.receipt, "/status") != "0x1")
+        if (!sent.receipt.has_succeeded)
             return fail(errc::reverted, "the shared ledger did not create the inbox");
         if (sent.transaction.nonce >= wanted) return sent.transaction.nonce == wanted;
     }

@@ -243,7 +243,7 @@ Result<std::string> send_transactions(const fs::path& file, const chain::Genesis
                             sent.executed, file.string()));
         // Another member may have sent it.
         if (const auto receipt = done ? std::nullopt : TRY(fetch_receipt(node, one.hash)))
-            done = *receipt;
+            done = receipt->whole;
         const std::string hash = to_hex0x(one.hash.view());
         if (!done) {
             sent.refused.push_back(fmt::format("{}: {}", hash, done.error().detail));

@@ -121,7 +121,7 @@ Result<ExitCode> transfer_once(const TransferArguments& options) {
     };
     const auto sent = TRY(build_and_send(client, key, make, options.wait_ms));
     const auto done = TRY(executed_of(sent));
-    if (options.json) return print_json(done.receipt);
+    if (options.json) return print_json(done.receipt.whole);
     print_out("{} is in block {}, final\n", to_hex0x(done.transaction.view()), done.height());
     return ExitCode::ok;
 }
