@@ -26,15 +26,17 @@ void BlockFetch::need(Height upto) {
     is_needed_ = true;
 }
 
-// An observer trusts no single member. On its way to a recovery it has to, since a quorum may be
-// gone; it is not ready until it has checked the operators' approval there.
+// An observer trusts no single member, whatever the engine. The exception is an observer that has
+// not reached a recovery yet, because the quorum that could vouch for those blocks may be gone. It
+// is not ready until it has checked the operators' approval at that recovery.
 bool BlockFetch::members_may_lie() const {
     if (context_.observes && !context_.awaited) return true;
     return context_.genesis.quorum_rule() == chain::QuorumRule::two_thirds;
 }
 
-// Only the execution of this block shows which members attest the blocks above it. But the last
-// header of an epoch has their hash: if they are the present ones, the next epoch need not wait.
+// Only the execution of an epoch's last block shows which members attest the blocks above it. But
+// its header has their hash. If that is the hash of the present members, the next epoch need not
+// wait for the execution. A recovery replaces the members too, so it also ends the range.
 Height BlockFetch::attested_upto() const {
     const Height head = context_.head.number;
     if (!context_.genesis.traits().has_epochs)
@@ -54,8 +56,9 @@ bool BlockFetch::ends_epoch(const SyncBlock& block) const {
 }
 
 // The peer that named the target may have lied, or may have lost the block in a power cut. So the
-// node does not wait for a block that no peer has. On a busy ledger, each source has sent all its
-// blocks now and then, and that counts too. If the target exists after all, the engine asks again.
+// node does not wait for a block that no peer has. On a busy ledger, a source has now and then sent
+// all its blocks, and those empty replies count too. That does no harm: if the target exists after
+// all, the engine reports again that it is behind.
 bool BlockFetch::is_target_suspect() const {
     return in_vain_ >= context_.members.members.size();
 }
@@ -73,8 +76,9 @@ void BlockFetch::on_blocks(BlocksReply& reply) {
     take(reply.blocks);
 }
 
-// A block is executed if a quorum has signed for it, or for one above that names it; or, as the
-// newest may have no certificate yet, if a third of the weight has executed it.
+// A block is executed if a quorum has certified it, or a later block that descends from it. The
+// newest blocks may have no certificate yet. Such a block is executed if members with a third of
+// the weight report its hash, or with a majority where a majority certifies.
 void BlockFetch::examine_blocks(BlocksReply& reply) {
     struct Job {
         std::vector<SyncBlock> blocks;
@@ -85,6 +89,7 @@ void BlockFetch::examine_blocks(BlocksReply& reply) {
     // An answer to an earlier, repeated request overlaps.
     std::erase_if(job->blocks,
                   [&](const SyncBlock& block) { return block.header.number < job->from; });
+    // The members that attest the blocks above a change are not known yet.
     if (!context_.genesis.traits().has_epochs) {
         const auto last = std::ranges::find_if(
             job->blocks, [this](const SyncBlock& one) { return ends_epoch(one); });
@@ -98,6 +103,8 @@ void BlockFetch::examine_blocks(BlocksReply& reply) {
             job->found = examine(job->blocks, job->from, upto, members, instance, awaited, rule);
         },
         [this, job, rule, source = source_.id()] {
+            // While the lane worked, the source may have changed, or the engine may have delivered
+            // a block.
             if (!source_.expects_blocks(source) || job->from != pipeline_.next_height()) return;
             if (!job->found.error.empty()) return source_.give_up(job->found.error);
             const auto rest = std::span(job->found.hashes).subspan(job->found.certified);
@@ -105,12 +112,14 @@ void BlockFetch::examine_blocks(BlocksReply& reply) {
             uncertified_.note(source, first, rest);
             size_t good =
                 job->found.certified + uncertified_.believed(first, rest, context_.members, rule);
-            // A follower leaves the newest: it comes with its certificate when it asks again.
+            // No node waits for a follower. So it leaves the uncertified blocks for its next
+            // request, by which time they have certificates.
             if (job->found.certified > 0 && !rest.empty() && is_trailing()) {
                 good = job->found.certified;
                 target_ = first.previous();
             }
             uncertified_.forget(first.previous() + (good - job->found.certified));
+            // Another member may report the same hashes, and so add the weight that is missing.
             if (good == 0 && in_vain_ + 1 < context_.members.members.size()) {
                 ++in_vain_;
                 source_.next();
@@ -120,8 +129,10 @@ void BlockFetch::examine_blocks(BlocksReply& reply) {
         });
 }
 
-// A peer that does not know the newer rules executes by the first ones until a certificate proves
-// it wrong. Until then it offers its blocks, too.
+// A peer that does not know the newer rules executes by the first ones, until a certificate proves
+// it wrong. Its blocks may then leave out ordered transactions that the newer rules would include.
+// A block that leaves some out, and has no certificate, is safe only if the first rules are known
+// to hold for it, which needs all blocks below it to be executed.
 bool BlockFetch::may_lack_transactions(const SyncBlock& block) const {
     if (!block.header.extra_preimage.empty() || block.certificate || is_whole(block)) return false;
     return pipeline_.depth() > 0 || context_.rules > chain::RuleSet{};

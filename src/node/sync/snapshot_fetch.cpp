@@ -9,9 +9,9 @@
 namespace holdfast::node {
 namespace {
 
-/// Until the node checks again whether the disk has space for its pieces of old blocks.
+/// The pause before the node checks again whether the disk has space for its archive pieces.
 constexpr Duration pause_without_space = 10s;
-/// Until a peer without a certified block is asked again: it will have one soon.
+/// The pause before a peer without a certified block is asked again. It will soon have one.
 constexpr Duration pause_without_offer = 200ms;
 
 /// By the first rules, no header names the rules of the next block: only votes in the block do.
@@ -19,7 +19,8 @@ bool may_hold_vote(const chain::Header& header) {
     return header.extra_preimage.empty() && header.transactions_root != chain::empty_trie_root();
 }
 
-/// With as much of its transactions as a vote takes. Null: they are not those of the header.
+/// Decodes the transactions without recovering their senders, which a vote does not need. Returns
+/// null if they are not the transactions of the header.
 std::optional<chain::Block> block_of(const SyncBlock& sent) {
     if (sent.header.transactions_root != chain::ordered_root(sent.transactions))
         return std::nullopt;
@@ -75,8 +76,9 @@ void SnapshotFetch::on_timeout() {
     request();
 }
 
-// The earlier members certified the offered block. A recovery replaces the members that the block
-// itself brought, so then only the history has those.
+// The members before the offered block have certified it, so the history may end below that block,
+// and the offer brings the members after it. But if a recovery starts there, the offer has the
+// members of the recovery. A change in the block itself then has to come with the history.
 Height SnapshotFetch::last_of_history() const {
     const Height offered = offer_.block->header.number;
     return is_at_recovery_ ? offered : offered.previous();
@@ -141,8 +143,8 @@ void SnapshotFetch::follow_history(std::vector<chain::MemberChange> changes) {
             const bool passes_recovery =
                 context_.awaited && context_.awaited->height <= job->block.header.number;
             if (!job->good) {
-                // Early releases send a recovery as a change. If no peer has a better history,
-                // the valid part must do.
+                // Early releases send a recovery as if it were a change of members. If no peer has
+                // a better history, the valid part of this one must do.
                 const std::string why = describe(job->good.error());
                 if (!passes_recovery || !job->attested ||
                     with_bad_history_.insert(source_.id()).second)
@@ -186,7 +188,8 @@ void SnapshotFetch::on_blocks(NodeId from, BlocksReply& reply) {
     if (!expects(from, Phase::body) || !source_.is_waiting()) return;
     const chain::Header& offered = offer_.block->header;
     if (reply.lowest > offered.number) {
-        // A peer that took a snapshot itself lacks the body. If all peers do, the state must do.
+        // A peer that took a snapshot itself lacks the body. If all peers lack it, the node takes
+        // the state alone.
         if (without_body_.insert(source_.id()).second)
             return source_.give_up("it lacks the body of its snapshot's block");
         return fetch_state();

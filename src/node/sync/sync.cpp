@@ -19,7 +19,8 @@ Sync::Sync(const Context& context, ledger::Ledger& ledger, Pipeline& pipeline, H
 void Sync::on_catch_up(const consensus::CatchUp& wanted) {
     blocks_.need(wanted.upto);
     is_notable_ = true;
-    // A request that was only to explore may be lost, if that peer is down. This source is not.
+    // An open request of `explore` is replaced, since its peer may be down. The source that the
+    // engine names is known to run.
     if (active()) return;
     context_.log().info("sync", "behind: at block {}, fetching up to {} from peers",
                         context_.head.number, blocks_.target());
@@ -56,7 +57,8 @@ void Sync::on_blocks(NodeId from, BlocksReply& reply) {
     continue_search();
 }
 
-// The engine may deliver the block meanwhile.
+// A search is over as soon as the engine has delivered its block, since the node then needs another
+// one.
 bool Sync::is_searching() const {
     return source_.wanted() == SyncGoal::blocks && !context_.stopped() &&
            search_.is_open_for(pipeline_.next_height());
@@ -102,7 +104,7 @@ void Sync::wait_for_operator() {
     }
     search_.forget_tries();
     if (!context_.observes || context_.awaited) return source_.retry_later();
-    // Its feed takes over, which also asks the observer that this one follows.
+    // An observer returns to its feed, which also asks the observer that this one follows.
     source_.want(SyncGoal::nothing);
     source_.stop_waiting();
 }
@@ -122,14 +124,15 @@ bool Sync::prefers_snapshot(NodeId from, Height its_head) {
            tried_by_choice_.insert(from).second;
 }
 
-// The blocks are there, and their certificates may be waiting for this node's attestation.
+// A node that chose a snapshot does not wait for one, because the source has the blocks. The source
+// may lack a certified block just because it needs this node's attestation.
 void Sync::on_offer(NodeId from, SnapshotOffer& offer) {
     if (is_by_choice_ && !offer.block && snapshot_.expects_offer(from))
         return source_.give_up("it has no snapshot yet");
     snapshot_.on_offer(from, offer);
 }
 
-// False: the peer has nothing new.
+// Takes the reply to `explore`. Returns false if the peer has no block that is new here.
 bool Sync::learn_news(NodeId from, const BlocksReply& reply) {
     const Height next = pipeline_.next_height();
     blocks_.raise_target(reply.head);

@@ -1,5 +1,6 @@
-// Catching up outside the engine. Determines whether this node is behind, and whether it needs
-// blocks (node/sync/block_fetch.h) or a snapshot (node/sync/snapshot_fetch.h).
+// Catches up outside the engine. Determines whether this node is behind, and whether it needs
+// blocks (node/sync/block_fetch.h) or a snapshot (node/sync/snapshot_fetch.h). None of this state
+// is stored: after a restart, the node finds out again how far behind it is.
 #pragma once
 
 #include <set>
@@ -10,17 +11,26 @@
 
 namespace holdfast::node {
 
+/// The goal in SyncSource is the state of this machine:
+/// - From `nothing`, a report of the engine leads to `blocks`, and `explore` leads to `news`.
+/// - From `news`, a peer with more blocks leads to `blocks`. Any other reply, or none, leads back.
+/// - From `blocks`, the node turns to `snapshot` if no member sends the next block, or if it has no
+///   block at all and is very far behind. It returns to `nothing` once the target is executed.
+/// - From `snapshot`, it always returns to `blocks`, whether the snapshot was installed or not.
 class Sync {
   public:
-    /// A node without a seat is always a little behind. It is only worth a note beyond this.
+    /// A node without a seat is always a little behind. Only beyond so many blocks does it log
+    /// that, and report that it is syncing.
     static constexpr uint64_t trail_max = 256;
 
     struct Hooks {
-        /// The ledger is at `head` now, and the engine can continue from there.
+        /// The ledger has reached the target, and the engine can continue from the head.
         std::function<void()> caught_up;
-        /// A snapshot has replaced the ledger: everything that follows the head must be renewed.
+        /// A snapshot has replaced the ledger, and the blocks between were never executed here. So
+        /// each part that follows the head block by block must read its state from the store again.
+        /// The members are those in force after the header's block.
         std::function<void(const chain::Header&, const chain::MemberSet&)> jumped;
-        /// These two as in SnapshotFetch::Hooks.
+        /// See SnapshotFetch::Hooks for these two.
         std::function<std::function<bool()>(Height below)> saving;
         std::function<void()> import_ended;
     };
@@ -45,7 +55,7 @@ class Sync {
     }
     [[nodiscard]] bool is_idle() const { return source_.wanted() == SyncGoal::nothing; }
     [[nodiscard]] Height target() const { return blocks_.target(); }
-    /// There were blocks when it last explored.
+    /// Whether the peer that replied last to `explore` had blocks above those here.
     [[nodiscard]] bool found_blocks() const { return found_; }
     /// What the operator can do if only a snapshot would help, which would delete this node's old
     /// states. Otherwise empty.
@@ -74,13 +84,18 @@ class Sync {
     BlockFetch blocks_;
     BlockSearch search_;
     SnapshotFetch snapshot_;
-    std::optional<Height> waits_for_;  ///< the block that no member has sent
-    std::string waiting_text_;
+    /// The block that no member has sent, while only a snapshot could replace it. It is never
+    /// cleared: `left_behind` ignores it as soon as the node has that block.
+    std::optional<Height> waits_for_;
+    std::string waiting_text_;  ///< the advice of `left_behind`
     bool found_ = false;
-    bool is_notable_ = false;  ///< worth a line in the log
-    /// Peers that were asked for a snapshot although they have the blocks. Each is asked once.
+    bool is_notable_ = false;  ///< the start and the end of this catch-up are logged
+    /// Peers that were asked for a snapshot although they have the blocks. Each is asked only once
+    /// while the node runs. So if no snapshot succeeds, the node falls back on the blocks.
     std::set<NodeId> tried_by_choice_;
-    bool is_by_choice_ = false;  ///< the present snapshot
+    /// The source still had the next block in its last reply, so a snapshot from it only saves
+    /// time. The node then does not wait for a source that has no snapshot to offer.
+    bool is_by_choice_ = false;
 };
 
 }  // namespace holdfast::node

@@ -33,7 +33,7 @@ static_assert(2 * framing_bytes + chain::header_bytes_max + checkpoint_bytes_max
 static_assert(framing_bytes + history_bytes_max <= env::sent_bytes_max);
 static_assert(2 * chunk_bytes + chain::code_bytes_most <= env::sent_bytes_max);
 
-/// At least the size of its encoding.
+/// An upper bound on the size of the block's encoding.
 size_t bytes_in_reply(const SyncBlock& block) {
     size_t bytes = framing_bytes + chain::header_bytes_max + block.checkpoint.size();
     if (block.certificate) bytes += block.certificate->signatures.size() * signer_bytes;
@@ -42,8 +42,8 @@ size_t bytes_in_reply(const SyncBlock& block) {
     return bytes;
 }
 
-/// The first block from which a peer can continue. Old blocks that were fetched later have no
-/// checkpoint.
+/// The first block from which a peer can continue. A peer needs each block's checkpoint, and the
+/// old blocks that this node fetched after a snapshot have none.
 Height lowest_served(const ledger::LedgerView& reader) {
     Height lowest = reader.head().next();
     const Bytes from = keys::block_part(keys::BlockPart::checkpoint, reader.lowest_block());
@@ -75,8 +75,8 @@ BlocksReply read_blocks(const ledger::LedgerView& reader, Height from) {
     return reply;
 }
 
-// Of the newest certified block. The head is nearly always above it, and may stay uncertified until
-// the requesting peer has executed it too.
+// Offers the newest certified block, and not the head. The head is nearly always above that block,
+// and may stay uncertified until the requesting peer has executed it too.
 SnapshotOffer make_offer(const ledger::LedgerView& reader, const chain::Genesis& genesis,
                          chain::RuleSet newest) {
     SnapshotOffer offer;
@@ -86,7 +86,7 @@ SnapshotOffer make_offer(const ledger::LedgerView& reader, const chain::Genesis&
     auto members = reader.members(height);
     auto header = reader.header(height);
     auto checkpoint = reader.checkpoint(height);
-    // The last block before a recovery needs none: the operators have named it.
+    // The last block before a recovery needs no certificate, since the operators have named it.
     if (!certificate && reader.vouched_for(height)) certificate.emplace();
     if (!certificate || !members || !header || !checkpoint) return offer;
     // Headers of the first rules do not name the rules of the next block. If the block has a vote
@@ -144,8 +144,8 @@ void SyncServer::on_blocks_request(NodeId from, const BlocksRequest& request) {
     });
 }
 
-// The blocks after it must be here. Otherwise a peer that has the snapshot would request it again
-// and again.
+// A pinned snapshot is offered again only while the blocks after it are still here. Otherwise a
+// peer that has installed it could not continue, and would request it again and again.
 bool SyncServer::still_of_use(const PinnedSnapshot& held) const {
     return !held.is_sent &&
            lowest_served(context_.reader()) <= held.offer.block->header.number.next();
@@ -227,7 +227,7 @@ void SyncServer::on_chunk_request(NodeId from, const ChunkRequest& request) {
         });
 }
 
-// The same blocks each time, so that the peer can request the rest of a large one.
+// A repeated request selects the same blocks, so that the peer can fetch a large block in parts.
 void SyncServer::on_earlier_request(NodeId from, const EarlierRequest& request) {
     respond(from, [this, request] {
         const size_t most = portion(chunk_bytes, 8 * chunk_bytes_least);

@@ -14,8 +14,8 @@ void SyncSource::start_with(NodeId id) {
 
 // After each round of the members, one follower is asked. All members that are known here may be
 // gone, or may wait for this node, which has a seat by now. A follower's blocks count because of
-// their certificates. And a member that this node does not hear may merely have nothing to send to
-// a node without a seat.
+// their certificates. Unreachable members are asked in the end too: such a member may be running,
+// and merely send nothing to this node because it has lost its seat.
 void SyncSource::next() {
     is_given_up_ = false;
     const NodeId before = is_aside_ ? last_member_ : id_;

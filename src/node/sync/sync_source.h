@@ -1,5 +1,6 @@
 // The peer that a node catches up from: which one it is, what it is asked for, and when to ask
-// again. One request is out at a time. After silence or a useless answer, the next peer is asked.
+// again. One request is pending at a time. After silence or a useless reply, the next peer is
+// asked.
 #pragma once
 
 #include "base/retry.h"
@@ -11,8 +12,8 @@ class SyncSource {
   public:
     enum class SyncGoal : uint8_t {
         nothing,
-        news,    ///< whether the peer has blocks that follow the head
-        blocks,  ///< they are fetched and executed
+        news,    ///< to learn whether the peer has blocks that follow the head
+        blocks,  ///< to fetch and execute those blocks
         snapshot
     };
 
@@ -21,7 +22,7 @@ class SyncSource {
     [[nodiscard]] NodeId id() const { return id_; }
     [[nodiscard]] SyncGoal wanted() const { return wanted_; }
     void want(SyncGoal wanted) { wanted_ = wanted; }
-    /// Whether such an answer of this peer is still of interest.
+    /// Whether a reply with blocks from this peer is still of interest.
     [[nodiscard]] bool expects_blocks(NodeId from) const {
         return (wanted_ == SyncGoal::news || wanted_ == SyncGoal::blocks) && is_source(from);
     }
@@ -29,10 +30,11 @@ class SyncSource {
         return wanted_ == SyncGoal::snapshot && is_source(from);
     }
 
-    /// This peer has the blocks; if the id is null, the next one may.
+    /// Makes this peer the source. A null id chooses the next peer in turn.
     void start_with(NodeId id);
     void next();
-    /// The source is of no use: it is no longer heard, and another one is asked for blocks later.
+    /// Ignores the source from now on, and ends a snapshot from it. When the timer expires, the
+    /// next peer is asked for blocks.
     void give_up(std::string_view why);
 
     void send_request(const Message& message) {
@@ -42,12 +44,14 @@ class SyncSource {
     void retry_later() {
         next_request_at_ = context_.now() + std::max(retry_interval, retry_.next());
     }
-    /// Never later than is planned, or a peer could postpone it forever.
+    /// Brings the timer forward, but never postpones it. Otherwise a peer could remain the source
+    /// forever by repeating an empty reply.
     void retry_within(Duration delay) {
         const Instant then = context_.now() + delay;
         next_request_at_ = std::min(then, next_request_at_.value_or(then));
     }
-    /// An answer came, or a lane is busy with it.
+    /// Stops the timer, because a reply has come, or because a lane is checking it. Whatever
+    /// follows must start the timer again, or end the goal.
     void stop_waiting() { next_request_at_.reset(); }
     [[nodiscard]] bool is_waiting() const { return next_request_at_.has_value(); }
     [[nodiscard]] std::optional<Instant> deadline() const { return next_request_at_; }
@@ -65,13 +69,24 @@ class SyncSource {
 
     const Context& context_;
     NodeId id_;
+    /// Set by `give_up`, and cleared when a source is chosen. The replies of that peer are ignored
+    /// meanwhile, so that it cannot begin another attempt by itself.
     bool is_given_up_ = false;
     SyncGoal wanted_ = SyncGoal::nothing;
+    /// When the pending request counts as lost, or the next one is due. Null: the node is idle, or
+    /// a lane is working on the last reply.
     std::optional<Instant> next_request_at_;
+    /// Lengthens the time-out with each request that has no useful reply, since a large reply on a
+    /// slow network may need longer.
     Retry retry_{{.first = retry_interval, .cap = 4 * retry_interval}, 0};
-    bool is_aside_ = false;  ///< the source is a follower, or a member that this node does not hear
+    /// The source is outside the usual round of members: it is a follower, or a member from which
+    /// this node receives nothing.
+    bool is_aside_ = false;
+    /// Where the round of members continues after such a source, and which such source was last.
     NodeId last_member_, last_aside_;
-    unsigned rounds_ = 0;  ///< of the members that this node hears, since the last block
+    /// Rounds through the reachable members since a block last arrived. After `rounds_alone_max` of
+    /// them, the unreachable members are asked too.
+    unsigned rounds_ = 0;
 };
 
 }  // namespace holdfast::node

@@ -31,7 +31,10 @@ void SyncedChecks::queue(Check check) {
     if (waiting_.size() == checks_in_job) start_job();
 }
 
-// The members may change before a block's turn. So each item notes which ones signed.
+// Certificates are checked against the members of this moment, but an earlier block in the pipeline
+// may change the members. So each item notes the set that its certificate matched. The pipeline
+// discards that result if other members are in force at the block's turn, and the attestor then
+// checks the certificate against those.
 void SyncedChecks::start_job() {
     if (waiting_.empty()) return;
     const auto checks = std::make_shared<const std::vector<Check>>(std::exchange(waiting_, {}));

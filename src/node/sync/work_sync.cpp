@@ -9,15 +9,15 @@ namespace holdfast::node {
 namespace {
 
 constexpr Duration work_retry_timeout = 2s;
-/// Kept in memory until they have more work than the blocks here. Fewer blocks than this are not
-/// final.
+/// Fetched blocks stay in memory until they have more work than the chain here. The limit is above
+/// the number of blocks that are not final, which such a chain has to outweigh.
 constexpr size_t chain_blocks_max = 4096;
 constexpr size_t chain_bytes_max = 64 << 20;
 /// How long a finding counts. The engine requests another search three times a minute.
 constexpr Duration finding_kept = 60s;
-/// Longer, since it took a whole chain to find this.
+/// This finding is kept for longer, since a whole chain had to be fetched for it.
 constexpr Duration outweighed_kept = 600s;
-/// For fetching that chain. How much work it has is not known before all of it is here.
+/// The time allowed for fetching that chain. Its work is not known before all of it is here.
 constexpr Duration parted_timeout = 60s;
 
 constexpr std::string_view parted = "its chain parts from what is final here";
@@ -38,7 +38,8 @@ void WorkSync::on_catch_up(const consensus::CatchUp& wanted) {
     if (hooks_.is_level()) begin();
 }
 
-// From the newest final block on: the peer may have other blocks above it.
+// Begins an attempt above the newest final block, and not above the head, because the peer may have
+// other blocks between the two.
 void WorkSync::begin() {
     const ledger::LedgerView reader = context_.reader();
     const Height base = from_.previous();
@@ -76,8 +77,9 @@ void WorkSync::try_next_peer(std::string_view why) {
     begin();
 }
 
-/// The network was divided for too long. The work of the other side's chain counts from the last
-/// block that both sides have.
+/// The source's chain branches off below the final blocks here, because the network was divided for
+/// too long. Begins again further down, to find the last block in common and compare the work from
+/// there. Returns false if there is no point in that, or no lower block.
 bool WorkSync::step_back() {
     // This chain was compared not long ago.
     if (source_ == outweighed_by_ && context_.now() < outweighed_until_) return false;
@@ -132,7 +134,7 @@ void WorkSync::on_blocks(NodeId from, BlocksReply& reply) {
     request();
 }
 
-/// Why the block does not follow; empty if it does.
+/// Appends the block to `chain_`. Returns why it does not follow, or nothing if it does.
 std::string_view WorkSync::take(SyncBlock& block) {
     const auto extra = chain::extra_of(block.header);
     if (!extra || block.header.number != next_) return "it sends blocks out of order";
@@ -155,7 +157,8 @@ std::string_view WorkSync::take(SyncBlock& block) {
     return {};
 }
 
-// From the store: the lane may be rolling back the block that is still the node's head.
+// Reads the head from the store, and not from the context: the lane may be rolling back the block
+// that the context still names.
 U256 WorkSync::work_here() const {
     const ledger::LedgerView reader = context_.reader();
     const Height head = reader.head();
@@ -168,7 +171,7 @@ U256 WorkSync::work_here() const {
     return proven->work;
 }
 
-// No block confirms the newest one yet.
+// The work of the newest fetched block does not count, since that block will not be executed yet.
 bool WorkSync::is_worth_more() const {
     return chain_.size() > 1 && chain_[chain_.size() - 2].work > work_here();
 }
@@ -186,7 +189,8 @@ void WorkSync::on_level() {
     });
 }
 
-// The engine is paused meanwhile: it would move the ledger to another block.
+// Rolls the ledger back to the last block in common, and executes the fetched chain from there. The
+// ledger may have moved since the blocks were fetched, so the comparison is repeated first.
 void WorkSync::replace() {
     const ledger::LedgerView reader = context_.reader();
     const Height base = chain_.front().block.header.number.previous();

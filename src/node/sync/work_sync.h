@@ -15,11 +15,12 @@ class WorkSync {
   public:
     struct Hooks {
         std::function<std::optional<consensus::Proven>(ByteView parent, ByteView checkpoint)> prove;
-        /// The ledger has reached the engine's newest block.
+        /// Whether the ledger has executed the engine's newest block.
         std::function<bool()> is_level;
-        /// The engine must wait...
+        /// Makes the engine wait, so that it does not move the ledger to another block while the
+        /// fetched chain is executed.
         std::function<void()> pause;
-        /// ...until it learns the ledger's present block.
+        /// Lets the engine continue from the block that the ledger has now.
         std::function<void()> resume;
     };
 
@@ -38,8 +39,8 @@ class WorkSync {
     /// A problem with the peers' chains that only an operator can repair.
     enum class Finding : uint8_t {
         none,
-        left_behind,  ///< no peer keeps the blocks between
-        outweighed,   ///< a chain with more work parts below the final blocks here
+        left_behind,  ///< no peer keeps the blocks that follow the final ones here
+        outweighed,   ///< a chain with more work branches off below the final blocks here
     };
     [[nodiscard]] Finding finding() const;
 
@@ -54,11 +55,11 @@ class WorkSync {
         ready,       ///< the fetched chain has more work: it waits until the ledger is level
         executing,   ///< the engine waits
     };
-    /// A block that follows the one before, as far as its header shows.
+    /// A block whose header follows the one before it, and proves its work. It is not executed yet.
     struct Fetched {
         SyncBlock block;
         Hash32 hash;
-        U256 work;
+        U256 work;  ///< of the whole chain up to this block
     };
 
     void begin();
@@ -75,22 +76,38 @@ class WorkSync {
     Pipeline& pipeline_;
     Hooks hooks_;
     Phase phase_ = Phase::idle;
-    Height first_;  ///< block that is not final here
-    Height from_;   ///< the same, or the lower block at which another chain parts
+    /// The first block that was not final here when the engine asked. Fetching begins there, since
+    /// the peer may have other blocks from that height on.
+    Height first_;
+    /// The block at which this attempt began. It is below `first_` only while `step_back` searches
+    /// for the last block in common with the source, and returns to `first_` with the next peer.
+    Height from_;
+    /// The height that the engine named. It is only shown in the status: work decides when to stop.
     Height target_;
     NodeId source_;
-    size_t tried_ = 0;           ///< peers without success, one after the other
-    size_t lacking_ = 0;         ///< of these, peers without blocks that are so old
-    Instant give_up_at_;         ///< on a peer whose chain parts below the final blocks here
-    Instant left_behind_until_;  ///< how long a finding counts
+    /// The peers that have failed since the engine asked. After all neighbours, the node gives up.
+    size_t tried_ = 0;
+    /// How many of those had deleted the blocks. If all had, the finding is `left_behind`.
+    size_t lacking_ = 0;
+    /// When to give up a source whose chain branches off below the final blocks here. Such a chain
+    /// can never be adopted, so it must not keep the node from other peers for long.
+    Instant give_up_at_;
+    /// Until when each finding is reported. Adopting a fetched chain ends both findings.
+    Instant left_behind_until_;
     Instant outweighed_until_;
+    /// The peer with the heavier chain of the finding `outweighed`. While that finding lasts, its
+    /// chain is not fetched again.
     NodeId outweighed_by_;
+    /// The fetched blocks that are not in the pipeline, the oldest first. The newest one is never
+    /// executed, because only the work of the next block confirms its hash. It stays here as the
+    /// start of the next batch. Each attempt, and a block with a wrong result, clear the list.
     std::deque<Fetched> chain_;
-    size_t chain_bytes_ = 0;
-    Hash32 parent_hash_;  ///< of the next block
+    size_t chain_bytes_ = 0;  ///< of transactions since the attempt began, or since the last batch
+    /// The hash and the checkpoint that the block at `next_` must follow.
+    Hash32 parent_hash_;
     Bytes parent_checkpoint_;
-    Height next_;
-    Height head_there_;
+    Height next_;        ///< the height of the next block to request
+    Height head_there_;  ///< the source's head, by its last reply
     std::optional<Instant> retry_at_;
 };
 
