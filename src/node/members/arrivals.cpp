@@ -9,12 +9,12 @@ namespace holdfast::node {
 namespace {
 
 constexpr Duration notice_interval = 1s;
-/// Between the turns of two members to bring it.
+/// The time between the turns of two members to send the transaction.
 constexpr Duration bringing_turn = 2s;
 constexpr Duration bring_again = 10s;
 constexpr uint64_t arrive_gas = 1'000'000;
-/// So many blocks may come before the notice is executed: on a busy ledger, those of a tenth of a
-/// second.
+/// The ledger refuses a notice whose block is too old. So many blocks may be executed before the
+/// transaction is: on a busy ledger, those of a tenth of a second.
 constexpr uint64_t blocks_to_spare = 32;
 
 }  // namespace
@@ -51,7 +51,8 @@ bool Arrivals::is_expected(NodeId id) const {
     return ledger::expected_member(context_.reader(), context_.genesis, id).has_value();
 }
 
-// Where no member has an account for it, this node's own has to do.
+// The node notes its own arrival too, and so pays for it if no member has done that before its
+// turn.
 void Arrivals::announce() {
     if (is_signing_) return;
     is_signing_ = true;
@@ -73,6 +74,7 @@ void Arrivals::bring_due() {
     const ledger::LedgerView reader = context_.reader();
     for (auto& [id, pending] : arrivals_) {
         const chain::Arrival& arrival = pending.notice.arrival;
+        // A notice counts only for a recent block of this node's own chain.
         if (context_.now() < pending.bring_at ||
             reader.block_hash(arrival.height) != arrival.block ||
             arrival.height + (ledger::arrival_age_max - blocks_to_spare) < reader.head())

@@ -1,7 +1,7 @@
-// A node that is to become a member signs its newest block once it has caught up, and one of the
-// nodes that hear it brings the signature to the ledger: only then the member counts
-// (chain/arrival.h). The members do so in turns, each from its own account, so that a newcomer
-// without money gets its seat; it pays for itself only where no member can.
+// A new member counts only once its node has shown that it runs (chain/arrival.h). That node signs
+// its newest block when it has caught up, and a member sends the signature to the ledger. The
+// members do so in turns, each from its own account, so that a newcomer without money gets its
+// seat. The newcomer's own turn comes last.
 #pragma once
 
 #include <map>
@@ -22,7 +22,7 @@ class Arrivals {
   private:
     struct PendingArrival {
         ArrivalNotice notice;
-        Instant bring_at;
+        Instant bring_at;  ///< when this node sends the transaction, unless the ledger has it
     };
     void announce();
     void note(const ArrivalNotice& notice);
@@ -32,8 +32,11 @@ class Arrivals {
     const Context& context_;
     Payer& payer_;
     std::function<bool()> is_caught_up_;
+    /// The newest notice of each expected member, this node included. A newer notice replaces the
+    /// older one but keeps its turn: otherwise the notices, which come each second, would postpone
+    /// the turn forever. An entry is dropped when the ledger no longer expects that member.
     std::map<NodeId, PendingArrival> arrivals_;
-    bool is_signing_ = false;  ///< a device
+    bool is_signing_ = false;  ///< a signature is pending; a signing device can take long
     Instant look_at_;
 };
 

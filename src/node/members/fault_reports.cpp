@@ -8,8 +8,10 @@ namespace holdfast::node {
 namespace {
 
 constexpr Duration look_interval = 2s;
-/// Between the turns of two members to send the transaction.
+/// The time between the turns of two members to send the transaction.
 constexpr Duration turn = 2s;
+/// Limits the reports that peers can add. This node's own reports are always kept, and so are
+/// further votes for them.
 constexpr size_t reports_max = 256;
 
 }  // namespace

@@ -22,6 +22,7 @@ class FaultReports {
     [[nodiscard]] std::optional<Instant> deadline() const { return look_at_; }
 
   private:
+    /// What this node observes of a member, and since when without a change.
     struct ObservedState {
         chain::Reachability condition = chain::Reachability::back;
         Instant since;
@@ -33,9 +34,16 @@ class FaultReports {
     const Context& context_;
     Payer& payer_;
     std::function<std::vector<MissingMember>()> missing_;
+    /// A report is signed only after the condition has lasted for health::Limits::reported_after,
+    /// so that a restart causes no transaction.
     std::map<NodeId, ObservedState> seen_;
+    /// The signatures of each report, this node's own included. A report names how many reports the
+    /// ledger had about that member before. So it is dropped here once the ledger has one more, and
+    /// its signatures can never count again.
     std::map<chain::FaultReport, Signatures> votes_;
-    std::map<chain::FaultReport, Instant> bring_at_;  ///< if a quorum agrees
+    /// When this node sends each report that a quorum has signed. The first time is its turn among
+    /// the members, and each attempt sets the next one. An entry goes with its votes.
+    std::map<chain::FaultReport, Instant> bring_at_;
     Instant look_at_;
 };
 

@@ -1,4 +1,4 @@
-// A small message to everybody every few seconds, and what came of late.
+// Each node repeats its announcement every few seconds, so an entry that is not renewed expires.
 #include "node/members/known_rules.h"
 
 namespace holdfast::node {

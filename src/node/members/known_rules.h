@@ -15,10 +15,11 @@ class KnownRules {
     void on_announced(NodeId from, const RulesKnown& announced) {
         announced_[from] = {announced.newest, context_.now()};
     }
-    /// Notifies the peers, now and then.
+    /// Announces this node's rules every few seconds, and forgets peers that have been silent for
+    /// long.
     void on_tick();
     [[nodiscard]] std::optional<Instant> deadline() const { return next_; }
-    /// By peers that have spoken of late, by ascending id.
+    /// The newest rules that each peer has announced recently, by ascending id.
     [[nodiscard]] std::vector<std::pair<NodeId, chain::RuleSet>> all() const;
 
   private:

@@ -44,8 +44,8 @@ void LatencyTracker::send_request(NodeId to, Peer& peer) {
     send(to, Echo{.number = peer.awaited, .is_reply = false});
 }
 
-// Not by Context::send, which would postpone the next heartbeat: for an older release, an echo is
-// no sign of life.
+// Does not use Context::send, which would postpone the next heartbeat. A node of an older release
+// does not count an echo as a sign of life.
 void LatencyTracker::send(NodeId to, const Echo& echo) const {
     context_.ports.transport.send(to, env::Priority::consensus, encode_message(echo));
 }
@@ -65,8 +65,9 @@ void LatencyTracker::on_echo(NodeId from, const Echo& echo) {
     follow();
 }
 
-// The nearest members that are heard and make a quorum. So members that answer late, on purpose or
-// not, count only while the ledger cannot do without them.
+// The round trip to the farthest of the nearest members that make a quorum; null if the reachable
+// members make none. So members that reply late, on purpose or not, count only while the ledger
+// cannot do without them.
 std::optional<Duration> LatencyTracker::to_a_quorum() const {
     std::vector<std::pair<Duration, uint64_t>> weights;
     for (const chain::Member& member : context_.members.members) {

@@ -11,12 +11,13 @@
 
 namespace holdfast::node {
 
-/// At least `configured`, and long enough that half of it remains after a round trip.
+/// The time-out to use: at least `configured`, and so long that half of `configured` remains after
+/// a round trip.
 Duration timeout_for(Duration configured, Duration round_trip);
 
 class LatencyTracker {
   public:
-    /// `changed` is called when `connectivity` has another round trip.
+    /// `changed` is called each time `connectivity.round_trip` gets a new value.
     LatencyTracker(const Context& context, Connectivity& connectivity,
                    std::function<void()> changed)
         : context_(context), connectivity_(connectivity), changed_(std::move(changed)) {}
@@ -27,10 +28,12 @@ class LatencyTracker {
 
   private:
     struct Peer {
-        uint64_t awaited = 0;  ///< the number of the echo in flight; 0: none
+        /// The number of the echo in flight; 0: none. A reply with another number is ignored, so
+        /// that a late reply cannot pass for a quick one.
+        uint64_t awaited = 0;
         Instant sent_at;
-        std::vector<Duration> samples;  ///< of the measurement in progress
-        Duration round_trip{};          ///< by the last complete one; 0 until then
+        std::vector<Duration> samples;  ///< the round trips of the measurement in progress
+        Duration round_trip{};  ///< the result of the last complete measurement; 0 before the first
     };
     void send_request(NodeId to, Peer& peer);
     void send(NodeId to, const Echo& echo) const;
@@ -40,8 +43,9 @@ class LatencyTracker {
     const Context& context_;
     Connectivity& connectivity_;
     std::function<void()> changed_;
+    /// One entry for each other member. A member that leaves is dropped at the next tick.
     std::map<NodeId, Peer> peers_;
-    uint64_t echoes_ = 0;
+    uint64_t echoes_ = 0;  ///< how many requests were sent, which numbers them
     Instant next_;
 };
 

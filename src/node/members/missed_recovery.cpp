@@ -11,10 +11,11 @@
 namespace holdfast::node {
 namespace {
 
-/// So many different reports are kept.
+/// Reports of at most so many different recoveries are kept.
 constexpr size_t stories_max = 16;
 
-/// Whether operators approved `other` too, in the place of `known[index]`.
+/// Whether the operators have also approved `other`, in the place of `known[index]`. Only then does
+/// the contradiction stop this node: otherwise any peer could stop it with an invented recovery.
 Status check_rival(const Context& context, const chain::Recoveries& known, size_t index,
                    const chain::Recovery& other) {
     const auto by = [&](const std::optional<chain::MemberSet>& deciding) {
@@ -32,7 +33,10 @@ Status check_rival(const Context& context, const chain::Recoveries& known, size_
 Status MissedRecovery::check(NodeId from, const chain::Recoveries& all, size_t next) {
     const auto rule = context_.genesis.quorum_rule();
     const ledger::LedgerView reader = context_.reader();
-    // This ledger has the blocks up to the recovery, and the members there.
+    // The operators of the members after the recovery's certified block decide. If this store has
+    // that block (`is_near`), it knows these members, and the result is final. Otherwise the newest
+    // known members stand in for them: the present ones if this is the next recovery to reach
+    // (`is_here`), or else those of the recovery before.
     const bool is_here = next == ledger::recoveries_reached(reader.view());
     const bool is_near = is_here && all[next].certified <= reader.head();
     const auto deciding = is_near   ? ledger::deciding_members(reader.view(), all, next)
@@ -43,7 +47,8 @@ Status MissedRecovery::check(NodeId from, const chain::Recoveries& all, size_t n
                           ? chain::check_recovery(all[next], before, *deciding, rule)
                           : fail(chain::errc::recovery_invalid, "the deciding members are unknown");
     if (approved || is_near || hooks_.can_vote()) return approved;
-    // The members may have changed on the way there.
+    // The approval may have failed only because the members changed in blocks that this node lacks.
+    // So reports count instead. Where members do not lie, one report is enough.
     if (reporters_.size() >= stories_max) reporters_.clear();
     auto& reporters = reporters_[all[next].name()];
     reporters.insert(from);
@@ -84,10 +89,13 @@ void MissedRecovery::on_announced(NodeId from, ByteView recoveries) {
         // Those that cannot be checked yet come again, when this node is closer to them.
         size_t good = known.size();
         Status approved;
+        // Recoveries that cannot be checked yet are announced again, when this node is closer to
+        // them.
         while (good < all->size() && (approved = check(from, *all, good))) ++good;
         if (good == known.size()) return warn(from, (*all)[good], approved.error());
         all->resize(good);
     } else {
+        // Neither list begins with the other, so they differ at an index that both have.
         size_t index = 0;
         while (known[index].name() == (*all)[index].name()) ++index;
         if (const Status approved = check_rival(context_, known, index, (*all)[index]); !approved) {
@@ -106,8 +114,10 @@ void MissedRecovery::on_announced(NodeId from, ByteView recoveries) {
         "node", "the operators let the ledger go on after block {} {}; this node follows",
         all->back().height,
         chain::is_restart(all->back()) ? "from a backup" : "without members that are gone");
-    // A node that votes now has not voted in the new instance. One that lost its journal may have.
-    // So may a founder without any past: it looks the same after `init --found` on a new disk.
+    // The new journal may vote at once only if this node has never voted in the new instance. That
+    // holds for a node that votes now, since it votes in the old one. A node that has lost a
+    // journal may have voted with it. So may a founder without any past, because a node looks the
+    // same after `init --found` on a new disk.
     const bool has_no_past = !context_.has_run && context_.head.number == Height{} &&
                              context_.genesis.members.find(context_.config.self) != nullptr;
     const bool is_newborn = !has_no_past && (hooks_.can_vote() || hooks_.never_could_vote());

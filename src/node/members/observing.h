@@ -6,16 +6,17 @@
 
 namespace holdfast::node {
 
-/// Replaces the checkpoint of a block from an observer, since no certificate covers checkpoints.
-/// No engine can decode it.
+/// Replaces the checkpoint of each block that came from an observer. No certificate covers
+/// checkpoints, so an observer could forge them. No engine can decode this value.
 inline Bytes unchecked_checkpoint() {
     return {0};
 }
-/// Whether the engine can start at a block with this checkpoint. Raft and Paxos need a member's.
-/// Byzantine agreement trusts none, and finds its place without one.
+/// Whether the engine can start at a block with this checkpoint. Raft and Paxos need a checkpoint
+/// that a member has sent. Byzantine agreement trusts none, and finds its place without one.
 bool can_resume_at(ByteView checkpoint, const chain::Genesis& genesis);
 
-/// At the reader's head. Also true for any other node while its engine cannot start there.
+/// Whether the node must run as an observer, by the state at the reader's head. That is also true
+/// for a promoted observer, as long as its engine cannot start at the head.
 bool must_observe(const ledger::LedgerView& reader, const chain::Genesis& genesis,
                   const Config& config);
 
@@ -23,7 +24,8 @@ bool must_observe(const ledger::LedgerView& reader, const chain::Genesis& genesi
 inline bool is_promoted(const Context& context) {
     return context.is_member() || context.is_let_in();
 }
-/// It observes because its operator or the ledger says so.
+/// Whether the node observes because its settings or the ledger make it an observer, and not merely
+/// because its engine cannot start yet.
 inline bool is_declared_observer(const Context& context) {
     return context.observes &&
            (context.config.observer.on || context.is_observer(context.config.self));

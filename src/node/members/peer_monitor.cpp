@@ -43,6 +43,8 @@ void PeerMonitor::watch_members() {
             if (ledger::faults_of(reader, member.id).silent_since != Height{})
                 reported.push_back(member.id);
         }
+    // Members that the ledger lists as silent are passed on too, so that a node that has just
+    // started or joined skips their turns.
     detector_.watch(context_.now(), others, reported);
     std::erase_if(context_.last_sent_at, [&](const auto& entry) {
         return std::ranges::find(others, entry.first) == others.end();
@@ -234,7 +236,8 @@ bool PeerMonitor::knows_others() const {
            });
 }
 
-// If members may lie, members with a third of the weight must have this block.
+// If members may lie, those that claim the block must have a third of the weight, so that one of
+// them is honest.
 Height PeerMonitor::others_at() const {
     std::vector<std::pair<Height, uint64_t>> claimed;
     for (const chain::Member& member : context_.members.members)
@@ -251,9 +254,9 @@ Height PeerMonitor::others_at() const {
     return {};
 }
 
-// The median of all clocks, this one included: one dishonest member cannot move it. Of two clocks
-// that differ, the earlier one: if a ledger's time is ahead, it stays ahead until the clocks reach
-// it.
+// The common clock is the median of this node's clock and those of the members in touch, so one
+// wrong clock among three or more cannot move it far. Of two middle values, it takes the earlier
+// one: a ledger's time never goes back, so a time that is ahead stays until the clocks reach it.
 void PeerMonitor::compare_clocks() {
     std::vector<int64_t> clocks;
     for (const chain::Member& member : context_.members.members)

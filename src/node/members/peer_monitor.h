@@ -11,9 +11,14 @@
 
 namespace holdfast::node {
 
+/// A member is *in touch* if three things hold: it has a connection, the failure detector finds it
+/// alive, and it takes part while blocks are executed. The last excludes a node that has stopped
+/// but still serves requests. These findings affect the status, the turns of leaders and the choice
+/// of sources, but never safety. None is stored, so after a restart they are made again.
 class PeerMonitor {
   public:
-    /// Gets the members that no node hears, after each change.
+    /// Gets the members from which neither this node nor any node that it asks receives anything,
+    /// each time that list changes.
     using OnSilent = std::function<void(const std::vector<NodeId>&)>;
 
     PeerMonitor(const Context& context, Connectivity& connectivity, OnSilent silent);
@@ -21,7 +26,8 @@ class PeerMonitor {
     /// All peers that this node can reach. Until the first call, all count as reachable.
     void on_neighbours(std::vector<NodeId> reachable);
     void on_message(NodeId from, const Message& message);
-    /// A block was executed: each member that takes part has a reason to send something.
+    /// Call it when the head moves. Each member that takes part then has a reason to send
+    /// something.
     void on_progress() { progress_at_ = context_.now(); }
     /// Notes and logs which members have come and gone.
     void look();
@@ -33,33 +39,38 @@ class PeerMonitor {
         uint64_t weight = 0, weight_here = 0;
     };
     [[nodiscard]] Count count() const;
-    /// The members in contact can decide something.
+    /// Whether the members in touch, this node included, are a quorum.
     [[nodiscard]] bool is_quorum() const;
     /// "2 of 4 members in touch".
     [[nodiscard]] std::string count_text() const;
     [[nodiscard]] std::vector<MissingMember> missing() const;
     [[nodiscard]] bool reaches_a_member() const;
     [[nodiscard]] bool reaches_no_peer() const { return reachable_ && reachable_->empty(); }
-    /// There are or were other peers.
+    /// Whether the ledger has other members, or this node has ever had a peer.
     [[nodiscard]] bool knows_others() const;
-    /// The newest block that the others have, by the report of an honest member; 0 if none has
-    /// reported.
+    /// The newest block that the other members report. If members may lie, it is the newest that an
+    /// honest one must have. It is 0 if too few have reported.
     [[nodiscard]] Height others_at() const;
 
   private:
     struct Peer {
-        Instant last_seen;  ///< a message that only a member that takes part sends
-        Height height;      ///< its newest block, by its last report
-        /// Its clock, less this machine's monotonic one. A late message makes the clock seem
-        /// behind, so the highest of the last values is the best.
+        /// When the peer last sent a message of its engine or an attestation. A new connection
+        /// resets it, so that the peer has time to send one.
+        Instant last_seen;
+        Height height;  ///< its newest block, by its last attestation or reply with blocks
+        /// The peer's wall clock minus this machine's monotonic clock, for its last heartbeats. A
+        /// delayed heartbeat makes the clock seem behind, so the highest value is the best.
         std::deque<int64_t> clocks_ms;
         void note_clock(int64_t clock_ms);
-        /// When its connection was lost last. If it is back at once, the member was not away: two
-        /// dials at the same time replace each other.
+        /// When its connection was last lost, by the monotonic clock and by the wall clock. The
+        /// peer still counts as reachable for a moment, because two nodes that dial each other at
+        /// the same time replace their connection.
         std::optional<Instant> lost_at;
         WallMillis lost_ms = 0;
+        /// Whether the member was in touch at the last `look`. It only serves to notice changes:
+        /// counts use the function `is_here`.
         bool is_here = false;
-        WallMillis since_ms = 0;  ///< when that changed last
+        WallMillis since_ms = 0;  ///< when `is_here` last changed
         LogGate gate;
     };
     Peer& peer(NodeId id);
@@ -75,11 +86,18 @@ class PeerMonitor {
     Connectivity& connectivity_;
     OnSilent silent_;
     health::Detector detector_;
-    std::optional<uint64_t> watched_epoch_;  ///< of the members that it watches
-    std::vector<NodeId> reported_silent_;
-    std::optional<std::vector<NodeId>> reachable_;  ///< by ascending id
-    bool had_company_ = false;
+    /// The epoch of the members that the detector watches. Each tick compares it with the context,
+    /// so a change of members needs no notice, whether a block or a snapshot brought it. Null: this
+    /// node has no seat or the members do not vote, so no member is watched.
+    std::optional<uint64_t> watched_epoch_;
+    std::vector<NodeId> reported_silent_;  ///< what `silent_` was last called with
+    /// The peers with a connection, by ascending id. Null until the network first reports them.
+    std::optional<std::vector<NodeId>> reachable_;
+    bool had_company_ = false;  ///< some peer was reachable since the start
+    /// When the head last moved. A member's silence is measured up to this moment, and not up to
+    /// now. So on a ledger that stands still, no member is blamed for sending nothing.
     Instant progress_at_;
+    /// An entry is dropped once its peer is neither a member nor reachable.
     std::map<NodeId, Peer> peers_;
 };
 

@@ -72,7 +72,7 @@ void Peers::look_at_role() {
 }
 
 // A node learns from its peers that the ledger names other keys for it. If they refused its former
-// key at once, it might never hear of that. Once it has both keys, it proves whichever they expect.
+// key at once, it might never learn that. Once it has both keys, it proves whichever they expect.
 PeerSet Peers::with_former_keys(PeerSet peers) const {
     for (chain::Member& peer : peers.members.members) {
         const chain::Member* known = published_.find(peer.id);
@@ -84,7 +84,7 @@ PeerSet Peers::with_former_keys(PeerSet peers) const {
     return peers;
 }
 
-// Former members have blocks too, and perhaps no other peer does.
+// Former members are listed as sources too, since they may be the only peers with some blocks.
 void Peers::publish_peers() {
     const chain::MemberSet members = counted_members();
     for (const chain::Member& one : published_.members)
@@ -136,8 +136,8 @@ void Peers::let_leave(const chain::Member& peer) {
     leaving_.push_back({.peer = peer, .until = context_.now() + removed_peers_stay});
 }
 
-// They stay until the engine counts its quorums in the newest set. To get there, it may need their
-// votes. [Raft §6]
+// Former members stay until the engine counts its quorums in the newest set. To get there, it may
+// need their votes. [Raft §6]
 void Peers::part_from_former_members() {
     if (!former_members_stay_) return;
     const auto is_member = [this](NodeId id) { return context_.members.find(id) != nullptr; };
@@ -146,7 +146,7 @@ void Peers::part_from_former_members() {
     publish_peers();
 }
 
-// Off the node's thread: there may be many candidates.
+// Reads on the bulk lane, because there may be many candidates.
 void Peers::look_for_followers() {
     look_again_ = looking_;
     if (looking_) return;

@@ -15,20 +15,23 @@ class Peers {
           std::function<std::vector<NodeId>()> counted)
         : context_(context), outsiders_(outsiders), counted_(std::move(counted)) {}
 
-    /// Call it when the head and the engine are there.
+    /// Call it once the context has its head, and the engine runs.
     void start();
     void on_executed(const ledger::Executed& executed);
     void on_members_changed();
+    /// A snapshot has skipped the blocks whose logs would have shown a change of followers or
+    /// observers, so both lists are read again.
     void on_jumped() { look_for_followers(); }
     void on_tick();
 
     [[nodiscard]] PeerSet all() const;
-    /// Whether it only requests data, and changes nothing at its receiver.
+    /// Whether the message only requests data, and changes nothing at its receiver.
     [[nodiscard]] static bool is_request(const Message& message);
     /// Whether members accept this message from a follower. It has no vote: it can only send
     /// transactions, request blocks and certificates, and answer requests for blocks.
     [[nodiscard]] static bool follower_may_send(const Message& message);
-    /// The same for all peers if work decides: then there are no signatures.
+    /// Whether the message is accepted on a ledger with proof of work, where any node can be a
+    /// peer.
     [[nodiscard]] static bool any_peer_may_send(const Message& message);
 
   private:
@@ -47,20 +50,30 @@ class Peers {
     const Context& context_;
     NonMembers& outsiders_;
     std::function<std::vector<NodeId>()> counted_;
-    /// A former member is still a peer.
+    /// Set at the start and by each change of members, and cleared when the engine counts only
+    /// present members. Until then, the engine may need the votes of former members to complete the
+    /// change, so they stay peers.
     bool former_members_stay_ = false;
-    /// As the network was last told. Their keys stay in use for a moment after a change.
+    /// The members and former members as they were last passed to the network, with the transport
+    /// keys that it was given. The next list is compared with this one, to find who has left.
     chain::MemberSet published_;
+    /// Until this time after a change of members, peers keep the transport keys in `published_`:
+    /// see `with_former_keys`.
     std::optional<Instant> former_keys_until_;
     struct Leaving {
         chain::Member peer;
         Instant until;
     };
-    /// Removed members and observers stay peers for a moment, to get the block that removed them.
+    /// Removed members and observers stay peers for a moment. Otherwise they might never get the
+    /// block that removed them.
     std::vector<Leaving> leaving_;
+    /// When to check again whether this node must change between observing and taking part. It is
+    /// Instant::max() once the restart is requested, so that it is requested only once.
     Instant look_at_role_ = {};
-    bool looking_ = false;     ///< for followers, on the bulk lane
-    bool look_again_ = false;  ///< the head has moved meanwhile
+    bool looking_ = false;  ///< a job on the bulk lane is reading the followers
+    /// Another reading was requested while that job ran. The job may have seen an older state, so
+    /// one more follows it.
+    bool look_again_ = false;
 };
 
 }  // namespace holdfast::node

@@ -19,8 +19,8 @@ namespace {
 
 constexpr size_t tail_max = 1 << 16;
 
-/// As each node would execute it: without transactions that cannot be decoded, or that have no
-/// valid signature.
+/// The payload as each node would execute it: without the transactions that cannot be decoded, or
+/// that have no valid signature.
 ledger::OrderedPayload to_execute(const consensus::Ordered& ordered, Height height,
                                   const chain::Genesis& genesis) {
     ledger::OrderedPayload payload{.height = height,
@@ -41,7 +41,8 @@ ledger::OrderedPayload to_execute(const consensus::Ordered& ordered, Height heig
     return payload;
 }
 
-/// The recovery after the newest block, without its members.
+/// The recovery after the newest block, without its members. It lists the hashes of the blocks
+/// above the newest certified one, so that the operators' approval proves these blocks too.
 Result<chain::Recovery> recovery_at_head(const ledger::Ledger& ledger,
                                          const ledger::LedgerView& reader) {
     if (ledger::recoveries(reader.view()).size() == chain::recoveries_max)
@@ -78,6 +79,9 @@ Status execute_next(ledger::Ledger& ledger, const consensus::Ordered& ordered,
     return {};
 }
 
+/// Executes the payloads that the journals have beyond the head, and returns them. The members of
+/// the next epoch are known only once an epoch's last block is executed. So if the payloads end at
+/// such a block, the journals are read again with those members.
 Result<std::vector<consensus::Ordered>> execute_journals(
     ledger::Ledger& ledger, const ledger::LedgerView& reader, const chain::Genesis& genesis,
     const consensus::Salvage& salvage, std::span<const consensus::JournalRecords> journals,
@@ -97,8 +101,8 @@ Result<std::vector<consensus::Ordered>> execute_journals(
     return tail;
 }
 
-// The payloads only fit a store that lacks just the newest recovery. Otherwise, blocks of another
-// instance come between.
+// The payloads fit only a store that has reached all recoveries but the newest. Otherwise blocks of
+// another instance lie between. A store that is left behind here fetches the blocks from its peers.
 Status execute_tail(ledger::Ledger& ledger, const env::StateView& store,
                     const chain::Genesis& genesis, const RecoveryPlan& plan) {
     if (ledger::recoveries(store).size() + 1 != plan.recoveries.size() || ledger.awaited())
@@ -186,6 +190,7 @@ Result<RecoveryPlan> plan_restart(const env::StateView& store, const chain::Gene
         return fail(errc::recovery_impossible,
                     "this store ends before the block of an earlier recovery: take a newer one");
     auto next = TRY(recovery_at_head(ledger, ledger::reader_at_head(scratch)));
+    // The random number is part of the restart's name, so two restarts from one backup differ.
     next.between.push_back(number);
     next.members.members = ledger.members().members;
     for (const auto& [id, endpoint] : endpoints) {

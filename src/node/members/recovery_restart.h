@@ -1,4 +1,4 @@
-// The way back when all disks are lost: every member restarts from the same backup, as another
+// Recovery after the loss of all disks: every member restarts from the same backup, as another
 // instance of the ledger (chain/members/recovery_restart.h).
 #pragma once
 
@@ -21,9 +21,10 @@ Result<std::vector<consensus::Ordered>> replay_journals(
 Status replay_tail(env::StateStore& scratch, const chain::Genesis& genesis,
                    const RecoveryPlan& plan);
 
-/// From the last block in `store`, which stays as it is, with the members of that block.
-/// `endpoints`: of members that have moved. `number` is random, so that two restarts from one
-/// backup differ. Errors: errc::recovery_impossible, those of Ledger::open.
+/// Plans a restart after the last block in `store`, with the members of that block. The store is
+/// not changed. `endpoints` has the new addresses of members that have moved. `number` must be
+/// random, so that two restarts from one backup differ. Errors: errc::recovery_impossible, those of
+/// Ledger::open.
 Result<RecoveryPlan> plan_restart(const env::StateView& store, const chain::Genesis& genesis,
                                   const std::map<NodeId, std::string>& endpoints,
                                   const Hash32& number);

@@ -1,5 +1,5 @@
-// Reports of offences. Every honest node has much the same evidence, and one report is enough: so
-// each waits its turn, and looks whether the ledger knows already.
+// Every honest node has much the same evidence, and one report is enough. So each node waits for
+// its turn, and then checks whether the ledger has the evidence already.
 #include "node/members/reporter.h"
 
 #include "ledger/contracts/faults/evidence_contract.h"
@@ -9,16 +9,16 @@ namespace holdfast::node {
 namespace {
 
 constexpr size_t pending_reports_max = 64;
-/// Between the turns of two members; long enough for a report to be executed.
+/// The time between the turns of two members. It is long enough for a report to be executed.
 constexpr Duration turn_length = 1s;
-/// A turn is not awaited for longer than this for each block that still may hold the report. Blocks
-/// take longer, so time is left to bring it.
+/// Evidence expires after a number of blocks. So a node waits for its turn at most this long for
+/// each block that is left. Real blocks take longer, which leaves time to submit the report.
 constexpr Duration wait_for_a_block = 5ms;
-/// Until a report that was not executed is tried again.
+/// The pause before a report that was not executed is submitted again.
 constexpr Duration again = 10s;
 constexpr uint64_t report_gas = 300'000;
 
-/// The ledger accepts the evidence in so many blocks from now on.
+/// For how many more blocks the ledger accepts the evidence.
 uint64_t blocks_left(const Context& context, const chain::Evidence& evidence) {
     const chain::BftParameters& bft = context.genesis.bft;
     const uint64_t last_epoch = evidence.first.statement.epoch + bft.evidence_epochs_max;

@@ -12,7 +12,7 @@ class Reporter {
   public:
     Reporter(const Context& context, Payer& payer) : context_(context), payer_(payer) {}
 
-    /// As an engine came forward with it: chain::Evidence, encoded.
+    /// Takes an encoded chain::Evidence that the engine has found.
     void on_accuse(ByteView evidence);
     void on_tick();
     [[nodiscard]] std::optional<Instant> deadline() const;
@@ -25,7 +25,10 @@ class Reporter {
 
     const Context& context_;
     Payer& payer_;
-    std::deque<Report> reports_;  ///< by the time when each is due
+    /// The evidence that is still to be submitted, the earliest `due` first. An entry is submitted
+    /// again and again, until the ledger has it or no longer accepts it. It is not stored, so a
+    /// restart forgets it.
+    std::deque<Report> reports_;
 };
 
 }  // namespace holdfast::node

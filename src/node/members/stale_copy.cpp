@@ -50,8 +50,8 @@ journal::SyncPoint StaleCopyDetector::journal_ending() const {
 
 // The report goes before the engine's messages, and on the same connection. So a member that knows
 // more than this journal has does not accept a wrong vote. Some engines send messages before their
-// first promise. Then the report is repeated before that promise, since a later boot must not start
-// without it.
+// first promise. The report is then repeated before that promise is sent, so that the peers notice
+// if a later boot starts without it.
 void StaleCopyDetector::before_engine_send() {
     if (has_announced_promises_ || is_idle()) return;
     has_announced_promises_ = hooks_.synced() != consensus::Token{};
@@ -81,9 +81,9 @@ void StaleCopyDetector::on_message(NodeId from, const JournalNotice& notice) {
     judge(from, notice.yours);
 }
 
-// A peer repeats the last report of this node. If that is newer than the moment when this node
-// learned of the peer's newest boot, the peer sent its message after that moment. There is no other
-// way to tell a new journal from a late message of an older one, since incarnations are random.
+// Whether the notice was sent after this node learned of the peer's newest boot. Each notice
+// repeats this node's last report, and the token in it serves as a clock. There is no other way to
+// distinguish a new journal from a late message of an older one, since incarnations are random.
 bool StaleCopyDetector::is_newest(const PeerHistory& history, const JournalBoot& responded) const {
     return responded.boot == mine_.boot && (!history.since || responded.last > *history.since);
 }
@@ -97,6 +97,7 @@ void StaleCopyDetector::record_notice(NodeId from, const JournalNotice& notice) 
         return;
     auto& all = history.journals;
     const auto known = std::ranges::find(all, reported.incarnation, &JournalBoot::incarnation);
+    // The usual case: a boot that is known here reports how far it has come.
     if (known != all.end() && known->boot == reported.boot && known->last != journal::beyond_any) {
         history.has_forgotten = false;
         if (reported.last <= known->last) return;
@@ -105,8 +106,8 @@ void StaleCopyDetector::record_notice(NodeId from, const JournalNotice& notice) 
         history.reminder = *known;
         return keep(from, is_first_promise);
     }
-    // The peer has another journal than before. First it hears of the earlier one, because it may
-    // take the new one for its first.
+    // The peer has another journal than before. It is first reminded of the earlier one, because it
+    // may take the new one for its first.
     if (known == all.end() && !all.empty() && history.reminder.boot != reported.boot)
         announce_to(from, all.back());
     history.has_forgotten = known != all.end() && reported.begun < known->last;
@@ -116,14 +117,16 @@ void StaleCopyDetector::record_notice(NodeId from, const JournalNotice& notice) 
     } else if (is_new || is_of_newest_journal) {
         accept(from, reported);
     } else {
-        // The message may be late, and must not end the journal in use. If it is not late, the peer
-        // repeats this node's answer, and that decides.
+        // The message may be late, and then must not replace the journal in use. If it is not late,
+        // the peer repeats this node's reply, and `is_newest` accepts that next notice.
         history.reminder = reported;
         if (notice.yours.boot == mine_.boot && notice.yours.last >= now().last) return;
     }
     announce_to(from);
 }
 
+// Records a new boot of the peer. If it has another journal, the previous one is marked as
+// replaced.
 void StaleCopyDetector::accept(NodeId from, const JournalBoot& reported) {
     PeerHistory& history = histories_.at(from);
     auto& all = history.journals;
@@ -184,6 +187,9 @@ bool StaleCopyDetector::awaits_confirmation(NodeId peer) {
     return context_.now() < awaited_until_.try_emplace(peer, latest).first->second;
 }
 
+// `remembered` is what the peer has of this node. It contradicts this boot if another boot of the
+// same journal had synced more than this one began with. For a founder that claims its first
+// journal, any other journal with a record contradicts it too.
 void StaleCopyDetector::judge(NodeId from, const JournalBoot& remembered) {
     const bool knows_more = remembered.incarnation == mine_.incarnation &&
                             remembered.boot != mine_.boot && remembered.last > mine_.begun;
@@ -203,7 +209,8 @@ void StaleCopyDetector::judge(NodeId from, const JournalBoot& remembered) {
         start_over(knows_earlier_journal);
 }
 
-// As after damage to the journal: the next boot treats it as damaged.
+// Notes in the store that the journal lacks promises, and has the node opened again. The next boot
+// then treats the journal as damaged, and its engine does not vote until that is safe.
 void StaleCopyDetector::start_over(bool was_founded_again) {
     HF_SOMETIMES("node.older_copy_found");
     is_ending_ = true;
@@ -225,8 +232,9 @@ void StaleCopyDetector::start_over(bool was_founded_again) {
         [this] { context_.ports.events.on_turn({}, {}); });
 }
 
-// Most copies are made of a stopped node, or long before they are needed. So the note of a new boot
-// is flushed soon, and does not wait for the next flush.
+// After the first synced record of a boot, the store's note is flushed at once. Most copies are
+// made of a stopped node, or long before they are needed. They lack that record, so this note
+// exposes them.
 void StaleCopyDetector::on_tick() {
     if (is_idle()) return;
     if (!is_noted_ && hooks_.synced() != consensus::Token{}) {
