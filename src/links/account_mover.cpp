@@ -13,15 +13,16 @@
 namespace holdfast::links {
 namespace {
 
-/// The contract lets no account be away for longer than twice this without its consent.
+/// The time from a bundle's start to its deadline. Without an account's consent, the contract
+/// accepts at most twice as much.
 constexpr uint64_t within_s = 300;
-/// By then a bundle is in a block, unless another transaction has used the nonce.
+/// After this time, a bundle is in a block, unless another transaction has used its nonce.
 constexpr Duration gone_after = 3s;
-/// In one round; the rest follows in the next.
+/// The most bundles for one ledger in one round. The other accounts follow in the next round.
 constexpr size_t bundles_max = 64;
 constexpr size_t accounts_max = bundles_max * chain::bundle_moves_max;
 constexpr Duration contracts_interval = 5s;
-/// Parts learn of a new home one after the other.
+/// A dispute is reported only after this time, since parts learn of a new home one after the other.
 constexpr Duration dispute_timeout = 30s;
 
 /// Whether the part `next` is `start`, or would pass the account's money on until it is there. A
@@ -127,7 +128,8 @@ Status AccountMover::look_for_contracts_at(LinkedLedger& ledger,
     return {};
 }
 
-// Accounts that were refused, those whose transaction may be lost, and those that clients ask for.
+// Reads again the accounts whose entry may be wrong or missing: those that were refused or are
+// disputed, those whose transaction may be lost, and those that clients have asked for.
 Status AccountMover::check_again(LinkedLedger& ledger, Side& side) {
     std::set<Address> all = requested_;
     for (const auto& [account, misplaced] : side.misplaced)
@@ -140,7 +142,8 @@ Status AccountMover::check_again(LinkedLedger& ledger, Side& side) {
     if (all.empty()) return {};
     const std::vector<Address> accounts(all.begin(), all.end());
     const auto found = TRY(ledger.accounts(accounts));
-    // Only with an answer: nothing else remembers an account whose transaction was lost.
+    // The entries are erased only after the reply, since nothing else remembers an account whose
+    // transaction was lost.
     side.check_at.erase(side.check_at.begin(), checked);
     for (size_t i = 0; i < accounts.size(); ++i) {
         const PlacedAccount& now = found[i];
@@ -161,8 +164,9 @@ Status AccountMover::check_again(LinkedLedger& ledger, Side& side) {
     return {};
 }
 
-// `begin` implies its sender's consent, so no ledger checks where that account's money goes, and
-// another ledger's node could choose it. With a fee, the whole balance cannot move anyway.
+// Keeps the mover from moving its own account where that is unsafe. `begin` implies the consent of
+// its sender, so no ledger checks where that account's money goes, and a node of another ledger
+// could name any home. And if gas has a price, the whole balance cannot move anyway.
 Status AccountMover::spare_sender(LinkedLedger& ledger, Side& side) {
     const auto sender = ledger.sender();
     const auto own = sender ? side.misplaced.find(*sender) : side.misplaced.end();
@@ -172,8 +176,8 @@ Status AccountMover::spare_sender(LinkedLedger& ledger, Side& side) {
     return {};
 }
 
-// No money is held for a ledger that does not answer. A transaction that waits in the pool would
-// find none left.
+// Money for a home that does not reply would be held until the deadline. And if an account has a
+// transaction in the pool, that transaction would find no money left.
 Result<std::vector<Address>> AccountMover::due_accounts(LinkedLedger& ledger, const Side& side) {
     const Duration wait = ledgers_.is_own(ledger.ledger()) ? wait_ : wait_ + neighbours_wait;
     std::vector<Address> ready;
@@ -189,8 +193,8 @@ Result<std::vector<Address>> AccountMover::due_accounts(LinkedLedger& ledger, co
     return due;
 }
 
-// A part that has gone back can lack a decision, or an account's choice. Its mover would send the
-// money back at once, or round a circle of parts, without end.
+// A part that has restarted from a backup can lack a decision, or an account's choice of its home.
+// Its mover would then send the money back at once, or around a circle of parts, without end.
 Status AccountMover::drop_disputed(LinkedLedger& ledger, Side& side, std::vector<Address>& due) {
     std::map<Hash32, std::vector<Address>> by_home;
     for (const Address& account : due)
@@ -233,7 +237,8 @@ Status AccountMover::begin(LinkedLedger& ledger, Side& side) {
     const auto time = TRY(ledger.time());
     std::vector<chain::Bundle> bundles;
     std::map<Hash32, std::vector<chain::Bundle>> code_queries;  // by the ledger that decides them
-    std::map<Hash32, size_t> with_capacity;                     // the last one to each ledger
+    // For each home, the index of the bundle to which further accounts are added.
+    std::map<Hash32, size_t> with_capacity;
     for (const Address& account : accounts) {
         const Misplaced& misplaced = side.misplaced.at(account);
         const chain::Move move{.from_ledger = ledger.ledger(),
@@ -280,7 +285,8 @@ Status AccountMover::send(LinkedLedger& from, LinkedLedger& decides,
                 side.check_at.emplace(now_ + gone_after, move.from);
                 continue;
             }
-            // The account has paid meanwhile, or another relayer was quicker; or it cannot move.
+            // The account has paid meanwhile, or another mover was quicker, or the account cannot
+            // move. Only the last is a problem, so the first refusal is not reported.
             const Error& reason = sent[i].error();
             bool& was_refused = side.misplaced.at(move.from).was_refused;
             if (was_refused && reason.code != errc::outrun)

@@ -1,5 +1,7 @@
-// Moves money to the ledger where its owner belongs, when accounts are spread over several ledgers.
-// It only begins bundles that need no consent; relayers finish them.
+// Moves money to the ledger where its owner belongs, when accounts are spread over several ledgers,
+// the *parts*. It only begins bundles that need no consent, and relayers finish them. The contract
+// checks that each such bundle takes an account to its home. So all that a mover remembers is a
+// hint: a stale entry causes a refused call, and a mover that restarts reads the blocks again.
 #pragma once
 
 #include <set>
@@ -15,68 +17,93 @@ inline constexpr Errc no_home{"links.no_home"};  ///< two parts name each other 
 
 class AccountMover {
   public:
-    /// `wait`: an account must have been misplaced for so long before it is moved from here,
-    /// because others may move it first. `seed` makes bundles differ from those of other movers.
-    /// `ledgers` outlives the mover.
+    /// `wait`: an account must have been misplaced for so long before this mover moves it, because
+    /// other movers may do so first. `seed` makes its bundles differ from those of other movers.
+    /// `ledgers` must outlive the mover.
     AccountMover(Ledgers& ledgers, uint64_t seed, Duration wait = {})
         : ledgers_(ledgers), wait_(wait), random_(seed) {}
 
     struct Round {
-        bool is_spread = false;
-        size_t misplaced = 0;  ///< accounts that are not where they belong
-        size_t moved = 0;      ///< of them, begun in this round
+        bool is_spread = false;  ///< some ledger has spread its accounts
+        size_t misplaced = 0;    ///< accounts that are not where they belong
+        size_t moved = 0;        ///< those of them for which this round has begun a bundle
         std::vector<Problem> problems;
     };
     /// Reads the new blocks of all ledgers that answer, and begins what is due.
     Round move(Instant now);
-    /// A client asks for this account, which no transaction may have named.
+    /// Has the next round check this account. A ledger cannot list its accounts, so one that only
+    /// contracts have paid is found when a client asks for it.
     void look_at(const Address& account) { requested_.insert(account); }
 
   private:
+    /// An account with money on one ledger that belongs on another.
     struct Misplaced {
         Hash32 home;
-        U256 balance;
+        U256 balance;  ///< as last read; a move takes exactly this amount
+        /// When the account was found, which starts the wait for other movers. It is zero for an
+        /// account that `check_again` has added, which is due at once.
         Instant since;
-        bool was_refused = false;  ///< together with others: it is moved alone next time
-        bool has_code = false;     ///< at home: the bundle has to ask for it
-        std::optional<Instant> disputed_since = {};  ///< its home says that it belongs here
+        /// A bundle with this account was refused. One account can make a whole bundle fail, so
+        /// from now on this one moves alone, and its balance is read again in each round.
+        bool was_refused = false;
+        /// The address has a contract on the ledger `home`, although the placement assigns it
+        /// elsewhere. That ledger begins the bundle, whose first move proves that the code is
+        /// there.
+        bool has_code = false;
+        /// Since when the home would pass the money on until it is back here. Such an account is
+        /// not moved: see `drop_disputed`. It is reset when the parts agree again.
+        std::optional<Instant> disputed_since = {};
     };
     /// What is known of the accounts of one ledger.
     struct Side {
-        uint64_t decision = 0;  ///< after a new one, all blocks are read again
-        U256 instance;          ///< and after a restart from a backup
-        Height next;
+        /// The number of the ledger's decision about its parts; 0: its accounts are not spread. A
+        /// new decision changes the homes of accounts, so all blocks are then read again.
+        uint64_t decision = 0;
+        /// The ledger's instance, as another part follows it. It changes after a restart from a
+        /// backup, which can bring back money that had moved. All blocks are then read again too.
+        U256 instance;
+        Height next;  ///< the first block that was not searched for accounts yet
+        /// The accounts that are still to be moved. An entry leaves when its bundle is sent, or
+        /// when `check_again` finds it empty or at home.
         std::map<Address, Misplaced> misplaced;
-        /// Accounts that were moved, and when to check whether their money has gone.
+        /// The accounts whose bundle was sent, by the time at which their balance is read again.
+        /// Sending waits for no receipt, so only this check notices a transaction that was lost.
         std::multimap<Instant, Address> check_at;
     };
     Status move_from(LinkedLedger& ledger);
     Status read_blocks(LinkedLedger& ledger, Side& side);
     Status check_again(LinkedLedger& ledger, Side& side);
-    /// Finds money that is not where its contract is: some contracts each time, in turn.
+    /// Finds money that was paid to a contract's address on a ledger without that contract. Each
+    /// call checks a limited number of contracts, and the next call continues after them.
     void look_for_contracts();
     Status look_for_contracts_at(LinkedLedger& ledger,
                                  const std::vector<std::pair<Address, Hash32>>& some);
     Status spare_sender(LinkedLedger& ledger, Side& side);
-    /// Accounts that can be moved now.
+    /// The accounts that have waited long enough, whose home replies, and that have no transaction
+    /// in the pool.
     Result<std::vector<Address>> due_accounts(LinkedLedger& ledger, const Side& side);
+    /// Removes from `due` the accounts about whose home the parts disagree.
     Status drop_disputed(LinkedLedger& ledger, Side& side, std::vector<Address>& due);
     Status begin(LinkedLedger& ledger, Side& side);
-    /// Moves accounts away from `from`. Money for a contract is called for by the ledger that has
-    /// the contract, which then decides.
+    /// Sends the bundles that move accounts away from `from`. `decides` is their coordinator, and
+    /// gets the calls. That is `from` itself, except for money that goes to a contract: then it is
+    /// the ledger with that contract.
     Status send(LinkedLedger& from, LinkedLedger& decides,
                 const std::vector<chain::Bundle>& bundles);
 
     Ledgers& ledgers_;
     Duration wait_;
     Random random_;
-    std::map<Hash32, Side> sides_;  ///< by ledger
-    std::set<Address> requested_;
-    std::map<Address, Hash32> contracts_;  ///< with their code on another ledger than the ring says
-    Instant contracts_at_;                 ///< when to look for their money again
-    Address next_contract_;                ///< where to continue then
+    /// By ledger. A side is kept while its ledger is away, so the search continues where it was.
+    std::map<Hash32, Side> sides_;
+    std::set<Address> requested_;  ///< by `look_at`, for the next round only
+    /// The contracts whose code is on another ledger than the placement says, each with the ledger
+    /// that has the code. Entries are never dropped.
+    std::map<Address, Hash32> contracts_;
+    Instant contracts_at_;   ///< when to look for their money again
+    Address next_contract_;  ///< where to continue then
 
-    // Of this round.
+    // These two are valid for one round.
     Instant now_;
     Round round_;
 };

@@ -1,4 +1,4 @@
-// Answers that follow from other ones.
+// The values that follow from slots and from genesis.
 #include "links/books.h"
 
 #include "chain/genesis/genesis_encoding.h"

@@ -19,24 +19,27 @@ class Books {
     Books& operator=(const Books&) = delete;
 
     [[nodiscard]] virtual const std::string& name() const = 0;
-    /// Hash of its genesis.
+    /// The hash of the ledger's genesis, by which other ledgers know it.
     [[nodiscard]] virtual const Hash32& ledger() const = 0;
     /// What another ledger needs to admit it.
     virtual Result<Bytes> encoded_genesis() = 0;
     /// Whether it has restarted from a backup, or recovered after a lost quorum.
     virtual Result<bool> has_gone_back() = 0;
 
-    /// Of its links contract: a value for each key.
+    /// The values of these storage slots of its links contract, in the order of the keys.
     virtual Result<std::vector<U256>> slots(std::span<const Hash32> keys) = 0;
     virtual Result<U256> contract_balance() = 0;
-    /// All bundles that it has not forgotten, except those that `is_known`.
+    /// All bundles that the ledger has not forgotten, by name, except those for which `is_known` is
+    /// true. A bundle whose moves the node cannot read is left out.
     virtual Result<std::map<Hash32, chain::Bundle>> open_bundles(
         const std::function<bool(const Hash32&)>& is_known) = 0;
-    /// As other ledgers can learn them, which can be older than the slots.
+    /// The status of each bundle as other ledgers can prove it. That can be older than the slots,
+    /// because a proof needs a certified or final block.
     virtual Result<std::vector<ledger::BundlePart>> parts(const std::vector<Hash32>& bundles) = 0;
 
     Result<U256> slot(const Hash32& key);
-    /// Of the ledger that its money comes from.
+    /// The asset that its accounts hold as their balance. It is named after the ledger on which
+    /// that money was created, which can be another one.
     Result<Hash32> money();
     /// The balance of its links contract in genesis.
     Result<U256> first_reserve();

@@ -1,5 +1,7 @@
-// The ledgers keep working between two questions. So their numbers are read before and after the
-// open bundles, and combined so that this only hides a difference, and never invents one.
+// The ledgers keep working between two requests, so no set of numbers is of one moment. The numbers
+// are therefore read twice, before and after the open bundles. They are combined so that a payment
+// in between can only hide a difference, and never invent one. An invented difference would be
+// paid.
 #include "links/comparison.h"
 
 #include <algorithm>
@@ -30,7 +32,8 @@ U256 sum_of(const std::vector<Difference>& all, Difference::Kind kind) {
     return sum;
 }
 
-/// Each keeps its amount as long as `sum` lasts. The first one gets the rest.
+/// Makes the differences of this kind add up to `sum`. In order, each keeps as much of its amount
+/// as is left of the sum. If anything remains, it is added to the first one, which must exist.
 void share_out(std::vector<Difference>& all, Difference::Kind kind, U256 sum) {
     for (Difference& one : all) {
         if (one.kind != kind) continue;
@@ -45,9 +48,12 @@ struct Tally {
     struct Flow {
         U256 sent, received;
     };
-    /// By the positions of payer and receiver in their group.
+    /// By the positions of payer and receiver in their group. `sent` is from the payer's books, and
+    /// `received` from the receiver's.
     std::map<std::pair<size_t, size_t>, Flow> flows;
-    std::vector<U256> stock;  ///< as CrossLedgerBalance::read has it; empty: it is not counted
+    /// One number for each ledger of the group: negative at the asset's home, for what it has sent
+    /// abroad, and positive elsewhere. Empty: the stock is not counted.
+    std::vector<U256> stock;
 
     [[nodiscard]] bool needs_bundles() const {
         return !stock.empty() || std::ranges::any_of(flows, [](const auto& one) {
@@ -59,7 +65,7 @@ struct Tally {
 /// All that was read about one asset, in this order.
 struct Reading {
     const Tally& before;
-    const std::vector<OpenPayment>* open;  ///< null: not known
+    const std::vector<OpenPayment>* open;  ///< null: they were not read, or are too many
     const Tally& after;
 
     template <class Predicate>
@@ -71,13 +77,17 @@ struct Reading {
         return sum;
     }
 
+    // By how much more of the asset exists than should. It wraps around below zero if some is
+    // missing.
     [[nodiscard]] U256 excess() const {
         U256 sum;
         for (const U256& number : before.stock) sum += number;
         return sum;
     }
 
-    /// It includes the totals, in which no two payments cancel each other.
+    /// How much the numbers have changed between the two readings, which bounds the error of
+    /// `excess`. It includes the totals, because two opposite payments cancel each other in the
+    /// stock.
     [[nodiscard]] U256 moved() const {
         U256 sum;
         for (size_t i = 0; i < before.stock.size(); ++i)
@@ -89,12 +99,15 @@ struct Reading {
     }
 };
 
-/// Ledgers that have one stock together: two, or all parts of one.
+/// The ledgers that have one stock together: the two that are compared, or all parts of one ledger.
 struct LedgerGroup {
     std::vector<Books*> ledgers;
-    std::set<Hash32> gone_back = {};
+    std::set<Hash32> gone_back = {};  ///< those that have restarted or recovered
     bool counts_stock = false;
-    std::optional<CrossLedgerBalance> money = {};  ///< null: the stock is that of issued assets
+    /// Null if the group is for issued assets, or if its stock is not counted.
+    std::optional<CrossLedgerBalance> money = {};
+    // False if a ledger has gone back, the stock cannot be counted, and one ledger was founded
+    // before rules 8. Its totals may then lack payments, so no missing money is reported.
     bool has_all_totals = true;
 };
 
@@ -117,8 +130,8 @@ Status read_totals(const LedgerGroup& group, std::span<const Asset> assets,
     return {};
 }
 
-/// A ledger has a supply of what came from the asset's home. With any other ledger, it counts what
-/// went there.
+/// Appends one ledger's number to the stock of each asset. If the peer is the asset's home, that is
+/// the ledger's supply. Otherwise it is the negative of what the ledger has sent to the peer.
 Status read_issued_stock(Books& at, const Hash32& peer, std::span<const Asset> assets,
                          std::vector<Tally>& into) {
     std::vector<Hash32> keys;
@@ -143,7 +156,9 @@ Result<std::vector<Tally>> read_tallies(const LedgerGroup& group, std::span<cons
     return all;
 }
 
-/// Also those of amount zero.
+/// A debt and a missing amount for each direction, also where they are zero, since `fit_to_stock`
+/// may raise them. Each compares the earlier reading of the larger total with the later reading of
+/// the smaller one. So a payment that is made between the readings cannot add to it.
 std::vector<Difference> by_totals(const LedgerGroup& group, const Asset& asset,
                                   const Reading& read) {
     std::vector<Difference> all;
@@ -169,8 +184,10 @@ std::vector<Difference> by_totals(const LedgerGroup& group, const Asset& asset,
     return all;
 }
 
-/// Debts less missing money must be the excess of the stock. While payments are in flight, only its
-/// bounds are known. Then missing money is the least, since releasing more would create it.
+/// Changes the differences so that the debts minus the missing money equal the excess of the stock.
+/// While payments are in flight, only bounds of that excess are known, `least` and `most`. Each sum
+/// is then lowered to what is certain within these bounds, or raised to what the stock alone
+/// proves. Missing money must never be too high, since releasing it would create money.
 void fit_to_stock(const LedgerGroup& group, const Reading& read, std::vector<Difference>& all) {
     const U256 twice = read.sum_of_open(may_be_in_stock_twice),
                nowhere = read.sum_of_open(is_in_no_stock),
@@ -183,6 +200,8 @@ void fit_to_stock(const LedgerGroup& group, const Reading& read, std::vector<Dif
                most = read.excess() + in_flight + moved;
     const U256 debts = sum_of(all, Difference::Kind::debt),
                missing = sum_of(all, Difference::Kind::missing);
+    // What the totals do not explain goes to the first entry, so a ledger that has gone back must
+    // come first.
     std::ranges::stable_partition(
         all, [&](const Difference& one) { return group.gone_back.contains(one.debtor().ledger); });
     share_out(all, Difference::Kind::debt,
@@ -191,7 +210,8 @@ void fit_to_stock(const LedgerGroup& group, const Reading& read, std::vector<Dif
               std::max(std::min(missing, excess_of(debts, most)), excess_of({}, most)));
 }
 
-/// Whether the totals differ by just what one side has counted already, and the other not yet.
+/// Whether the totals differ by exactly the open payments that one side has counted already, and
+/// the other side has not.
 bool are_totals_explained(const LedgerGroup& group, const Reading& read) {
     for (const auto& [pair, flow] : read.before.flows) {
         U256 sent = flow.sent, received = flow.received;
@@ -207,8 +227,8 @@ bool are_totals_explained(const LedgerGroup& group, const Reading& read) {
     return true;
 }
 
-/// Where no difference is certain. The bounds are not enough to agree: an open bundle could hide a
-/// loss.
+/// The outcome if no difference is certain. To lie within the bounds is not enough for `agrees`,
+/// because an open bundle could hide a loss.
 Outcome outcome_without_difference(const LedgerGroup& group, const Reading& read) {
     if (read.before.stock.empty()) return Outcome::no_stock;
     if (read.open == nullptr) return Outcome::no_moves;
@@ -267,6 +287,8 @@ Result<LedgerGroup> group_of(std::vector<Books*> ledgers, bool always_counts_sto
     return group;
 }
 
+/// The group in which this money is compared. Parts share one stock, so the group can have more
+/// ledgers than the two. If the stock cannot be counted, only the totals are compared.
 Result<LedgerGroup> group_for_money(const Comparison& it, LedgerGroup both, const Hash32& money) {
     if (!both.counts_stock) return both;
     if (auto stock = TRY(CrossLedgerBalance::between(it.one, it.other, money, it.all))) {

@@ -1,4 +1,5 @@
-// A token has a supply. A ledger of the family has paid out what its reserve has lost.
+// On a ledger with other money, the asset is a token, and has a supply. A ledger with the same
+// money starts with all of it in a reserve, and has paid out what that reserve has lost.
 #include "links/cross_ledger_balance.h"
 
 #include <algorithm>

@@ -11,17 +11,19 @@ namespace holdfast::links {
 
 class CrossLedgerBalance {
   public:
-    /// Of `asset`, where it passes between these two. `all`: in which their other parts are found.
-    /// Null: it cannot be counted, because a part is not among them, or genesis allows money to
-    /// come from elsewhere.
+    /// The balance of `asset` where it passes between these two ledgers. Their other parts are
+    /// looked up in `all`. Returns null if the stock cannot be counted: the asset's home or one of
+    /// the parts is not in `all`, or a genesis lets an account declare that money is elsewhere.
     static Result<std::optional<CrossLedgerBalance>> between(Books& one, Books& other,
                                                              const Hash32& asset,
                                                              std::span<Books* const> all);
 
-    /// First the one that the money began on.
+    /// The ledgers whose numbers `read` returns. The first is the one on which the money was
+    /// created.
     [[nodiscard]] const std::vector<Books*>& ledgers() const { return ledgers_; }
-    /// A number for each ledger. Their sum, which wraps around, is the money that exists twice, or
-    /// below zero the money that is missing.
+    /// A number for each ledger. The first is the negative of what has left the money's home, and
+    /// each other is what that ledger has paid out. Their sum wraps around. Above zero, it is the
+    /// money that exists twice, and below zero the money that is missing.
     [[nodiscard]] Result<std::vector<U256>> read() const;
 
   private:
@@ -29,11 +31,14 @@ class CrossLedgerBalance {
         : asset_(asset), holder_(holder), ledgers_(std::move(ledgers)) {}
 
     Hash32 asset_;
-    Hash32 holder_;  ///< under this name, the first ledger counts the others
+    /// The name under which the first ledger counts what it has sent: the other ledger, or the
+    /// common account of all parts.
+    Hash32 holder_;
     std::vector<Books*> ledgers_;
 };
 
-/// Directly: to and from its home, between parts, or by an allowance.
+/// Whether this money can pass directly between the two: to and from its home, between parts, or by
+/// an allowance.
 Result<bool> can_money_pass(Books& one, Books& other, const Hash32& money);
 
 }  // namespace holdfast::links

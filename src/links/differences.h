@@ -48,7 +48,7 @@ struct Difference {
 };
 std::string_view to_string(Difference::Kind kind);
 
-/// In all assets, however many they are. The arguments are those of a Comparison.
+/// Compares all assets, however many they are. The arguments are those of a Comparison.
 Result<std::vector<Difference>> differences_between(LinkedLedger& one, LinkedLedger& other,
                                                     std::span<LinkedLedger* const> all,
                                                     uint64_t open_max);

@@ -21,16 +21,17 @@ inline constexpr Errc no_response{"links.no_answer"};  ///< no node of the ledge
 
 /// What a ledger reports of a bundle.
 struct Report {
-    ledger::BundlePart part;
+    ledger::BundlePart part;        ///< after the newest block that other ledgers accept as final
     chain::StorageProof statement;  ///< proves `part` to other ledgers
-    /// With proof of work: as the newest block has it, which may be rolled back. Else as `part`.
+    /// With proof of work, the status after the newest block, which may be rolled back. Otherwise
+    /// the same as `part`.
     ledger::BundlePart newest;
 };
 
 /// How far a ledger follows another one.
 struct FollowStatus {
     ledger::Link link;
-    std::optional<ledger::TrackedChain> tracked = {};  ///< null: members sign there
+    std::optional<ledger::TrackedChain> tracked = {};  ///< null: the other ledger has certificates
 };
 
 struct NewBundles {
@@ -56,31 +57,33 @@ class LinkedLedger : public Books {
   public:
     [[nodiscard]] virtual bool is_final_by_work() const = 0;
 
-    /// Bundles that became known there from block `from` on; null: none, only where to start.
+    /// The bundles that the ledger has learned of from block `from` on. If `from` is null, it
+    /// returns no bundles, but only where to start. It may miss bundles, which `open_bundles` then
+    /// finds.
     virtual Result<NewBundles> new_bundles(std::optional<Height> from) = 0;
-    /// With proof of work: after block `height`, or after the newest block that can be proven.
+    /// One report for each bundle, in order. Only a ledger with proof of work uses `height`: it
+    /// then reports the status after that block, in place of the newest block that can be proven.
     virtual Result<std::vector<Report>> reports(const std::vector<Hash32>& bundles,
                                                 std::optional<Height> height = {}) = 0;
-    /// The other ledgers that it knows.
+    /// How far this ledger follows each other ledger that it has admitted.
     virtual Result<std::map<Hash32, FollowStatus>> followed() = 0;
     virtual Result<chain::MemberSet> members() = 0;
     /// How its members changed after `known`: what another ledger needs to follow it further.
     virtual Result<std::vector<chain::MemberStep>> member_steps(const ledger::Link& known) = 0;
     virtual Result<ConfirmingWork> confirming_work(Height height, uint64_t headers_max) = 0;
-    /// Of its newest block, in seconds.
+    /// The time of its newest block, in seconds.
     virtual Result<uint64_t> time() = 0;
     virtual Result<chain::RuleSet> rules() = 0;
     virtual Result<bool> is_gas_free() = 0;
 
-    // Accounts that are spread over several ledgers.
-    /// Number of the decision about it; 0: they are not.
+    // The number of the newest decision about the parts; 0: the accounts are not spread.
     virtual Result<uint64_t> decision() = 0;
     /// Accounts with money here that belong elsewhere, as transactions from block `from` on name
     /// them.
     virtual Result<ledger::MisplacedPage> misplaced(Height from) = 0;
     virtual Result<std::vector<PlacedAccount>> accounts(const std::vector<Address>& accounts) = 0;
     virtual Result<bool> has_code(const Address& account) = 0;
-    /// Which of them have transactions in the pool.
+    /// For each account, whether it has a transaction in the pool.
     virtual Result<std::vector<bool>> are_sending(const std::vector<Address>& accounts) = 0;
 
     Result<U256> contract_balance() final;

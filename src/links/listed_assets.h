@@ -10,8 +10,8 @@
 
 namespace holdfast::links {
 
-/// Each ledger lists fungible and unique assets. A ledger that has lost blocks lacks some, so all
-/// four lists are read.
+/// A position in each of four lists: each of the two ledgers has one of fungible and one of unique
+/// assets. Both ledgers are read, because one that has lost blocks lacks some entries.
 using ListPositions = std::array<uint64_t, 4>;
 
 struct ListedAssets {
@@ -19,13 +19,13 @@ struct ListedAssets {
     ListPositions next{};  ///< where to continue; 0 after the end of a list
     uint64_t longest = 0;  ///< entries of the longest list
 };
-/// At most `entries_max` of each list, the oldest first.
+/// Reads at most `entries_max` entries of each list, from these positions on.
 Result<ListedAssets> listed_assets(Books& one, Books& other, uint64_t entries_max,
                                    const ListPositions& from = {});
 
 using Descriptions = std::map<Hash32, ledger::IssuedAsset>;
-/// Each from the first ledger that has it. A description counts only if it gives the asset's name,
-/// so the ledgers need no trust.
+/// Takes each description from the first ledger that has it. An asset's name is the hash of its
+/// description, and that is checked, so the ledgers need no trust.
 Result<Descriptions> descriptions_of(std::vector<Hash32> assets,
                                      std::initializer_list<Books*> ledgers);
 

@@ -240,7 +240,8 @@ Result<std::vector<Status>> LocalLedger::send(const std::vector<Bytes>& calls) {
         } else {
             done.emplace_back();
             places.push_back(done.size() - 1);
-            // The calls before it in the block may leave it more to do.
+            // The gas has a margin, because earlier calls in the block may leave this one more to
+            // do.
             paid.push_back({.data = call, .gas = tried->gas_most + tried->gas_most / 4 + 50'000});
         }
     }

@@ -6,9 +6,9 @@
 
 namespace holdfast::links {
 
-/// As the API returns it too. With proof of work and no `height`: after the newest block that can
-/// be proven; its statement is empty for a block that is not final. Errors: those of link_proof,
-/// pow_link_proof and LedgerView::slot.
+/// The report of a bundle, also for the API. With proof of work and no `height`, it is about the
+/// newest block that can be proven. The statement is empty for a block that is not final. Errors:
+/// those of link_proof, pow_link_proof and LedgerView::slot.
 Result<Report> report_on(const ledger::LedgerView& reader, const Hash32& bundle,
                          std::optional<Height> height = {});
 /// The other ledgers that this one knows, as of its newest block.

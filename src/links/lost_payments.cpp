@@ -10,7 +10,8 @@
 namespace holdfast::links {
 namespace {
 
-/// A bundle that is cleared between two requests looks like one that cannot be read.
+/// Tries several times, because a bundle that is cleared between two requests looks like one that
+/// cannot be read.
 Result<OpenPayments> all_open_payments(std::span<Books* const> all) {
     constexpr int tries_max = 3;
     const auto any_asset = [](const Hash32&) { return true; };
@@ -19,12 +20,15 @@ Result<OpenPayments> all_open_payments(std::span<Books* const> all) {
     return fail(errc::no_response, "a node does not show all of its open bundles");
 }
 
+/// The receiver holds the bundle, but its coordinator, the payer, has no record of it.
 bool is_held_alone(const OpenPayment& it) {
     return it.payer_decides && it.at_payer == chain::BundleStatus::unknown &&
            it.at_receiver == chain::BundleStatus::held;
 }
 
-/// These are the conditions of Links::on_finish and Links::on_acknowledge for a late bundle.
+/// Whether the receiver would still credit the payment by the payer's proof. These conditions must
+/// match those of the contract's `finish` and `acknowledge` for an unknown bundle after its
+/// deadline.
 Result<bool> can_arrive_again(const LosingLedger& receiver, const OpenPayment& it) {
     if (it.at_payer != chain::BundleStatus::committed || !it.is_cleared) return false;
     if (!it.receiver_decides && (!it.payer_decides || it.receiver_pays)) return false;
@@ -36,7 +40,9 @@ Result<bool> can_arrive_again(const LosingLedger& receiver, const OpenPayment& i
            (window_end == 0 || window_end > receiver.time);
 }
 
-/// The payer has no record of these bundles, so only its total shows whether it has paid them.
+/// How much of what the receiver holds alone was really paid. The payer has no record of these
+/// bundles, so it may have committed or aborted them. Only its total shows that: they were paid as
+/// far as no other payment explains why it has sent more than has arrived.
 Result<U256> paid_part_of_held(const LostPayments& lost, Books& payer, Books& receiver) {
     const U256 sent =
         TRY(payer.slot(ledger::total_slot(receiver.ledger(), lost.asset, ledger::Total::sent)));

@@ -6,7 +6,7 @@
 
 namespace holdfast::links {
 
-/// In one asset, from one ledger.
+/// What the receiver has lost of one asset, from one payer.
 struct LostPayments {
     Hash32 payer, asset;
     /// The payer still remembers these, so a relayer can make them arrive again. The comparison
@@ -24,7 +24,8 @@ struct LosingLedger {
     Hash32 instance;    ///< the name of its newest restart, or else its genesis hash
     uint64_t time = 0;  ///< of its newest block, in seconds
 };
-/// `all` includes the receiver. Errors: errc::no_response if not all open bundles can be read.
+/// `all` has every ledger that may have paid, and the receiver. Errors: errc::no_response if not
+/// all open bundles can be read.
 Result<std::vector<LostPayments>> lost_payments(const LosingLedger& receiver,
                                                 std::span<Books* const> all);
 

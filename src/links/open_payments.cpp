@@ -10,13 +10,16 @@ namespace {
 
 using chain::BundleStatus;
 
-/// A coordinator takes its money back when it hears that the receiver has ended differently.
+/// A coordinator takes its money back when it gets the proof that the receiver has ended
+/// differently.
 bool awaits_refund(const ledger::StatusRecord& at_coordinator, uint64_t receiver_bit) {
     return at_coordinator.status == BundleStatus::committed && !at_coordinator.is_kept &&
            (at_coordinator.counting & ~at_coordinator.reporters & receiver_bit) != 0;
 }
 
-/// See links_accounts.h.
+/// Whether the receiver has yet to reserve the money. links_accounts.h says when it does: a
+/// participant reserves the coordinator's money when it holds the bundle, and other money with its
+/// payer's commit. The coordinator reserves when it decides.
 bool is_unreserved(const ledger::StatusRecord& at_receiver, const OpenPayment& it,
                    uint64_t payer_bit) {
     if (at_receiver.status == BundleStatus::unknown) return true;
@@ -33,7 +36,8 @@ struct BundleSide {
     ledger::BundlePart certified;
     ledger::StatusRecord newest;
 
-    /// The node can lack the certificates with which the bundle has come so far.
+    /// The status to go by. The node can lack the certificate of the block in which the bundle
+    /// began.
     [[nodiscard]] const ledger::StatusRecord& known() const {
         return certified.record.status == BundleStatus::unknown ? newest : certified.record;
     }

@@ -16,12 +16,13 @@ namespace {
 
 constexpr Duration repeat_after = 5s;
 constexpr Duration follow_interval = 60s;
-/// A ledger that rolls back blocks, or that was restored, names its bundles again.
+/// All open bundles of a ledger are listed this often. That finds those which a rollback or a
+/// restart from a backup has brought back.
 constexpr Duration list_interval = 30s;
 constexpr Duration time_interval = 10s;
-/// For a bundle whose ledgers are not all known here.
+/// How long a bundle rests if one of its ledgers is away, or is not known to this relayer.
 constexpr Duration away_interval = 30s;
-/// A vote may take so many times as long as a call; with proof of work, calls take longer.
+/// A vote counts as stuck after so many time-outs of a call.
 constexpr unsigned vote_attempts = 6;
 
 bool takes_part(const chain::Bundle& bundle, const Hash32& ledger) {
@@ -29,7 +30,7 @@ bool takes_part(const chain::Bundle& bundle, const Hash32& ledger) {
     return bundle.coordinator() == ledger || std::ranges::find(others, ledger) != others.end();
 }
 
-/// At least one step.
+/// The first steps that fit into one call, and at least one.
 std::span<const chain::MemberStep> first_batch(std::span<const chain::MemberStep> steps) {
     constexpr size_t bytes_max = 32 << 10;  // far below the least gas that a transaction may use
     size_t count = 0;
@@ -40,13 +41,14 @@ std::span<const chain::MemberStep> first_batch(std::span<const chain::MemberStep
     return steps.first(std::max<size_t>(count, 1));
 }
 
-/// It needs no further step there.
+/// Whether the bundle needs no further step on that ledger. A record that is kept permanently
+/// counts as forgotten.
 bool is_forgotten(const ledger::StatusRecord& record) {
     return record.status == chain::BundleStatus::unknown || record.is_kept;
 }
 
-/// No step can restore the bundle at this ledger, which has lost it. After the deadline, a
-/// participant takes no money. Before rules 6, a coordinator accepts nothing that it does not know.
+/// Whether no step can restore the bundle at this ledger, which has lost it. After the deadline, a
+/// participant takes no money. Before rules 6, a coordinator accepts nothing for an unknown bundle.
 bool is_beyond_repair(const chain::Bundle& bundle, const Hash32& ledger, uint64_t time,
                       chain::RuleSet rules) {
     if (ledger == bundle.coordinator()) return !rules.verifies_each_source();
@@ -81,7 +83,7 @@ Relayer::Round Relayer::relay(Instant now) {
     losses_.clear();
     std::erase_if(describe_again_, [now](const auto& one) { return one.second <= now; });
     for (const Hash32& back : ledgers_.connect(now, round_.problems)) {
-        // Some may have waited for this ledger, and it may have others.
+        // Some bundles may have waited for this ledger, and it may have new ones.
         for (auto& [name, open] : open_)
             if (takes_part(open.bundle, back)) open.next = now;
         sources_[back].list_at = now;
@@ -124,7 +126,7 @@ void Relayer::find_bundles() {
         auto ok = find_bundles_at(*ledger);
         if (ok) ok = wake_late_bundles(*ledger);
         if (ok) continue;
-        // What it could not name any more is found by the list of all open bundles.
+        // Bundles that begin while it is away are found by the list of all open bundles.
         sources_[ledger->ledger()] = {};
         ledgers_.drop(*ledger, ok.error(), round_.problems);
     }
@@ -224,7 +226,8 @@ void Relayer::look_at(const Hash32& name, PendingBundle& open) {
 bool Relayer::rest(const Hash32& name, PendingBundle& open) const {
     const auto first = seen_.lower_bound({name, ledger::RelayAction{}, Hash32{}, Hash32{}});
     if (only_ || (first != seen_.end() && std::get<0>(*first) == name)) return false;
-    // Those that are away may still need steps; those that were never here are not our concern.
+    // A ledger that is away may still need steps. One that was never reached is left to other
+    // relayers.
     auto ledgers = open.bundle.participants();
     ledgers.push_back(open.bundle.coordinator());
     const auto reached = std::ranges::count_if(
@@ -252,7 +255,8 @@ bool Relayer::rest(const Hash32& name, PendingBundle& open) const {
     return false;
 }
 
-// A vote counts as due for as long as it is stuck.
+// Once a vote is stuck, next_steps may stop naming it. It is marked as seen here, since it would
+// otherwise lose its timer and count as new again.
 bool Relayer::is_vote_stuck(const Hash32& name, const Hash32& at, const Hash32& of) {
     const StepKey key{name, ledger::RelayAction::vote, at, of};
     const auto due = due_.find(key);
@@ -262,8 +266,13 @@ bool Relayer::is_vote_stuck(const Hash32& name, const Hash32& at, const Hash32& 
     return true;
 }
 
-// Where blocks may be rolled back, a ledger's own steps follow its newest block, and what it takes
-// for final of the others. Forgetting needs no proof, so it follows what is final at the others.
+// Finds the steps for each ledger `at`, from three views of the bundle. They differ only where
+// proof of work can roll blocks back. In each of them, `at` itself is seen by its newest block.
+// - `known` has the others as far as `at` would accept their proofs. It gives all steps but
+//   `forget`.
+// - `final` has what is final on the others. It gives `forget`, which needs no proof.
+// - `newest` has their newest blocks. A step that only this view gives is waiting for headers, so
+//   the work relayer is asked to bring them.
 std::vector<ledger::LinkStep> Relayer::steps_of(const Hash32& name, const chain::Bundle& bundle) {
     std::vector<ledger::LinkStep> found;
     for (const auto& [at, own] : reports_) {
@@ -305,7 +314,7 @@ std::vector<ledger::LinkStep> Relayer::steps_of(const Hash32& name, const chain:
 bool Relayer::may_forget(const Hash32& name, const chain::Bundle& bundle, const Hash32& at,
                          const std::map<Hash32, ledger::BundlePart>& parts) const {
     const Report& own = reports_.at(at).at(name);
-    // With proof of work, the block that has restored it can still be rolled back.
+    // With proof of work, the block that has restored the bundle here can still be rolled back.
     if (own.part.record.status != own.newest.record.status) return false;
     if (at != bundle.coordinator() || own.part.record.status != chain::BundleStatus::committed)
         return true;
@@ -314,8 +323,9 @@ bool Relayer::may_forget(const Hash32& name, const chain::Bundle& bundle, const 
     return !ledgers_.is_any_away() || std::ranges::all_of(bundle.participants(), has_part);
 }
 
-// Each ledger forgets by its own clock. So once the first one is past the deadline, the steps count
-// that will be due when all of them are.
+// Each ledger forgets by its own clock, so one may forget before another's step is due. Therefore,
+// once the first ledger is past the deadline, this looks at the steps that will be due when all of
+// them are. Such a step at a ledger that does not know the bundle may restore a loss.
 void Relayer::find_possible_losses(const Hash32& name, const chain::Bundle& bundle) {
     std::map<Hash32, ledger::BundlePart> parts;
     bool is_any_late = false;
@@ -353,8 +363,9 @@ std::vector<Relayer::PossibleLoss> Relayer::unrestored(
     return found;
 }
 
-// The step needs the proof of the other ledger. It also needs that its own ledger has forgotten no
-// bundle with the same deadline: from then on, that ledger cannot tell the two apart.
+// A step that restores a bundle needs two things. The other ledger must keep its record, for the
+// proof. And the step's own ledger must not have forgotten any bundle with the same deadline: it
+// remembers only the deadlines of forgotten bundles, so it could no longer tell the two apart.
 void Relayer::keep_what_losses_need() {
     std::set<std::pair<Hash32, Hash32>> sources;      // a ledger, and a bundle
     std::set<std::pair<Hash32, uint64_t>> deadlines;  // a ledger, and a deadline
@@ -409,7 +420,8 @@ void Relayer::add_step(const Hash32& name, const chain::Bundle& bundle,
                                .data = ledger::encode_step(step, bundle, statement)});
 }
 
-// Before rules 8, the ledger would take the step itself as consent.
+// Before rules 8, the ledger would take the step itself as the consent of its sender. So a
+// stranger's bundle could have the relayer give away its own money.
 bool Relayer::lacks_own_consent(const Hash32& name, const chain::Bundle& bundle, LinkedLedger& at) {
     if (reports_.at(at.ledger()).at(name).newest.record.status != chain::BundleStatus::unknown)
         return false;
@@ -490,8 +502,9 @@ void Relayer::report_unknown(const LinkedLedger& at, const LinkedLedger& other) 
         {at.name(), {errc::no_link, other.name() + " is unknown: holdfast link add"}});
 }
 
-// Each change of members is checked against the one before it, so one call is sent in each round.
-// With one change in each, a ledger whose stakes change in every epoch could stay ahead.
+// Each change of members is checked against the one before it, so only one call is sent in each
+// round. That call has several changes where the rules allow it. Otherwise a ledger whose stakes
+// change in every epoch could stay ahead of its follower.
 void Relayer::send_member_step(LinkedLedger& at, LinkedLedger& of, const ledger::Link& known) {
     const auto steps = of.member_steps(known);
     if (!steps) return round_.problems.push_back({of.name(), steps.error()});

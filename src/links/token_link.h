@@ -30,11 +30,11 @@ struct Token {
     std::string uri;
     bool operator==(const Token&) const = default;
 
-    /// Its name in the links contract. Except for money, that covers all fields.
+    /// The token's name in the links contract. Except for money, that name depends on all fields.
     [[nodiscard]] Hash32 asset() const;
 };
 
-/// Together with its sender, it names one attempt of a transfer permanently.
+/// Together with its sender, an order names one attempt of a transfer permanently.
 struct Order {
     Address token;  ///< on the sender's ledger; zero for that ledger's money
     bool is_unique = false;
@@ -46,7 +46,8 @@ struct Order {
 };
 
 struct Transfer {
-    /// On the sender's ledger, also after the bundle is cleared. `unknown`: it was not sent.
+    /// The status on the sender's ledger, also after the bundle is cleared. `unknown`: the transfer
+    /// was not sent.
     chain::BundleStatus status = chain::BundleStatus::unknown;
     Hash32 asset;                         ///< zero within one ledger
     U256 amount;                          ///< after the token's fee for the deposit
@@ -75,10 +76,11 @@ std::optional<Token> decode_token(ByteView output);
 Bytes encode_transfer_of(const Address& sender, const Order& order);
 std::optional<Transfer> decode_transfer(ByteView output);
 
-/// Call it as the sender.
+/// The view must be called with the sender as its caller.
 Bytes encode_next_approval(const Order& order);
-/// The call for `approval_contract`, or no bytes. The output cannot make it any other than the
-/// order's `approve`. `money` names that of the sender's ledger.
+/// Returns the call to send to `approval_contract`, or no bytes if none is needed. The output comes
+/// from a node, so it is accepted only if it is the order's own `approve`, or the reset of a
+/// token's allowance to zero. `money` names the money of the sender's ledger.
 std::optional<Bytes> decode_next_approval(ByteView output, const Order& order, const Hash32& money);
 /// The token, or for money the links contract.
 Address approval_contract(const Order& order);

@@ -8,8 +8,8 @@
 namespace holdfast::links {
 namespace {
 
-/// Headers that no payment needs yet are sent in such portions. With four times as many, one step
-/// could no longer replace a false chain.
+/// Headers that no payment needs are sent once so many have gathered. If four times as many were
+/// missing, one step could no longer replace a false chain.
 constexpr uint64_t unseen_max = pow::run_headers_max / 4;
 
 }  // namespace
@@ -52,7 +52,7 @@ bool WorkRelayer::is_due(LinkedLedger& at, LinkedLedger& other, const ledger::Tr
     if (head - last >= unseen_max) return true;
     const auto wanted = wanted_.find({at.ledger(), other.ledger()});
     if (wanted == wanted_.end()) return false;
-    // The next block names the one with the proof.
+    // A block's state is proven by the header after it, so the chain must reach one block further.
     if (!is_proven_by(other, wanted->second, last))
         return is_proven_by(other, wanted->second, head);
     const auto time = at.time();
@@ -71,7 +71,7 @@ Result<std::optional<Bytes>> WorkRelayer::next_call(LinkedLedger& at, LinkedLedg
     const Pair pair{at.ledger(), other.ledger()};
     size_t place = tracked.milestones.size();
     Result<ConfirmingWork> found = fail(errc::other_work);
-    // The newest milestone that is on the other ledger's chain.
+    // Finds the newest milestone that is on the other ledger's own chain.
     do {
         --place;
         found = other.confirming_work(tracked.milestones[place].height, 0);
