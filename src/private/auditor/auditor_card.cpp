@@ -61,7 +61,7 @@ std::string fingerprint_of(const AuditorCard& card) {
     return in_groups(digits.substr(0, fingerprint_digits), group_digits, '-');
 }
 
-// The error does not show the right one, which an operator could copy without comparing it.
+// The error does not show the right fingerprint, since an operator could copy it without comparing.
 Status check_fingerprint(const AuditorCard& card, std::string_view typed) {
     const std::string digits = without_any_of(typed, " -:");
     if (digits.size() != fingerprint_digits || !from_hex(digits))

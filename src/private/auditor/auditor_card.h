@@ -30,8 +30,8 @@ std::string fingerprint_of(const AuditorCard& card);
 /// Errors: errc::other_fingerprint.
 Status check_fingerprint(const AuditorCard& card, std::string_view typed);
 
-/// Its entry in the private ledger. The id follows from the card, so all operators propose the
-/// same, and the auditor knows it. New node keys do not change it.
+/// The auditor's entry in the private ledger. Its id follows from the operator account on the card.
+/// So all operators propose the same id, the auditor knows it, and new node keys do not change it.
 chain::Member member_of(const AuditorCard& card);
 
 }  // namespace holdfast::auditor

@@ -14,7 +14,8 @@ namespace {
 
 constexpr const char* members_record_name = "proven-members";
 constexpr const char* keys_record_name = "proven-key-posts";
-/// Twice as many as the most blocks without a certificate need.
+/// The most runs to read without reaching a certificate. It is twice what the longest stretch of
+/// uncertified blocks needs.
 constexpr size_t unproven_runs_max = 2 * chain::uncertified_max / chain::run_blocks_max;
 
 void key_post_fields(auto& codec, Like<InboxPost> auto& it) {
@@ -66,7 +67,8 @@ Status ProvenLedger::fetch_genesis(Server& server) {
 
 Status ProvenLedger::poll(Server& server) {
     if (!members_) TRY(fetch_genesis(server));
-    // Not only the changes after the newest block: former keys may have signed that one.
+    // Asks for the changes after the last known change, and not only for those after the newest
+    // block. A server may have withheld a change, and had former members sign that block.
     auto proof = TRY(server.head(members_->changed_at(), members_->instance()));
     if (proof.instance != members_->instance() || !proof.changes.empty())
         return follow_members(server, std::move(proof));
@@ -79,7 +81,8 @@ Status ProvenLedger::poll(Server& server) {
     return {};
 }
 
-// Nothing is kept until a certified block after all these steps is proven.
+// Works on a copy of the members. It is kept only once a certified block after all these steps is
+// proven, so a server cannot leave this node with an invented recovery.
 Status ProvenLedger::follow_members(Server& server, chain::HeadProof proof) {
     ProvenMembers next = *members_;
     const bool has_recovered = proof.instance != next.instance();
@@ -136,7 +139,7 @@ std::string ProvenLedger::age_text() const {
                        is_by_work() ? "final" : "certified", newest_.number, age_s());
 }
 
-// With proof of work, a block is old before it is final.
+// With proof of work, a block is already old when it becomes final, so its age shows nothing.
 Status ProvenLedger::check_current() {
     if (is_by_work() || age_s() <= stale_age_s) return {};
     return fail(errc::stale, note());

@@ -11,10 +11,11 @@ namespace holdfast::auditor {
 class ProvenLedger final : public group::Host {
   public:
     static constexpr Duration poll_interval = 250ms;
-    /// Then reading pauses with an error, so that a slow server cannot keep the status old.
+    /// `posts` fails once the newest block was polled longer ago than this. Otherwise a slow server
+    /// could keep the node reading, while its status shows an old state as current.
     static constexpr Duration reading_time_max = 20s;
-    /// Ages of the newest block: status shows it from the first on, and after the second the node
-    /// is not ready. Running members post at least once a minute.
+    /// Two ages of the newest block. From the first on, the status shows the age. Above the second,
+    /// the node is not ready. Running members post at least once a minute.
     static constexpr uint64_t noted_age_s = 5, stale_age_s = 300;
 
     struct Setup {
@@ -22,7 +23,8 @@ class ProvenLedger final : public group::Host {
         std::optional<Hash32> block_zero;  ///< its hash, if that is known
         std::optional<Address> inbox;      ///< null: all
         uint64_t first_block = 0;          ///< earlier ones have no post that counts
-        Hash32 post_topic, key_topic;      ///< of the logs of posts, and also of key posts
+        /// The first topic in the log of each post, and the second topic in that of a key post.
+        Hash32 post_topic, key_topic;
         std::vector<std::shared_ptr<Server>> servers;
         group::Records records;
         std::function<Instant()> now;
@@ -31,7 +33,9 @@ class ProvenLedger final : public group::Host {
     };
     explicit ProvenLedger(Setup setup);
 
-    /// Call it first: the other functions know nothing beyond its result. Fails if `surely`.
+    /// Polls the servers for a newer certified block. Call it first, since the other functions know
+    /// nothing beyond its result. It fails if `surely` is set: no server can prove that a block is
+    /// the newest.
     Result<group::SharedBlock> newest(bool surely) override;
     Status check_current() override;
     [[nodiscard]] std::string note() const override;
@@ -50,7 +54,7 @@ class ProvenLedger final : public group::Host {
     /// Continues the search for key posts up to this block.
     Status search_keys(uint64_t upto);
     [[nodiscard]] const std::vector<InboxPost>& found_keys() const { return keys_.posts; }
-    /// Leaves what is proven so far to a node that reads this inbox.
+    /// Writes what is proven so far into the records of a node that will read this inbox.
     [[nodiscard]] Status keep_in(const group::Records& records, const Address& inbox) const;
 
     [[nodiscard]] bool is_by_work() const { return members_ && members_->genesis().is_pow(); }
@@ -59,10 +63,10 @@ class ProvenLedger final : public group::Host {
 
   private:
     struct KeyPosts {
-        uint64_t upto = 0;
+        uint64_t upto = 0;  ///< all blocks up to this one are searched
         std::vector<InboxPost> posts;
     };
-    /// Between a post and the end of a block, there is no other.
+    /// A stretch that is proven to have no post: from the place `after` to the end of block `upto`.
     struct Gap {
         group::TxPosition after;
         uint64_t upto = 0;
@@ -79,13 +83,23 @@ class ProvenLedger final : public group::Host {
 
     Setup setup_;
     Servers servers_;
+    /// Null until a server has sent the right genesis. It is only replaced as a whole, by a copy
+    /// that has proven a block with all its changes.
     std::optional<ProvenMembers> members_;
-    bool are_members_kept_ = true;
+    bool are_members_kept_ = true;  ///< false: `members_` is newer than its record
+    /// The newest block that is proven; its number is 0 before the first. It only moves back if it
+    /// may be void: the ledger has recovered, or former members signed it after a change that a
+    /// server withheld.
     group::SharedBlock newest_;
     std::optional<Instant> polled_at_;
+    /// The key posts that are proven so far. They are also kept in a record, for the instance and
+    /// inbox that they belong to. They are dropped from memory when `newest_` turns out void.
     KeyPosts keys_;
-    std::optional<group::SharedBlock> older_;  ///< the last result of `block`
-    std::optional<Gap> gap_;                   ///< after the last result of `posts`
+    /// The last result of `block` below the newest one. Each new newest block clears it.
+    std::optional<group::SharedBlock> older_;
+    /// What the last call of `posts` has proven beyond its last post, so that the next call need
+    /// not prove those blocks again. It is cleared whenever they may have been replaced.
+    std::optional<Gap> gap_;
 };
 
 }  // namespace holdfast::auditor

@@ -54,7 +54,8 @@ Status ProvenMembers::assume(chain::Recoveries all) {
                     fmt::format("it names another recovery, after block {}", added->height));
     const Height kept = added->certified;
     std::erase_if(sets_, [kept](const auto& set) { return set.first > kept; });
-    // A name does not cover the approvals, so the proven ones stay.
+    // The name of a recovery does not cover its approvals, so the proven recoveries replace the
+    // server's copies of them.
     std::ranges::move(recoveries_, all.begin());
     set_recoveries(std::move(all));
     return {};

@@ -21,11 +21,12 @@ class ProvenMembers {
 
     /// Errors: errc::unproven.
     Status follow(const chain::MemberChange& change);
-    /// Takes more recoveries, and forgets the changes that they discard. They are proven only once
-    /// `check` accepts a block after them, so call it on a copy. Errors:
-    /// errc::other_history.
+    /// Takes a longer list of recoveries, and forgets the changes that the new ones discard. The
+    /// new ones are proven only once `check` accepts a block after them, so call it on a copy.
+    /// Errors: errc::other_history.
     Status assume(chain::Recoveries all);
-    /// All changes before that block must have been followed. Errors: errc::unproven.
+    /// Checks that the block is final: certified by the members before it, or buried under enough
+    /// work. All changes before that block must have been followed. Errors: errc::unproven.
     [[nodiscard]] Status check(const chain::FinalHeader& proof) const;
 
     [[nodiscard]] Bytes record() const;
@@ -35,13 +36,18 @@ class ProvenMembers {
   private:
     using Sets = std::vector<std::pair<Height, chain::MemberSet>>;
 
+    /// The history that judges the block at `height`. It has the members of the last change below
+    /// that block, since a change takes effect only after its own block.
     [[nodiscard]] chain::MemberHistory history_before(Height height) const;
     void set_recoveries(chain::Recoveries all);
 
     std::shared_ptr<const chain::Genesis> genesis_;
     Hash32 genesis_hash_, instance_;
     chain::Recoveries recoveries_;
-    Sets sets_;  ///< each with the block that brought it, ascending, from genesis on
+    /// Each set of members with the block that brought it, in ascending order. The first is that of
+    /// genesis, so the list is never empty. The members that a recovery brings are not listed here:
+    /// `history_before` takes them from `recoveries_`.
+    Sets sets_;
 };
 
 }  // namespace holdfast::auditor

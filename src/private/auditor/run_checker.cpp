@@ -55,7 +55,8 @@ Result<std::optional<ProvenRange>> RunChecker::take(const chain::BlockRun& run) 
         return fail(errc::stale, fmt::format("it has no certified block {}", query_.from));
     for (const chain::RunBlock& block : run.blocks) {
         TRY(take_block(block));
-        // The members of later blocks may be unknown.
+        // The run is not followed beyond the newest proven block, since the members of later blocks
+        // may be unknown.
         if (last_->number < newest_.number) continue;
         if (last_->hash != newest_.hash)
             return wrong_block(last_->number, "is not the certified one");

@@ -18,7 +18,7 @@ struct InboxPost {
     Address inbox;
     group::Post post;
 };
-/// Of the posts that are in memory at once.
+/// The limit on the posts that are in memory at once.
 inline constexpr size_t held_post_bytes_max = 256 << 20;
 inline size_t held_bytes_of(const InboxPost& one) {
     return sizeof one + one.post.data.size();
@@ -39,10 +39,11 @@ class RunChecker {
     RunChecker(const ProvenMembers& members, const group::SharedBlock& newest, PostFilter filter,
                uint64_t from, uint64_t upto);
 
-    /// For the next run.
+    /// The request for the next run.
     [[nodiscard]] const chain::RunQuery& query() const { return query_; }
-    /// Null: nothing is proven yet, so take another run. The range may end before `upto`. Errors:
-    /// errc::unproven, errc::stale, errc::too_many_posts.
+    /// Checks the next run. Returns null if no certificate has covered the blocks yet, so that
+    /// another run is needed. The proven range may end before `upto`. Errors: errc::unproven,
+    /// errc::stale, errc::too_many_posts.
     Result<std::optional<ProvenRange>> take(const chain::BlockRun& run);
 
   private:
@@ -52,8 +53,11 @@ class RunChecker {
     const ProvenMembers& members_;
     group::SharedBlock newest_;
     PostFilter filter_;
-    chain::RunQuery query_;
+    chain::RunQuery query_;  ///< its `from` advances with each block that is taken
+    /// The last block that was taken. The next one must name it as its parent.
     std::optional<group::SharedBlock> last_;
+    /// What the blocks so far contain. None of it is proven until a certificate, or the hash of
+    /// `newest_`, covers `last_`. So it is returned only then.
     ProvenRange range_;
     size_t held_bytes_ = 0;
 };

@@ -29,9 +29,11 @@ class Servers {
             std::function<void(const Error&)> warn);
 
     using Request = std::function<Status(Server&)>;
-    /// Until it succeeds with one. An error has the name of its server.
+    /// Tries the servers in turn until the request succeeds with one. An error has the name of its
+    /// server.
     Status try_any(const Request& request) { return try_in_turns(request, false); }
-    /// With all that are not passed over. One success is enough.
+    /// Tries every server that is not passed over, and the others only if all of those fail. One
+    /// success is enough.
     Status try_each(const Request& request) { return try_in_turns(request, true); }
     /// Why a server is passed over now; null: none is.
     [[nodiscard]] std::optional<Error> fault() const;
@@ -39,8 +41,10 @@ class Servers {
   private:
     struct Entry {
         std::shared_ptr<Server> server;
+        /// The worst error since the server was last passed over. A success clears it, unless the
+        /// server has sent something false.
         std::optional<Error> fault;
-        Instant until;
+        Instant until;  ///< with a fault, the server is passed over until then
     };
     Status try_in_turns(const Request& request, bool wants_each);
     Status try_one(Entry& entry, const Request& request);

@@ -14,17 +14,17 @@ inline constexpr NodeId shared_ledger{UINT64_MAX};
 /// Most bytes of a payload: what fits one transaction on the shared ledger.
 inline constexpr size_t payload_bytes_max = 130'799;
 
-/// To the shared ledger: report what follows this block.
+/// Asks the group client to report the payloads that follow this block.
 struct Follow {
     Height height;
     Bytes checkpoint;  ///< of that block; empty: from the beginning
 };
-/// Put this payload in order. Repeated until it is: a repetition has the same number.
+/// Asks for this payload to be ordered. It is repeated until that happens, with the same number.
 struct Post {
     uint64_t number = 0;
     Buffer payload;
 };
-/// Answer when everything that the shared ledger has ordered by now was reported.
+/// Asks for a reply once everything that the shared ledger has ordered by now was reported.
 struct ReadBarrier {
     consensus::ReadId read;
 };
@@ -32,17 +32,19 @@ using ToShared = std::variant<Follow, Post, ReadBarrier>;
 
 /// From the shared ledger: the next payload in order.
 struct Ordered {
-    Bytes after;  ///< the checkpoint before this one
+    /// The checkpoint of the payload before. If it is not the engine's own, a message was lost, and
+    /// the engine sends Follow again.
+    Bytes after;
     Bytes checkpoint;
     NodeId proposer;
     Buffer payload;  ///< as it was posted, but for its time, which is that of the shared ledger
 };
-/// The answer to Ask.
+/// The reply to a ReadBarrier.
 struct Reached {
     consensus::ReadId read;
     Bytes checkpoint;  ///< of the last payload that was reported
 };
-/// How things are with the shared ledger. Sent at each change, and again and again.
+/// The state of the shared ledger. It is sent at each change, and repeated regularly.
 struct Condition {
     enum class State : uint8_t {
         current,  ///< it answers, and everything that it has ordered was reported

@@ -1,4 +1,4 @@
-// One payload is under way at a time: while it is, transactions gather for the next one. A payload
+// One payload is in flight at a time, and meanwhile transactions gather for the next one. A payload
 // takes as long as a transaction on the shared ledger, and holds a thousand transfers.
 #include "private/engine/private_engine.h"
 
@@ -16,7 +16,8 @@ using consensus::Effects;
 using consensus::ReadId;
 using consensus::RequestId;
 
-/// Messages to the shared ledger's side may get lost where the node is overloaded.
+/// A post is repeated after this time, since an overloaded node may drop messages to the group
+/// client.
 constexpr Duration repeat_after = 5s;
 constexpr Duration follow_pause = 1s;
 /// After this time, a client has to ask again.
@@ -194,7 +195,7 @@ class Engine final : public consensus::Engine {
         out.emplace_back(consensus::ReadAt{.id = one.read, .height = at_});
     }
 
-    // The limit is for one payload: the shared ledger may raise it at any time.
+    // The limit applies only to the next payload, since the shared ledger may raise it at any time.
     void on_too_large(const TooLarge& one, Effects& out) {
         if (!posted_ || posted_->number != one.number) return;
         posted_.reset();
@@ -221,7 +222,8 @@ class Engine final : public consensus::Engine {
         request_payload(out);
     }
 
-    // What is on its way now does not fit either, so ask once.
+    // The messages that are already in flight will not fit either. So the engine sends one Follow,
+    // and not one for each of them.
     void follow_again(Instant now, Effects& out) {
         if (now < followed_at_ + follow_pause) return;
         HF_SOMETIMES("hosted.follows_again");
@@ -259,21 +261,27 @@ class Engine final : public consensus::Engine {
     }
 
     Config config_;
-    Height at_;         ///< delivered up to here
-    Bytes checkpoint_;  ///< of the last one
+    Height at_;  ///< delivered up to here
+    /// The checkpoint of block `at_`. A payload is delivered only if it names this as the one
+    /// before it, so none is skipped or delivered twice.
+    Bytes checkpoint_;
     consensus::Members members_;
-    Instant moved_at_;  ///< last delivered something
-    Instant used_at_;   ///< last delivered transactions
-    Instant followed_at_;
+    Instant moved_at_;     ///< when a payload was last delivered
+    Instant used_at_;      ///< when a payload with transactions was last delivered
+    Instant followed_at_;  ///< when Follow was last sent
     Condition condition_{.state = Condition::State::behind,
                          .checkpoint = {},
                          .note = "the shared ledger has not said yet how far it is"};
-    RequestId payload_request_;
+    RequestId payload_request_;  ///< the newest request; replies to older ones are ignored
     uint64_t posts_ = 0;
+    /// This node's payload in flight. No other is requested until it comes back in order, or is
+    /// refused as too large. It is not stored, so a node that starts again does not repeat it.
     std::optional<Posted> posted_;
+    /// An empty payload that waits for this member's turn. Each delivered payload postpones it, so
+    /// on an idle ledger only the first running member posts one.
     std::optional<Empty> empty_;
-    std::map<ReadId, Instant> reads_;
-    std::optional<Instant> armed_;
+    std::map<ReadId, Instant> reads_;  ///< linearizable reads that wait, with their start
+    std::optional<Instant> armed_;     ///< the last timer that was requested
 };
 
 }  // namespace

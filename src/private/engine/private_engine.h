@@ -17,7 +17,7 @@ struct Config {
     Duration empty_interval{60'000'000};
 };
 
-/// The only constructor, also after a crash: the base says where to go on.
+/// The only constructor, also after a crash. The engine continues at the checkpoint in `base`.
 std::unique_ptr<consensus::Engine> restore(const Config& config, const consensus::Base& base,
                                            Instant now, consensus::Effects& out);
 

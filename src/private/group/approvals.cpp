@@ -10,7 +10,7 @@
 namespace holdfast::group {
 namespace {
 
-/// That one member may post after one block.
+/// The most approvals that one member may add after one block.
 constexpr size_t posted_approvals_max = 128;
 
 struct PostedApproval {
@@ -22,7 +22,8 @@ void fields(auto& codec, Like<PostedApproval> auto& it) {
     codec(it.certified, it.cause, it.signature.r, it.signature.s, it.signature.y_parity);
 }
 
-/// After the newest block, with the same members. Not after block 0: no linked ledger could follow.
+/// The restart after the newest block, with the same members. There is none after block 0, since no
+/// linked ledger could follow it.
 std::optional<chain::Recovery> restart_at_head(const ledger::LedgerView& reader, Height certified,
                                                const Hash32& cause) {
     const Height head = reader.head();
@@ -46,8 +47,10 @@ std::optional<chain::Recovery> restart_at_head(const ledger::LedgerView& reader,
     return restart;
 }
 
-/// Only a change of members needs a certificate of its own: the approvals cover all other blocks.
-/// So nodes that have other certificates still plan the same.
+/// The block that a plan names as certified: the head, or else the block before the oldest change
+/// of members without a certificate. Only such a change needs a certificate of its own, since the
+/// approvals cover all other blocks. So nodes with different certificates still plan the same
+/// restart.
 Height before_uncertified_change(const ledger::LedgerView& reader) {
     const Height certified = reader.certified();
     Height height = reader.head();

@@ -8,11 +8,15 @@
 
 namespace holdfast::group {
 
+/// All that is needed to continue reading after a private block, without the posts before it.
 struct Checkpoint {
-    TxPosition place;           ///< of the payload
-    Hash32 block_hash;          ///< of its block, in case the shared ledger goes back
-    TxPosition key;             ///< of the post with the key that opens it
-    Height key_height;          ///< the newest private block when that key came into force
+    TxPosition place;  ///< of the post with the block's payload
+    /// The hash of the shared block with that post. If the shared ledger has another hash there, it
+    /// has gone back, and this private block may be lost.
+    Hash32 block_hash;
+    TxPosition key;  ///< of the post with the key that opens it
+    /// The newest private block when that key came into force. The members after it have the key.
+    Height key_height;
     bool is_key_shown = false;  ///< see sealing::KeyRecord
     bool operator==(const Checkpoint&) const = default;
 };

@@ -1,4 +1,4 @@
-// Why a member of a private ledger cannot go on.
+// Why a member of a private ledger cannot continue.
 #pragma once
 
 #include "base/result.h"

@@ -79,7 +79,8 @@ Duration GroupClient::pause(Instant now) const {
 Status GroupClient::run_round(Instant now, uint64_t clock_s, Round& round) {
     auto newest = host_.newest(!reads_.empty());
     if (!newest && !reads_.empty()) {
-        // With proof of work, no node can be sure. The engine lets these reads fail.
+        // No node of the shared ledger can be sure of its newest block, as with proof of work. The
+        // engine lets these reads time out.
         reads_.clear();
         newest = host_.newest(false);
     }
@@ -89,9 +90,11 @@ Status GroupClient::run_round(Instant now, uint64_t clock_s, Round& round) {
     if (!is_all_read_ || round.stop) return {};
     TRY(host_.check_current());
     if (!has_to_write(now)) return {};
-    // After a crash, a node must still know which blocks it has signed.
+    // The messages have this node's signatures of blocks. After a crash, it must still know which
+    // blocks it has signed.
     if (outbox_.are_due(now)) setup_.sync_blocks();
-    // Reading may have taken long. What is sealed now must be for the members of now.
+    // Reading may have taken long, so it is repeated: a post must be sealed for the present
+    // members.
     const bool is_old = TRY(is_newest_old(clock_s));
     newest_ = TRY(host_.newest(is_old));
     TRY(read(now, round));

@@ -45,30 +45,31 @@ struct SharedRecovery {
 class Host {
   public:
     virtual ~Host() = default;
-    /// The newest final block that this node of the shared ledger has. `surely`: also the newest of
-    /// that ledger, as far as any client can know.
+    /// The newest final block that this node of the shared ledger has. With `surely`, it fails
+    /// unless that is also the newest block of the whole ledger, as far as any client can know.
     virtual Result<SharedBlock> newest(bool surely) = 0;
-    /// Fails if its node knows that the shared ledger may have gone on without it.
+    /// Fails if the node knows that the shared ledger may have advanced without it.
     virtual Status check_current() { return {}; }
     /// What status should show although reading works. Empty: nothing.
     [[nodiscard]] virtual std::string note() const { return {}; }
-    /// The oldest first.
+    /// All recoveries of the shared ledger, the oldest first.
     virtual Result<std::vector<SharedRecovery>> recoveries() = 0;
     /// The time of the newest block, final or not.
     virtual Result<uint64_t> latest_time_s() = 0;
     /// Null: this node has no such block.
     virtual Result<std::optional<SharedBlock>> block(uint64_t number) = 0;
-    /// The posts after `after`, in order, and up to the end of block `upto`; perhaps only the first
-    /// of them. Empty: there are none. Errors, if this node no longer has all of those blocks.
+    /// The posts after `after`, in order, up to the end of block `upto`. It may return only the
+    /// first of them, but is empty only if there are none. Fails if the node no longer has all of
+    /// those blocks.
     virtual Result<std::vector<Post>> posts(const TxPosition& after, uint64_t upto) = 0;
     /// All posts with group keys after that place.
     virtual Result<std::vector<Post>> key_posts(const TxPosition& after, uint64_t upto) = 0;
 
     /// The account that pays for the posts of this member.
     [[nodiscard]] virtual Address payer() const = 0;
-    /// For its next transaction.
+    /// The nonce for that account's next transaction.
     virtual Result<uint64_t> next_nonce() = 0;
-    /// After the newest final block: all nonces below are used.
+    /// That account's nonce after the newest final block. All lower nonces are used permanently.
     virtual Result<uint64_t> final_nonce() = 0;
     /// Sends `data` to the inbox. May wait for its block, and need not. Errors: the shared ledger's
     /// reason, if it refuses the transaction.

@@ -10,7 +10,9 @@
 namespace holdfast::group {
 namespace {
 
-/// If a block is gone, so are all later ones. Null: all that this node still has are gone.
+/// The newest private block whose post the shared ledger still has. If a block is gone, so are all
+/// later ones, which allows a binary search. Null: this node has pruned blocks, and all that it
+/// still has are gone.
 Result<std::optional<Height>> newest_kept(const ledger::LedgerView& reader, Host& shared) {
     const Height deleted = std::max(reader.lowest_block(), Height(1)).previous();
     Height kept = deleted, lost = reader.head().next();
@@ -53,7 +55,8 @@ Result<Checkpoint> stored_checkpoint(const ledger::LedgerView& reader, Height he
     return decoded<Checkpoint>(reader.checkpoint(height).value_or(Bytes{}));
 }
 
-// A block writes its own hash, and that of each transaction.
+// Each block writes an index entry for its own hash, and one for each transaction. So more than one
+// entry means that there may be transactions.
 bool needs_sync(const env::Batch& batch) {
     return std::ranges::count_if(batch, [](const env::BatchItem& item) {
                return item.column == env::Column::hashes && item.value.has_value();
@@ -93,7 +96,8 @@ Result<LossReport> find_damage(const ledger::LedgerView& reader, NodeId self,
         (!damage.needs_new_store && !has_missed_restart(reader, recoveries, records)))
         return damage;
     damage.loss = Loss{.kept = damage.kept, .cause = newest_restart(recoveries), .earlier = {}};
-    // If the approvals of a restart without a block are still there, it counts again.
+    // A restart without a block after it is not listed. Nothing was signed under its name, so it
+    // may count again if the shared ledger still has its approvals.
     for (const chain::Recovery& one : restarts)
         if (one.height < reader.head()) damage.loss->earlier.push_back(one.name());
     const Height first = std::max(damage.kept.next(), reader.lowest_block());
@@ -106,8 +110,8 @@ Result<LossReport> find_damage(const ledger::LedgerView& reader, NodeId self,
     return damage;
 }
 
-// A restart after the last block is left out: its approvals may be lost, and if not, the node reads
-// them again.
+// A restart after the last kept block is left out. Its approvals may be lost, and if they are not,
+// the node reads them again.
 Result<std::optional<Height>> copy_kept_blocks(const ledger::LedgerView& old, Height kept,
                                                const chain::Genesis& genesis,
                                                env::StateStore& store) {

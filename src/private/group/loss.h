@@ -1,5 +1,6 @@
-// What a member has lost with the shared ledger's newest blocks. The checkpoints in its store show
-// which private blocks the shared ledger still has.
+// Finds what a member has lost when the shared ledger has lost its newest blocks. Each private
+// block has a checkpoint with the hash of the shared block that had its post. So the checkpoints
+// show which private blocks the shared ledger still has.
 #pragma once
 
 #include "chain/members/recovery.h"
@@ -17,14 +18,18 @@ Result<Checkpoint> stored_checkpoint(const ledger::LedgerView& reader, Height he
 /// it: if the shared ledger loses the post, no other record of the receipts exists.
 bool needs_sync(const env::Batch& batch);
 
-/// Blocks may be lost. Until the ledger has restarted, this node signs no block: it may have signed
-/// another one of the same height.
+/// The record that this node, or another member, may have lost private blocks. Until a restart of
+/// the private ledger settles it, this node signs no block: it may have signed another block of the
+/// same height under the present name.
 struct Loss {
-    Height kept;
-    Hash32 cause;                 ///< see cause_of
-    std::vector<Hash32> earlier;  ///< names of the restarts that the node had before
-    bool was_linked = false;      ///< with the shared ledger, perhaps only in lost blocks
+    Height kept;   ///< the newest private block that the shared ledger still had
+    Hash32 cause;  ///< the shared ledger's newest restart: see cause_of
+    /// The names of the restarts that this node had before the loss. It may have signed blocks
+    /// under each of them, so none of them can settle the loss, even if it is read again.
+    std::vector<Hash32> earlier;
+    bool was_linked = false;  ///< it was linked with the shared ledger, perhaps only in lost blocks
 
+    /// Whether one of the restarts is new, has the same cause, and comes after all kept blocks.
     [[nodiscard]] bool is_settled_by(const chain::Recoveries& restarts) const;
     /// Keeps what an earlier search found in blocks that this node has discarded since.
     void include(const Loss& before);
@@ -35,30 +40,35 @@ void fields(auto& codec, Like<Loss> auto& it) {
     codec(it.was_linked);
 }
 
+/// A lost block had removed this member, so it is a member again.
 struct LostRemoval {
     NodeId member;
-    size_t after = 0;  ///< so many of the lost transactions
+    size_t after = 0;  ///< how many of the lost transactions came before the removal
     bool operator==(const LostRemoval&) const = default;
 };
 
 struct LossReport {
     Height kept;              ///< the newest private block that the shared ledger still has
-    bool is_auditor = false;  ///< which signs and sends nothing
-    /// Null: no member can have lost a block, or this one is an auditor. Without `was_linked`.
+    bool is_auditor = false;  ///< an auditor signs and sends nothing
+    /// Null if no member can have lost a block, or if this node is an auditor. `was_linked` is not
+    /// set yet.
     std::optional<Loss> loss;
     std::vector<ledger::TransactionPtr> transactions;  ///< of the lost blocks, if there is a loss
     std::vector<LostRemoval> removals;                 ///< the oldest first
     /// The node has deleted blocks that may be lost. `kept` is then 0: it reads all posts again.
     bool may_lack_transactions = false;
-    bool needs_new_store = false;  ///< see copy_kept_blocks
+    /// The store has blocks that are lost, or a restart whose approvals may be lost. It must be
+    /// replaced: see copy_kept_blocks.
+    bool needs_new_store = false;
 };
 /// For a node that has stopped. `recoveries`: all of the shared ledger. Errors: those of `shared`.
 Result<LossReport> find_damage(const ledger::LedgerView& reader, NodeId self,
                                const Records& records, Host& shared,
                                std::span<const SharedRecovery> recoveries);
 
-/// Executes the kept blocks again, since the shared ledger may have pruned their posts. `store` has
-/// only block 0. Returns a block whose hash is now another one; null: all are the same.
+/// Fills `store`, which has only block 0, by executing the kept blocks of the old store again. They
+/// are not read from the shared ledger, which may have pruned their posts. Returns the first block
+/// that gets another hash than before, or null if all are the same.
 Result<std::optional<Height>> copy_kept_blocks(const ledger::LedgerView& old, Height kept,
                                                const chain::Genesis& genesis,
                                                env::StateStore& store);

@@ -6,12 +6,12 @@
 
 namespace holdfast::group {
 
-/// After that block. Null: this node has not executed it.
+/// The group after that block. Null: this node has not executed the block.
 std::optional<sealing::Group> group_after(const ledger::LedgerView& reader, Height height);
 std::optional<chain::RuleSet> rules_after(const ledger::LedgerView& reader, Height height);
 
-/// Whether members have signed a later block than that. The ones in between may lack the signature
-/// of a member that has left.
+/// Whether any block above this height has a certificate. The next block need not have one, since
+/// it may lack the signature of a member that has left.
 bool is_confirmed(const ledger::LedgerView& reader, Height height);
 
 }  // namespace holdfast::group

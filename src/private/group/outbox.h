@@ -15,8 +15,10 @@ namespace holdfast::group {
 
 class Outbox {
   public:
-    /// A repeated message is posted ever more rarely. No post is lost, but a node that restarts
-    /// forgets what it has read, and its unsent answers. If there is too much, the oldest go.
+    /// Queues a message. One that the node repeats is posted ever more rarely. The shared ledger
+    /// loses no post, but repetitions cannot be dropped altogether: a node that restarts forgets
+    /// what it has read, and its unsent replies. If too much waits, the oldest messages are
+    /// dropped.
     void add(Instant now, Buffer message);
     [[nodiscard]] bool are_due(Instant now) const { return since_ && now >= *since_ + wait; }
     /// All that wait, as the content of a post.
@@ -38,10 +40,12 @@ class Outbox {
     bool begin_pause(Instant now, const Hash32& message);
 
     std::deque<Buffer> waiting_;
-    size_t bytes_ = 0;
-    std::optional<Instant> since_;
+    size_t bytes_ = 0;              ///< of the waiting messages, with their lengths
+    std::optional<Instant> since_;  ///< when the first of them was queued
+    /// By the hash of each recent message: until when a repetition is dropped. The pause grows with
+    /// each repetition, and is forgotten once the node stops repeating that message.
     std::map<Hash32, Pause> pauses_;
-    Instant forget_at_;
+    Instant forget_at_;  ///< when to look for such pauses again
 };
 
 }  // namespace holdfast::group

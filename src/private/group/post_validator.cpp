@@ -56,7 +56,8 @@ Status PostValidator::resume(const Checkpoint& checkpoint, Height height, const 
     return {};
 }
 
-// The first key that was made for this node came after the block that made it a member.
+// A node that starts again does not know which earlier keys were made for it. But the first such
+// key came after the block that made it a member, so that block stands in for `unconfirmed_from_`.
 std::optional<Height> PostValidator::joined(Height height) const {
     const auto has_own_key = [this](const sealing::GroupMember& member) {
         const auto& own = setup_.sealing_keys;
@@ -159,7 +160,7 @@ std::optional<sealing::SenderNonce> PostValidator::sealed_for(
     const sealing::SenderNonce& transaction, uint64_t block) {
     const SharedRecovery* recovery = recovery_before(block);
     if (recovery == nullptr) return transaction;
-    // Rules never become older, so later posts need not wait for the blocks before them.
+    // See `names_restarts_after_`.
     if (!names_restarts_after_ || height_ < *names_restarts_after_) {
         const auto rules = setup_.rules_after(height_);
         if (!rules) return std::nullopt;

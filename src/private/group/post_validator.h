@@ -1,5 +1,6 @@
-// Which posts count, and what they say. Every member with the key finds the same, whatever else is
-// in the inbox: any account may write there.
+// Decides which posts count, and what they contain. Any account may write to the inbox. The verdict
+// depends only on the posts before and on the private blocks that they gave, so every member with
+// the key reaches the same one.
 #pragma once
 
 #include <functional>
@@ -21,7 +22,7 @@ class PostValidator {
         std::vector<sealing::SealingKey> sealing_keys;
         /// The members after that private block. Null: it is not executed yet.
         std::function<std::optional<sealing::Group>(Height)> group_after;
-        /// The same for the rules.
+        /// The rules after that private block. Null: it is not executed yet.
         std::function<std::optional<chain::RuleSet>(Height)> rules_after = [](Height) {
             return chain::newest_rules;
         };
@@ -47,12 +48,12 @@ class PostValidator {
     struct Skipped {
         Error why;
     };
-    /// Depends on a private block that is not executed yet: offer it again.
+    /// The verdict depends on a private block that is not executed yet. Offer the post again.
     struct Later {};
     /// A new group key that was not made for this node. If a later one was, that one opens it:
     /// `learn` the former keys, and offer it again.
     struct NoKey {};
-    /// The node must not go on.
+    /// The node must stop, since it lacks the sealing key that the ledger names for it.
     struct Stop {
         Error why;
     };
@@ -60,35 +61,41 @@ class PostValidator {
 
     explicit PostValidator(Setup setup) : setup_(std::move(setup)) {}
 
-    /// From the first post on.
+    /// Starts before the first post of the ledger.
     void begin();
-    /// After the private block `height` with this checkpoint. `key_post` is the one that it names.
-    /// Errors: sealing::errc::no_key.
+    /// Continues after the private block `height`, which has this checkpoint. `key_post` is the
+    /// post that the checkpoint names. Errors: sealing::errc::no_key.
     Status resume(const Checkpoint& checkpoint, Height height, const Post& key_post);
     /// For a node that was no receiver of some keys: see private/sealing/former_keys.h.
     void learn(std::vector<sealing::KnownKey> known) { known_ = std::move(known); }
-    /// The newest private block when a key counted that was not made for this node. Until members
-    /// with more than half of the weight have attested a later one, the history may be false. Null:
-    /// all keys were made for this node.
+    /// The newest private block at the time when the last key counted that was not made for this
+    /// node. The node has taken that key from a later post, which any account can forge. So the
+    /// history may be false until members with more than half of the weight have attested a later
+    /// block. Null: all keys were made for this node.
     [[nodiscard]] std::optional<Height> unconfirmed_from() const { return unconfirmed_from_; }
 
-    /// All that the shared ledger has.
+    /// Takes all recoveries of the shared ledger, the oldest first.
     void set_recoveries(std::vector<SharedRecovery> all) { recoveries_ = std::move(all); }
-    /// What the next post is sealed for, if this transaction in that block has it. From rules 8 on,
-    /// that includes the shared ledger's newest recovery: its discarded transactions are valid
-    /// again, and a post among them could credit a discarded deposit. Null: the rules depend on a
-    /// private block that is not executed yet.
+    /// The sender and nonce to which a post is bound, if this transaction in that shared block
+    /// carries it. From rules 8 on, the sender is mixed with the shared ledger's newest recovery
+    /// before that block. A recovery makes the discarded transactions valid again, and a post among
+    /// them could otherwise credit a discarded deposit. Null: the rules depend on a private block
+    /// that is not executed yet.
     std::optional<sealing::SenderNonce> sealed_for(const sealing::SenderNonce& transaction,
                                                    uint64_t block = UINT64_MAX);
 
-    /// The key in force, as the next key post follows it. From rules 8 on, that post is signed for
-    /// the newest recovery too. A key that may be older counts as shown: discarded blocks can have
-    /// given it to other readers. So does one for a member's former keys. Needs a key.
-    /// `group`: after the newest private block.
+    /// The key in force, in the form against which the next key post is made and judged. There must
+    /// be a key, and `group` must be that after the newest private block. From rules 8 on, the form
+    /// differs from `key()` in two ways:
+    /// - The next key post is signed for the shared ledger's newest recovery too.
+    /// - The key counts as shown, so that it is replaced at once, if it may be older than that
+    ///   recovery: discarded blocks can have given it to other readers. The same holds if it was
+    ///   made for other members, or for a member's former keys.
     [[nodiscard]] sealing::KeyInForce key_to_replace(const sealing::Group& group,
                                                      uint64_t block = UINT64_MAX) const;
 
-    /// The post after the last one.
+    /// Judges the next post of the inbox. After `Later`, `NoKey` and `Stop`, the key and the height
+    /// are unchanged, so the same post can be offered again.
     Outcome take(const Post& post);
 
     /// Null: the first post has not come yet.
@@ -106,15 +113,21 @@ class PostValidator {
     Outcome take_payload(const Post& post);
 
     Setup setup_;
-    std::vector<sealing::KnownKey> known_;
+    std::vector<sealing::KnownKey> known_;  ///< former keys from `learn`; some may be false
     std::optional<sealing::KeyInForce> key_;
-    TxPosition key_place_;
-    bool is_first_key_ = false;  ///< its post names no recovery, so it may be a discarded one
-    Height key_height_;
-    Height height_;  ///< of the newest payload
+    TxPosition key_place_;  ///< of the post with the key in force
+    /// The key in force is the ledger's first. Its post is signed for no recovery, so it may be a
+    /// discarded post that was sent again.
+    bool is_first_key_ = false;
+    Height key_height_;  ///< `height_` when that key came into force
+    /// The private block of the newest payload that counted. The node may not have executed it yet.
+    /// A key post is judged by the members after this block, and so has to wait for it.
+    Height height_;
     std::optional<Height> unconfirmed_from_;
     std::vector<SharedRecovery> recoveries_;
-    std::optional<Height> names_restarts_after_;  ///< a block after which rules 8 hold
+    /// A private block after which rules 8 are known to hold. Rules never become older, so posts
+    /// after it can be opened without waiting for the execution of the blocks before them.
+    std::optional<Height> names_restarts_after_;
 };
 
 }  // namespace holdfast::group

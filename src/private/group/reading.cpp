@@ -1,4 +1,4 @@
-// Finding the place where the private ledger stands on the shared one, and reading on from there.
+// Finds the place where the private ledger stands on the shared one, and reads on from there.
 #include <algorithm>
 #include <utility>
 
@@ -12,12 +12,12 @@
 namespace holdfast::group {
 namespace {
 
-/// Private blocks that are reported but not executed.
+/// Reading pauses while more private blocks than this wait for their execution.
 constexpr uint64_t ahead_max = 64;
-/// A node without a key waits for another member to make one.
+/// A node without a key waits for another member to make one, and searches again this often.
 constexpr Duration search_again_after = 5s;
 
-/// Posts after this place begin with the one at `place`.
+/// The place just before this one: the posts after it begin with the one at `place`.
 TxPosition before(const TxPosition& place) {
     if (place.index > 0) return {.block = place.block, .index = place.index - 1};
     return {.block = place.block - 1, .index = UINT64_MAX};
@@ -27,7 +27,8 @@ TxPosition end_of(uint64_t block) {
     return {.block = block, .index = UINT64_MAX};
 }
 
-/// The time is that of the shared ledger, so no member can move it.
+/// Overwrites the time at the start of a payload with that of the shared block, so that no member
+/// can choose it.
 Buffer with_time(Bytes payload, uint64_t time_s) {
     ByteWriter time;
     time.u64(time_s * 1000);
@@ -53,7 +54,8 @@ Status GroupClient::find_place(Instant now) {
         const auto checkpoint = TRY(decoded<Checkpoint>(follow_->checkpoint));
         const bool is_behind = newest_.number < checkpoint.place.block;
         // Without a record, a recovery before the checkpoint may be one that this node has
-        // followed.
+        // followed. Only the checkpoint's block can show that, so the check waits until the host
+        // has that block.
         if (accepted_ || !is_behind)
             TRY(check_recoveries(
                 {.number = checkpoint.place.block, .hash = checkpoint.block_hash}));
@@ -92,6 +94,7 @@ Result<Post> GroupClient::key_post_at(const TxPosition& place) {
 Status GroupClient::check_recoveries(const SharedBlock& last) {
     if (checked_at_ == newest_.hash) return {};
     const auto all = TRY(host_.recoveries());
+    // A node that has never run and has read no post cannot have lost anything.
     const bool is_new_node = !accepted_ && last.number == 0;
     bool has_news = !accepted_;
     for (const SharedRecovery& one : all) {
@@ -102,6 +105,8 @@ Status GroupClient::check_recoveries(const SharedBlock& last) {
             const auto there = TRY(host_.block(last.number));
             rolled_back = !there || there->hash != last.hash;
         }
+        // Without a block after its own restart, no checkpoint shows whether the approvals
+        // survived.
         const bool may_lack_approvals = setup_.approvals && setup_.approvals->has_just_restarted();
         if (rolled_back || (accepted_ && may_lack_approvals))
             return fail(errc::rolled_back,
@@ -163,7 +168,8 @@ Status GroupClient::read(Instant now, Round& round) {
         forget_fetched_posts();
         at_ = last_->place;
     }
-    // A forged or discarded key post can make this node pass the true one without opening it.
+    // If a search finds more keys, a key post that was passed is judged again: see
+    // `before_unopened_`.
     const TxPosition known = keys_known_;
     const auto rewind_for_new_keys = [&] {
         if (!before_unopened_ || keys_known_ == known) return false;
@@ -180,7 +186,9 @@ Status GroupClient::read(Instant now, Round& round) {
                 at_ = end_of(newest_.number);
                 break;
             }
-            // Another node may have answered. Posts after a recovery are sealed for its name.
+            // The posts may have come from another node of the shared ledger, which knows other
+            // recoveries. Posts after a recovery are sealed for its name, so they would be
+            // misjudged.
             if (TRY(host_.recoveries()).size() != recoveries_known_) {
                 checked_at_ = {};
                 return {};
@@ -203,14 +211,16 @@ Status GroupClient::read(Instant now, Round& round) {
     return {};
 }
 
-// A later key may open this one, whether it was made for this node or for a key that it lost.
+// If a key post does not open, a later key post may reveal its key, since each contains the one
+// before. That helps a node that was no receiver then, and one that has lost its former sealing
+// key.
 Result<PostValidator::Outcome> GroupClient::judge(Instant now, const Post& post) {
     const auto no_key = [] {
         return fail(sealing::errc::no_key,
                     "no group key was made for this node yet: another member's node makes one as "
                     "soon as this one is a member");
     };
-    // To try all boxes takes long, and only a new key post helps.
+    // Trying all boxes takes long, and only a new key post can change the result.
     if (post.place() == closed_at_ && now < *searched_at_ + search_again_after) return no_key();
     closed_at_.reset();
     auto outcome = post_validator_.take(post);
@@ -255,6 +265,8 @@ bool GroupClient::carry_out(PostValidator::Outcome outcome, const Post& post, Ro
                 const auto messages = Outbox::read(it.bytes);
                 // A node that has lost its data needs its own signatures too.
                 const bool is_own = it.from == setup_.post_validator.self;
+                // A node that has lost its data needs its own signatures too, so it reads them
+                // while it catches up.
                 if (messages && (!is_own || !has_caught_up_))
                     for (const Buffer& message : *messages)
                         round.messages.emplace_back(it.from, message);
@@ -287,14 +299,15 @@ bool GroupClient::carry_out(PostValidator::Outcome outcome, const Post& post, Ro
 bool GroupClient::take_approval(const PostValidator::Approval& approval, Round& round) {
     const Height executed = setup_.executed();
     if (executed < post_validator_.height()) return false;
-    // With a later block, the post is read for the second time.
+    // If a later block is executed, this post is being read for the second time.
     if (!setup_.approvals || executed > post_validator_.height()) return true;
     round.restarts = setup_.approvals->take(approval.from, approval.bytes);
     has_restarted_ = round.restarts.has_value();
     return !has_restarted_;
 }
 
-// Of copies, the first may count: those of strangers come later.
+// Any account can post a copy of a key post. Only the first can count, so later copies are left
+// out.
 Status GroupClient::learn_keys(Instant now) {
     if (searched_at_ && now < *searched_at_ + search_again_after) return {};
     searched_at_ = now;

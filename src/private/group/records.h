@@ -24,14 +24,15 @@ class Records {
     Records() = default;
     Records(Read read, Write write) : read_(std::move(read)), write_(std::move(write)) {}
 
-    /// Their names. Null: the node has not run, or only with an older program.
+    /// The names of the accepted recoveries. Null: the node has not run yet, or only with an older
+    /// program.
     [[nodiscard]] std::optional<std::set<Hash32>> recoveries() const;
     Status keep_recoveries(std::span<const SharedRecovery> all) const;
 
     [[nodiscard]] std::optional<Post> key_post(const TxPosition& place) const;
     Status keep_key_post(const Post& post) const;
 
-    /// Any record, also one of the host. Null: it is missing or damaged.
+    /// Reads any record, also one that the host keeps. Null: it is missing or damaged.
     [[nodiscard]] std::optional<Bytes> find(const std::string& name) const;
     Status keep(const std::string& name, Bytes record) const;
 

@@ -21,23 +21,25 @@ constexpr uint64_t fresh_s = 60;
 
 }  // namespace
 
+// Called for each post that is taken. If it has the nonce of the post in flight, that post is done.
 void GroupClient::note_landed(const Post& post, bool counts) {
     if (!sent_ || post.sender != host_.payer() || post.nonce != sent_->nonce) return;
     if (!counts || post.data != sent_->data) {
         // The group got another key meanwhile.
         HF_SOMETIMES("group.sealed_again");
+        // The group got another key meanwhile, or another post has used the nonce.
         give_back();
     }
     sent_.reset();
 }
 
-// To be sealed again, before all that came later.
+// Gives up the post in flight. Its item is sealed again, before all that came later.
 void GroupClient::give_back() {
     if (sent_->item) waiting_.push_front(std::move(*sent_->item));
     sent_.reset();
 }
 
-// Not an auditor, nor a new member before there is a key for it.
+// An auditor never writes, and a new member only once a key was made for it.
 bool GroupClient::may_write() const {
     const auto* self =
         sealing::find_member(post_validator_.key()->record.members, setup_.post_validator.self);
@@ -71,8 +73,8 @@ Status GroupClient::write(Instant now) {
     const bool is_right = group->members == key.record.members && !key.record.is_shown;
     const bool wants_key = !is_right && sealing::may_replace(key.record, *group, newest_.time_s);
     if (sent_) return send_again(now, *group, wants_key);
-    // One post at a time has them, or payloads would wait behind many: with proof of work, each
-    // post takes minutes.
+    // Only one waiting item has messages. Otherwise payloads would wait behind many of them, and
+    // with proof of work each post takes minutes.
     const bool has_messages = std::ranges::any_of(
         waiting_, [](const Item& it) { return it.type == sealing::ContentType::messages; });
     if (!has_messages && outbox_.are_due(now))
@@ -96,7 +98,7 @@ Status GroupClient::write_key(Instant now, const sealing::Group& group) {
     const auto key = post_validator_.key_to_replace(group);
     const auto* self = sealing::find_member(group.members, setup_.post_validator.self);
     if (self == nullptr) return {};
-    // Those that have the former key take turns.
+    // The members that have the former key take turns, so that usually only one pays for a post.
     const auto place = std::ranges::count_if(group.members, [&](const sealing::GroupMember& one) {
         return one.id < self->id && one.has_vote &&
                sealing::find_member(key.record.members, one.id) != nullptr;
@@ -157,7 +159,7 @@ bool GroupClient::give_up_if_too_large(size_t post_bytes) {
     return true;
 }
 
-// A transaction that fails costs money too.
+// A refusal pauses all writing, because a transaction that fails costs money too.
 Status GroupClient::send_to_shared(Instant now, uint64_t nonce, const Bytes& data) {
     const Status done = host_.send(nonce, data);
     refused_.reset();
@@ -176,7 +178,7 @@ Status GroupClient::send(Instant now, std::optional<Item> item, uint64_t nonce, 
     return {};
 }
 
-// Everything is read, so the post is not in the inbox so far.
+// Everything is read at this point, so the post in flight is not in the inbox so far.
 Status GroupClient::send_again(Instant now, const sealing::Group& group, bool wants_key) {
     if (sent_->is_nonce_used) {
         HF_SOMETIMES("group.nonce_taken");
@@ -184,7 +186,8 @@ Status GroupClient::send_again(Instant now, const sealing::Group& group, bool wa
         return {};
     }
     if (now < sent_->at + send_again_after) return {};
-    // It may never have left this node. Then a member that has left must not get it now.
+    // The post may never have left this node. Then it must not be sent now if a member that has
+    // left could open it.
     const bool is_for_others = sent_->item ? wants_key : sent_->members != group.members;
     if (is_for_others || sent_->key != post_validator_.key()->record.post) {
         HF_SOMETIMES("group.not_sent_again");
@@ -196,7 +199,8 @@ Status GroupClient::send_again(Instant now, const sealing::Group& group, bool wa
         sent_->is_nonce_used = true;
         return {};
     }
-    // The transaction before it was lost, and so was the process that sent it: fill the gap.
+    // An earlier transaction of this account was lost, and no process will repeat it. This post
+    // would wait behind the gap forever, so it is sealed again with the lower nonce.
     if (TRY(host_.next_nonce()) < sent_->nonce) {
         HF_SOMETIMES("group.nonce_gap");
         give_back();

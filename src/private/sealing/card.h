@@ -33,9 +33,9 @@ Status verify_card(ByteView post, const Hash32& shared, const crypto::NodePublic
 /// Does not verify it. Errors: errc::malformed.
 Result<Card> read_card(ByteView post);
 
-/// Of cards that no operator approved: the one with the highest number, and the first of several
-/// with that number. An old card cannot be brought back by posting it again. `cards`: verified, in
-/// the order of the shared ledger. Null: it has none.
+/// Chooses among cards that no operator has approved: the one with the highest number, and the
+/// first of several with that number. So an old card cannot be brought back by posting it again.
+/// `cards` must be verified, and in the order of the shared ledger. Null: the member has none.
 const Card* newest_card(std::span<const Card> cards, NodeId member);
 /// Whether this entry of a genesis has the keys and the operator account of the card.
 bool is_on_card(const chain::Member& entry, const Card& card);

@@ -34,8 +34,9 @@ struct Posts {
     std::vector<std::optional<One>> all;  ///< null: malformed
     std::map<Hash32, size_t> by_id;
 
-    /// Follows the former keys until one leads to a genesis, and adds those that are new. Ends: a
-    /// post names the hash of an earlier one, so none comes twice.
+    /// Follows the former keys from this post until one leads to a genesis, and adds the new ones
+    /// to `found`. Returns null if the chain breaks. The loop ends, because each post names the
+    /// hash of an earlier one, so no post comes twice.
     std::optional<Hash32> walk(size_t place, GroupKey key, std::vector<KnownKey>& found) {
         std::vector<size_t> way;
         std::optional<Hash32> genesis;
@@ -128,7 +129,8 @@ Access find_access(const Hash32& first, std::span<const Bytes> posts, const KeyC
         std::vector<SealingKey> boxed;
         for (const SealingKey& key : own)
             if (has_box_for(*post, known->key, key)) boxed.push_back(key);
-        // A post for several keys of one member is made up, to tie those of other ledgers to this.
+        // An honest post has one box for each member. One for several keys of this member is
+        // forged, to tie its keys of other ledgers to this one.
         if (boxed.size() > 1) access.has_more_keys = true;
         if (boxed.size() == 1 &&
             std::ranges::count(access.keys, boxed[0].listed(), &SealingKey::listed) == 0)

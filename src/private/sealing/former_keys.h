@@ -21,7 +21,7 @@ Result<GroupKey> open_key(ByteView post, std::span<const SealingKey> own);
 struct KeyChain {
     Hash32 genesis;  ///< its hash
     std::vector<KnownKey> keys;
-    size_t newest = 0;  ///< the last post that leads there
+    size_t newest = 0;  ///< the index of the newest post whose key leads to that genesis
 };
 
 class KeySearch {
@@ -35,14 +35,16 @@ class KeySearch {
 
   private:
     std::vector<SealingKey> own_;
-    std::set<Hash32> strange_;  ///< ids of posts without a box for this node
+    /// The ids of posts without a box for this node. They are not tried again, which is safe
+    /// because `own_` never changes.
+    std::set<Hash32> strange_;
 };
 
-/// How a member gets into one ledger.
+/// Which of a member's sealing keys give access to one ledger.
 struct Access {
     std::vector<SealingKey> keys;  ///< each opens a key post; in the order of these posts
     bool is_current = false;       ///< no key post follows the last of them
-    bool has_more_keys = false;    ///< a made-up post opens with others, which are left out
+    bool has_more_keys = false;    ///< a forged post is for several of its keys, which are left out
 };
 /// `first`: the id of the first key post that counts. Only posts that lead back to it are tried, so
 /// a stranger cannot add a key. `posts`: as for KeySearch, which has found `key_chain` in them.

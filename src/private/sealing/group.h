@@ -26,23 +26,31 @@ void fields(auto& codec, Like<GroupMember> auto& it) {
 std::vector<GroupMember> group_members(const chain::MemberSet& members);
 const GroupMember* find_member(std::span<const GroupMember> members, NodeId id);
 
-/// The private ledger after all payload posts before the post in question.
+/// The members of the private ledger, after all payload posts before the post that is judged.
 struct Group {
     std::vector<GroupMember> members;  ///< by ascending id
-    Height changed;  ///< the last block that changed any field of `members`; 0: as in genesis
-    Height head;     ///< the newest block
+    /// The last block that changed any field of `members`; 0: they are those of genesis. A key post
+    /// that names an earlier block was made for other members, and does not count.
+    Height changed;
+    Height head;  ///< the newest block
 };
 
 /// What a node stores about the key in force. The key itself stays in memory.
 struct KeyRecord {
-    Hash32 genesis;                    ///< hash of the private ledger's genesis
-    Hash32 post;                       ///< id of the key post
-    uint64_t shared_time_s = 0;        ///< timestamp of the shared block that has the key post
-    Height height;                     ///< of the private ledger, as the key post names it
-    std::vector<GroupMember> members;  ///< that received the key, by ascending id: they may post
+    Hash32 genesis;  ///< hash of the private ledger's genesis
+    Hash32 post;     ///< id of the key post
+    /// The time of the shared block with the key post. The minimum age of the key counts from it,
+    /// so that all nodes agree on that age.
+    uint64_t shared_time_s = 0;
+    Height height;  ///< of the private ledger, as the key post names it
+    /// The members that received the key, by ascending id. Their posts count until the key is
+    /// replaced, even if the ledger has removed one of them meanwhile.
+    std::vector<GroupMember> members;
     std::vector<ReceiverKey> readers;  ///< auditors, by ascending key: they received it too
-    /// A key post for other members was late. It contains this key, so one that has left may have
-    /// it.
+    /// Readers outside `members` may have this key, so it may be replaced at once, and nothing else
+    /// is sealed with it. That happens if a key post for an earlier member list comes late: it does
+    /// not count, but contains this key, and a member that has left can open it. The next key
+    /// starts with false.
     bool is_shown = false;
     bool operator==(const KeyRecord&) const = default;
 };
@@ -60,7 +68,7 @@ struct KeyInForce {
 
 /// A key that this node found in a later key post: see former_keys.h.
 struct KnownKey {
-    Hash32 previous;  ///< what its own key post names: the id of the one before
+    Hash32 previous;  ///< the id of the key post before its own, or the genesis hash
     GroupKey key;
 };
 

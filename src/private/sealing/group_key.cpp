@@ -1,5 +1,5 @@
-// Everything that a group key does, by four keys derived from it. Apart from boxes, which contain
-// it, nothing uses the group key itself.
+// Each use of a group key has its own derived key. The group key itself is only put into boxes, and
+// into the next key post.
 #include "private/sealing/group_key.h"
 
 #include <sodium.h>
@@ -82,8 +82,9 @@ std::optional<Bytes> GroupKey::open(ByteView bound, ByteView sealed) const {
     return text;
 }
 
-// A sealed box of libsodium. Only its ephemeral key is not random, but derived: from this key, so
-// that holders can make the box again, and from its place, so that it fits no other.
+// A sealed box of libsodium, except that its ephemeral key is derived and not random. It depends on
+// this key, so that each holder can make the box again and compare. It also depends on the previous
+// post and the receiver, so that the box fits no other place.
 Box GroupKey::box(const Hash32& previous, const ReceiverKey& receiver) const {
     Hash32 seed = blake2b_256({previous.view(), receiver.view()}, keys_.boxes.view());
     std::array<uint8_t, crypto_box_PUBLICKEYBYTES> ephemeral{};

@@ -10,10 +10,11 @@
 
 namespace holdfast::sealing {
 
-/// A group key, sealed for one receiver. All zeros if the receiver's key is worthless.
+/// A group key, sealed for one receiver. It is all zeros if the receiver's key is a point of small
+/// order, for which anyone could open the box.
 using Box = FixedBytes<80, struct BoxTag>;
 
-/// How much longer sealed bytes are.
+/// How many bytes sealing adds: the nonce and the authentication tag.
 inline constexpr size_t seal_bytes = 40;
 
 /// Wiped from memory when it is destroyed, and so is each copy. Never store or print it: the
@@ -33,12 +34,15 @@ class GroupKey {
     /// Takes the same time for all keys.
     bool operator==(const GroupKey& other) const;
 
-    /// Public. No two keys have the same, which the cipher alone does not ensure.
+    /// A public value that identifies the key. A key post names it, so all receivers know that they
+    /// have the same key. The cipher alone does not ensure that: one ciphertext can open under two
+    /// keys.
     [[nodiscard]] const Hash32& check() const { return keys_.check; }
 
-    /// The nonce is a hash of both arguments, so it never serves two texts. `bound` is not part of
-    /// the result, but `open` needs the same. It must show its own length, as posts do: otherwise
-    /// its end could be taken for the start of the text.
+    /// Encrypts `text`, and binds it to `bound`, which is not part of the result but is needed by
+    /// `open`. The nonce is a hash of both, so it never serves two texts. `bound` must determine
+    /// its own length, as the start of a post does. Otherwise its end could be taken for the start
+    /// of the text.
     [[nodiscard]] Bytes seal(ByteView bound, ByteView text) const;
     /// Null unless `seal` returns exactly these bytes for the text.
     [[nodiscard]] std::optional<Bytes> open(ByteView bound, ByteView sealed) const;
@@ -53,6 +57,7 @@ class GroupKey {
 
   private:
     struct Keys {
+        /// `secret` is the group key itself. The others are derived from it, one for each use.
         Hash32 secret, check, nonces, cipher, boxes;
     };
     Keys keys_;

@@ -65,7 +65,9 @@ Bytes write_key_post(const KeyPostFacts& facts, std::span<const ReceiverKey> rec
     head.raw(boxes_in_a_row(key, facts.previous, receivers));
     Bytes post = head.take();
 
-    ByteWriter out(inside_bytes(inside));  // so that it never moves, and leaves the secret behind
+    // The buffer has its final size from the start. If it grew, it would leave a copy of the
+    // secret.
+    ByteWriter out(inside_bytes(inside));
     out.fixed(inside.former ? inside.former->secret() : Hash32{});
     out.u16(static_cast<uint16_t>(inside.readers.size()));
     for (const ReceiverKey& reader : inside.readers) out.fixed(reader);

@@ -24,11 +24,11 @@ void fields(auto& codec, Like<KeyPostFacts> auto& it) {
     codec(it.previous, it.check, it.signer, it.height);
 }
 
-/// Nothing is checked but the lengths. The views alias the post.
+/// The parts of a key post, of which only the lengths are checked. The views point into the post.
 struct KeyPost {
     KeyPostFacts facts;
     ByteView boxes;  ///< in a row: for the members by id, then for the readers by key
-    ByteView head;   ///< all before the sealed part, which is bound to it
+    ByteView head;   ///< all bytes before the sealed part, which is bound to them
     ByteView sealed;
     ByteView without_signature;
     crypto::NodeSignature signature;
@@ -47,13 +47,13 @@ struct KeyPostInside {
 /// Null: it is sealed by another key, or malformed.
 std::optional<KeyPostInside> open_inside(const KeyPost& post, const GroupKey& key);
 
-/// Of a whole key post.
+/// The size of a whole key post, with its signature.
 size_t key_post_bytes(size_t members, const KeyPostInside& inside);
 /// All but the signature. `receivers`: the members, then the readers that `inside` names.
 Bytes write_key_post(const KeyPostFacts& facts, std::span<const ReceiverKey> receivers,
                      const KeyPostInside& inside, const GroupKey& key);
 
-/// As a post must have them.
+/// The boxes that a post with this key must have for these receivers, byte for byte.
 Bytes boxes_in_a_row(const GroupKey& key, const Hash32& previous,
                      std::span<const ReceiverKey> receivers);
 /// What the signer of a key post signs. `genesis`: of the private ledger.

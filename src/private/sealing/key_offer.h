@@ -15,15 +15,15 @@
 namespace holdfast::sealing {
 
 inline constexpr size_t spare_keys_max = 32;
-/// With these, the post still fits the creation of a contract.
+/// With so many confirmed keys, an offer still fits into the creation of a contract.
 inline constexpr size_t confirmed_keys_max = 1024;
-/// A member uses one for each ledger, and one for each return to a ledger.
+/// A member uses one key for each ledger, and one for each return to a ledger.
 inline constexpr size_t stock_keys_max = 16'384;
 
 struct KeyOffer {
     NodeId member;                             ///< its number on the shared ledger
     uint64_t number = 0;                       ///< the offer with the highest one is in force
-    uint64_t key_count = 0;                    ///< that the stock has derived so far
+    uint64_t key_count = 0;                    ///< how many keys the stock has derived so far
     std::vector<crypto::NodePublicKey> spare;  ///< each keeps its position until it is taken
     /// Further keys of the member, which no earlier offer names. Others must not pick them.
     std::vector<crypto::NodePublicKey> confirmed;

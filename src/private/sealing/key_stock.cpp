@@ -72,7 +72,8 @@ std::vector<SealingKey> KeyStock::keys() const {
     return all;
 }
 
-// An offer has the oldest unused keys. So a key was taken if the offer has only a later one.
+// An offer has the oldest unused keys. So if the newest offer lacks a key but has a later one, that
+// key was taken.
 void KeyStock::follow(std::span<const KeyOffer> published) {
     for (const KeyOffer& offer : published)
         while (entries_.size() < offer.key_count && derive()) {
@@ -105,7 +106,8 @@ std::optional<KeyOffer> KeyStock::next_offer(NodeId member,
         named.insert(offer.spare.begin(), offer.spare.end());
         named.insert(offer.confirmed.begin(), offer.confirmed.end());
     }
-    // Destroyed keys too: members that join later compare them with the genesis.
+    // Destroyed keys are confirmed too, since members that join later compare them with the
+    // genesis.
     for (const Entry& entry : entries_ | std::views::reverse)
         if (!named.contains(entry.listed) && next.confirmed.size() < confirmed_keys_max)
             next.confirmed.push_back(entry.listed);

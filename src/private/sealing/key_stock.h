@@ -29,12 +29,13 @@ class KeyStock {
     /// Errors: errc::does_not_open.
     static Result<KeyStock> open(ByteView sealed, const SealingKey& guard);
 
-    /// Taken or not, but without the destroyed ones.
+    /// All keys, whether they are taken or not, except the destroyed ones.
     [[nodiscard]] std::vector<SealingKey> keys() const;
 
-    /// Brings an old copy up to date. `published`, also below: the member's offers, by number.
+    /// Brings an old copy of the stock up to date. Here and below, `published` has the member's
+    /// offers, by ascending number.
     void follow(std::span<const KeyOffer> published);
-    /// Null: the last one still holds.
+    /// The offer to publish next. Null: the last one is still right.
     [[nodiscard]] std::optional<KeyOffer> next_offer(NodeId member,
                                                      std::span<const KeyOffer> published) const;
 
@@ -42,14 +43,15 @@ class KeyStock {
     void take(const crypto::NodePublicKey& key);
     /// Takes a key that no other member can pick. Null: the stock is used up.
     std::optional<SealingKey> take_from_reserve();
-    /// Also if this copy has yet to derive it. Ignores keys from elsewhere.
+    /// Erases the secret of this key, also if this copy of the stock has yet to derive it. Keys
+    /// from elsewhere are ignored.
     void destroy(const crypto::NodePublicKey& key);
 
   private:
     struct Entry {
         crypto::NodePublicKey listed;
         std::optional<SealingKey> key;  ///< null: destroyed
-        bool is_taken = false;
+        bool is_taken = false;          ///< a ledger has the key, so it is never offered again
     };
 
     KeyStock() = default;
@@ -60,7 +62,11 @@ class KeyStock {
     bool derive();
     void refill();
 
+    /// The end of the hash chain, from which the next key is derived. Each derivation overwrites it
+    /// with its hash, so the stock cannot derive an earlier key again.
     Hash32 chain_;
+    /// Every key derived so far, in order. A destroyed key keeps its entry, so the position of an
+    /// entry is the same in all copies of the stock.
     std::vector<Entry> entries_;
 };
 

@@ -36,10 +36,10 @@ std::vector<ReceiverKey> receivers_of(std::span<const GroupMember> members) {
     return receivers;
 }
 
-/// Together they would fill the next key post.
+/// More readers could together fill the next key post.
 constexpr size_t readers_max = 64;
 
-/// What anyone can check who has the member list. Null: so far, the post counts.
+/// The checks that need only the member list, and no key. Returns null if the post passes them.
 std::optional<Ignored> check_outside(const KeyPost& post, uint64_t shared_time_s,
                                      const KeyRecord& now, const Group& group) {
     const KeyPostFacts& facts = post.facts;
@@ -54,7 +54,9 @@ std::optional<Ignored> check_outside(const KeyPost& post, uint64_t shared_time_s
         return ignored(errc::bad_signature, "the key post is not signed by its member");
     if (facts.height < group.changed || facts.height > group.head) {
         Ignored late = ignored(errc::late, "the key post was made for another member list");
-        // Only after a change of the members, and the ledger limits those that need no vote.
+        // A late post shows the key only if the members have changed since that key was made. So a
+        // member cannot use it to replace keys at will: the ledger limits the changes that need no
+        // vote.
         late.shows_key = facts.height >= now.height && facts.height < group.changed;
         return late;
     }
@@ -134,7 +136,7 @@ KeyVerdict judge_key_post(ByteView post, uint64_t shared_time_s, const KeyInForc
     if (const auto* stop = std::get_if<MustStop>(&found)) return *stop;
     const auto* key = std::get_if<GroupKey>(&found);
     if (key == nullptr) return Undecided{};
-    // In the next key post, it would stand for "no former key".
+    // In the next key post, a secret of zeros would mean that there is no former key.
     if (key->secret().is_zero()) return wrong_boxes(signer, "the key is all zeros");
 
     const auto inside = open_inside(*read, *key);

@@ -13,9 +13,9 @@
 
 namespace holdfast::sealing {
 
-/// A new key can replace a younger one than this only if the members are others, or if one that has
-/// left may have it. Otherwise a member could replace it so often that no post of the others ever
-/// counts.
+/// A key younger than this is replaced only if the members have changed, or if a member that has
+/// left may have it. Otherwise a member could replace the key so often that no post of the others
+/// ever counts.
 inline constexpr uint64_t key_seconds_min = 600;
 
 /// Whether a new key may take the place of this one at that time of the shared ledger.
@@ -31,16 +31,18 @@ struct OwnKeys {
 /// The post does not count, on any node. Continue with the key in force.
 struct Ignored {
     Error why;
-    bool shows_key = false;  ///< from now on, KeyRecord::is_shown
+    bool shows_key = false;  ///< the post has exposed the key in force: set KeyRecord::is_shown
 };
-/// The same, and the post proves that its signer is dishonest. Report it: errc::wrong_boxes.
+/// The post does not count either, and it proves that its signer is dishonest. Report it:
+/// errc::wrong_boxes.
 struct WrongBoxes {
     NodeId signer;
     Error why;
 };
-/// Only the receivers of the key can decide. This node was none, or its signer left out an auditor.
-/// Continue with the key in force, but do not serve, post or attest until members with more than
-/// half of the weight have attested a later block of the history that this node follows.
+/// Only the receivers of the key can judge the post, and this node is none: it was no member then,
+/// or the signer left out an auditor. Continue with the key in force. But do not serve, post or
+/// attest until members with more than half of the weight have attested a later block of the
+/// history that this node follows.
 struct Undecided {};
 /// The member list names a sealing key that this node does not have, so any decision could be
 /// wrong. Stop the node: errc::no_key.
@@ -62,7 +64,8 @@ struct FirstKey {
 /// Undecided: the post has no box for this node, so the private ledger is that of others. If this
 /// node is a member of that genesis, it lacks its key file: errc::no_key.
 using FirstKeyVerdict = std::variant<FirstKey, Ignored, WrongBoxes, Undecided>;
-/// The first key post of a private ledger. Only the first one that counts does, for each genesis.
+/// Judges the first key post of a private ledger. For each genesis, only the earliest valid one
+/// counts, which the caller must ensure.
 FirstKeyVerdict judge_first_key_post(ByteView post, uint64_t shared_time_s, const OwnKeys& own);
 
 }  // namespace holdfast::sealing

@@ -21,7 +21,8 @@ constexpr size_t inner_bytes_min = sizeof(uint64_t) + sizeof(uint8_t) + sizeof(u
 static_assert(crypto::NodeSignature::size_bytes + inner_bytes_min + content_bytes_max ==
               text_bytes_max);
 
-/// Hides the size of the content, and costs 12 % at most, but for short posts. [Nikitin 2019]
+/// Rounds a size up, which hides the exact size of the content. Except for short posts, that costs
+/// at most 12 %. [Nikitin 2019]
 size_t padded(size_t bytes) {
     const auto exponent = static_cast<unsigned>(std::bit_width(bytes)) - 1;
     const unsigned zero_bits = exponent - static_cast<unsigned>(std::bit_width(exponent));
@@ -29,7 +30,8 @@ size_t padded(size_t bytes) {
     return std::clamp((bytes + mask) & ~mask, text_bytes_min, text_bytes_max);
 }
 
-/// All that the sealed part depends on, though it is not all in the post.
+/// The bytes to which the sealed part is bound. The post has only the first of them: the sender and
+/// the nonce come from its transaction.
 Bytes bound_to(const Hash32& key_post, const SenderNonce& place) {
     ByteWriter out;
     out(post_version, static_cast<uint8_t>(PostKind::payload), key_post, place.sender, place.nonce);

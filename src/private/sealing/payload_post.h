@@ -25,7 +25,8 @@ inline constexpr size_t content_bytes_max = 130'799;
 /// The most content whose post has at most so many bytes. 0: each post is longer.
 size_t content_bytes_within(size_t post_bytes);
 
-/// The transaction on the shared ledger. No two have the same, so a copied post does not open.
+/// The sender and nonce of the transaction that carries a post. The post is sealed for them, and no
+/// two transactions have the same, so a copy of the post does not open.
 struct SenderNonce {
     Address sender;
     uint64_t nonce = 0;

@@ -15,7 +15,7 @@ inline Hash32 blake2b_256(std::initializer_list<ByteView> parts, ByteView key = 
     return hash;
 }
 
-/// The compiler never leaves it out.
+/// Overwrites the secret with zeros, in a way that the compiler cannot optimize away.
 void wipe(std::span<uint8_t> secret);
 
 /// Wipes these bytes at the end of a scope, however it is left.
@@ -30,7 +30,7 @@ class WipeGuard {
     Bytes& bytes_;
 };
 
-/// Before any other call of libsodium. Cheap.
+/// Call it before any other function of libsodium. Repeated calls cost almost nothing.
 void start_libsodium();
 
 }  // namespace holdfast::sealing

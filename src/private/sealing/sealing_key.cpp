@@ -15,7 +15,7 @@ namespace {
 /// 2^255 - 19, the prime of both curves.
 constexpr U256 prime(0x7fffffffffffffff, ~uint64_t{0}, ~uint64_t{0}, ~uint64_t{0} - 18);
 
-/// Modulo the prime, but not fully reduced. 2^256 is 38 there.
+/// The product modulo the prime, but not fully reduced. It uses that 2^256 is 38 modulo the prime.
 U256 multiply(const U256& a, const U256& b) {
     constexpr size_t limbs = std::tuple_size_v<decltype(U256::limbs)>;
     std::array<uint64_t, 2 * limbs> product{};

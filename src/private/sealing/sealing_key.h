@@ -10,8 +10,9 @@ namespace holdfast::sealing {
 /// The public half of a sealing key, for X25519. [RFC 7748]
 using ReceiverKey = FixedBytes<32, struct ReceiverKeyTag>;
 
-/// Defined for any 32 bytes, so that all nodes agree, whichever libsodium they have: versions
-/// differ in which keys they convert. A worthless key harms only its owner.
+/// Converts a listed key to the form for boxes. It is defined for any 32 bytes, so that all nodes
+/// agree: versions of libsodium differ in which keys they refuse. An invalid key harms only its
+/// owner.
 ReceiverKey receiver_key(const crypto::NodePublicKey& listed);
 
 /// Wiped from memory when it is destroyed, and so is each copy.
