@@ -1,4 +1,5 @@
-// One bundle for each ledger that accounts go to, with as many accounts as fit into it.
+// Each round sends one bundle for each ledger that accounts go to, with as many accounts as fit
+// into it.
 #include "links/account_mover.h"
 
 #include <algorithm>
@@ -69,7 +70,8 @@ Status AccountMover::read_blocks(LinkedLedger& ledger, Side& side) {
     if (decision != side.decision) side.next = {};
     side.decision = decision;
     if (decision == 0) return {};
-    // Money can move only once the other parts have followed a restart, so one of them is asked.
+    // Money can move only once the other parts have followed a restart. So the instance is read
+    // from one of them, and not from the ledger itself.
     for (LinkedLedger* other : ledgers_.all()) {
         if (other == &ledger || sides_[other->ledger()].decision == 0) continue;
         const auto instance = other->slot(ledger::link_instance_slot(ledger.ledger()));

@@ -29,7 +29,7 @@ class AccountMover {
         size_t moved = 0;        ///< those of them for which this round has begun a bundle
         std::vector<Problem> problems;
     };
-    /// Reads the new blocks of all ledgers that answer, and begins what is due.
+    /// Reads the new blocks of all ledgers that reply, and begins the moves that are due.
     Round move(Instant now);
     /// Has the next round check this account. A ledger cannot list its accounts, so one that only
     /// contracts have paid is found when a client asks for it.

@@ -21,13 +21,14 @@ class Books {
     [[nodiscard]] virtual const std::string& name() const = 0;
     /// The hash of the ledger's genesis, by which other ledgers know it.
     [[nodiscard]] virtual const Hash32& ledger() const = 0;
-    /// What another ledger needs to admit it.
+    /// The genesis in the form that another ledger needs to admit this one.
     virtual Result<Bytes> encoded_genesis() = 0;
     /// Whether it has restarted from a backup, or recovered after a lost quorum.
     virtual Result<bool> has_gone_back() = 0;
 
     /// The values of these storage slots of its links contract, in the order of the keys.
     virtual Result<std::vector<U256>> slots(std::span<const Hash32> keys) = 0;
+    /// The balance of the links contract's own account.
     virtual Result<U256> contract_balance() = 0;
     /// All bundles that the ledger has not forgotten, by name, except those for which `is_known` is
     /// true. A bundle whose moves the node cannot read is left out.

@@ -62,7 +62,7 @@ struct Tally {
     }
 };
 
-/// All that was read about one asset, in this order.
+/// All that was read about one asset, in the order of the fields.
 struct Reading {
     const Tally& before;
     const std::vector<OpenPayment>* open;  ///< null: they were not read, or are too many
@@ -235,7 +235,8 @@ Outcome outcome_without_difference(const LedgerGroup& group, const Reading& read
     const bool is_exact =
         read.moved().is_zero() &&
         read.excess() + read.sum_of_open(is_in_no_stock) == read.sum_of_open(is_in_stock_twice);
-    // At rest, only payments under older rules can have left the totals apart.
+    // If no payment is pending, only payments under older rules can have left the totals apart. But
+    // with pending ones, a debt and a missing amount may cancel each other in the stock.
     const bool may_cancel =
         !are_totals_explained(group, read) && std::ranges::any_of(*read.open, [](const auto& it) {
             return it.is_held() || is_in_flight(it);
@@ -306,7 +307,8 @@ Result<LedgerGroup> group_for_money(const Comparison& it, LedgerGroup both, cons
     return both;
 }
 
-// Money of a third ledger cannot pass between two others: see links_accounts.h.
+// Compares the money of each of the two ledgers. Money of a third ledger cannot pass between them:
+// see links_accounts.h.
 Status compare_money(const Comparison& it, const LedgerGroup& both, std::vector<Finding>& into) {
     std::map<Hash32, std::string> homes;
     for (Books* side : both.ledgers) {

@@ -1,4 +1,4 @@
-// Differences above the limit appear in a later turn, once others are corrected.
+// Differences beyond the limit are found in a later turn, once others are corrected.
 #include "links/debt_watch.h"
 
 #include <algorithm>
@@ -10,7 +10,8 @@ Result<std::vector<Difference>> DebtWatch::update(const Comparison& comparison) 
     for (const Difference& one : differences_)
         if (one.asset.is_issued()) listed.names.insert(one.asset.name);
     auto findings = TRY(compare(comparison, listed.names));
-    // Any account can make an amount missing, with `repay`. That must not displace a debt.
+    // Any account can make an amount missing, by calling `repay`. So debts come first, and such
+    // amounts cannot displace them from the limited result.
     std::ranges::stable_partition(findings, [](const Finding& one) {
         return !one.asset.is_issued() ||
                std::ranges::count(one.differences, Difference::Kind::debt, &Difference::kind) != 0;

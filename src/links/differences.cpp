@@ -1,4 +1,4 @@
-// Names, and the whole comparison in one call.
+// The names of kinds, and the whole comparison in one call.
 #include "links/differences.h"
 
 #include "links/comparison.h"

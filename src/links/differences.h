@@ -40,7 +40,8 @@ struct Difference {
     U256 amount;
     bool operator==(const Difference&) const = default;
 
-    /// The ledger that has lost blocks, and must correct this.
+    /// The ledger that has lost blocks, and must correct this: the payer repays a debt, and the
+    /// receiver's operators release missing money.
     [[nodiscard]] const NamedLedger& debtor() const {
         return kind == Kind::debt ? payer : receiver;
     }

@@ -1,4 +1,4 @@
-// Connecting, finding and dropping.
+// Each place has one slot, which holds its ledger while that is connected.
 #include "links/ledgers.h"
 
 #include <algorithm>

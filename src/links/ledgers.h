@@ -1,5 +1,5 @@
-// The ledgers between which a relayer works. One that does not answer is tried again, less and less
-// often: each attempt may take seconds, and payments between the others wait for it.
+// The ledgers between which a relayer works. One that does not reply is tried again, less and less
+// often: each attempt may take seconds, and payments between the other ledgers wait for it.
 #pragma once
 
 #include <memory>

@@ -1,4 +1,4 @@
-// The books, from what relayers ask anyway.
+// Implements the rest of Books by calls that relayers need anyway.
 #include "links/linked_ledger.h"
 
 #include "ledger/contracts/links/links.h"

@@ -52,7 +52,7 @@ struct PlacedAccount {
     U256 balance;
 };
 
-/// Its books are those after the newest block.
+/// Its books are those after its newest block.
 class LinkedLedger : public Books {
   public:
     [[nodiscard]] virtual bool is_final_by_work() const = 0;
@@ -68,7 +68,7 @@ class LinkedLedger : public Books {
     /// How far this ledger follows each other ledger that it has admitted.
     virtual Result<std::map<Hash32, FollowStatus>> followed() = 0;
     virtual Result<chain::MemberSet> members() = 0;
-    /// How its members changed after `known`: what another ledger needs to follow it further.
+    /// The changes of its members after `known`, which another ledger needs to follow it further.
     virtual Result<std::vector<chain::MemberStep>> member_steps(const ledger::Link& known) = 0;
     virtual Result<ConfirmingWork> confirming_work(Height height, uint64_t headers_max) = 0;
     /// The time of its newest block, in seconds.

@@ -105,7 +105,7 @@ Result<NewBundles> LocalLedger::new_bundles(std::optional<Height> from) {
     const Height head = reader.head();
     NewBundles found{.bundles = {}, .next = head.next()};
     if (!from) return found;
-    // A block that is not final may be replaced by another one.
+    // A block that is not final may be replaced by another one, so the next search reads it again.
     if (is_final_by_work()) found.next = std::max(*from, reader.final().next());
     if (*from <= head && head - *from < blocks_max)
         for (Height at = *from; at <= head; ++at)

@@ -1,4 +1,5 @@
-// As in comparison.cpp, the order of the reads can only hide a loss, and never invent one.
+// As in comparison.cpp, the reads are ordered so that a payment between two of them can only hide a
+// loss, and never invent one.
 #include "links/lost_payments.h"
 
 #include <algorithm>

@@ -87,7 +87,8 @@ bool will_be_taken_again(const OpenPayment& it) {
     return it.is_held() && it.is_over_at_receiver();
 }
 
-// A coordinator can have forgotten a bundle that the receiver holds again after a restart.
+// The payer's `unknown` counts too, if the receiver holds the bundle. The coordinator can have
+// committed and forgotten it, before the receiver restarted from a backup that holds it again.
 bool is_in_flight(const OpenPayment& it) {
     const bool may_be_taken = it.is_held() || it.at_payer == BundleStatus::committed ||
                               (it.at_payer == BundleStatus::unknown && it.payer_decides &&
@@ -103,7 +104,8 @@ bool is_in_stock_twice(const OpenPayment& it) {
            (is_reserved && it.at_payer != BundleStatus::committed);
 }
 
-// Only amounts that a payer has held count: any account can name any other amount in a bundle.
+// Only amounts that a payer has held are counted, since any account can name any other amount in a
+// bundle.
 bool may_be_in_stock_twice(const OpenPayment& it) {
     return is_in_stock_twice(it) || will_be_taken_again(it) || (it.is_held() && !it.is_unreserved);
 }

@@ -1,5 +1,5 @@
-// A round asks, decides by ledger::next_steps, and sends. Nothing that matters is remembered
-// between rounds: a relayer that restarts continues where the ledgers are.
+// A round reads the ledgers, decides by ledger::next_steps, and sends. A relayer that restarts
+// continues where the ledgers are, since it derives each step from their state.
 #include "links/relayer.h"
 
 #include <algorithm>
@@ -222,7 +222,8 @@ void Relayer::look_at(const Hash32& name, PendingBundle& open) {
     find_possible_losses(name, open.bundle);
 }
 
-// While a step is due, the bundle is looked at each round.
+// While a step is due, the bundle is read in each round. Once the coordinator has all statements,
+// only `forget` remains, so the bundle rests until its deadline.
 bool Relayer::rest(const Hash32& name, PendingBundle& open) const {
     const auto first = seen_.lower_bound({name, ledger::RelayAction{}, Hash32{}, Hash32{}});
     if (only_ || (first != seen_.end() && std::get<0>(*first) == name)) return false;
@@ -344,6 +345,7 @@ void Relayer::find_possible_losses(const Hash32& name, const chain::Bundle& bund
 
 // A ledger that has forgotten a bundle, or leaves it to its operators, accepts the step without
 // reading the proof. So a trial with an empty proof succeeds exactly if the step has no effect.
+// Nothing is sent for that trial.
 std::vector<Relayer::PossibleLoss> Relayer::unrestored(
     LinkedLedger& at, const std::vector<PossibleLoss>& losses) const {
     std::vector<Bytes> trials;
@@ -450,7 +452,7 @@ void Relayer::introduce_sources(const chain::Bundle& bundle, LinkedLedger& at) {
     }
 }
 
-// After an error, the step is tried anyway: it may end the bundle without a credit.
+// After an error, the step is tried anyway, since it may end the bundle without a credit.
 bool Relayer::are_assets_described(const chain::Bundle& bundle, LinkedLedger& at) {
     bool are_all = true;
     for (const chain::Move& move : bundle.moves) {

@@ -40,7 +40,7 @@ class Relayer {
         size_t sent = 0;  ///< steps taken
         std::vector<Problem> problems;
     };
-    /// Asks all ledgers that answer, and takes every step that is due.
+    /// Reads all ledgers that reply, and takes every step that is due.
     Round relay(Instant now);
     /// The status on this ledger of the bundle of `relay_only`, as the last round found it. It is
     /// also `unknown` if that ledger did not reply.

@@ -1,4 +1,4 @@
-// A notice is sent again until the ledger has it: nothing else remembers it.
+// A notice is sent again each second until the ledger has the arrival, since no node stores it.
 #include "node/members/arrivals.h"
 
 #include "base/sometimes.h"

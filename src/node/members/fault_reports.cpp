@@ -53,6 +53,7 @@ void FaultReports::look_at(const chain::Member& member, bool is_missing,
         return entry.first.about == member.id && entry.first.number < known.reports;
     });
     std::erase_if(bring_at_, [&](const auto& entry) { return !votes_.contains(entry.first); });
+    // No report is needed if the ledger already has what this node observes.
     const bool is_known = (known.silent_since != Height{}) == is_missing;
     if (is_known || context_.now() < seen.since + health::Limits::reported_after) return;
 
@@ -69,7 +70,8 @@ void FaultReports::look_at(const chain::Member& member, bool is_missing,
         });
 }
 
-// All members soon have the same signatures, and one transaction is enough.
+// All members soon have the same signatures, and one transaction is enough. So they take turns, and
+// the member that the report is about has none.
 void FaultReports::bring_due(const chain::FaultReport& report) {
     std::vector<chain::MemberSignature> signatures;
     for (const auto& [signer, member_signature] : votes_[report])

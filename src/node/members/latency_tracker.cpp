@@ -7,7 +7,7 @@ namespace holdfast::node {
 namespace {
 
 constexpr Duration echo_tick = 1s;
-/// A later answer does not count. The next measurement begins after this time.
+/// A later reply does not count. The next measurement begins after this time.
 constexpr Duration round_trip_max = 2s;
 /// A measurement is the shortest of so many round trips, one after the other. A single one may have
 /// waited for a connection, or for a node that was suspended.

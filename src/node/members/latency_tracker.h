@@ -1,7 +1,8 @@
-// How far away a quorum is, so that time-outs can follow the network. With fixed ones, members that
-// are too far apart would never elect a leader, and so could not vote for longer ones.
+// Measures the round trip to a quorum, so that time-outs can follow the network. With fixed
+// time-outs, members that are too far apart would never elect a leader, and so could not vote for
+// longer ones.
 //
-// Older releases do not answer an Echo. They count as near, which keeps time-outs as configured.
+// Older releases do not reply to an Echo. They count as near, which keeps time-outs as configured.
 #pragma once
 
 #include <functional>

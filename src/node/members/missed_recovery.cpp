@@ -74,7 +74,8 @@ void MissedRecovery::warn(NodeId from, const chain::Recovery& next, const Error&
 
 void MissedRecovery::on_announced(NodeId from, ByteView recoveries) {
     if (context_.stopped() || !context_.genesis.traits().members_vote) return;
-    // Not all of it can be checked here, and it can stop this node.
+    // Reports of observers are ignored. Not all of a report can be checked here, and it can stop
+    // this node.
     if (context_.is_observer(from)) return;
     auto all = chain::decode_recoveries(recoveries);
     if (!all) {

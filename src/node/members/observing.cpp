@@ -1,4 +1,5 @@
-// The ledger decides. The setting only counts until the ledger here names the node.
+// The ledger decides whether a node observes. The node's setting counts only until its own store
+// names it as a member or follower.
 #include "node/members/observing.h"
 
 #include "ledger/queries/followers.h"

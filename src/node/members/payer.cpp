@@ -1,4 +1,4 @@
-// Signing with the nonce that the pool expects next.
+// Signs each call with the nonce that the pool expects next, and raises its price if it gets stuck.
 #include "node/members/payer.h"
 
 #include "chain/transactions/transaction.h"

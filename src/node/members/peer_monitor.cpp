@@ -7,7 +7,8 @@
 namespace holdfast::node {
 namespace {
 
-/// Only a node that takes part sends these. One that has stopped still answers requests for blocks.
+/// Only a node that takes part sends these messages. One that has stopped still replies to requests
+/// for blocks.
 bool shows_participation(const Message& message) {
     return std::holds_alternative<EngineMessage>(message) ||
            std::holds_alternative<ShortProposal>(message) ||

@@ -29,7 +29,7 @@ class PeerMonitor {
     /// Call it when the head moves. Each member that takes part then has a reason to send
     /// something.
     void on_progress() { progress_at_ = context_.now(); }
-    /// Notes and logs which members have come and gone.
+    /// Compares the clocks, and notes and logs which members have come and gone.
     void look();
     void on_tick();
     [[nodiscard]] std::optional<Instant> deadline() const;

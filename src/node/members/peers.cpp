@@ -13,7 +13,8 @@ bool is_any_of(const Message& message) {
     return (std::holds_alternative<Kinds>(message) || ...);
 }
 
-/// Enough to fetch the block with the change, and short enough for a key that was stolen.
+/// How long a replaced transport key is still accepted. That is enough to fetch the block with the
+/// change, and short enough for a key that was stolen.
 constexpr Duration former_keys_stay = 3s;
 constexpr Duration removed_peers_stay = 3s;
 constexpr Duration role_look_interval = 500ms;
@@ -59,6 +60,8 @@ void Peers::on_tick() {
     publish_peers();
 }
 
+// If the ledger has made this node an observer, or promoted it, the node must be opened again: its
+// role is fixed when it opens. The store is flushed first, so that it opens in the new role.
 void Peers::look_at_role() {
     const bool is_listed = outsiders_.has_observer(context_.config.self) && !is_promoted(context_);
     if (is_listed == context_.observes || context_.now() < look_at_role_) return;
@@ -196,7 +199,7 @@ void Peers::take_observers(std::vector<chain::Member> observers, Height at) {
                   [&](const auto& one) { return is_named(one.first); });
 }
 
-// The attestation of a node without a seat only requests the certificate.
+// AttestationRetry is among them: from a node without a seat, it only requests the certificate.
 bool Peers::is_request(const Message& message) {
     return is_any_of<AttestationRetry, CertificatesRequest, BlocksRequest, SnapshotRequest,
                      HistoryRequest, ChunkRequest, PieceRequest, EarlierRequest, FeedRequest>(

@@ -1,4 +1,5 @@
-// Executes the remaining payloads: once to find the result, and then permanently.
+// Executes the payloads that remain in the journals: first in memory, to find or check the result,
+// and then permanently.
 #include "node/members/recovery.h"
 
 #include <algorithm>

@@ -1,4 +1,5 @@
-// Which journals are complete, by the reports of the store and of the other members.
+// Decides which journals are complete, by the note in the store and the reports of the other
+// members.
 #include "node/members/stale_copy.h"
 
 #include "base/sometimes.h"
@@ -146,8 +147,8 @@ void StaleCopyDetector::accept(NodeId from, const JournalBoot& reported) {
     keep(from, true);
 }
 
-// The start of a boot, and its first promise, are written to disk at once: this node may restart,
-// too, before the peer needs the answer.
+// Writes the peer's journals to the store. The start of a boot and its first promise are flushed at
+// once, because this node may restart too before the peer needs them.
 void StaleCopyDetector::keep(NodeId of, bool durably) {
     constexpr size_t writes_max = 4;  // a peer can report boots faster than a disk syncs
     PeerHistory& history = histories_.at(of);

@@ -1,4 +1,4 @@
-// Requesting, checking and executing blocks of one peer after the other.
+// Requests blocks from one peer after the other, checks them, and passes them to the pipeline.
 #include "node/sync/block_fetch.h"
 
 #include <utility>
@@ -86,7 +86,7 @@ void BlockFetch::examine_blocks(BlocksReply& reply) {
         CheckedBlocks found;
     };
     auto job = std::make_shared<Job>(Job{std::move(reply.blocks), pipeline_.next_height(), {}});
-    // An answer to an earlier, repeated request overlaps.
+    // The reply to an earlier, repeated request can begin with blocks that are here already.
     std::erase_if(job->blocks,
                   [&](const SyncBlock& block) { return block.header.number < job->from; });
     // The members that attest the blocks above a change are not known yet.
@@ -145,7 +145,7 @@ void BlockFetch::take(std::span<const SyncBlock> blocks) {
         source_.on_block();
     if (is_target_suspect()) target_ = pipeline_.next_height().previous();
     for (const SyncBlock& block : blocks) {
-        // An answer to an earlier, repeated request overlaps; what follows it does not.
+        // The reply to an earlier, repeated request can begin with blocks that are here already.
         if (block.header.number < pipeline_.next_height()) continue;
         if (block.header.number > pipeline_.next_height() || !chain::extra_of(block.header))
             return source_.give_up("it sent blocks out of order");

@@ -54,7 +54,8 @@ class BlockFetch {
     [[nodiscard]] bool is_trailing() const { return !is_needed_ && !context_.is_member(); }
 
   private:
-    /// Blocks fetched but not executed: enough to keep the executor busy during a round trip.
+    /// The most blocks that are fetched but not executed. That is enough to keep the executor busy
+    /// during a round trip.
     static constexpr size_t pipeline_depth_max = 512;
 
     void examine_blocks(BlocksReply& reply);

@@ -1,5 +1,5 @@
-// The question is a request for a block that cannot exist. Every release answers it with the range
-// of blocks that it keeps, and sends none of them.
+// A search requests a block that cannot exist. Every release replies to that with the range of
+// blocks that it keeps, and sends none of them.
 #include "node/sync/block_search.h"
 
 #include <fmt/ranges.h>

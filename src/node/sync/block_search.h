@@ -37,7 +37,7 @@ class BlockSearch {
     /// Whether the ledger may not have this block at all. That is so if a member has not reached
     /// the block, and those that claim to have deleted it could all be dishonest.
     [[nodiscard]] bool is_lie_suspected() const;
-    /// For operators: what each member has answered.
+    /// For operators: what each member has replied.
     [[nodiscard]] std::string replies_text() const;
 
   private:

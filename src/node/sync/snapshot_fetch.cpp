@@ -14,7 +14,8 @@ constexpr Duration pause_without_space = 10s;
 /// The pause before a peer without a certified block is asked again. It will soon have one.
 constexpr Duration pause_without_offer = 200ms;
 
-/// By the first rules, no header names the rules of the next block: only votes in the block do.
+/// Whether the block may change the rules without its header showing that. By the first rules, no
+/// header names the rules of the next block: only a vote in the body does.
 bool may_hold_vote(const chain::Header& header) {
     return header.extra_preimage.empty() && header.transactions_root != chain::empty_trie_root();
 }
@@ -119,8 +120,9 @@ void SnapshotFetch::on_offer(NodeId from, SnapshotOffer& offer) {
         [this] { follow_history({}); });
 }
 
-// No state is requested before the block is known to be certified by the right members: those to
-// which the changes lead from the members that are trusted here.
+// Imports these changes, and then checks the offered block against the members to which they lead.
+// No state is requested before that check has passed. If it fails, more changes are requested,
+// until the source has no more.
 void SnapshotFetch::follow_history(std::vector<chain::MemberChange> changes) {
     struct Job {
         std::vector<chain::MemberChange> changes;
@@ -182,8 +184,8 @@ void SnapshotFetch::on_history(NodeId from, HistoryReply& reply) {
     follow_history(std::move(reply.changes));
 }
 
-// If the block has a vote for newer rules, a node with its state, but without its body, would use
-// the old rules.
+// If the block has a vote for newer rules, a node with its state but without its body would use the
+// old rules. So the vote is counted here, and its result is stored before the state is fetched.
 void SnapshotFetch::on_blocks(NodeId from, BlocksReply& reply) {
     if (!expects(from, Phase::body) || !source_.is_waiting()) return;
     const chain::Header& offered = offer_.block->header;

@@ -34,7 +34,7 @@ class SnapshotFetch {
     /// Takes the body of the snapshot's block, in the phase `body`.
     void on_blocks(NodeId from, BlocksReply& reply);
     void on_chunk(NodeId from, ChunkReply& reply);
-    /// The source has not answered, or the import has waited for space.
+    /// Call it when the source has not replied in time, or when the import has waited for space.
     void on_timeout();
     /// The node has caught up. By its next snapshot, each peer may have the body again.
     void on_caught_up() { without_body_.clear(); }
@@ -51,6 +51,7 @@ class SnapshotFetch {
     };
 
     void request();
+    /// The last block whose change of members the history must include.
     [[nodiscard]] Height last_of_history() const;
     [[nodiscard]] Status check_offer(const SnapshotOffer& offer,
                                      const chain::Recovery* recovery) const;

@@ -177,7 +177,7 @@ void Sync::finish_if_caught_up() {
 void Sync::on_tick() {
     if (!source_.deadline() || context_.now() < *source_.deadline()) return;
     source_.stop_waiting();
-    // No news: the next peer is asked when the node explores again.
+    // The peer has not replied. The next peer is asked when the node explores again.
     if (source_.wanted() == SyncGoal::news) source_.want(SyncGoal::nothing);
     if (source_.wanted() == SyncGoal::nothing || context_.stopped()) return;
     if (source_.wanted() == SyncGoal::snapshot) return snapshot_.on_timeout();

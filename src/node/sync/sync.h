@@ -38,8 +38,8 @@ class Sync {
     Sync(const Context& context, ledger::Ledger& ledger, Pipeline& pipeline, Hooks hooks);
 
     void on_catch_up(const consensus::CatchUp& wanted);
-    /// No block has arrived for long: perhaps this node is behind. Asks a peer for what follows the
-    /// head. If there is nothing, nothing happens.
+    /// Call it when no block has arrived for long, since this node may be behind. Asks one peer for
+    /// the blocks above the head. If there are none, nothing happens.
     void explore();
     void on_blocks(NodeId from, BlocksReply& reply);
     void on_offer(NodeId from, SnapshotOffer& offer);
@@ -57,8 +57,8 @@ class Sync {
     [[nodiscard]] Height target() const { return blocks_.target(); }
     /// Whether the peer that replied last to `explore` had blocks above those here.
     [[nodiscard]] bool found_blocks() const { return found_; }
-    /// What the operator can do if only a snapshot would help, which would delete this node's old
-    /// states. Otherwise empty.
+    /// The advice for the operator, if only a snapshot would help and that would delete this node's
+    /// old states. Otherwise empty.
     [[nodiscard]] std::string_view left_behind() const {
         return waits_for_ == pipeline_.next_height() ? waiting_text_ : std::string_view();
     }

@@ -1,4 +1,4 @@
-// What a peer gets, and which snapshots are kept for those that are fetching one.
+// Builds the replies, and keeps a snapshot pinned for each peer that is fetching one.
 #include "node/sync/sync_server.h"
 
 #include "archive/range.h"
@@ -183,7 +183,7 @@ void SyncServer::on_snapshot_request(NodeId from) {
         });
 }
 
-// If changes are missing here, the peer asks another node.
+// If this node lacks some of the changes, its reply is empty, and the peer turns to another node.
 void SyncServer::on_history_request(NodeId from, const HistoryRequest& request) {
     respond(from, [this, request] {
         const ledger::LedgerView reader = context_.reader();

@@ -38,8 +38,8 @@ class SyncServer {
         bool is_sent = false;
     };
     [[nodiscard]] bool still_of_use(const PinnedSnapshot& held) const;
-    /// Sends the result of `read`, which runs on the bulk lane. If too much waits there, the peer
-    /// gets no answer.
+    /// Sends the result of `read`, which runs on the bulk lane. If too many jobs wait there, the
+    /// peer gets no reply.
     void respond(NodeId from, std::function<Buffer()> read);
     /// A snapshot is released after this time without a request from its peer.
     static constexpr Duration held_for = 30s;

@@ -1,4 +1,4 @@
-// Checks that arrive while a job runs follow it as one list.
+// Checks that arrive while a job runs are collected, and become the next job.
 #include "node/sync/synced_checks.h"
 
 #include "chain/genesis/terms.h"
@@ -6,7 +6,7 @@
 namespace holdfast::node {
 namespace {
 
-/// A longer list is no cheaper, and would leave other workers idle.
+/// A larger job is no cheaper for each check, and would leave other workers idle.
 constexpr size_t checks_in_job = 64;
 
 }  // namespace

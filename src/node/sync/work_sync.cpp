@@ -13,7 +13,7 @@ constexpr Duration work_retry_timeout = 2s;
 /// the number of blocks that are not final, which such a chain has to outweigh.
 constexpr size_t chain_blocks_max = 4096;
 constexpr size_t chain_bytes_max = 64 << 20;
-/// How long a finding counts. The engine requests another search three times a minute.
+/// How long a finding is reported. The engine requests another search three times a minute.
 constexpr Duration finding_kept = 60s;
 /// This finding is kept for longer, since a whole chain had to be fetched for it.
 constexpr Duration outweighed_kept = 600s;
@@ -99,7 +99,7 @@ WorkSync::Finding WorkSync::finding() const {
     return context_.now() < outweighed_until_ ? Finding::outweighed : Finding::none;
 }
 
-// The engine asks again as long as it is behind.
+// Nothing is retried here, since the engine asks again as long as it is behind.
 void WorkSync::finish(std::string_view why) {
     context_.log().info("sync", "at block {}: {}", context_.head.number, why);
     phase_ = Phase::idle;

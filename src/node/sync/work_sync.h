@@ -29,7 +29,7 @@ class WorkSync {
 
     void on_catch_up(const consensus::CatchUp& wanted);
     void on_blocks(NodeId from, BlocksReply& reply);
-    /// The ledger has reached the block that the engine, or this object, wanted.
+    /// Call it when the ledger has reached the block that the engine, or this object, wanted.
     void on_level();
     /// Executing a block gave another hash than the peers' payloads name.
     void on_wrong_block(Height height);
@@ -50,10 +50,10 @@ class WorkSync {
   private:
     enum class Phase : uint8_t {
         idle,
-        wanted,      ///< starts when the ledger is level
+        wanted,      ///< fetching starts when the ledger is level with the engine
         requesting,  ///< a request for blocks is pending
         ready,       ///< the fetched chain has more work: it waits until the ledger is level
-        executing,   ///< the engine waits
+        executing,   ///< the fetched blocks are in the pipeline, and the engine waits
     };
     /// A block whose header follows the one before it, and proves its work. It is not executed yet.
     struct Fetched {

@@ -20,7 +20,7 @@ using consensus::RequestId;
 /// client.
 constexpr Duration repeat_after = 5s;
 constexpr Duration follow_pause = 1s;
-/// After this time, a client has to ask again.
+/// A linearizable read is refused after this time.
 constexpr Duration read_timeout = 5s;
 /// Between the turns of two members to post an empty payload.
 constexpr Duration turn = 2s;

@@ -1,5 +1,5 @@
-// A round reads first and writes last: what is sealed before everything is read may be sealed for a
-// member that has left.
+// A round reads first and writes last. A post that is sealed before everything is read might be
+// sealed for a member that has left.
 #include "private/group/group_client.h"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
-// One member's part in a private ledger: reads the posts of its group on the shared ledger, tells
-// the node what counts, and posts what the node has to send. It decides everything and does no I/O:
-// call `work` again and again, on a thread that may wait for `Host`.
+// One member's part in a private ledger. It reads the posts of its group on the shared ledger,
+// passes those that count to the node, and posts what the node has to send. It decides everything
+// and does no I/O: call `work` again and again, on a thread that may wait for `Host`.
 #pragma once
 
 #include "crypto/voting_key.h"
@@ -36,7 +36,8 @@ class GroupClient {
         Records records = {};
         std::function<void()> sync_blocks = [] {};  ///< flushes the executed blocks to the disk
         std::shared_ptr<Approvals> approvals = {};  ///< null: approvals of restarts are ignored
-        /// Its operator has yet to approve a restart, so the node adds no empty block.
+        /// This member's operator has yet to approve a restart. The node then adds no empty block,
+        /// since a new block would void the approvals of the others.
         bool awaits_operator = false;
     };
     GroupClient(Setup setup, Host& host);

@@ -1,4 +1,4 @@
-// Nothing here changes the old store.
+// Nothing here changes the old store, so a search or a copy can be repeated.
 #include "private/group/loss.h"
 
 #include <algorithm>

@@ -31,7 +31,7 @@ struct Loss {
 
     /// Whether one of the restarts is new, has the same cause, and comes after all kept blocks.
     [[nodiscard]] bool is_settled_by(const chain::Recoveries& restarts) const;
-    /// Keeps what an earlier search found in blocks that this node has discarded since.
+    /// Adds what an earlier search has found, in blocks that this node has discarded since.
     void include(const Loss& before);
 };
 void fields(auto& codec, Like<Loss> auto& it) {

@@ -1,4 +1,5 @@
-// A new address or another weight changes the member list, but not what posts depend on.
+// A new address or another weight changes the member list, but not the group on which posts depend.
+// Only a weight of zero matters, since it marks an auditor.
 #include "private/group/member_state.h"
 
 #include "ledger/state/store_layout.h"
@@ -19,7 +20,7 @@ std::optional<sealing::Group> group_after(const ledger::LedgerView& reader, Heig
     return group;
 }
 
-// No private ledger is old enough to have headers that do not name them.
+// The header names the rules: no private ledger is old enough to have headers that do not.
 std::optional<chain::RuleSet> rules_after(const ledger::LedgerView& reader, Height height) {
     const auto header = reader.header(height);
     if (!header) return std::nullopt;

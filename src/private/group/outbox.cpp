@@ -1,4 +1,5 @@
-// A post holds many messages, and what does not fit is no loss: newer messages matter more.
+// One post holds many messages. If too many wait, the oldest are dropped, since newer messages
+// matter more.
 #include "private/group/outbox.h"
 
 #include <algorithm>
@@ -10,7 +11,8 @@
 namespace holdfast::group {
 namespace {
 
-/// Between two posts of one message. The first is shorter than the interval of a node's repeats.
+/// The pause between two posts of one message. The first pause is shorter than the interval at
+/// which a node repeats its attestations.
 constexpr Duration repeat_pause_min = 4s, repeat_pause_max = 600s;
 constexpr int repeat_pause_growth = 4;
 /// A message is forgotten if it does not come again within this time after its pause.

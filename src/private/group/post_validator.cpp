@@ -26,7 +26,7 @@ void PostValidator::begin() {
     unconfirmed_from_.reset();
 }
 
-// The post counted when it came, so it is not judged again: only its key and its members are
+// The key post counted when it came, so it is not judged again. Only its key and its members are
 // needed.
 Status PostValidator::resume(const Checkpoint& checkpoint, Height height, const Post& key_post) {
     const auto layout = TRY(sealing::read_key_post(key_post.data));
@@ -85,6 +85,7 @@ PostValidator::Outcome PostValidator::take(const Post& post) {
     return *kind == sealing::PostKind::key ? take_key(post) : take_payload(post);
 }
 
+// Puts a key in force. If the post has no box for this node, the key came from a later post.
 void PostValidator::use(sealing::KeyInForce key, const Post& post) {
     if (!sealing::open_key(post.data, setup_.sealing_keys)) unconfirmed_from_ = height_;
     is_first_key_ = !key_;

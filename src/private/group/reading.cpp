@@ -126,8 +126,9 @@ Status GroupClient::check_recoveries(const SharedBlock& last) {
     return {};
 }
 
-// Blocks can also be replaced without a new instance: by an old copy of a node's data, or by more
-// work. Another history may have posts where this member has read that there are none.
+// Blocks can also be replaced without a new instance: by an old copy of a node's data, or by a
+// chain with more work. The new blocks may have posts where this member has read that there are
+// none.
 Result<bool> GroupClient::is_history_the_same() {
     if (newest_.number >= seen_.number) {
         const auto there =
@@ -205,7 +206,8 @@ Status GroupClient::read(Instant now, Round& round) {
     if (before_unopened_) TRY(learn_keys(now));
     if (rewind_for_new_keys()) return {};
     seen_ = newest_;
-    // At first, clients must not take the old state for the present one.
+    // Until the node has executed what it has read, clients must not take its state for the present
+    // one.
     has_caught_up_ = has_caught_up_ || setup_.executed() == post_validator_.height();
     is_all_read_ = has_caught_up_ && post_validator_.key().has_value() && !is_unconfirmed();
     return {};

@@ -141,7 +141,7 @@ Status GroupClient::write_next(Instant now) {
     return {};
 }
 
-// If not even the shortest post fits, only an operator can help, so the refusal stays.
+// If not even the shortest post fits, only an operator can help, so the item and its refusal stay.
 bool GroupClient::give_up_if_too_large(size_t post_bytes) {
     const size_t post_bytes_max = host_.post_bytes_max().value_or(SIZE_MAX);
     const size_t bytes_max = sealing::content_bytes_within(post_bytes_max);
