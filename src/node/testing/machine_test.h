@@ -61,6 +61,7 @@ struct Machine final : Events {
     void on_rolled_back(const std::shared_ptr<const ledger::RolledBack>& taken) override {
         rolled_back.push_back(taken);
     }
+    void on_jumped(const chain::Header& head) override { jumped_to = head.number; }
     void on_parameters(const chain::Genesis& now) override { in_force = now; }
     void on_peers(const PeerSet& peers) override {
         membership = peers.members;
@@ -102,6 +103,7 @@ struct Machine final : Events {
     DictatorEngine* engine = nullptr;
     std::vector<std::shared_ptr<const ledger::Executed>> blocks;
     std::vector<std::shared_ptr<const ledger::RolledBack>> rolled_back;
+    std::optional<Height> jumped_to;  ///< the block of its newest snapshot
     std::optional<chain::MemberSet> membership;
     std::vector<chain::Member> followers;
     std::optional<Error> stopped;
