@@ -161,6 +161,10 @@ bool Attestor::has_certificate(Height height) const {
     return height <= certified_ || (place != slots_.end() && place->second.certified);
 }
 
+std::optional<Height> Attestor::disputed() const {
+    return disputed_ && !has_certificate(*disputed_) ? disputed_ : std::nullopt;
+}
+
 void Attestor::claim(NodeId from, const chain::Attestation& attestation) {
     if (context_.is_follower(from) || context_.is_observer(from)) return;
     // Each member sends its own attestations only. Certificates can be passed on.
@@ -289,10 +293,7 @@ void Attestor::note_conflict(Height height, Slot& slot) {
                             height, to_hex0x(slot.own->block_hash.view()), to_hex0x(hash.view())));
         possible = possible || chain::is_quorum(weight + (total - attested_weight), total, rule);
     }
-    if (!possible)
-        dispute_ = fmt::format(
-            "members computed different hashes for block {}, so it can have no certificate",
-            height);
+    if (!possible) disputed_ = std::max(disputed_.value_or(height), height);
 }
 
 void Attestor::on_certificate(const chain::Certificate& certificate) {

@@ -44,8 +44,9 @@ class Attestor {
     [[nodiscard]] Height certified() const { return certified_; }
     /// This block has one, whether those before it do or not.
     [[nodiscard]] bool has_certificate(Height height) const;
-    /// Not empty if differing attestations have made a quorum impossible at some height.
-    [[nodiscard]] const std::string& dispute() const { return dispute_; }
+    /// A block without a certificate whose attestations differ so much that no quorum is left.
+    /// The dispute ends when the block gets a certificate after all, from repaired members.
+    [[nodiscard]] std::optional<Height> disputed() const;
     [[nodiscard]] size_t pending() const { return slots_.size(); }
 
   private:
@@ -95,8 +96,8 @@ class Attestor {
     std::vector<chain::Certificate> unwritten_;  ///< empty between two events
     std::vector<chain::Attestation> unsent_;
     std::optional<Instant> send_at_;
-    bool is_signing_ = false;  ///< a device
-    std::string dispute_;
+    bool is_signing_ = false;         ///< a device
+    std::optional<Height> disputed_;  ///< the newest such block; it may be certified by now
     Instant next_repeat_;
     NodeId last_queried_;    ///< for certificates
     Height head_at_repeat_;  ///< blocks up to here have waited for a full interval

@@ -242,9 +242,11 @@ bool CertifiedFinality::is_busy() const {
 // Otherwise blocks without certificates would pile up. But where members do not need each other,
 // any of them may be away for long.
 std::string CertifiedFinality::hold() const {
-    if (!attestor_.dispute().empty())
-        return attestor_.dispute() +
-               "; compare `holdfast verify` on the members and replace the wrong";
+    if (const auto disputed = attestor_.disputed())
+        return fmt::format(
+            "members computed different hashes for block {}, so it can have no certificate; "
+            "compare `holdfast verify` on the members and replace the wrong",
+            *disputed);
     const uint64_t lag = context_.head.number - attestor_.certified();
     if (context_.genesis.traits().members_vote &&
         lag > context_.genesis.parameters.certificate_lag_max)

@@ -70,6 +70,23 @@ class Meeting : public NodeTest {
         }
     }
 
+    /// Repaired members can still certify a block on which they first disagreed.
+    void play_with_a_dispute_that_ends() {
+        chain::Certificate certificate{.height = Height(1), .block_hash = right_};
+        for (uint64_t from = 1; from <= machines_.size(); ++from) {
+            attest_to(1, from, {signed_by(from, wrong(from))});
+            certificate.signatures.emplace_back(NodeId(from), signed_by(from, right_).signature);
+        }
+        run_until_idle();
+        EXPECT_TRUE(machine(1).node->submit(make_transaction(1, 1, account(9), 1)));
+        run_until_idle();
+        ASSERT_EQ(machine(1).status().head, Height(1));
+        machine(1).node->on_message(NodeId(2), encode_message(certificate));
+        pass(1s);
+        EXPECT_EQ(machine(1).status().certified, Height(1));
+        EXPECT_EQ(machine(1).status().head, Height(2)) << machine(1).status().problem;
+    }
+
   private:
     static Hash32 wrong(uint64_t number) { return {{static_cast<uint8_t>(number)}}; }
     [[nodiscard]] uint64_t total() const { return genesis_.members.total_weight(); }
@@ -176,6 +193,10 @@ TEST(UntidyAttestations, ABlockWithoutACertificateNeedsAThirdOfDifferentMembers)
                 << "seed " << seed;
         }
     }
+}
+
+TEST(UntidyAttestations, ANodeProposesAgainOnceADisputedBlockHasItsCertificate) {
+    Meeting(1).play_with_a_dispute_that_ends();
 }
 
 }  // namespace
