@@ -47,7 +47,12 @@ Result<group::SharedBlock> ProvenLedger::newest(bool surely) {
     if (surely) return fail(errc::only_reads, "no server can prove that a block is the newest");
     if (polled_at_ && setup_.now() < *polled_at_ + poll_interval) return newest_;
     TRY(servers_.try_each([this](Server& server) { return poll(server); }));
-    if (!are_members_kept_) TRY(setup_.records.keep(members_record_name, members_->record()));
+    if (!are_members_kept_) {
+        // The key posts come first. If the new members have made them void, a restart must not
+        // find them next to these members, for it would then never learn that.
+        if (setup_.inbox) TRY(setup_.records.keep(keys_record_name, keys_record(*setup_.inbox)));
+        TRY(setup_.records.keep(members_record_name, members_->record()));
+    }
     are_members_kept_ = true;
     polled_at_ = setup_.now();
     return newest_;
@@ -86,9 +91,11 @@ Status ProvenLedger::poll(Server& server) {
 Status ProvenLedger::follow_members(Server& server, chain::HeadProof proof) {
     ProvenMembers next = *members_;
     const bool has_recovered = proof.instance != next.instance();
-    // A block that was proven without an earlier change was signed with former keys.
+    // A block that was proven without an earlier change was signed with former keys. After a
+    // restart, only the record of key posts shows how far blocks were proven.
+    const uint64_t proven_upto = std::max(newest_.number, keys_.upto);
     const bool is_newest_void =
-        has_recovered || proof.changes.front().block.header.number.value < newest_.number;
+        has_recovered || proof.changes.front().block.header.number.value < proven_upto;
     if (has_recovered) {
         auto all = chain::decode_recoveries(proof.recoveries);
         if (!all) return fail(errc::unproven, "its recoveries: " + describe(all.error()));

@@ -93,7 +93,7 @@ class ProvenLedger final : public group::Host {
     group::SharedBlock newest_;
     std::optional<Instant> polled_at_;
     /// The key posts that are proven so far. They are also kept in a record, for the instance and
-    /// inbox that they belong to. They are dropped from memory when `newest_` turns out void.
+    /// inbox that they belong to. Both are dropped when `newest_` turns out void.
     KeyPosts keys_;
     /// The last result of `block` below the newest one. Each new newest block clears it.
     std::optional<group::SharedBlock> older_;

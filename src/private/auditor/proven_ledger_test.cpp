@@ -258,6 +258,26 @@ TEST_F(Auditing, LearnsFromOneHonestServerThatKeysAreFormerOnes) {
     EXPECT_EQ(warnings_, std::vector{errc::unproven});
 }
 
+TEST_F(Auditing, ForgetsKeyPostsThatFormerMembersSignedAlsoAcrossARestart) {
+    add_member(chain_, 4);
+    post(chain_, "ak");
+    for (const char* letters : {"", "", "k", ""}) post(other_, letters);
+    byzantine_->source = &other_;
+    const auto block_of_key_post = [this] {
+        const auto all = shared_->key_posts({}, shared_->newest(false)->number).value();
+        return all.size() == 1 ? all[0].block.number : 0;
+    };
+    for (const bool is_searched_before_restart : {true, false}) {
+        files_.clear();
+        start({byzantine_});
+        ASSERT_EQ(block_of_key_post(), 3U);
+        start({honest_});  // it shows the withheld change of members
+        EXPECT_EQ(read(), "ak");
+        if (!is_searched_before_restart) start({honest_});
+        EXPECT_EQ(block_of_key_post(), 2U);
+    }
+}
+
 TEST_F(Auditing, PassesOverAnotherLedger) {
     TestChain strange;
     post(strange, "");
