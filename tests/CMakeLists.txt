@@ -15,6 +15,8 @@ add_test(NAME mutants.check_can_fail
          COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/mutants/check.py --self-test)
 add_test(NAME mutants.runner
          COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/mutants/runner_test.py)
+add_test(NAME mutants.draw
+         COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/mutants/draw_test.py)
 if(HOLDFAST_HARDENED)
     add_test(NAME app.program_is_hardened COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package/is_hardened
              $<TARGET_FILE:holdfast>)

@@ -12,7 +12,7 @@ FAILURES_SHOWN = 5
 # Each takes up to half a minute, so `./test` leaves them to `./test --long full`.
 LONG_SIMULATIONS = (r"^sim_run\.(Mining|Misled|Speed\.(WhoIsDead|ThreeSilent)|Disasters\.TheFaults)"
                     r"|^sim_combined\.Vaults\.AreExact(AfterRepayments|WhileAnNft)")
-# `./test` leaves these out too. Do not add one that the mutation score names.
+# `./test` leaves these out too. Do not add one that tests/mutants/kills.tsv names.
 LONG_TESTS = "|".join(f"^{re.escape(start)}" for start in (
     "app.InterruptedCommands", "app.InterruptedOn", "bft.Chaos.ManySeedsWithALiar",
     "crypto.InLanes.RandomSignatures", "ethereum_chain.StateSuite.General",

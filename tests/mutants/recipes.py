@@ -10,14 +10,18 @@ from pathlib import Path
 
 
 class BuildError(Exception):
-    """The text says which step failed, and has its output."""
+    """The text says which step failed, and has the end of its output."""
+
+    def __init__(self, step: str, output: str = "") -> None:
+        super().__init__(f"{step}\n{output[-4000:]}".rstrip())
+        self.output = output
 
 
 def call(command: list[str], folder: Path) -> str:
     done = subprocess.run(command, cwd=folder, stdin=subprocess.DEVNULL, capture_output=True,
                           text=True, errors="replace", check=False)
     if done.returncode != 0:
-        raise BuildError(f"{shlex.join(command)[:200]}\n{(done.stdout + done.stderr)[-4000:]}")
+        raise BuildError(shlex.join(command)[:200], done.stdout + done.stderr)
     return done.stdout
 
 

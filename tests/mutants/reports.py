@@ -1,4 +1,4 @@
-"""Writes the two pages in tests/reports, and reads their tables back."""
+"""Writes what tests/reports shows about the planted bugs, and reads a table back."""
 import re
 import statistics
 import textwrap
@@ -10,12 +10,11 @@ from results import Result
 
 Rows = list[tuple[Mutant, Result]]
 
-SCORE = """# Mutation score
-
-How many planted bugs do the simulator and the tests find? Each row is a bug that was planted in the
-production code ([how](../mutants/README.md)). Judges were asked in turn, until one failed that
-passes without the bug: this kills the bug. The score does not show how many unknown bugs the code
-has. `tests/mutants/run` writes this page.
+SCORE_HEADING = "## Planted bugs\n"
+SCORE = SCORE_HEADING + """
+We also plant bugs by hand, as [patches](../mutants/README.md). They show that the tests find the
+bugs that we have thought of, and nothing about other bugs. `tests/mutants/run` writes this section,
+and [kills.tsv](../mutants/kills.tsv), which names the judge that killed each bug.
 """
 # By the first letter of their ids. A second run cannot measure these again.
 BLIND_BUGS = {
@@ -25,16 +24,6 @@ BLIND_BUGS = {
          "10 about blocks out of order, 2 of 10 about counters and timers, and 7 of 10 about "
          "decisions that are not yet in force. Each met the unit tests of its module, 30 seeds and "
          "the scenarios. The 18 that were left met `./test` all at once."}
-SCORE_COLUMNS = """
-## All bugs
-
-`judge` is the first one that killed the bug; later ones were not asked. `seeds` has the seed that
-killed it, or else the number of seeds that it survived. What killed a bug last time is asked first,
-so a lower seed may kill it too. `seconds` is the time of all judges that were asked, without the
-compiler.
-
-| id | kind | wrong change | result | judge | by | seeds | seconds |
-|---|---|---|---|---|---|---|---|"""
 EXPLORED = """# Exploration score
 
 Which planted bugs ([how](../mutants/README.md)) does `holdfast sim --exhaustive` find alone? A
@@ -45,7 +34,7 @@ EXPLORED_COLUMNS = """
 ## All bugs
 
 `states` and `seconds` count up to the violation. `random seeds` is how many seeds the random
-simulator needed for the same bug, according to the [mutation score](mutation-score.md).
+simulator needed for the same bug, according to [kills.tsv](../mutants/kills.tsv).
 
 | id | wrong change | options | result | by | states | seconds | random seeds |
 |---|---|---|---|---|---|---|---|"""
@@ -69,14 +58,11 @@ def rows_of(mutants: list[Mutant], results: dict[str, Result]) -> Rows:
 
 def totals(mutants: list[Mutant], rows: Rows, code: str) -> list[str]:
     untried = len(mutants) - len(rows)
-    lines = item(f"**Killed: {share(rows)}**" +
-                 (f"; {untried} more have not been tried yet" if untried else ""))
-    older = [one.id for one, result in rows if result.code != code]
-    newer = [one.id for one, result in rows if result.code == code]
-    if not older:
-        return lines + item("All were tried on one version of the code")
-    which = ", ".join(older) if len(older) <= len(newer) else "all but " + ", ".join(newer)
-    return lines + item(f"Tried on an older version of the code: {which if newer else 'all'}")
+    older = sum(result.code != code for _, result in rows)
+    return (item(f"**Killed when they were last tried: {share(rows)}**" +
+                 (f"; {untried} more have not been tried yet" if untried else "")) +
+            item(f"{older} of these results are from older versions of the code, and may not hold "
+                 "for this one" if older else "All were tried on one version of the code"))
 
 
 def survivors(rows: Rows, with_reasons: bool) -> list[str]:
@@ -85,12 +71,14 @@ def survivors(rows: Rows, with_reasons: bool) -> list[str]:
         if not result.is_kill:
             reason = [one.fields.get("Survives", "no reason is known")] if with_reasons else []
             lines += item("; ".join([f"**{one.id}** {result.what}", *reason, *result.notes]))
-    return ["", "## Not killed", "", *lines] if lines else []
+    return ["", "Not killed:", "", *lines] if lines else []
 
 
-def score(mutants: list[Mutant], results: dict[str, Result], code: str, settings: Settings) -> str:
+def score(page: str, mutants: list[Mutant], results: dict[str, Result], code: str,
+          settings: Settings) -> str:
+    """The page with a new last section."""
     rows = rows_of(mutants, results)
-    lines = [SCORE, *totals(mutants, rows, code)]
+    lines = [page.partition(SCORE_HEADING)[0] + SCORE, *totals(mutants, rows, code)]
     for family, at_first in BLIND_BUGS.items():
         if blind := [row for row in rows
                      if row[0].checker == ANY_CHECKER and re.match(family, row[0].id)]:
@@ -105,11 +93,7 @@ def score(mutants: list[Mutant], results: dict[str, Result], code: str, settings
                       f"at most {max(seeds)}")
     lines += item(f"Fault profile `{settings.faults}` and {settings.nodes} nodes, unless the patch "
                   "sets others")
-    lines += [*survivors(rows, with_reasons=True), SCORE_COLUMNS]
-    lines += [table_row([one.id, one.kind, one.fields["Wrong"], result.what, result.judge,
-                         result.by, str(result.seeds or ""), f"{result.seconds:.1f}"])
-              for one, result in rows]
-    return "\n".join(lines) + "\n"
+    return "\n".join(lines + survivors(rows, with_reasons=True)) + "\n"
 
 
 def random_seeds(result: Result | None) -> str:
@@ -130,11 +114,11 @@ def exploration(mutants: list[Mutant], results: dict[str, Result], code: str,
 
 
 def read(page: Path) -> dict[str, Result]:
-    """The results on either page. They are of no known version."""
+    """The results on the page of the exploration. They are of no known version."""
     lines = page.read_text(encoding="utf-8").splitlines() if page.exists() else []
     table = [[cell.strip().replace("\\|", "|") for cell in re.split(r"(?<!\\)\|", line)[1:-1]]
              for line in lines if line.startswith("| ")]
     rows = [dict(zip(table[0], cells)) for cells in table[1:]]
-    return {row["id"]: Result(what=row["result"], judge=row.get("judge", EXPLORATION), by=row["by"],
-                              seeds=int(row.get("seeds") or 0), states=int(row.get("states") or 0),
-                              seconds=float(row["seconds"])) for row in rows}
+    return {row["id"]: Result(what=row["result"], judge=EXPLORATION, by=row["by"],
+                              states=int(row["states"]), seconds=float(row["seconds"]))
+            for row in rows}

@@ -58,3 +58,16 @@ def save(file: Path, results: dict[str, Result]) -> None:
     new.write_text(json.dumps({name: asdict(one) for name, one in results.items()}, indent=1),
                    encoding="utf-8")
     new.replace(file)
+
+
+def read_kills(file: Path) -> dict[str, Result]:
+    """The results that are committed. They are of no known version."""
+    rows = [line.split("\t") for line in file.read_text(encoding="utf-8").splitlines()[1:]]
+    return {name: Result(what, judge, by, int(seeds)) for name, what, judge, by, seeds in rows}
+
+
+def write_kills(file: Path, results: dict[str, Result]) -> None:
+    """`seeds` has the seed that killed the bug, or else the number of seeds that it survived."""
+    file.write_text("id\tresult\tjudge\tby\tseeds\n" + "".join(
+        f"{name}\t{one.what}\t{one.judge}\t{one.by}\t{one.seeds}\n"
+        for name, one in results.items()), encoding="utf-8")

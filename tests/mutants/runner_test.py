@@ -149,16 +149,18 @@ class Records(InFolder):
     def test_the_pages_show_reasons_and_seeds_and_can_be_read_again(self) -> None:
         mutants = [self.mutant(more="Explore: --terms 2\n"),
                    self.mutant(more="Survives: no test is so long\nExplore: -x\n", name="R2")]
-        known = {"R1": Result("killed", "seeds", "a|b", 300, seconds=1.5), "R2": Result(seeds=50)}
-        page = reports.score(mutants, known, "", Settings())
-        self.assertIn("**Killed: 1 of 2**", page)
+        known = {"R1": Result("killed", "seeds", "a|b", 300), "R2": Result(seeds=50)}
+        page = reports.score("# By hand\n## Planted bugs\nstale\n", mutants, known, "", Settings())
+        self.assertTrue(page.startswith("# By hand\n## Planted bugs\n\nWe also"))
+        self.assertIn("last tried: 1 of 2**", page)
         self.assertIn("**R2** survived; no test is so long", page)
-        self.assertEqual(reports.read(self.write("score.md", page)), known)
+        results.write_kills(self.folder / "kills.tsv", known)
+        self.assertEqual(results.read_kills(self.folder / "kills.tsv"), known)
         found = Result("killed", "exploration", "agreement", states=9, seconds=2)
         page = reports.exploration(mutants, {"R1": found, "R2": found}, "newer", known)
         self.assertIn("| agreement | 9 | 2.0 | 300 |", page)
         self.assertIn("| more than 50 |", page)
-        self.assertIn("older version of the code: all", page)
+        self.assertIn("2 of these results are from older versions", page)
         self.assertEqual(reports.read(self.write("explored.md", page))["R1"], found)
 
 
