@@ -93,14 +93,16 @@ class Panel:
 
     def baseline(self, judge: Judge) -> Run:
         """A judge that fails here, or that takes too long, judges no mutant."""
-        key = f"{judge.version} {judge.name} within {self._judge_seconds} s"
-        if key not in self._runs:
+        passed = f"{judge.version} {judge.name}"
+        failed = f"{passed} within {self._judge_seconds} s"  # more time gives it another chance
+        if passed not in self._runs and failed not in self._runs:
             with tempfile.NamedTemporaryFile("r") as log:
                 run = self._run(judge, {"HOLDFAST_MUTANT_LOG": log.name}, self._judge_seconds)
                 # In reverse order, DIFFERED comes after REACHED and replaces it.
                 lines = sorted(log.read().splitlines(), reverse=True)
-                self._keep(key, run._replace(seen=dict(map(str.split, lines))))
-        return self._runs[key]
+                self._keep(passed if run.passed else failed,
+                           run._replace(seen=dict(map(str.split, lines))))
+        return self._runs.get(passed) or self._runs[failed]
 
     def try_mutant(self, mutant: Drawn, judges: Sequence[Judge], seconds: float) -> None:
         """Cheapest first, each kind of judge has `seconds`. Functional tests have no such cap."""

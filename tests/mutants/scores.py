@@ -12,7 +12,7 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 import drawn  # noqa: E402
 from drawn import DIFFERED, KILLED, REACHED, UNREACHED, Drawn  # noqa: E402
-from sites import OPERATORS, Site, folder_of  # noqa: E402
+from sites import OPERATORS, folder_of  # noqa: E402
 
 BEHAVIOUR, EQUIVALENT, SPEED_OR_LOG = "behaviour", "equivalent", "speed-or-log"
 HOW_FAR = {UNREACHED: "No judge reaches it.",
@@ -31,8 +31,9 @@ def read_labels(file: Path) -> Labels:
     return {int(number): (label, reason) for number, label, reason in rows}
 
 
-def count_by_operator(sites: Sequence[Site]) -> str:
-    return ", ".join(f"{name} {sum(site.operator == name for site in sites)}" for name in OPERATORS)
+def count_by_operator(mutants: Sequence[Drawn]) -> str:
+    operators = [one.site.operator for one in mutants]
+    return ", ".join(f"{name} {operators.count(name)}" for name in OPERATORS)
 
 
 def title(mutant: Drawn) -> str:
