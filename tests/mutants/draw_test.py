@@ -9,7 +9,7 @@ sys.dont_write_bytecode = True
 import drawn  # noqa: E402
 import scores  # noqa: E402
 from drawn import Drawn  # noqa: E402
-from panel import SIMULATOR, UNIT, Judge, Panel  # noqa: E402
+from panel import SIMULATOR, UNIT, Judge, Panel, Run, queue_of  # noqa: E402
 from processes import Processes  # noqa: E402
 from recipes import Unit, call  # noqa: E402
 from sites import COMPARISON, DROP, NEIGHBOUR, Site, shuffled  # noqa: E402
@@ -128,6 +128,12 @@ class Judging(InFolder):
     def test_a_hang_is_a_kill(self) -> None:
         endless = self.judge("a", "1 differed", "while :; do :; done", SIMULATOR)
         self.assertEqual(self.tried(endless).result, drawn.KILLED)
+
+    def test_cheap_judges_do_not_crowd_out_one_that_is_close(self) -> None:
+        runs = {self.judge(name, "", ""): Run(True, 1, {}) for name in "abc"}
+        runs[self.judge("close", "", "")] = Run(True, 9, {"7": drawn.REACHED})
+        self.assertEqual([(judge.name, start_s) for judge, start_s in queue_of(runs, {"7"})],
+                         [("a", 0), ("close", 0), ("b", 2), ("c", 4)])
 
     def test_a_later_run_tries_what_is_left_and_repeats_nothing(self) -> None:
         judge = self.judge("a", "1 differed", "true")

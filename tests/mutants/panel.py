@@ -10,7 +10,7 @@ import re
 import sys
 import tempfile
 import threading
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass
 from pathlib import Path
 from typing import NamedTuple
@@ -82,6 +82,21 @@ def functional_tests_of(program: Path, pattern: str) -> Iterator[Judge]:
                         program, digest_of(program, file))
 
 
+def queue_of(runs: Mapping[Judge, Run], nearby: Set[str]) -> list[tuple[Judge, float]]:
+    """The judges in order, each with the time at which it starts. Half of the time goes to the
+    cheapest. Hundreds of those only start a node, so the other half goes to the judges that reach
+    the most mutants nearby."""
+    cheapest = sorted(runs, key=lambda judge: runs[judge].processor_s)
+    closest = sorted(cheapest, key=lambda judge: -len(runs[judge].seen.keys() & nearby))
+    starts = dict.fromkeys(cheapest, math.inf)
+    for order in (cheapest, closest):
+        start_s = 0.0
+        for judge in order:
+            starts[judge] = min(starts[judge], start_s)
+            start_s += 2 * runs[judge].processor_s
+    return sorted(starts.items(), key=lambda entry: entry[1])
+
+
 class Panel:
     """Safe for threads, if each mutant is in one thread at a time."""
 
@@ -104,27 +119,29 @@ class Panel:
                            run._replace(seen=dict(map(str.split, lines))))
         return self._runs.get(passed) or self._runs[failed]
 
-    def try_mutant(self, mutant: Drawn, judges: Sequence[Judge], seconds: float) -> None:
-        """Cheapest first, each kind of judge has `seconds`. Functional tests have no such cap."""
-        costs = {judge: run.processor_s for judge in judges if (run := self.baseline(judge)).passed}
-        seen = {judge: self.baseline(judge).seen.get(str(mutant.number)) for judge in costs}
-        able = sorted((judge for judge in costs if seen[judge] == DIFFERED), key=costs.__getitem__)
+    def try_mutant(self, mutant: Drawn, judges: Sequence[Judge], seconds: float,
+                   nearby: Set[str] = frozenset()) -> None:
+        """Each kind of judge has `seconds`, but functional tests have no such cap. `nearby` has the
+        numbers of the mutants in the same folder."""
+        runs = {judge: run for judge in judges if (run := self.baseline(judge)).passed}
+        seen = {judge: run.seen.get(str(mutant.number)) for judge, run in runs.items()}
+        able = {judge: run for judge, run in runs.items() if seen[judge] == DIFFERED}
         mutant.result = DIFFERED if able else REACHED if any(seen.values()) else UNREACHED
         mutant.passed = mutant.untried = 0
-        left = {UNIT: seconds, SIMULATOR: seconds, FUNCTIONAL: math.inf}
-        for judge in able:
-            if left[judge.kind] <= 0:
-                mutant.untried += 1
-            elif self._kills(judge, mutant.number):
-                mutant.result, mutant.by, mutant.untried = KILLED, judge.name, 0
-                return
-            else:
-                mutant.passed += 1
-                left[judge.kind] -= costs[judge]
+        for kind in KINDS:
+            queue = queue_of({judge: able[judge] for judge in able if judge.kind == kind}, nearby)
+            for judge, start_s in queue:
+                key = f"{judge.version} {judge.name} with {mutant.number}"
+                if start_s >= seconds and kind != FUNCTIONAL and key not in self._runs:
+                    mutant.untried += 1
+                elif self._kills(judge, mutant.number, key):
+                    mutant.result, mutant.by, mutant.untried = KILLED, judge.name, 0
+                    return
+                else:
+                    mutant.passed += 1
 
-    def _kills(self, judge: Judge, number: int) -> bool:
+    def _kills(self, judge: Judge, number: int, key: str) -> bool:
         """A test must fail twice, because some use sockets and clocks. The simulator uses none."""
-        key = f"{judge.version} {judge.name} with {number}"
         if key not in self._runs:
             limit_s = math.ceil(1 + SLOWER_MAX * self.baseline(judge).processor_s)
             for _ in range(1 if judge.kind == SIMULATOR else 2):
