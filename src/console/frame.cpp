@@ -3,9 +3,10 @@
 #include "console/frame.h"
 
 #include <algorithm>
-#include <array>
 
 #include <fmt/format.h>
+
+#include "base/shown_text.h"
 
 namespace holdfast::console {
 namespace {
@@ -26,56 +27,6 @@ std::string value_in(std::string_view query, std::string_view key) {
         if (value.find_first_not_of(allowed) == std::string::npos) return value;
     }
     return {};
-}
-
-struct Character {
-    char32_t code = 0;
-    size_t bytes = 0;  ///< 0: the text does not start with a character
-};
-/// [RFC 3629]
-Character first_character(std::string_view text) {
-    const auto lead = static_cast<unsigned char>(text.front());
-    if (lead < 0x80) return {.code = lead, .bytes = 1};
-    const size_t bytes = lead >= 0xf0 ? 4 : lead >= 0xe0 ? 3 : 2;
-    if (lead < 0xc0 || lead > 0xf4 || text.size() < bytes) return {};
-    char32_t code = lead & (0x7fU >> bytes);
-    for (const char c : text.substr(1, bytes - 1)) {
-        const auto next = static_cast<unsigned char>(c);
-        if ((next & 0xc0U) != 0x80) return {};
-        code = code << 6U | (next & 0x3fU);
-    }
-    constexpr std::array<char32_t, 3> lowest{0x80, 0x800, 0x10000};
-    const bool is_surrogate = code >= 0xd800 && code <= 0xdfff;
-    if (code < lowest[bytes - 2] || code > 0x10ffff || is_surrogate) return {};
-    return {.code = code, .bytes = bytes};
-}
-
-/// Control characters, separators of lines, and Unicode's default ignorable code points, except for
-/// the two that choose the look of an emoji.
-bool is_invisible(char32_t code) {
-    static constexpr auto ranges =
-        std::to_array<std::pair<char32_t, char32_t>>({{0, 0x1f},
-                                                      {0x7f, 0x9f},
-                                                      {0xad, 0xad},
-                                                      {0x34f, 0x34f},
-                                                      {0x61c, 0x61c},
-                                                      {0x115f, 0x1160},
-                                                      {0x17b4, 0x17b5},
-                                                      {0x180b, 0x180f},
-                                                      {0x200b, 0x200f},
-                                                      {0x2028, 0x202e},
-                                                      {0x2060, 0x206f},
-                                                      {0x3164, 0x3164},
-                                                      {0xfe00, 0xfe0d},
-                                                      {0xfeff, 0xfeff},
-                                                      {0xffa0, 0xffa0},
-                                                      {0xfff0, 0xfffb},
-                                                      {0x1bca0, 0x1bca3},
-                                                      {0x1d173, 0x1d17a},
-                                                      {0xe0000, 0xe0fff}});
-    for (const auto& [first, last] : ranges)
-        if (code <= last) return code >= first;
-    return false;
 }
 
 std::string& lab_url() {

@@ -1,11 +1,10 @@
-// What contracts log, and that the terminal only gets text.
+// What contracts log.
 #include "dev/console.h"
 
 #include <gtest/gtest.h>
 
 #include "base/u256.h"
 #include "crypto/hash.h"
-#include "dev/report.h"
 
 namespace holdfast::dev {
 namespace {
@@ -64,21 +63,6 @@ TEST(DevConsole, OtherCallsLogNothing) {
     const U256 far = U256{} - U256(1);
     EXPECT_EQ(console_text(call_of("log(string)", {word_of(far)})), std::nullopt);
     EXPECT_EQ(console_text(call_of("log(string)", {word_of(32), word_of(far)})), std::nullopt);
-}
-
-TEST(DevConsole, OnlyTextReachesTheTerminal) {
-    EXPECT_EQ(printable("plain, \xc3\xa9 and \xe2\x82\xac\nnext"),
-              "plain, \xc3\xa9 and \xe2\x82\xac\nnext");
-    EXPECT_EQ(printable("\x1b[31mred\r\x07\x7f"), "\\x1b[31mred\\x0d\\x07\\x7f");
-    EXPECT_EQ(printable("\xc2\x9b"
-                        "31m"),
-              "\\xc2\\x9b31m")
-        << "the same command in one character";
-    EXPECT_EQ(printable("\xe2\x80\xae"
-                        "abc"),
-              "\\xe2\\x80\\xaeabc")
-        << "it turns the text around";
-    EXPECT_EQ(printable("\xff\x9b"), "\\xff\\x9b") << "no text at all";
 }
 
 }  // namespace

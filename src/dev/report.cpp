@@ -8,6 +8,7 @@
 
 #include "api/wire/revert_reason.h"
 #include "base/saved_text.h"
+#include "base/shown_text.h"
 #include "chain/transactions/contract_address.h"
 #include "ledger/simulate/replay.h"
 
@@ -55,17 +56,6 @@ std::string transaction_text(const chain::RecoveredTransaction& transaction,
     return text;
 }
 
-/// What moves the cursor, colours text or turns its direction: C1 controls, and marks for text from
-/// right to left. All are two or three bytes of UTF-8.
-bool is_hidden_control(std::string_view rest) {
-    const auto byte = [&](size_t i) { return i < rest.size() ? static_cast<uint8_t>(rest[i]) : 0; };
-    if (byte(0) == 0xc2) return byte(1) < 0xa0;
-    if (byte(0) != 0xe2) return false;
-    if (byte(1) == 0x80)
-        return (byte(2) >= 0x8e && byte(2) <= 0x8f) || (byte(2) >= 0xa8 && byte(2) <= 0xae);
-    return byte(1) == 0x81 && byte(2) >= 0xa6 && byte(2) <= 0xa9;
-}
-
 std::string reason_text(const evm::Result& result, evm::Exit first_exit) {
     if (first_exit != evm::Exit::revert)
         return "Failed: " + std::string(evm::error_text(first_exit));
@@ -79,27 +69,6 @@ std::string reason_text(const evm::Result& result, evm::Exit first_exit) {
 }
 
 }  // namespace
-
-std::string printable(std::string_view text) {
-    const bool is_text = !not_utf8(text);
-    std::string out;
-    out.reserve(text.size());
-    size_t hidden = 0;  // bytes of a mark that are still to come
-    for (size_t i = 0; i < text.size(); ++i) {
-        const auto byte = static_cast<uint8_t>(text[i]);
-        if (hidden == 0 && is_text && is_hidden_control(text.substr(i)))
-            hidden = byte == 0xc2 ? 2 : 3;
-        const bool is_control = (byte < 0x20 && byte != '\n') || byte == 0x7f;
-        if (byte == '\t')
-            out += "    ";
-        else if (is_control || hidden > 0 || (byte >= 0x80 && !is_text))
-            fmt::format_to(std::back_inserter(out), "\\x{:02x}", byte);
-        else
-            out.push_back(text[i]);
-        if (hidden > 0) --hidden;
-    }
-    return out;
-}
 
 std::string failure_text(const ConsoleTracer& tracer) {
     if (tracer.last.success()) return {};
@@ -119,9 +88,10 @@ void Report::look_at(ByteView code) {
 
 void Report::write(std::string_view text) {
     if (!is_read()) return;
-    std::string shown = printable(cut_text(text, text_bytes_max));
+    std::string shown(cut_text(text, text_bytes_max));
+    std::ranges::replace(shown, '\t', ' ');  // contracts align their logs with tabs
     if (!shown.ends_with('\n')) shown.push_back('\n');
-    write_(shown);
+    write_(shown_lines(shown));
 }
 
 void Report::request(std::string_view method) {

@@ -54,9 +54,6 @@ class Report {
     std::string last_method_ GUARDED_BY(mutex_);  ///< empty if something else was written after it
 };
 
-/// `text` with everything that would control a terminal written as \x1b. Lines stay lines.
-std::string printable(std::string_view text);
-
 /// Why and where a call failed, in words. Empty if it did not.
 std::string failure_text(const ConsoleTracer& tracer);
 

@@ -44,7 +44,7 @@ describe("the terminal of holdfast dev", () => {
     it("shows what contracts log, as text alone", async () => {
         await shows(new RegExp(`console.log:\n {4}made by ${it_is.account}$`, "mi"));
         await it_is.store(42n);
-        await shows(/console.log:\n {4}value 42\n {4}\\x1b\[31mred$/m);
+        await shows(/console.log:\n {4}value 42\n {4}\\u001b\[31mred$/m);
         assert.ok(!it_is.network.printed().includes("\x1b"));
         const { address } = it_is;
         await it_is.client.readContract({ address, abi: logging.abi, functionName: "look" });
