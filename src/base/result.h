@@ -18,6 +18,9 @@ struct Errc {
 struct [[nodiscard]] Error {
     Errc code;
     std::string detail;  ///< for people: what was found, what was allowed
+    /// For people, in static storage. If one name has causes with different repairs, the code that
+    /// knows the cause chooses it. Empty: the usual repair of the name applies.
+    std::string_view repair = {};
     bool operator==(const Error& other) const { return code == other.code; }
 };
 
@@ -25,8 +28,9 @@ template <class T>
 using Result = std::expected<T, Error>;
 using Status = Result<void>;
 
-inline std::unexpected<Error> fail(Errc code, std::string detail = {}) {
-    return std::unexpected(Error{code, std::move(detail)});
+inline std::unexpected<Error> fail(Errc code, std::string detail = {},
+                                   std::string_view repair = {}) {
+    return std::unexpected(Error{code, std::move(detail), repair});
 }
 
 /// "name: detail", as logs and API answers print it.

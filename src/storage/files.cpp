@@ -29,7 +29,7 @@ Result<FileHandle> lock_file(int fd, int how, const std::filesystem::path& path)
                     fmt::format("{}: another process works in this folder; stop it, or give this "
                                 "node a folder of its own",
                                 path.native()));
-    return fail_at(errc::cannot_open, path, errno_text());
+    return fail_at(errc::cannot_open, path);
 }
 
 /// Gives a new file to the owner of the folder: after a command of root, the node's own user must
@@ -50,6 +50,39 @@ std::unexpected<Error> fail_at(Errc code, const std::filesystem::path& path, std
     return fail(code, fmt::format("{}: {}", path.native(), why));
 }
 
+std::unexpected<Error> fail_at(Errc code, const std::filesystem::path& path, int number) {
+    return fail(code, fmt::format("{}: {}", path.native(), errno_text(number)),
+                repair_of_errno(number));
+}
+
+std::unexpected<Error> fail_at(Errc code, const std::filesystem::path& path,
+                               std::error_code error) {
+    return fail_at(code, path, error.value());
+}
+
+std::string_view repair_of_errno(int number) {
+    switch (number) {
+        case EROFS:
+            return "see in dmesg why the disk is read-only, check it, and mount it for writing; a "
+                   "service may only write where its unit or container allows it";
+        case EIO:
+            return "the disk is failing: see dmesg, and check or replace it";
+        case ENOSPC:
+            return "free some space on that disk; if it has space, it lacks inodes: df -i";
+        case EDQUOT:
+            return "raise this user's quota, or free some space on that disk";
+        case EACCES:
+        case EPERM:
+            return "give the file and its folder to the user who runs this";
+        case EMFILE:
+            return "allow more open files: ulimit -n, LimitNOFILE=";
+        case ENFILE:
+            return "allow the machine more open files: sysctl fs.file-max";
+        default:
+            return {};
+    }
+}
+
 Result<std::filesystem::path> normal_path(const std::filesystem::path& path) {
     namespace fs = std::filesystem;
     fs::path normal = ".";
@@ -59,7 +92,7 @@ Result<std::filesystem::path> normal_path(const std::filesystem::path& path) {
             const fs::file_status status = fs::symlink_status(normal, error);
             if (fs::is_symlink(status)) normal = fs::canonical(normal, error);
             if (error && status.type() != fs::file_type::not_found)
-                return fail_at(errc::cannot_read, path, error.message());
+                return fail_at(errc::cannot_read, path, error);
         }
         normal = (normal / part).lexically_normal();
         if (!normal.has_filename()) normal = normal.parent_path();
@@ -70,13 +103,13 @@ Result<std::filesystem::path> normal_path(const std::filesystem::path& path) {
 Result<bool> path_exists(const std::filesystem::path& path) {
     std::error_code error;
     const bool exists = std::filesystem::exists(path, error);
-    if (error) return fail_at(errc::cannot_read, path, error.message());
+    if (error) return fail_at(errc::cannot_read, path, error);
     return exists;
 }
 
 Result<bool> is_taken(const std::filesystem::path& path) {
     const auto exists = path_exists(path);
-    if (!exists) return fail(errc::cannot_write, exists.error().detail);
+    if (!exists) return fail(errc::cannot_write, exists.error().detail, exists.error().repair);
     return *exists;
 }
 
@@ -93,7 +126,7 @@ Result<FolderLock> FolderLock::take(const std::filesystem::path& folder) {
     const auto path = folder / "LOCK";
     // Never removed: a process that had just opened it would lock a file without a name.
     const int fd = open_lock(folder, path);
-    if (fd < 0 && errno == EROFS) return fail_at(errc::cannot_write, path, errno_text());
+    if (fd < 0 && errno == EROFS) return fail_at(errc::cannot_write, path);
     return FolderLock(TRY(lock_file(fd, LOCK_EX, path)));
 }
 
@@ -110,9 +143,9 @@ Result<FolderLock> FolderLock::take_to_read(const std::filesystem::path& folder)
 
 Result<Bytes> read_file(const std::filesystem::path& path, size_t bytes_max) {
     const FileHandle file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-    if (!file) return fail_at(errc::cannot_read, path, errno_text());
+    if (!file) return fail_at(errc::cannot_read, path);
     struct stat about{};
-    if (::fstat(file.fd(), &about) != 0) return fail_at(errc::cannot_read, path, errno_text());
+    if (::fstat(file.fd(), &about) != 0) return fail_at(errc::cannot_read, path);
     if (!S_ISREG(about.st_mode) && !S_ISFIFO(about.st_mode) && !S_ISCHR(about.st_mode))
         return fail_at(errc::cannot_read, path, "not a file");
     // The size from stat may be zero (pipes, /proc) or change meanwhile: read to the end.
@@ -121,7 +154,7 @@ Result<Bytes> read_file(const std::filesystem::path& path, size_t bytes_max) {
     std::array<uint8_t, 65536> chunk{};
     for (;;) {
         const ssize_t got = retry([&] { return ::read(file.fd(), chunk.data(), chunk.size()); });
-        if (got < 0) return fail_at(errc::cannot_read, path, errno_text());
+        if (got < 0) return fail_at(errc::cannot_read, path);
         if (got == 0) return bytes;
         if (bytes.size() + static_cast<size_t>(got) > bytes_max)
             return fail_at(errc::cannot_read, path, fmt::format("larger than {} bytes", bytes_max));
@@ -135,9 +168,9 @@ Status write_file(const std::filesystem::path& path, ByteView bytes, unsigned mo
     auto temporary = path;
     temporary += fmt::format(".{}.{}.new", ::getpid(), counter.fetch_add(1));
     const auto refuse = [&](std::string_view step) {
-        auto text = fmt::format("{}: {}: {}", path.native(), step, errno_text());
+        const int number = errno;
         ::unlink(temporary.c_str());
-        return fail(errc::cannot_write, std::move(text));
+        return fail_at(errc::cannot_write, fmt::format("{}: {}", path.native(), step), number);
     };
     {
         // 0600 until the content is written: a key must not be readable for a moment.

@@ -20,11 +20,16 @@ inline constexpr Errc damaged{"storage.damaged"};  ///< synced data is lost
 
 /// An error with the detail "PATH: WHY".
 std::unexpected<Error> fail_at(Errc code, const std::filesystem::path& path, std::string_view why);
+/// The same for an error of the system, with its words and its repair.
+std::unexpected<Error> fail_at(Errc code, const std::filesystem::path& path, int number = errno);
+std::unexpected<Error> fail_at(Errc code, const std::filesystem::path& path, std::error_code error);
+/// For Error::repair. Empty if this error of the system has no repair of its own.
+std::string_view repair_of_errno(int number = errno);
 /// Puts the path before the detail of an error.
 template <class T>
 Result<T> with_path(const std::filesystem::path& path, Result<T> result) {
-    if (result) return result;
-    return fail_at(result.error().code, path, result.error().detail);
+    if (!result) result.error().detail.insert(0, path.native() + ": ");
+    return result;
 }
 
 /// Like `lexically_normal`, but ".." after a link leads where the kernel would go. Other links

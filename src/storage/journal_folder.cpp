@@ -264,8 +264,7 @@ Result<std::unique_ptr<env::ByteDevice>> open_journal_folder(const std::filesyst
                         "lost, `holdfast init --rejoin`",
                         folder.native(), errno_text()));
     if (!handle || ::access(folder.c_str(), R_OK | X_OK | (use == LockMode::write ? W_OK : 0)) != 0)
-        return fail(errc::cannot_open,
-                    fmt::format("journal folder {}: {}", folder.native(), errno_text()));
+        return fail_at(errc::cannot_open, "journal folder " + folder.native());
     if (use == LockMode::read) return std::make_unique<JournalFolder>(folder);
     // The process that created or renamed these folders may not have synced them. A journal in use
     // must not vanish with its folder, and no older one may reappear.
@@ -273,7 +272,8 @@ Result<std::unique_ptr<env::ByteDevice>> open_journal_folder(const std::filesyst
         return fail(errc::cannot_open,
                     fmt::format("journal folder {}: cannot sync it or a folder above it: {}; check "
                                 "the disk and the kernel's log",
-                                folder.native(), errno_text()));
+                                folder.native(), errno_text()),
+                    repair_of_errno());
     return std::make_unique<JournalFolder>(folder);
 }
 

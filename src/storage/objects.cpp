@@ -31,7 +31,7 @@ class FolderObjects final : public Objects {
         std::error_code error;
         const bool is_there = fs::exists(path, error);
         // The object may exist: without `latest`, the next backup would forget all earlier ones.
-        if (error) return fail_at(errc::cannot_read, path, error.message());
+        if (error) return fail_at(errc::cannot_read, path, error);
         if (!is_there) return std::optional<Bytes>();
         return std::optional(TRY(read_file(path, object_bytes_max)));
     }
@@ -44,7 +44,7 @@ class FolderObjects final : public Objects {
         for (; !error && at != fs::directory_iterator(); at.increment(error))
             // `put` was interrupted before such a file got its final name.
             if (at->path().extension() != ".new") names.push_back(at->path().filename().string());
-        if (error) return fail_at(errc::cannot_read, path, error.message());
+        if (error) return fail_at(errc::cannot_read, path, error);
         std::ranges::sort(names);
         return std::optional(std::move(names));
     }

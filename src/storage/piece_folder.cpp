@@ -68,7 +68,7 @@ class PieceFolder final : public env::PieceStore {
 Result<std::unique_ptr<env::PieceStore>> open_piece_folder(const fs::path& folder) {
     std::error_code error;
     fs::create_directories(folder, error);
-    if (error) return fail_at(errc::cannot_write, folder, error.message());
+    if (error) return fail_at(errc::cannot_write, folder, error);
     return std::make_unique<PieceFolder>(folder);
 }
 

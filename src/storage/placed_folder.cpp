@@ -34,8 +34,7 @@ fs::path arriving_in(const fs::path& folder, std::string_view kind) {
 }
 
 std::unexpected<Error> cannot_move(const fs::path& path, const std::error_code& error) {
-    return fail(errc::cannot_write,
-                fmt::format("{} cannot be moved: {}", path.string(), error.message()));
+    return fail_at(errc::cannot_write, path.string() + " cannot be moved", error);
 }
 
 /// RocksDB's LOCK and LOG say nothing about the data, and even a failed start creates them.
@@ -100,7 +99,7 @@ bool has_statx() {
 
 Result<bool> is_placed(const fs::path& folder) {
     constexpr uint64_t mount_root = 0x2000;  // STATX_ATTR_MOUNT_ROOT, since Linux 5.8
-    const auto unknown = [&] { return fail_at(errc::cannot_write, folder, errno_text()); };
+    const auto unknown = [&] { return fail_at(errc::cannot_write, folder); };
     struct stat own{}, above{};
     if (::lstat(folder.c_str(), &own) != 0) {
         if (errno == ENOENT || errno == ENOTDIR) return false;
@@ -144,8 +143,13 @@ Status check_link(const fs::path& folder) {
     std::error_code is_no_link;
     const fs::path target = fs::read_symlink(folder, is_no_link);
     if (is_no_link || ::access(folder.c_str(), F_OK) == 0) return {};
-    return fail(errc::cannot_write, fmt::format("{}{}{}: {}", folder.string(), broken_link_text,
-                                                target.string(), errno_text()));
+    const int number = errno;
+    auto failure =
+        fail_at(errc::cannot_write,
+                fmt::format("{} is a link to {}", folder.string(), target.string()), number);
+    if (failure.error().repair.empty())
+        failure.error().repair = "mount that disk, or create the folder there";
+    return failure;
 }
 
 Status rename_aside(const fs::path& path) {

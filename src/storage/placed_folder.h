@@ -34,7 +34,5 @@ Status put_in_place(const std::filesystem::path& draft, const std::filesystem::p
 Status finish_move(const std::filesystem::path& folder);
 /// Refuses a link that leads nowhere: its disk may only not be mounted.
 Status check_link(const std::filesystem::path& folder);
-/// In the detail of that error. The advice to the operator depends on it.
-inline constexpr std::string_view broken_link_text = " is a link to ";
 
 }  // namespace holdfast::storage

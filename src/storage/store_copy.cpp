@@ -11,9 +11,11 @@
 #include "base/codec.h"
 #include "env/limits.h"
 #include "storage/disk_space.h"
+#include "storage/files.h"
 #include "storage/posix.h"
 #include "storage/rocks_open.h"
 #include "storage/rocks_store.h"
+#include "storage/store_errors.h"
 #include "storage/table_layout.h"
 
 namespace holdfast::storage {
@@ -33,14 +35,15 @@ constexpr int open_tables_max = 32;
 
 Status status_at(const fs::path& path, const rocksdb::Status& status) {
     if (status.ok()) return {};
-    return fail_at(status.IsNoSpace() ? errc::no_space : errc::cannot_write, path,
-                   status.ToString());
+    return fail(status.IsNoSpace() ? errc::no_space : errc::cannot_write,
+                fmt::format("{}: {}", path.native(), status.ToString()), repair_of_status(status));
 }
 
 Error error_from_errno(const fs::path& path, std::string_view step) {
     const bool full = errno == ENOSPC || errno == EDQUOT;
     return {.code = full ? errc::no_space : errc::cannot_write,
-            .detail = fmt::format("{}: {}: {}", path.native(), step, errno_text())};
+            .detail = fmt::format("{}: {}: {}", path.native(), step, errno_text()),
+            .repair = repair_of_errno()};
 }
 
 /// The same as for the store's own tables.

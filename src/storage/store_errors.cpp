@@ -46,6 +46,12 @@ void store_failed(std::string_view step, const std::string& path, const rocksdb:
         step, path, status.ToString(), remedy));
 }
 
+std::string_view repair_of_status(const rocksdb::Status& status) {
+    for (int number = 1; number <= EDQUOT; ++number)
+        if (is_caused_by(status, number)) return repair_of_errno(number);
+    return {};
+}
+
 Error open_error(const std::string& path, const rocksdb::Status& status) {
     const std::string text = status.ToString();
     if (is_full(status)) return no_space_error(path, 1);
@@ -57,7 +63,8 @@ Error open_error(const std::string& path, const rocksdb::Status& status) {
     if (status.IsCorruption())
         return {errc::damaged, fmt::format("store {}: {}; {}", path, text, resync)};
     if (status.IsIOError() && !status.IsPathNotFound())
-        return {errc::cannot_read, fmt::format("store {}: {}", path, text)};
+        return {errc::cannot_read, fmt::format("store {}: {}", path, text),
+                repair_of_status(status)};
     return {errc::cannot_open,
             fmt::format("store {}: {}; `holdfast init` makes a new one; if this one was lost, {}",
                         path, text, resync)};

@@ -17,6 +17,9 @@ inline constexpr std::string_view resync =
 [[noreturn]] void store_failed(std::string_view step, const std::string& path,
                                const rocksdb::Status& status);
 
+/// For Error::repair. Empty unless the cause is an error of the system that has a repair.
+std::string_view repair_of_status(const rocksdb::Status& status);
+
 /// For a store that did not open, with a code of storage::errc.
 Error open_error(const std::string& path, const rocksdb::Status& status);
 
