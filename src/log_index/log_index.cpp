@@ -72,7 +72,7 @@ std::filesystem::path LogIndex::file_of(Height from) const {
 Status LogIndex::open(const ledger::LedgerView& reader) {
     std::error_code error;
     std::filesystem::create_directories(folder_, error);
-    if (error) return fail(storage::errc::cannot_write, folder_.string() + ": " + error.message());
+    if (error) return storage::fail_at(storage::errc::cannot_write, folder_, error);
     std::vector<std::filesystem::path> files;
     for (const auto& file : std::filesystem::directory_iterator(folder_, error))
         files.push_back(file.path());

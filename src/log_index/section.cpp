@@ -64,13 +64,12 @@ Result<std::shared_ptr<const Section>> Section::open(const std::filesystem::path
         storage::retry([&] { return ::open(file.c_str(), O_RDONLY | O_CLOEXEC); }));
     struct stat facts{};
     if (!handle || ::fstat(handle.fd(), &facts) != 0)
-        return fail(storage::errc::cannot_read, file.string() + ": " + storage::errno_text());
+        return storage::fail_at(storage::errc::cannot_read, file);
     const auto size = static_cast<size_t>(facts.st_size);
     if (size < first_entry || (size - first_entry) % sizeof(uint64_t) != 0)
         return fail(storage::errc::damaged, file.string());
     void* mapped = ::mmap(nullptr, size, PROT_READ, MAP_SHARED, handle.fd(), 0);
-    if (mapped == MAP_FAILED)
-        return fail(storage::errc::cannot_read, file.string() + ": " + storage::errno_text());
+    if (mapped == MAP_FAILED) return storage::fail_at(storage::errc::cannot_read, file);
     std::shared_ptr<Section> section(new Section);
     section->mapped_ = {static_cast<const uint8_t*>(mapped), size};
     const ByteView entries = section->mapped_.subspan(first_entry);

@@ -151,7 +151,7 @@ Result<Manifest> write_parts(const fs::path& folder, BackupOrigin& origin,
     TRY(write_manifest(data, manifest));
     TRY(storage::sync_tree(data));
     if (const auto error = storage::rename_durably(data, folder / config.data))
-        return storage::fail_at(storage::errc::cannot_write, folder, error.message());
+        return storage::fail_at(storage::errc::cannot_write, folder, error);
     TRY(storage::write_file(folder / config.genesis,
                             view_of(chain::genesis_to_json(origin.genesis)), 0644));
     TRY(storage::write_file(folder / "README.txt", view_of(readme_text(manifest, config)), 0644));
@@ -228,7 +228,7 @@ Result<bool> make_empty_folder(const fs::path& folder) {
     TRY(check_empty(folder));
     std::error_code error;
     const bool is_new = fs::create_directories(folder, error);
-    if (error) return storage::fail_at(storage::errc::cannot_write, folder, error.message());
+    if (error) return storage::fail_at(storage::errc::cannot_write, folder, error);
     TRY(check_empty(folder));  // a link can lead through the folders that are new
     return is_new;
 }

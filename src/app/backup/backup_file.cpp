@@ -73,7 +73,7 @@ class EncryptedBytes {
         storage::FileHandle file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
         struct stat about{};
         if (!file || ::fstat(file.fd(), &about) != 0)
-            return storage::fail_at(storage::errc::cannot_read, path, storage::errno_text());
+            return storage::fail_at(storage::errc::cannot_read, path);
         const auto size = static_cast<uint64_t>(about.st_size);
         const Bytes beginning =
             TRY(read_at(file, path, 0, std::min<uint64_t>(size, age::header_bytes_max + 16)));
@@ -106,7 +106,8 @@ class EncryptedBytes {
 
     static Error named(const std::filesystem::path& path, const Error& error) {
         return {.code = error.code == age::errc::damaged ? errc::backup_damaged : error.code,
-                .detail = fmt::format("{}: {}", path.string(), error.detail)};
+                .detail = fmt::format("{}: {}", path.string(), error.detail),
+                .repair = error.repair};
     }
     static Result<Bytes> read_at(const storage::FileHandle& file, const std::filesystem::path& path,
                                  uint64_t offset, size_t size) {
@@ -116,9 +117,9 @@ class EncryptedBytes {
                 return ::pread(file.fd(), bytes.data() + done, size - done,
                                static_cast<off_t>(offset + done));
             });
-            if (got <= 0)
-                return storage::fail_at(storage::errc::cannot_read, path,
-                                        got == 0 ? "it became shorter" : storage::errno_text());
+            if (got < 0) return storage::fail_at(storage::errc::cannot_read, path);
+            if (got == 0)
+                return storage::fail_at(storage::errc::cannot_read, path, "it became shorter");
             done += static_cast<size_t>(got);
         }
         return bytes;

@@ -41,7 +41,7 @@ Error explain_refusal(const CallError& error, const std::string& endpoint) {
                           "with the file that listen.operator_token names"};
     for (const Errc code : {api::errc::copies_busy, api::errc::copy_ended})
         if (error.is(code)) return {.code = code, .detail = endpoint};
-    if (!error.is(RpcFailure::unknown_method)) return {error.code, error.detail};
+    if (!error.is(RpcFailure::unknown_method)) return {error.code, error.detail, error.repair};
     const bool is_public = error.name == "api.operator_only";
     return {
         .code = error.code,

@@ -84,8 +84,7 @@ Status NewFile::write(ByteView bytes) {
 
 std::unexpected<Error> NewFile::failed() const {
     const bool is_full = errno == ENOSPC || errno == EDQUOT;
-    return storage::fail_at(is_full ? storage::errc::no_space : storage::errc::cannot_write, file_,
-                            storage::errno_text());
+    return storage::fail_at(is_full ? storage::errc::no_space : storage::errc::cannot_write, file_);
 }
 
 }  // namespace holdfast::app

@@ -79,7 +79,8 @@ Result<Hash32> label_secret() {
         if (!written && written.error().code != errc::key_exists)
             return fail(written.error().code,
                         fmt::format("{}; name a folder that this user may write: XDG_STATE_HOME",
-                                    written.error().detail));
+                                    written.error().detail),
+                        written.error().repair);
     }
     const auto key = TRY(read_node_key(file));
     return Hash32{key.bytes};

@@ -83,7 +83,8 @@ Status check_data(const Config& config, const chain::Genesis& genesis) {
             fmt::format("; the user who runs this node (number {}) must own it", ::geteuid());
         return fail(storage::errc::cannot_write,
                     fmt::format("{}: {}{}", folder.string(), storage::errno_text(reason),
-                                reason == EACCES ? owner : ""));
+                                reason == EACCES ? owner : ""),
+                    storage::repair_of_errno(reason));
     }
     if (storage::has_content(journal_folder(data)) || storage::has_content(store_folder(data)))
         return {};

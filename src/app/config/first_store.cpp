@@ -17,7 +17,7 @@ namespace fs = std::filesystem;
 Status make_folder(const fs::path& folder) {
     std::error_code error;
     fs::create_directories(folder, error);
-    if (error) return storage::fail_at(storage::errc::cannot_write, folder, error.message());
+    if (error) return storage::fail_at(storage::errc::cannot_write, folder, error);
     return {};
 }
 
@@ -26,7 +26,7 @@ Status create_store(const fs::path& data, const chain::Genesis& genesis, const f
         TRY(make_folder(folder));
         std::error_code error, ignored;
         if (fs::is_directory(state, ignored)) fs::copy(state, folder, error);
-        if (error) return storage::fail_at(storage::errc::cannot_write, folder, error.message());
+        if (error) return storage::fail_at(storage::errc::cannot_write, folder, error);
         auto store = TRY(storage::open_rocks_store(folder, {.create = true}));
         if (fs::is_regular_file(state, ignored)) TRY(import_state_file(state, *store));
         TRY(ledger::Ledger::create(*store, genesis));

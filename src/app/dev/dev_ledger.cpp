@@ -72,7 +72,7 @@ Result<std::unique_ptr<env::StateStore>> open_store(const fs::path& folder, bool
     if (folder.empty()) return std::make_unique<dev::LockedStore>();
     std::error_code error;
     fs::create_directories(store_folder(folder), error);
-    if (error) return storage::fail_at(storage::errc::cannot_write, folder, error.message());
+    if (error) return storage::fail_at(storage::errc::cannot_write, folder, error);
     return storage::open_rocks_store(store_folder(folder), {.create = is_new});
 }
 

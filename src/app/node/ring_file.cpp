@@ -70,7 +70,7 @@ Status RingFile::append(std::span<const Bytes> records) {
     }
     if (fd >= 0) ::close(fd);
     if (reason == 0) return {};
-    return storage::fail_at(storage::errc::cannot_write, file_, storage::errno_text(reason));
+    return storage::fail_at(storage::errc::cannot_write, file_, reason);
 }
 
 }  // namespace holdfast::app

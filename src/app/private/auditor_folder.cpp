@@ -149,7 +149,7 @@ Result<auditor::AuditorCard> create_auditor(const fs::path& folder, KeyForm form
         TRY(make_folder(one));
         std::error_code error;
         fs::permissions(one, fs::perms::owner_all, error);
-        if (error) return storage::fail_at(storage::errc::cannot_write, one, error.message());
+        if (error) return storage::fail_at(storage::errc::cannot_write, one, error);
     }
     for (const char* name : {auditor_reader_key, auditor_operator_key})
         if (!storage::is_there(folder / name))

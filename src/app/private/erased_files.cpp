@@ -72,7 +72,7 @@ std::vector<fs::path> ErasedFiles::entries_of(const fs::path& folder) {
         all.push_back(at->path());
     if (error && error != std::errc::no_such_file_or_directory &&
         error != std::errc::not_a_directory)
-        listed_ = storage::fail_at(storage::errc::cannot_read, folder, error.message());
+        listed_ = storage::fail_at(storage::errc::cannot_read, folder, error);
     std::ranges::sort(all);
     return all;
 }
@@ -127,9 +127,10 @@ void ErasedFiles::add_tree(const fs::path& path) {
     std::error_code error;
     const fs::file_status status = fs::symlink_status(path, error);
     if (!fs::status_known(status))
-        listed_ = storage::fail_at(storage::errc::cannot_read, path, error.message());
+        listed_ = storage::fail_at(storage::errc::cannot_read, path, error);
     const auto placed = storage::is_placed(path);
-    if (!placed) listed_ = fail(storage::errc::cannot_read, placed.error().detail);
+    if (!placed)
+        listed_ = fail(storage::errc::cannot_read, placed.error().detail, placed.error().repair);
     const bool is_disk = fs::is_directory(status) && placed.value_or(true);
     if (is_disk)
         for (const fs::path& one : entries_of(path))
@@ -164,9 +165,9 @@ Result<std::vector<fs::path>> ErasedFiles::remove() const {
             continue;
         }
         const auto count = fs::remove_all(path, error);
-        if (error) return storage::fail_at(storage::errc::cannot_write, path, error.message());
+        if (error) return storage::fail_at(storage::errc::cannot_write, path, error);
         if (count > 0 && !storage::sync_folder(path.parent_path()))
-            return storage::fail_at(storage::errc::cannot_write, path, storage::errno_text());
+            return storage::fail_at(storage::errc::cannot_write, path);
     }
     return left;
 }

@@ -12,6 +12,7 @@
 #include "app/private/erasure_risks.h"
 #include "app/private/restart_files.h"
 #include "ledger/validators_slots.h"
+#include "storage/files.h"
 #include "storage/placed_folder.h"
 #include "storage/rocks_store.h"
 
@@ -354,7 +355,7 @@ Result<std::vector<fs::path>> Erasure::carry_out() {
     auto left = TRY(files().remove());
     std::error_code error;
     fs::remove(note, error);
-    if (error) return storage::fail_at(storage::errc::cannot_write, note, error.message());
+    if (error) return storage::fail_at(storage::errc::cannot_write, note, error);
     return left;
 }
 

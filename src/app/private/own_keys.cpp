@@ -93,7 +93,7 @@ bool PrivateKeys::fit(const chain::Member& entry,
 Result<storage::FileHandle> PrivateKeys::lock() const {
     storage::FileHandle held(::open(folder_.c_str(), O_RDONLY | O_CLOEXEC));
     if (!held || storage::retry([&] { return ::flock(held.fd(), LOCK_EX); }) != 0)
-        return storage::fail_at(storage::errc::cannot_open, folder_, storage::errno_text());
+        return storage::fail_at(storage::errc::cannot_open, folder_);
     return held;
 }
 

@@ -96,7 +96,7 @@ Status use_next_data(const fs::path& data) {
         TRY(create_atomically(records_folder(data), [&](const fs::path& folder) -> Status {
             fs::copy(records_folder(next), folder, error);
             if (!error) return {};
-            return storage::fail_at(storage::errc::cannot_write, folder, error.message());
+            return storage::fail_at(storage::errc::cannot_write, folder, error);
         }));
     TRY(storage::put_in_place(store_folder(next), store_folder(data)));
     fs::remove_all(next, error);

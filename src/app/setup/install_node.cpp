@@ -36,7 +36,8 @@ struct Owner {
 std::unexpected<Error> refuse(const fs::path& path, const std::error_code& error) {
     return fail(storage::errc::cannot_write,
                 fmt::format("{}: {}{}", path.string(), error.message(),
-                            ::geteuid() == 0 ? "" : "; run it as root"));
+                            ::geteuid() == 0 ? "" : "; run it as root"),
+                storage::repair_of_errno(error.value()));
 }
 
 Result<Owner> owner_named(const std::string& name) {

@@ -44,7 +44,7 @@ Status SourceFolder::keep(const Verified& verified) {
     const MutexLock one_writer(writing_);
     std::error_code error;
     std::filesystem::create_directories(folder_, error);
-    if (error) return fail(storage::errc::cannot_write, folder_.string() + ": " + error.message());
+    if (error) return storage::fail_at(storage::errc::cannot_write, folder_, error);
     Status written = storage::write_file(file_of(verified.code_hash), view_of(text), 0600);
     const MutexLock lock(mutex_);
     ++kept_;

@@ -29,9 +29,7 @@ fs::path present(fs::path folder) {
 }
 
 Result<double> sync_ms(const fs::path& folder) {
-    const auto refuse = [&] {
-        return fail(storage::errc::cannot_write, folder.string() + ": " + storage::errno_text());
-    };
+    const auto refuse = [&] { return storage::fail_at(storage::errc::cannot_write, folder); };
     std::string name = (folder / "doctor-XXXXXX").string();
     const storage::FileHandle file(::mkstemp(name.data()));
     if (!file) return refuse();
