@@ -15,32 +15,43 @@ Number number_or(const json::value* value, Number otherwise) {
     return error ? otherwise : number;
 }
 
+/// Null if `value` is null, is no object, or lacks the member.
+const json::value* member_of(const json::value* value, std::string_view name) {
+    return value != nullptr && value->is_object() ? value->get_object().if_contains(name) : nullptr;
+}
+
+std::string string_or_empty(const json::value* value) {
+    return value != nullptr && value->is_string() ? std::string(value->get_string()) : "";
+}
+
 /// The message of an error, and its name, which is in the documents. The reason of a reverted call
 /// is already in the message, so its encoded form is left out.
 std::string detail_of(const json::value& error, const CallError& fields) {
-    constexpr std::string_view reverted = "execution reverted: ";
-    std::string text = string_at(error, "/message");
-    const json::value* inner = field_at(error, "/data/code");
+    std::string text = string_or_empty(member_of(&error, "message"));
+    const json::value* inner = member_of(member_of(&error, "data"), "code");
     if (text.empty() || (inner != nullptr && !inner->is_null() && !inner->is_string()))
         return json::serialize(error);
-    if (text.starts_with(reverted)) return text.substr(reverted.size());
-    const std::string name = string_at(error, "/data/code");
+    if (const auto reason = fields.revert_reason(); reason && !reason->empty())
+        return std::string(*reason);
+    const std::string name = string_or_empty(inner);
     if (!text.contains(name)) text += fmt::format(" ({})", name);
     if (fields.is(Failure::unknown_method)) text += fmt::format(" ({})", fields.rpc_code);
     return text;
 }
 
 CallError decode_error(const json::value& error) {
+    const json::value* data = member_of(&error, "data");
+    const json::value* named = member_of(&error, "holdfast");
     CallError decoded(Error{.code = errc::rpc_refused});
-    decoded.rpc_code = number_or(field_at(error, "/code"), 0);
+    decoded.rpc_code = number_or(member_of(&error, "code"), 0);
     // The first is that of REST. Our names have a dot, unlike the codes of other programs.
-    for (const char* path : {"/code", "/data/code"})
-        if (const auto name = string_at(error, path); name.contains('.')) decoded.name = name;
-    decoded.message = string_at(error, error.is_string() ? "" : "/message");
+    for (const json::value* part : {&error, data, named})
+        if (const auto name = string_or_empty(member_of(part, "code")); name.contains('.'))
+            decoded.name = name;
+    decoded.message = string_or_empty(error.is_string() ? &error : member_of(&error, "message"));
     if (decoded.message.empty()) decoded.message = json::serialize(error);
-    if (const auto* data = field_at(error, "/data")) decoded.data_json = json::serialize(*data);
-    if (const auto* named = field_at(error, "/holdfast"))
-        decoded.named_json = json::serialize(*named);
+    if (data != nullptr) decoded.data_json = json::serialize(*data);
+    if (named != nullptr) decoded.named_json = json::serialize(*named);
     decoded.detail = detail_of(error, decoded);
     return decoded;
 }
@@ -89,7 +100,7 @@ CallError decode_http_error(std::string_view node, unsigned status, std::string_
 }
 
 size_t id_of(const json::value& response) {
-    return number_or<size_t>(field_at(response, "/id"), SIZE_MAX);
+    return number_or<size_t>(member_of(&response, "id"), SIZE_MAX);
 }
 
 const json::value* field_at(const json::value& value, std::string_view path) {

@@ -99,6 +99,14 @@ TEST(CallFailures, TextDecidesWithoutAName) {
         decoded(R"({"message":"nonce too low","data":{"code":"BAD"}})").is(Failure::nonce_too_low));
 }
 
+TEST(CallFailures, AContractCannotChooseOne) {
+    const CallError reverted = unnamed(3, "execution reverted: timeout, nonce too low");
+    EXPECT_EQ(reverted.revert_reason(), "timeout, nonce too low");
+    EXPECT_FALSE(reverted.is(Failure::timeout) || reverted.is(Failure::nonce_too_low));
+    EXPECT_EQ(unnamed(3, "execution reverted").revert_reason(), "");
+    EXPECT_EQ(unnamed(-32000, "timeout").revert_reason(), std::nullopt);
+}
+
 TEST(CallFailures, AConversionKeepsValueAndError) {
     const Result<json::value> value = Response(json::value(7));
     EXPECT_EQ(Response(value).value().as_int64(), 7);

@@ -8,8 +8,16 @@
 
 namespace holdfast::rpc_client {
 
+std::optional<std::string_view> CallError::revert_reason() const {
+    constexpr std::string_view reverted = "execution reverted", colon = ": ";
+    if (!message.starts_with(reverted)) return std::nullopt;
+    const std::string_view rest = std::string_view(message).substr(reverted.size());
+    return rest.starts_with(colon) ? rest.substr(colon.size()) : rest;
+}
+
 bool CallError::is(Failure failure) const {
-    const bool is_foreign = name.empty() && (code == errc::rpc_refused || code == errc::rpc_tls);
+    const bool is_foreign =
+        name.empty() && !revert_reason() && (code == errc::rpc_refused || code == errc::rpc_tls);
     const auto has = [&](auto... texts) { return is_foreign && (detail.contains(texts) || ...); };
     switch (failure) {
         case Failure::unknown_method:

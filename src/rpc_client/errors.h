@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 
 #include "base/result.h"
 
@@ -40,6 +41,9 @@ struct CallError : Error {
 
     [[nodiscard]] bool is(Errc named) const { return name == named.name; }
     [[nodiscard]] bool is(Failure failure) const;
+    /// Null unless the call has reverted. Empty if it has no reason in words. Any contract can
+    /// choose any reason.
+    [[nodiscard]] std::optional<std::string_view> revert_reason() const;
 };
 
 template <class T>

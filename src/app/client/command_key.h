@@ -1,5 +1,6 @@
 // The key in the option --key of the running command. If a node demands a pass, each client of the
-// command creates one with this key, so no command has to remember that.
+// command creates one with this key, so no command has to remember that. Like an environment
+// variable, it is set once before the command runs, and then only read.
 #pragma once
 
 #include <optional>

@@ -6,7 +6,6 @@
 
 #include <fmt/format.h>
 
-#include "app/client/refusals.h"
 #include "app/config/print.h"
 
 namespace holdfast::app {
@@ -423,18 +422,19 @@ std::span<const Advice> all_advice() {
 }
 
 std::string_view repair_for(const Advice& advice, const Error& error) {
-    const std::string_view special = advice.name == "rpc.refused" ? repair_of(error.detail)
-                                     : advice.name.starts_with("storage.cannot_")
-                                         ? repair_of_file_error(error.detail)
-                                         : std::string_view{};
-    return special.empty() ? advice.repair : special;
+    return error.repair.empty() ? advice.repair : error.repair;
+}
+
+std::string error_line(std::string_view text) {
+    constexpr size_t error_bytes_max = 2'000;
+    return shortened_text(shown_line(text), error_bytes_max);
 }
 
 std::string explain(const Error& error) {
     const Advice* advice = advice_on(error.code);
-    if (advice == nullptr) return describe(error);
+    if (advice == nullptr) return error_line(describe(error));
     return fmt::format("{}{}{} ({}). Repair: {}", advice->meaning, error.detail.empty() ? "" : ": ",
-                       error.detail, error.code.name, repair_for(*advice, error));
+                       error_line(error.detail), error.code.name, repair_for(*advice, error));
 }
 
 ExitCode report(const Error& error) {

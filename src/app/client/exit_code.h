@@ -34,9 +34,11 @@ struct Advice {
 /// Null for an error without advice: its detail then contains the repair too.
 const Advice* advice_on(Errc code);
 std::span<const Advice> all_advice();
-/// The usual repair, unless the detail names a cause that has its own.
+/// The usual repair, unless the error has one of its own.
 std::string_view repair_for(const Advice& advice, const Error& error);
 
+/// The text of an error as one line of limited length, which is safe to show.
+std::string error_line(std::string_view text);
 /// One line: what happened, what it means, what to do.
 std::string explain(const Error& error);
 ExitCode exit_of(const Error& error);

@@ -1,30 +1,36 @@
-// A contract reverts with a reason and no name, so its repair is found by the first words. Other
-// contracts can read a reason, so it never changes. Tests compare the table with the contracts.
+// A native contract reverts with a reason and no name, so its repair is found by the first words.
+// Other contracts can read a reason, so it never changes. Tests compare the tables with the
+// contracts.
 #include "app/client/refusals.h"
 
 #include <array>
+#include <span>
+
+#include <fmt/format.h>
 
 #include "api/wire/errors.h"
 #include "api/wire/rpc_error.h"
+#include "base/shown_text.h"
+#include "crypto/typed_address.h"
+#include "ledger/contracts/governance/parameters.h"
+#include "ledger/contracts/governance/rights.h"
 #include "ledger/contracts/links/issued_assets.h"
 #include "ledger/contracts/links/links_accounts.h"
 #include "ledger/contracts/links/links_install.h"
 #include "ledger/contracts/members/member_guards.h"
+#include "ledger/contracts/proposals/proposals.h"
 #include "ledger/errors.h"
 #include "ledger/senders.h"
 #include "mempool/mempool.h"
-#include "storage/placed_folder.h"
-#include "storage/posix.h"
 
 namespace holdfast::app {
 namespace {
 
 struct Repair {
-    std::string_view error_text, repair;
+    std::string_view reason, repair;
 };
 
-constexpr std::array repairs{
-    // members by approval
+constexpr std::array member_repairs{
     Repair{"the caller operates no member",
            "use the --key of a member's operator: `holdfast member list` shows the accounts"},
     Repair{"the caller does not operate this member",
@@ -64,7 +70,8 @@ constexpr std::array repairs{
     Repair{ledger::keys_changed_too_often, "try again in ten minutes"},
     Repair{"too many members", "first remove one: holdfast member remove --id ID --key FILE"},
     Repair{"too many open proposals",
-           "approve some, or wait until they expire: `holdfast member proposals` shows them"},
+           "`holdfast proposals list` shows them: end one of yours with `proposals withdraw`, or "
+           "wait until one is decided or expires"},
     Repair{"too many pending changes", "try again after the end of the epoch"},
     // observers
     Repair{"that id is an observer's",
@@ -72,18 +79,6 @@ constexpr std::array repairs{
     Repair{"no such observer", "give the id of an admitted observer"},
     Repair{"too many observers", "first remove one"},
     Repair{"a private ledger has no observers", "admit an auditor instead"},
-    // proposals
-    Repair{"the ledger's rules are too old for that", "first adopt newer ones"},
-    Repair{"these rules are not newer", "nothing to do"},
-    Repair{"the proposal is for another ledger", "send it to a node of that ledger"},
-    Repair{"a recovery has voided the proposal", "propose it again"},
-    Repair{"the proposal is closed", "for another result, make a new one"},
-    Repair{"the proposer operates no member", "let a present operator propose it"},
-    Repair{"the proposer has not signed", "send its answer first"},
-    Repair{"the proposer has an open proposal of this change",
-           "let the others answer that one, or withdraw it first"},
-    Repair{"the proposal would be open too long",
-           "correct this machine's clock, and propose again"},
     // changes by the member's own operator
     Repair{"not signed by both new keys",
            "copy the whole command that `holdfast member rekey` printed"},
@@ -103,7 +98,24 @@ constexpr std::array repairs{
     Repair{"the range does not follow the one before it",
            "nothing to do: nodes seal ranges themselves"},
     Repair{"the keepers are those that there were", "nothing to do"},
-    // stake
+};
+
+constexpr std::array proposal_repairs{
+    Repair{"the ledger's rules are too old for that", "first adopt newer ones"},
+    Repair{"these rules are not newer", "nothing to do"},
+    Repair{"the proposal is for another ledger", "send it to a node of that ledger"},
+    Repair{"a recovery has voided the proposal", "propose it again"},
+    Repair{"the proposal is closed", "for another result, make a new one"},
+    Repair{"the proposer operates no member", "let a present operator propose it"},
+    Repair{"the proposer has not signed", "send its answer first"},
+    Repair{"the proposer has an open proposal of this change",
+           "let the others answer that one, or withdraw it first"},
+    Repair{"the proposal would be open too long",
+           "correct this machine's clock, and propose again"},
+    Repair{"the deadline has passed", "propose it again"},
+};
+
+constexpr std::array stake_repairs{
     Repair{"no such candidate", "`holdfast stake list` shows all candidates"},
     Repair{"below the least stake", "bond at least `stakeMin` of genesis"},
     Repair{"the caller does not operate the candidate",
@@ -127,7 +139,9 @@ constexpr std::array repairs{
     Repair{"from and to are the same", "name two different candidates"},
     Repair{"the operator's own stake does not move",
            "take it back instead: holdfast stake unbond --id ID --value AMOUNT --key FILE"},
-    // bundles between ledgers
+};
+
+constexpr std::array link_repairs{
     Repair{"a ledger of it is not known here",
            "link the ledgers first: holdfast link add --key FILE"},
     Repair{"this ledger is not known here", "link the ledgers first: holdfast link add --key FILE"},
@@ -181,10 +195,6 @@ constexpr std::array repairs{
     Repair{"send the asset home first", "it passes between two other ledgers only that way"},
     Repair{"it names one ledger in two ways", "name each ledger by its exact genesis hash"},
     // accounts on several ledgers
-    Repair{"another decision came before", "run the command again, with new approvals"},
-    Repair{"not approved by enough operators",
-           "add the --key or --approval of more operators: the same command with --print-approval "
-           "prints one"},
     Repair{"this ledger is no part of it", "name all ledgers that will share the accounts"},
     Repair{"who was a part stays one", "name it with weight 0: its accounts move to the others"},
     Repair{"no part has any weight", "give at least one of them a weight, for example bank:128"},
@@ -193,18 +203,18 @@ constexpr std::array repairs{
            "create the new ledger again with another number: holdfast init --out FOLDER --part "
            "NUMBER --family HASH --chain-id ID"},
     Repair{"too many parts", "the maximum is 64"},
-    Repair{
-        "nobody can decide that by proof of work",
-        "proof of work has no operators: use another engine, or name the administrator in genesis"},
-    // roles and quotas
+};
+
+constexpr std::array rights_repairs{
     Repair{"only an administrator may do that",
            "use the --key of an administrator: `holdfast rights list` shows the accounts"},
     Repair{"the last administrator stays",
            "first grant the role to another account: holdfast rights grant ACCOUNT administrator "
            "--key FILE"},
     Repair{"a quota needs a period", "give --period SECONDS with --gas"},
-    Repair{"out of gas", "give the transaction more gas"},
-    // parameters of the ledger
+};
+
+constexpr std::array parameter_repairs{
     Repair{"no vote can change one of the parameters", "name one of those that votes can change"},
     Repair{"a value is out of range",
            "docs/reference/rules.md has the bounds: \"Parameter limits\""},
@@ -222,13 +232,24 @@ constexpr std::array repairs{
            "choose a lower fee, or send the vote from an account with more money"},
     Repair{"with proof of work there are no operators", "these parameters stay as they are"},
     Repair{"there is no such decision", "decisions() of the contract returns their number"},
-    // of contracts and of the pool
+};
+
+/// Those of all native contracts.
+constexpr std::array common_repairs{
+    Repair{"another decision came before", "run the command again, with new approvals"},
+    Repair{"not approved by enough operators",
+           "add the --key or --approval of more operators: the same command with --print-approval "
+           "prints one"},
+    Repair{
+        "nobody can decide that by proof of work",
+        "proof of work has no operators: use another engine, or name the administrator in genesis"},
+    Repair{"out of gas", "give the transaction more gas"},
     Repair{"insufficient funds",
            "`holdfast balance ACCOUNT` shows what the payer has; send it more: holdfast transfer "
            "--to ACCOUNT --value AMOUNT --key FILE"},
 };
 
-/// A node's own refusal. It is reported as rpc.refused, with the message that the API has for it.
+/// A node's own refusal. Commands report it as rpc.refused.
 struct NamedRepair {
     Errc code;
     std::string_view repair;
@@ -263,38 +284,77 @@ constexpr std::array named_repairs{
     NamedRepair{mempool::errc::pool_full, "try again in a moment, or offer a higher gas price"},
 };
 
-}  // namespace
+std::string_view repair_among(std::initializer_list<std::span<const Repair>> tables,
+                              std::string_view reason) {
+    for (const auto table : tables)
+        for (const Repair& row : table)
+            if (reason.starts_with(row.reason)) return row.repair;
+    return {};
+}
 
-std::string_view repair_of(std::string_view error_text) {
-    for (const auto& [reason, repair] : repairs)
-        if (error_text.starts_with(reason)) return repair;
+/// Null if the contract is not native.
+std::optional<std::string_view> native_repair(const Address& contract, std::string_view reason) {
+    if (contract == ledger::validators_address() || contract == ledger::faults_address())
+        return repair_among({member_repairs, common_repairs}, reason);
+    if (contract == ledger::staking_address())
+        return repair_among({stake_repairs, member_repairs, common_repairs}, reason);
+    if (contract == ledger::links_address())
+        return repair_among({link_repairs, common_repairs}, reason);
+    if (contract == ledger::rights_address())
+        return repair_among({rights_repairs, common_repairs}, reason);
+    if (contract == ledger::parameters_address())
+        return repair_among({parameter_repairs, common_repairs}, reason);
+    // A proposal that passes is checked by the contract that it changes.
+    if (contract == ledger::proposals_address())
+        return repair_among(
+            {proposal_repairs, member_repairs, rights_repairs, parameter_repairs, common_repairs},
+            reason);
+    return std::nullopt;
+}
+
+std::string_view named_repair(const rpc_client::CallError& refusal) {
     for (const auto& [code, repair] : named_repairs)
-        if (error_text.starts_with(api::message_of({.code = code}))) return repair;
-    // The operator's listener refuses with an HTTP error, whose body is in the text.
-    if (error_text.starts_with("token.") || error_text.contains(R"({"code":"token.)"))
+        if (refusal.is(code)) return repair;
+    if (refusal.is(mempool::errc::insufficient_funds)) return repair_of("insufficient funds");
+    if (refusal.name.starts_with("token."))
         return "get a new JWT, or correct [oidc]: see \"Refusals\" in docs/reference/tokens.md";
     return {};
 }
 
-// All these causes have the same error names. So this compares with the texts that storage writes.
-std::string_view repair_of_file_error(std::string_view detail) {
-    constexpr std::string_view rights = "give the file and its folder to the user who runs this";
-    constexpr std::pair<int, std::string_view> by_number[] = {
-        {EROFS,
-         "see in dmesg why the disk is read-only, check it, and mount it for writing; a "
-         "service may only write where its unit or container allows it"},
-        {EIO, "the disk is failing: see dmesg, and check or replace it"},
-        {ENOSPC, "free some space on that disk; if it has space, it lacks inodes: df -i"},
-        {EDQUOT, "raise this user's quota, or free some space on that disk"},
-        {EACCES, rights},
-        {EPERM, rights},
-        {EMFILE, "allow more open files: ulimit -n, LimitNOFILE="},
-        {ENFILE, "allow the machine more open files: sysctl fs.file-max"}};
-    for (const auto& [number, repair] : by_number)
-        if (detail.contains(": " + storage::errno_text(number))) return repair;
-    return detail.contains(storage::broken_link_text)
-               ? "mount that disk, or create the folder there"
-               : "";
+}  // namespace
+
+void add_repair(rpc_client::CallError& refusal, const std::optional<Address>& called) {
+    const auto reason = refusal.revert_reason();
+    if (!refusal.name.empty() || !reason) {
+        refusal.repair = named_repair(refusal);
+    } else if (const auto repair = called ? native_repair(*called, *reason) : std::nullopt) {
+        refusal.repair = *repair;
+    } else {
+        refusal.detail = fmt::format(
+            "{} has refused the call{}",
+            called ? "the contract " + crypto::with_checksum(*called) : "a contract",
+            reason->empty() ? ", without a reason in words" : ": " + quoted_text(*reason));
+        refusal.repair = other_contract_repair;
+    }
+}
+
+std::optional<Errc> older_refusal_like(const rpc_client::CallError& revert) {
+    const auto reason = revert.revert_reason();
+    if (!reason || !revert.name.empty()) return std::nullopt;
+    for (const NamedRepair& row : named_repairs)
+        if (reason->starts_with(api::message_of({.code = row.code}))) return row.code;
+    return std::nullopt;
+}
+
+std::string_view repair_of(std::string_view reason) {
+    return repair_among({member_repairs, link_repairs, proposal_repairs, stake_repairs,
+                         rights_repairs, parameter_repairs, common_repairs},
+                        reason);
+}
+
+std::unexpected<Error> fail_with_reason(std::string reason) {
+    const std::string_view repair = repair_of(reason);
+    return fail(rpc_client::errc::rpc_refused, std::move(reason), repair);
 }
 
 }  // namespace holdfast::app

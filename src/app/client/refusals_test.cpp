@@ -1,4 +1,4 @@
-// Each refusal of the contracts for members and stakes has a repair.
+// Each refusal of a native contract has a repair, and no other party can choose one.
 #include "app/client/refusals.h"
 
 #include <filesystem>
@@ -9,6 +9,8 @@
 #include "app/client/exit_code.h"
 #include "app/client/rpc_client.h"
 #include "ledger/contracts/members/member_guards.h"
+#include "ledger/contracts/proposals/proposals.h"
+#include "mempool/mempool.h"
 #include "storage/files.h"
 
 namespace holdfast::app {
@@ -47,12 +49,62 @@ TEST(Refusals, EachReasonOfAContractHasARepair) {
     EXPECT_FALSE(repair_of(ledger::id_used_before).empty());
 }
 
-TEST(Refusals, AreToldInWords) {
-    const std::string explanation =
-        explain({.code = errc::rpc_refused, .detail = "no such member"});
-    EXPECT_EQ(explanation,
+/// What a command prints if a call of `contract` reverts.
+std::string explained_revert(const Address& contract, const std::string& reason) {
+    const boost::json::object error{{"code", 3}, {"message", "execution reverted: " + reason}};
+    CallError refusal = rpc_client::decode_response(boost::json::object{{"error", error}}).error();
+    add_repair(refusal, contract);
+    return explain(refusal);
+}
+
+TEST(Refusals, ANativeContractsReasonHasItsRepair) {
+    EXPECT_EQ(explained_revert(ledger::validators_address(), "no such member"),
               "refused: no such member (rpc.refused). Repair: `holdfast member list` shows all "
               "members");
+    EXPECT_TRUE(explained_revert(ledger::proposals_address(), "too many open proposals")
+                    .contains("`holdfast proposals list`"));
+}
+
+TEST(Refusals, ANativeContractGetsNoRepairOfAnotherOne) {
+    EXPECT_TRUE(explained_revert(ledger::staking_address(), "too early").contains("jail"));
+    EXPECT_FALSE(explained_revert(ledger::links_address(), "too early").contains("jail"));
+    EXPECT_FALSE(
+        explained_revert(ledger::proposals_address(), "the deadline has passed").contains("money"));
+}
+
+TEST(Refusals, AnotherContractIsQuotedAndChoosesNoRepair) {
+    for (const char* reason :
+         {"too early to bid", "insufficient funds", "already known", "token.x"})
+        EXPECT_EQ(explained_revert(Address{{0x11}}, reason),
+                  fmt::format("refused: the contract 0x11{:038} has refused the call: \"{}\" "
+                              "(rpc.refused). Repair: {}",
+                              0, reason, other_contract_repair));
+}
+
+TEST(Refusals, TheNameOfANodesRefusalChoosesItsRepair) {
+    CallError refusal(Error{.code = errc::rpc_refused, .detail = "txpool is full"});
+    add_repair(refusal, std::nullopt);
+    EXPECT_EQ(refusal.repair, "");
+    refusal.name = mempool::errc::pool_full.name;
+    add_repair(refusal, std::nullopt);
+    EXPECT_TRUE(refusal.repair.starts_with("try again"));
+}
+
+TEST(Refusals, ThePathOfAFileChoosesNoRepair) {
+    const auto explained = [](int number) {
+        return explain(storage::fail_at(storage::errc::cannot_write,
+                                        "a is a link to b: Permission denied", number)
+                           .error());
+    };
+    EXPECT_TRUE(explained(ENOSPC).ends_with("df -i"));
+    EXPECT_TRUE(explained(ENOTDIR).ends_with(advice_on(storage::errc::cannot_write)->repair));
+}
+
+TEST(Refusals, AnErrorIsOneShortLine) {
+    const std::string line =
+        explain({.code = errc::rpc_refused, .detail = std::string(100'000, '\n')});
+    EXPECT_FALSE(line.contains('\n'));
+    EXPECT_LT(line.size(), 2'200U);
 }
 
 }  // namespace
