@@ -88,7 +88,9 @@ boost::asio::awaitable<api::RpcResult> GatewayRouter::estimate(RoutedCall routed
     RpcResult response = co_await estimate_at_home(routed);
     if (response || !response.error().name.name.starts_with("gateway.")) co_return response;
     const std::string& reason = response.error().message;
-    co_return std::unexpected(api::reverted(ledger::abi::encode_revert(reason), reason));
+    api::RpcError refusal = api::reverted(ledger::abi::encode_revert(reason), reason);
+    refusal.named_json = response.error().named_json;
+    co_return std::unexpected(std::move(refusal));
 }
 
 // A transaction that was signed for one part is invalid on the others, so its nonce determines the

@@ -153,9 +153,12 @@ std::expected<uint64_t, RpcError> search_gas(Service& service, const Call& call,
     if (from != Address{})
         if (auto may =
                 ledger::may_send(reader, service.backend().genesis(), from, simulation.call.to);
-            !may)
-            return std::unexpected(
-                reverted(ledger::abi::encode_revert(message_of(may.error())), {}));
+            !may) {
+            RpcError refusal = reverted(ledger::abi::encode_revert(message_of(may.error())), {});
+            // A contract can revert with the same words, but cannot give them a name.
+            refusal.named_json = to_rpc_error(may.error()).named_json;
+            return std::unexpected(std::move(refusal));
+        }
 
     uint64_t high = std::min(header->gas_limit, service.tx_rules().gas_limit_max);
     if (!call.params().absent(3))

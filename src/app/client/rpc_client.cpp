@@ -4,6 +4,7 @@
 #include "api/wire/errors.h"
 #include "app/client/command_key.h"
 #include "app/client/json_at.h"
+#include "app/client/refusals.h"
 #include "node/shared/config.h"
 
 namespace holdfast::app {
@@ -26,6 +27,30 @@ Result<api::Pass> pass_for(const RpcResponse& named, const crypto::AccountKey& k
     return api::sign_pass(*ledger, static_cast<uint64_t>(until / std::chrono::seconds(1)), key);
 }
 
+/// What the repair of a refused eth_call or eth_estimateGas depends on.
+struct CallParties {
+    std::optional<Address> from, to;
+    void read(Fields& json) { json("from", from)("to", to); }
+};
+
+/// Only here, both the node's name for the error and the called address are known.
+RpcResponse with_repair(rpc_client::Client& client, const json::array& params,
+                        RpcResponse response) {
+    if (response) return response;
+    const CallParties call =
+        params.empty() ? CallParties{} : decode<CallParties>(params[0], {}).value_or(CallParties{});
+    // For older nodes. If one also refuses the sender where no contract runs, the words are its
+    // own.
+    if (const auto name = older_refusal_like(response.error()); name && call.from) {
+        const RpcResponse plain =
+            client.call({"eth_estimateGas", fmt::format(R"([{{"from":"{0}","to":"{0}"}}])",
+                                                        to_hex0x(call.from->view()))});
+        if (!plain && older_refusal_like(plain.error()) == name) response.error().name = name->name;
+    }
+    add_repair(response.error(), call.to);
+    return response;
+}
+
 }  // namespace
 
 bool requires_pass(const CallError& refusal) {
@@ -36,9 +61,8 @@ RpcResponse RpcClient::call(std::string_view method, json::array params) {
     // A node that receives a pass can use it elsewhere, so keep its lifetime short.
     constexpr std::chrono::hours longer_than_a_command{1};
     TRY(check_json_types());
-    const rpc_client::Request request{std::string(method),
-                                      json::serialize(json::value(std::move(params)))};
-    auto result = client_.call(request);
+    const rpc_client::Request request{std::string(method), json::serialize(params)};
+    auto result = with_repair(client_, params, client_.call(request));
     if (result || !requires_pass(result.error())) return result;
     if (!reader_ && client_.address.pass.empty()) reader_ = TRY(read_command_key());
     if (!reader_) return result;
@@ -46,7 +70,7 @@ RpcResponse RpcClient::call(std::string_view method, json::array params) {
         pass_for(client_.call({genesis_hash}), *reader_, longer_than_a_command, guarded_);
     if (!pass) return result;
     client_.address.pass = api::to_token(*pass);
-    return client_.call(request);
+    return with_repair(client_, params, client_.call(request));
 }
 
 Result<std::vector<RpcResponse>> RpcClient::batch(std::string_view method,
@@ -54,7 +78,13 @@ Result<std::vector<RpcResponse>> RpcClient::batch(std::string_view method,
     std::vector<rpc_client::Request> requests;
     for (const auto& one : params) requests.push_back({std::string(method), json::serialize(one)});
     if (!requests.empty()) TRY(check_json_types());
-    return client_.batch(requests);
+    auto responses = client_.batch(requests);
+    if (!responses)
+        return std::unexpected(
+            with_repair(client_, {}, std::unexpected(responses.error())).error());
+    for (size_t i = 0; i < params.size(); ++i)
+        (*responses)[i] = with_repair(client_, params[i], std::move((*responses)[i]));
+    return std::move(*responses);
 }
 
 bool RpcClient::is_outdated() {

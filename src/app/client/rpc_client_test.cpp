@@ -9,6 +9,7 @@
 #include "api/methods/rpc.h"
 #include "api/testing/test_backend.h"
 #include "api/wire/errors.h"
+#include "app/client/refusals.h"
 #include "ledger/testing/rights_chain.h"
 
 namespace holdfast::app {
@@ -56,6 +57,31 @@ TEST(ClientOfReaders, SignsNoPassForTheLedgerThatItGuards) {
         EXPECT_FALSE(client.call("eth_blockNumber"));
         EXPECT_EQ(requested.exchange(0), times) << "a second call with a pass, or none";
     }
+}
+
+// An older node refuses a sender in the words of a revert, and gives the refusal no name.
+TEST(ClientOfOlderNodes, DistinguishesTheNodesRefusalFromAContractWithItsWords) {
+    std::atomic<bool> refuses_sender = false;
+    std::atomic<int> estimates = 0;
+    api::OwnMethods methods;
+    methods.by_name["eth_estimateGas"] = {
+        .name = "eth_estimateGas",
+        .params_max = 1,
+        .run = [&](api::Service&, const api::Call&) -> api::RpcResult {
+            const bool is_for_contract = estimates++ % 2 == 0;
+            if (!is_for_contract && !refuses_sender) return R"("0x5208")";
+            return api::rpc_fail(3, "execution reverted: the account lacks a role: sender");
+        }};
+    api::testing::TestBackend backend;
+    const auto server =
+        api::Server::start({.listen = "127.0.0.1:0", .own_methods = &methods}, backend, {});
+    ASSERT_TRUE(server);
+    RpcClient client(fmt::format("127.0.0.1:{}", (*server)->port()));
+    const boost::json::object call{{"from", to_hex0x(Address{{1}}.view())},
+                                   {"to", to_hex0x(Address{{2}}.view())}};
+    EXPECT_EQ(client.call("eth_estimateGas", {call}).error().repair, other_contract_repair);
+    refuses_sender = true;
+    EXPECT_TRUE(client.call("eth_estimateGas", {call}).error().repair.contains("rights grant"));
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "app/client/refusals.h"
 #include "app/config/keys.h"
 #include "app/config/print.h"
 #include "ledger/contracts/links/links.h"
@@ -156,9 +157,9 @@ Status try_allowances(LinkedNode& here, const LinkedNodes& nodes, const Address&
     }
     const U256 balance = TRY(fetch_balance(here.client(), sender));
     if (balance >= fees) return {};
-    return fail(errc::rpc_refused,
-                fmt::format("insufficient funds: the account has {}, and needs up to {} for gas",
-                            amount_text(balance), amount_text(fees)));
+    return fail_with_reason(
+        fmt::format("insufficient funds: the account has {}, and needs up to {} for gas",
+                    amount_text(balance), amount_text(fees)));
 }
 
 Status admit_each_other(const LinkArguments& options, const LinkedNodes& nodes,

@@ -7,6 +7,7 @@
 #include <pthread.h>
 
 #include "app/client/exit_code.h"
+#include "app/client/refusals.h"
 #include "app/config/keys.h"
 #include "app/links/difference_text.h"
 #include "base/mutex.h"
@@ -73,7 +74,7 @@ std::vector<links::Ledgers::Connector> rpc_connectors(const std::vector<LedgerEn
 // A ledger's own reason is explained like one that came by JSON-RPC.
 std::string problem_text(const links::Problem& problem) {
     Error error = problem.error;
-    if (error.code == links::errc::refused) error.code = errc::rpc_refused;
+    if (error.code == links::errc::refused) error = fail_with_reason(error.detail).error();
     return fmt::format("{}: {}", problem.where, explain(error));
 }
 

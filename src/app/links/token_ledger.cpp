@@ -27,7 +27,9 @@ constexpr uint64_t token_steps_gas = 3'000'000, token_install_gas = 6'000'000;
 
 /// A node decodes only Error(string) and Panic(uint256).
 std::string revert_text(const CallError& error) {
-    if (error.message != "execution reverted") return error.detail;
+    const auto reason = error.revert_reason();
+    if (!reason) return error.detail;
+    if (!reason->empty()) return std::string(*reason);
     const auto data =
         from_hex(string_at(json::parse(error.data_json.empty() ? "null" : error.data_json), ""));
     if (!data || data->empty()) return "the token reverts without a reason";
@@ -65,9 +67,10 @@ std::unexpected<Error> TokenLedger::refusal(const CallError& error) const {
         error.is(node::errc::read_timeout))
         return fail(errc::transfer_unfinished, error.detail);
     if (error.code != errc::rpc_refused) return fail(error.code, error.detail);
-    return fail(
-        repair_of(error.detail).empty() ? errc::token_refused : error.code,
-        fmt::format("{}, on {}", issuer_text(revert_text(error), reason_bytes_max), node_->name()));
+    const std::string detail =
+        fmt::format("{}, on {}", issuer_text(revert_text(error), reason_bytes_max), node_->name());
+    const bool is_tokens = error.repair.empty() || error.repair == other_contract_repair;
+    return is_tokens ? fail(errc::token_refused, detail) : fail(error.code, detail, error.repair);
 }
 
 std::unexpected<Error> TokenLedger::invalid_output() const {
@@ -189,8 +192,7 @@ Status TokenLedger::check_can_send(const U256& value) {
         trial->max_fee_per_gas * U256(token_steps_gas + (is_installed_ ? 0 : token_install_gas));
     const U256 balance = TRY(fetch_balance(client, account_));
     if (balance >= value && balance - value >= fees) return {};
-    return fail(
-        errc::rpc_refused,
+    return fail_with_reason(
         fmt::format("insufficient funds: {} has {} on {}, and needs {}up to {} for gas",
                     crypto::with_checksum(account_), amount_text(balance), node_->name(),
                     value.is_zero() ? "" : amount_text(value) + " and ", amount_text(fees)));

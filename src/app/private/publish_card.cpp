@@ -81,8 +81,10 @@ Result<boost::json::object> create_contract(RpcClient& shared, const crypto::Acc
     auto sent = build_and_send(shared, key, make, receipt_wait_ms);
     // The operator gave no such key, and may not know which account this is.
     if (!sent && sent.error().code == errc::rpc_refused)
-        return fail(errc::rpc_refused, fmt::format("{}, for a contract of {}", sent.error().detail,
-                                                   crypto::with_checksum(account_of(key))));
+        return fail(errc::rpc_refused,
+                    fmt::format("{}, for a contract of {}", sent.error().detail,
+                                crypto::with_checksum(account_of(key))),
+                    sent.error().repair);
     const Sent done = TRY(std::move(sent));
     if (!done.receipt.has_succeeded)
         return fail(errc::reverted, "the shared ledger did not create the contract");

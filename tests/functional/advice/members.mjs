@@ -137,7 +137,9 @@ export const members = {
             return line_of(39);
         },
         again: async (told) => {
-            await told.world.person.does(await let_others_approve(31, 3, told));
+            assert.match(told.shown, /add member 31 /);
+            const shown = await told.world.person.does("holdfast member proposals");
+            await told.world.person.does(await let_others_approve(31, 3, { ...told, shown }));
             return told.line;
         },
     },

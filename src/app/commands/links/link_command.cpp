@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "app/client/refusals.h"
 #include "app/commands/governance/rules.h"
 #include "app/commands/links/link_debts.h"
 #include "app/commands/links/link_decisions.h"
@@ -262,7 +263,7 @@ Result<std::set<Hash32>> paying_ledgers(const PayersBundle& found) {
     std::set<Hash32> ledgers;
     for (const chain::Move& move : found.bundle.moves)
         if (move.from == account_of(found.key)) ledgers.insert(move.from_ledger);
-    if (ledgers.empty()) return fail(errc::rpc_refused, "it takes nothing from the caller");
+    if (ledgers.empty()) return fail_with_reason("it takes nothing from the caller");
     return ledgers;
 }
 
