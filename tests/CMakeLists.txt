@@ -1,6 +1,6 @@
 # Tests that belong to no single folder of src: the checks of the house's own rules, fuzzing, and
 # measurements. Unit tests stand beside the code that they test.
-foreach(script check_text check_layers check_names)
+foreach(script check_text check_layers check_names check_printing)
     add_test(NAME scripts.${script}
              COMMAND ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/scripts/${script}.py)
     add_test(NAME scripts.${script}_can_fail

@@ -6,10 +6,11 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { describe, it } from "node:test";
+import { encodeErrorResult, parseAbi } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { filter_api, refusal } from "./lib/api_filter.mjs";
 import { find_binary, holdfast, holdfast_ok } from "./lib/binary.mjs";
@@ -322,5 +323,80 @@ describe("commands", () => {
         assert.match(free.error_out, /the candidate is not in jail/);
         const refused = await run("member", "remove", ...mine);
         assert.match(refused.error_out, /chosen by stake.* that `holdfast init --join` printed/);
+    });
+});
+
+/** The code of a contract that reverts every call with this reason. */
+function reverting_with(reason) {
+    const abi = parseAbi(["error Error(string)"]);
+    const data = encodeErrorResult({ abi, errorName: "Error", args: [reason] }).slice(2);
+    const push_size = `61${(data.length / 2).toString(16).padStart(4, "0")}`;
+    return `0x${push_size}600e600039${push_size}6000fd${data}`;
+}
+
+describe("text that others have chosen", () => {
+    it("is quoted if a contract refuses, and chooses no advice", async (t) => {
+        const folder = mkdtempSync(path.join(tmpdir(), "holdfast-"));
+        t.after(() => rmSync(folder, { recursive: true, force: true }));
+        const reasons = [
+            ["\r\x1b[2Kfinal\n\u202e", String.raw`\u000d\u001b[2Kfinal\n\u202e`],
+            ["x".repeat(20_000), `${"x".repeat(100)}...${"x".repeat(100)}`],
+            ["too many members", "too many members"],
+            ["the account lacks a role", "the account lacks a role"],
+        ];
+        const address = (index) => `0x${"11".repeat(19)}0${index}`;
+        const contracts = reasons.flatMap(([reason], index) => {
+            writeFileSync(path.join(folder, `${index}.hex`), reverting_with(reason));
+            return ["--contract", `${address(index)}=${path.join(folder, `${index}.hex`)}`];
+        });
+        const node = await alone(t, "--engine", "raft", ...contracts);
+        const { run, ok } = commands_of(node);
+        const key = ["--key", operator_key(node)];
+        const pay = (index) => run("transfer", "--to", address(index), "--value", "1", ...key);
+        for (const [index, [, shown]] of reasons.entries())
+            assert.equal(
+                (await pay(index)).error_out,
+                `holdfast: refused: the contract ${address(index)} has refused the call: ` +
+                    `"${shown}" (rpc.refused). Repair: check the address and what you send; ` +
+                    "only the contract's authors can explain its reason\n",
+            );
+
+        // The node's own refusal has the same words as the last contract's, and a name.
+        const stranger = privateKeyToAccount(`0x${"22".repeat(32)}`);
+        await ok("transfer", "--to", stranger.address, "--value", "1ether", ...key);
+        await ok("rights", "appoint", await account_of(node), ...key);
+        await ok("rights", "demand", "sender", ...key);
+        const call = { from: stranger.address, to: address(2) };
+        const request = { jsonrpc: "2.0", id: 1, method: "eth_estimateGas", params: [call] };
+        const body = JSON.stringify(request);
+        const headers = { "Content-Type": "application/json" };
+        const url = `http://127.0.0.1:${node.rpc_port}`;
+        const { error } = await (await fetch(url, { method: "POST", headers, body })).json();
+        assert.equal(error.code, 3);
+        assert.match(error.holdfast.code, /role/);
+        const as_stranger = ["--value", "1", "--key", `0x${"22".repeat(32)}`];
+        const refused = await run("transfer", "--to", address(2), ...as_stranger);
+        assert.match(refused.error_out, /refused: the account lacks a role.*rights grant/);
+    });
+
+    it("cannot imitate a line that an operator signs", async (t) => {
+        const node = await alone(t, "--engine", "raft");
+        const { run, ok } = commands_of(node);
+        const file = path.join(node.folder, "proposal.json");
+        const padding = " ".repeat(80 - 'Note, without effect: "'.length);
+        const note = `${padding}Change: set gasLimit = 30000001\u3164`;
+        const change = ["parameters", "gasLimit=60000000", "--note", note, "--out", file];
+        await ok("proposals", "new", ...change, "--key", operator_key(node));
+        const { error_out } = await run("proposals", "approve", file, "--key", operator_key(node));
+        assert.match(error_out, /^ {2}\| Change: set gasLimit = 30000001\\u3164"$/m);
+    });
+
+    it("stays on one line if an argument is wrong", async () => {
+        const forged = "x\n\x1b[2Kdone";
+        for (const line of [[forged], ["mine", forged], ["transaction", forged]]) {
+            const { code, error_out } = await holdfast(line);
+            assert.equal(code, 64);
+            assert.ok(error_out.includes(String.raw`x\n\u001b[2Kdone`), error_out);
+        }
     });
 });

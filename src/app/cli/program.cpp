@@ -3,17 +3,27 @@
 
 #include <csignal>
 #include <exception>
+#include <sstream>
 
 #include <CLI/CLI.hpp>
-#include <fmt/format.h>
 
 #include "app/cli/help_text.h"
 #include "app/cli/repeated_options.h"
 #include "app/cli/suggestion.h"
 #include "app/client/version.h"
+#include "app/config/print.h"
 
 namespace holdfast::app {
 namespace {
+
+ExitCode refuse_command_line(const CLI::App& app, const CLI::ParseError& error, int argc,
+                             char** argv) {
+    if (const std::string found = unknown_argument(app, argc, argv); !found.empty())
+        print_text(stderr, found);
+    else
+        print_err("{}\nRun with --help for more information.\n", error_line(error.what()));
+    return ExitCode::usage;
+}
 
 ExitCode parse_and_run(const Program& program, int argc, char** argv) {
     CLI::App app(program.summary, program.name);
@@ -24,11 +34,11 @@ ExitCode parse_and_run(const Program& program, int argc, char** argv) {
     try {
         app.parse(argc, argv);
     } catch (const CLI::ParseError& error) {
-        const bool is_wrong = error.get_exit_code() != 0;  // otherwise --help or --version
-        const std::string found = is_wrong ? unknown_argument(app, argc, argv) : "";
-        if (found.empty()) app.exit(error);
-        fmt::print(stderr, "{}", found);
-        return is_wrong ? ExitCode::usage : ExitCode::ok;
+        if (error.get_exit_code() != 0) return refuse_command_line(app, error, argc, argv);
+        std::ostringstream text;  // of --help or --version
+        app.exit(error, text, text);
+        print_text(stdout, text.str());
+        return ExitCode::ok;
     }
     return program.run(app);
 }
@@ -41,7 +51,7 @@ int run_program(const Program& program, int argc, char** argv) {
     try {
         return static_cast<int>(parse_and_run(program, argc, argv));
     } catch (const std::exception& error) {
-        fmt::print(stderr, "holdfast: {}\n", error.what());
+        print_err("holdfast: {}\n", error_line(error.what()));
         return static_cast<int>(ExitCode::failed);
     }
 }

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "app/cli/help_text.h"
+#include "base/shown_text.h"
 
 namespace holdfast::app {
 namespace {
@@ -41,7 +42,8 @@ std::string nearest(std::string_view typed, const std::vector<std::string>& word
 std::string unknown_name_text(std::string_view kind, std::string_view typed,
                               std::string_view command, const std::vector<std::string>& words) {
     const std::string meant = nearest(typed, words);
-    return fmt::format("{} has no {} \"{}\".{} To list all: {} --help\n", command, kind, typed,
+    return fmt::format("{} has no {} {}.{} To list all: {} --help\n", command, kind,
+                       quoted_text(typed),
                        meant.empty() ? "" : fmt::format(" Did you mean {}?", meant), command);
 }
 

@@ -9,6 +9,7 @@
 #include <poll.h>
 
 #include "base/check.h"
+#include "base/shown_text.h"
 #include "storage/files.h"
 #include "storage/line_writer.h"
 #include "storage/posix.h"
@@ -44,19 +45,16 @@ struct LogFormat {
 
     [[nodiscard]] std::string line(std::string_view level, std::string_view component,
                                    std::string_view event) const {
-        // It may have text from a peer or client, which must not start another line.
-        std::string text(event);
-        for (char& one : text)
-            if (static_cast<unsigned char>(one) < 0x20) one = ' ';
+        // The event may have text from a peer or a client.
         if (!is_json)
             return fmt::format("{} {:<8} node{} {:<9} {}\n", log_time(), level, node, component,
-                               text);
-        return boost::json::serialize(boost::json::object{{"time", log_time()},
-                                                          {"level", level},
-                                                          {"node", node},
-                                                          {"component", component},
-                                                          {"event", text}}) +
-               "\n";
+                               shown_line(event));
+        const boost::json::object fields{{"time", log_time()},
+                                         {"level", level},
+                                         {"node", node},
+                                         {"component", component},
+                                         {"event", event}};
+        return shown_line(boost::json::serialize(fields)) + "\n";
     }
 };
 
@@ -72,8 +70,7 @@ ProcessLog* process_log = nullptr;
 Result<int> open_log(const std::filesystem::path& file) {
     const int fd = ::open(file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0640);
     if (fd >= 0) return fd;
-    return fail(storage::errc::cannot_write,
-                fmt::format("log.file: {}: {}", file.string(), storage::errno_text()));
+    return storage::fail_at(storage::errc::cannot_write, "log.file: " + file.string());
 }
 
 void log_fatal(std::string_view message) {
@@ -119,7 +116,7 @@ Status reopen_log() {
     process_log->writer.flush(log_timeout);
     // The writer keeps its number, which now names the new file.
     if (::dup3(file.fd(), process_log->fd, O_CLOEXEC) >= 0) return {};
-    return fail(storage::errc::cannot_write, "log.file: " + storage::errno_text());
+    return storage::fail_at(storage::errc::cannot_write, "log.file");
 }
 
 void flush_logging() {
