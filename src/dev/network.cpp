@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "base/shown_text.h"
 #include "node/shared/config.h"
 
 namespace holdfast::dev {
@@ -19,7 +20,8 @@ Result<std::shared_ptr<const ledger::Executed>> mine_all(Chain& chain, const Has
         const auto executed = chain.mine();
         if (executed == nullptr) {
             refusal = fork::take_failure();
-            if (found != nullptr) fmt::print(stderr, "No block: {}\n", describe(*refusal));
+            if (found != nullptr)
+                fmt::print(stderr, "No block: {}\n", shown_line(describe(*refusal)));
             break;
         }
         for (const ledger::TransactionPtr& one : executed->block.transactions)
@@ -89,7 +91,7 @@ void Network::mine_at_intervals() {
         if (interval_ == Duration{})
             wake_.wait(lock.native(), is_woken);
         else if (!wake_.wait_for(lock.native(), interval_, is_woken) && chain_->mine() == nullptr)
-            fmt::print(stderr, "No block: {}\n", describe(*fork::take_failure()));
+            fmt::print(stderr, "No block: {}\n", shown_line(describe(*fork::take_failure())));
     }
 }
 

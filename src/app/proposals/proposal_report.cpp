@@ -4,6 +4,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "base/shown_text.h"
 #include "base/utc.h"
 #include "crypto/typed_address.h"
 
@@ -69,7 +70,11 @@ std::string state_and_tally(const VoteProgress& progress) {
 }  // namespace
 
 std::string subject_report(const Subject& subject) {
-    std::string text = subject_text(subject) + "\n";
+    std::string text = subject_text(subject);
+    // The last line of a proposal has the note, whose words the proposer chose.
+    if (const size_t note = text.rfind('\n') + 1; std::holds_alternative<chain::Proposal>(subject))
+        text = text.substr(0, note) + folded_line(text.substr(note));
+    text += '\n';
     const auto change = change_of(subject);
     if (const auto* parameters = change ? std::get_if<chain::SetParameters>(&*change) : nullptr)
         text += fees_in_words(*parameters);
@@ -166,7 +171,8 @@ std::string summary_report(const ListedProposal& listed) {
         if (!listed.progress.is_closed())
             text += ", until " + utc_text(proposal->deadline_s * 1000);
         if (!proposal->note.empty())
-            text += fmt::format("\n  note: \"{}\"", chain::escaped_text(proposal->note));
+            text += '\n' +
+                    folded_line(fmt::format("  note: \"{}\"", chain::escaped_text(proposal->note)));
     }
     return text + "\n";
 }
