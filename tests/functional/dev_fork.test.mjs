@@ -2,7 +2,7 @@
 // block, and changes nothing there. What it has read once, it does not ask for again.
 // @run none
 // @engines bft
-// @covers src/dev/fork src/app/commands/develop/fork_options
+// @covers src/dev/fork src/app/commands/develop/dev_command
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { mkdtempSync, readdirSync, rmSync, statSync, truncateSync } from "node:fs";

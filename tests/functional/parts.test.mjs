@@ -1,7 +1,7 @@
 // A ledger on three parts grows by a fourth, and one of them is left, while people go on paying.
 // @run none
 // @engines bft
-// @covers src/placement src/app/commands/run/local_parts
+// @covers src/placement src/app/commands/run/local_command
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { getCreateAddress } from "ethers";

@@ -1,7 +1,5 @@
 // holdfast archive: shows how old blocks are stored, and what a change of the members would move,
 // and exports the pieces of a node as one file for other programs.
-#include <memory>
-
 #include <fmt/format.h>
 
 #include "app/backup/archive_plan.h"
@@ -10,7 +8,6 @@
 #include "app/backup/part_cipher.h"
 #include "app/client/connection.h"
 #include "app/client/fetch_status.h"
-#include "app/client/json_at.h"
 #include "app/client/member_changes.h"
 #include "app/commands/verbs.h"
 
@@ -27,57 +24,61 @@ struct ArchiveArguments {
     bool json = false;
 };
 
-uint64_t number(const json::value& status, std::string_view name) {
-    return number_at(status, ("/archive/" + std::string(name)).c_str());
-}
+/// The part of holdfast_status about the archive. A node without an archive leaves it out.
+struct ArchiveResponse {
+    StatusResponse::Archive facts;
+    json::value whole = json::object{};
+    void read(Fields& fields) { fields.if_present("archive", facts).if_present("archive", whole); }
+    [[nodiscard]] ArchiveShape shape() const {
+        return {.ranges = facts.ranges,
+                .bytes = facts.bytes,
+                .code = {.needed = facts.needed, .pieces = facts.pieces}};
+    }
+};
 
-ArchiveShape shape_of(const json::value& status) {
-    return {.ranges = number(status, "ranges"),
-            .bytes = number(status, "bytes"),
-            .code = {.needed = number(status, "needed"), .pieces = number(status, "pieces")}};
+Result<ArchiveResponse> fetch_archive(RpcClient& client) {
+    return decode_response<ArchiveResponse>("holdfast_status", fetch_status(client));
 }
 
 /// The most important number comes first.
-void print_status(const json::value& status) {
-    const ArchiveShape shape = shape_of(status);
-    if (shape.ranges == 0) {
+void print_archive(const StatusResponse::Archive& archive) {
+    if (archive.ranges == 0) {
         print_out(
             "the archive is empty, and each node has all blocks. With four members or more, old "
             "blocks are cut into pieces, some megabytes at a time\n");
         return;
     }
-    const uint64_t at_risk = number(status, "atRisk"), lost = number(status, "outOfReach");
-    print_out("{} of {} ranges of blocks would not survive the loss of one more node\n", at_risk,
-              shape.ranges);
-    if (const auto losses = number(status, "mayLose"); losses != 0)
+    if (archive.at_risk)
+        print_out("{} of {} ranges of blocks would not survive the loss of one more node\n",
+                  *archive.at_risk, archive.ranges);
+    else
+        print_out("an observer does not know which ranges are at risk: ask a member\n");
+    if (const uint64_t losses = archive.may_lose.value_or(0); losses != 0)
         print_out("if any {} more members are lost, all old blocks can still be read\n", losses);
-    if (lost != 0)
+    if (const uint64_t lost = archive.out_of_reach.value_or(0); lost != 0)
         print_out("{} ranges cannot be read now: too many of their pieces are missing\n", lost);
     print_out("blocks 1 to {} are archived, {}; any {} of {} pieces restore a range\n",
-              number(status, "upto"), size_text(shape.bytes), shape.code.needed, shape.code.pieces);
+              archive.upto, size_text(archive.bytes), archive.needed, archive.pieces);
     print_out("this node has blocks from {} on, and {} pieces; it lacks its pieces of {} ranges\n",
-              number(status, "hereFrom"), number(status, "files"), number(status, "lacking"));
-    if (const uint64_t id = number(status, "heldUpBy"); id != 0)
+              archive.here_from, archive.files, archive.lacking);
+    if (const NodeId id = archive.held_up_by.value_or(NodeId{}); id != NodeId{})
         print_out("this node could delete more blocks, but member {} lacks its pieces of them\n",
                   id);
-    if (field_at(status, "/archive/lacksRoom") != nullptr)
+    if (archive.lacks_capacity)
         print_out(
             "this node could delete more blocks, but too few members have room for the pieces: see "
             "`holdfast member capacity`\n");
-    if (const uint64_t left = number(status, "unread"); left != 0)
+    if (archive.unread != 0)
         print_out(
             "{} ranges are not indexed yet: this node does not find their transactions by hash\n",
-            left);
+            archive.unread);
 }
 
 Result<ExitCode> show(const ArchiveArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
-    const auto status = TRY(fetch_status(*client));
-    const json::value* archive = field_at(status, "/archive");
-    if (options.json)
-        print_out("{}\n", archive == nullptr ? "{}" : json::serialize(*archive));
-    else
-        print_status(status);
+    const auto archive = TRY(fetch_archive(*client));
+    if (options.json) return print_json(archive.whole);
+    print_archive(archive.facts);
     return ExitCode::ok;
 }
 
@@ -116,11 +117,11 @@ void print_plan(const ArchivePlan& plan, const ArchiveShape& shape) {
 
 Result<ExitCode> plan(const ArchiveArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
-    const auto status = TRY(fetch_status(*client));
+    const auto archive = TRY(fetch_archive(*client));
     const auto now = fetch_notes(*client);
-    const ArchiveShape shape = shape_of(status);
+    const ArchiveShape shape = archive.shape();
     if (now.empty() || shape.ranges == 0) {
-        print_status(status);
+        print_archive(archive.facts);
         return ExitCode::ok;
     }
     auto then = now;
@@ -171,29 +172,25 @@ Result<ExitCode> write_out(const ArchiveArguments& options) {
 
 void add_archive_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<ArchiveArguments>();
-    CLI::App* archive =
-        app.add_subcommand("archive", "Show how old blocks are stored on several nodes");
-    archive->require_subcommand(1);
-    const auto add = [&](const char* name, const char* about,
-                         Result<ExitCode> (*act)(const ArchiveArguments&)) {
-        CLI::App* verb = archive->add_subcommand(name, about);
-        verb->add_flag("--json", options->json, "Print JSON");
-        on_verb(*verb, chosen, options, act);
-        return verb;
-    };
-    CLI::App* showing = add("status", "Show what could be lost, and what this node stores", show);
-    CLI::App* planning = add("plan", "Show what a change of the members would move", plan);
-    for (CLI::App* verb : {showing, planning}) add_rpc_option(*verb, options->connection);
-    planning
-        ->add_option("--add", options->added,
-                     "New member, as ID, ID:ZONE or ID:ZONE:GIGABYTES; may be repeated")
-        ->check(CLI::Validator(problem_with_newcomer, ""));
-    planning->add_option("--remove", options->removed,
-                         "Id of a member that leaves; may be repeated");
-    CLI::App* exporting = add("export", "Write a node's pieces to a CAR file, for IPFS", write_out);
-    exporting->add_option("--config", options->config, "config.toml of the node")->required();
-    exporting->add_option("file", options->out, "File to write")->required();
-    add_recipient_option(*exporting, options->recipients);
+    CliCommand archive(app, "archive", "Show how old blocks are stored on several nodes");
+    archive.verb("status", "Show what could be lost, and what this node stores")
+        .runs(chosen, options, show)
+        .json(options->json)
+        .rpc(options->connection);
+    archive.verb("plan", "Show what a change of the members would move")
+        .runs(chosen, options, plan)
+        .json(options->json)
+        .rpc(options->connection)
+        .option("--add", options->added,
+                "New member, as ID, ID:ZONE or ID:ZONE:GIGABYTES; may be repeated",
+                opt::checked_by(problem_with_newcomer))
+        .option("--remove", options->removed, "Id of a member that leaves; may be repeated");
+    archive.verb("export", "Write a node's pieces to a CAR file, for IPFS")
+        .runs(chosen, options, write_out)
+        .json(options->json)
+        .config(options->config, "the node", opt::required)
+        .option("file", options->out, "File to write", opt::required)
+        .recipients(options->recipients);
 }
 
 }  // namespace holdfast::app

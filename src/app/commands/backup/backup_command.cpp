@@ -1,7 +1,6 @@
 // holdfast backup: copies the ledger of a running or stopped node.
 #include <chrono>
 #include <csignal>
-#include <memory>
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
@@ -55,8 +54,12 @@ class Progress {
         const auto now = std::chrono::steady_clock::now();
         if (now < next_) return;
         next_ = now + (is_terminal_ ? std::chrono::milliseconds(200) : std::chrono::seconds(10));
-        print_err("{}{}: {} of about {}{}", is_terminal_ ? "\r" : "", name_, size_text(written),
-                  size_text(std::max(whole_, written)), is_terminal_ ? "  " : "\n");
+        const std::string line = fmt::format("{}: {} of about {}", name_, size_text(written),
+                                             size_text(std::max(whole_, written)));
+        if (is_terminal_)
+            print_over_line(line + "  ");
+        else
+            print_err("{}\n", shown_line(line));
         is_open_ = is_terminal_;
     }
 
@@ -241,6 +244,11 @@ bool is_vault(const BackupArguments& options) {
            std::filesystem::exists(folder / encrypted_marker, error);
 }
 
+Result<ExitCode> back_up_as_given(const BackupArguments& options) {
+    if (is_vault(options)) return back_up_increment(options);
+    return options.recipients.empty() ? back_up_in_child(options) : back_up_to_file(options);
+}
+
 /// Null if the program that made the backup did not record it.
 boost::json::value first_block(const VaultBackup& backup) {
     return backup.first_block ? boost::json::value(backup.first_block->value)
@@ -304,51 +312,33 @@ Result<ExitCode> check(const BackupArguments& options) {
 
 void add_backup_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<BackupArguments>();
-    CLI::App* command =
-        app.add_subcommand("backup", "Back up the ledger of a running or stopped node");
-    command->require_subcommand(0, 1);
-    CLI::Option* folder =
-        command->add_option("folder", options->folder,
-                            "New or empty folder to write to; with --recipient, a new file; or "
-                            "s3://BUCKET/FOLDER, which stores only what has changed");
-    command->add_flag("--increments", options->increments,
-                      "Add to a folder with several backups, and store only what has changed");
-    add_recipient_option(*command, options->recipients);
-    CLI::Option* config = command->add_option("--config", options->config,
-                                              "config.toml of the node, running or stopped");
-    CLI::Option* cluster = command->add_option(
-        "--cluster", options->cluster, "Folder of `holdfast init`: copy from one of its nodes");
-    CLI::Option* rpc = command->add_option(
-        "--rpc,--operator", options->rpc,
-        "Operator listener of a running node, as host:port (default: 127.0.0.1:8547)");
-    command->add_option("--token", options->token, token_option_help);
-    command->add_flag("--json", options->json, "Print JSON");
-    config->excludes(cluster)->excludes(rpc);
-    cluster->excludes(rpc);
-    const auto add = [&](const char* name, const char* about,
-                         Result<ExitCode> (*act)(const BackupArguments&)) {
-        CLI::App* verb = command->add_subcommand(name, about);
-        verb->add_option("place", options->folder,
-                         "Folder of one backup or of several, s3://BUCKET/FOLDER, or an encrypted "
-                         "file")
-            ->required();
-        add_identity_option(*verb, options->identities);
-        on_verb(*verb, chosen, options, act);
-        return verb;
+    const auto require_folder = [](CLI::App& given) {
+        if (given.count("folder") == 0) throw CLI::RequiredError("folder");
     };
-    CLI::App* checking = add("check", "Read a backup again, and report damaged parts", check);
-    checking->add_option("--name", options->name, "Name of the backup (default: the newest)");
-    add("list", "List the backups in a folder or bucket", list)
-        ->add_flag("--json", options->json, "Print JSON");
-    command->callback([options, command, folder, &chosen] {
-        if (!command->get_subcommands().empty()) return;
-        if (folder->empty()) throw CLI::RequiredError("folder");
-        chosen = [options] {
-            if (is_vault(*options)) return back_up_increment(*options);
-            return options->recipients.empty() ? back_up_in_child(*options)
-                                               : back_up_to_file(*options);
-        };
-    });
+    CliCommand backup(app, "backup", "Back up the ledger of a running or stopped node");
+    backup.runs(chosen, options, back_up_as_given, require_folder)
+        .option("folder", options->folder,
+                "New or empty folder to write to; with --recipient, a new file; or "
+                "s3://BUCKET/FOLDER, which stores only what has changed")
+        .option("--increments", options->increments,
+                "Add to a folder with several backups, and store only what has changed")
+        .recipients(options->recipients)
+        .config(options->config, "the node, running or stopped")
+        .option("--cluster", options->cluster,
+                "Folder of `holdfast init`: copy from one of its nodes", opt::excludes("--config"))
+        .option("--rpc,--operator", options->rpc,
+                "Operator listener of a running node, as host:port (default: 127.0.0.1:8547)",
+                opt::excludes("--config"), opt::excludes("--cluster"))
+        .option("--token", options->token, token_option_help)
+        .json(options->json);
+    backup.verb("check", "Read a backup again, and report damaged parts")
+        .runs(chosen, options, check)
+        .backup_place("place", options->folder, options->identities)
+        .backup_name(options->name);
+    backup.verb("list", "List the backups in a folder or bucket")
+        .runs(chosen, options, list)
+        .backup_place("place", options->folder, options->identities)
+        .json(options->json);
 }
 
 }  // namespace holdfast::app

@@ -1,15 +1,21 @@
 // Restores once, because real sites would do that side by side. The stand-ins share its tables.
 #include "app/commands/backup/drill.h"
 
+#include <cstring>
 #include <fstream>
 #include <thread>
 
 #include <fmt/format.h>
+#include <net/if.h>
+#include <sched.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 #include "app/client/contract_client.h"
-#include "app/client/json_at.h"
+#include "app/client/status_response.h"
 #include "app/commands/backup/drill_keys.h"
-#include "app/commands/backup/own_network.h"
 #include "app/config/data_folder.h"
 #include "app/config/first_store.h"
 #include "app/config/keys.h"
@@ -19,9 +25,15 @@
 #include "app/setup/new_node.h"
 #include "ledger/recovery/stand_ins.h"
 #include "storage/files.h"
+#include "storage/posix.h"
 #include "storage/rocks_store.h"
 
 namespace holdfast::app {
+
+namespace errc {
+inline constexpr Errc no_own_network{"drill.no_network"};
+}  // namespace errc
+
 namespace {
 
 namespace fs = std::filesystem;
@@ -30,6 +42,55 @@ using DrillClock = std::chrono::steady_clock;
 constexpr auto drill_pause = std::chrono::milliseconds(20);
 /// More nodes would need more memory, and show nothing more about the backup.
 constexpr size_t stand_ins_max = 4;
+
+bool write_kernel_file(const char* file, const std::string& text) {
+    return static_cast<bool>(std::ofstream(file) << text << std::flush);
+}
+
+/// The user keeps its ids there, so that files keep their owners.
+bool unshare_user() {
+    const uid_t user = ::geteuid();
+    const gid_t group = ::getegid();
+    return ::unshare(CLONE_NEWUSER) == 0 &&
+           write_kernel_file("/proc/self/uid_map", fmt::format("{0} {0} 1", user)) &&
+           write_kernel_file("/proc/self/setgroups", "deny") &&
+           write_kernel_file("/proc/self/gid_map", fmt::format("{0} {0} 1", group));
+}
+
+bool raise_loopback() {
+    const storage::FileHandle socket(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+    ifreq request{};
+    std::ranges::copy(std::string_view("lo"), std::begin(request.ifr_name));
+    request.ifr_flags = IFF_UP;
+    return socket && ::ioctl(socket.fd(), SIOCSIFFLAGS, &request) == 0;
+}
+
+bool unshare_network() {
+    return ::unshare(CLONE_NEWNET) == 0 && raise_loopback();
+}
+
+Status try_network_in_child() {
+    const pid_t child = ::fork();
+    if (child == 0) ::_exit(unshare_network() ? 0 : errno);
+    int status = 0;
+    if (child < 0 || ::waitpid(child, &status, 0) != child)
+        return fail(errc::no_own_network, storage::errno_text());
+    return status == 0 ? Status() : fail(errc::no_own_network, std::strerror(WEXITSTATUS(status)));
+}
+
+/// Gets the right to enter a network with nothing but a loopback interface, and tries that in a
+/// child. An ordinary user needs a user namespace for it. The process must have only one thread, so
+/// call this before a device's library is loaded.
+Status prepare_own_network() {
+    if (try_network_in_child()) return {};
+    if (!unshare_user()) return fail(errc::no_own_network, storage::errno_text());
+    return try_network_in_child();
+}
+
+/// Moves this thread there permanently, with all later children.
+Status enter_own_network() {
+    return unshare_network() ? Status() : fail(errc::no_own_network, storage::errno_text());
+}
 
 std::string last_line_of(const fs::path& log) {
     std::ifstream in(log);
@@ -51,8 +112,7 @@ Status share_store(const fs::path& from, const fs::path& to) {
             fs::copy_file(entry.path(), copy, error);
         if (error) break;
     }
-    return error ? fail(storage::errc::cannot_write, to.string() + ": " + error.message())
-                 : Status();
+    return error ? storage::fail_at(storage::errc::cannot_write, to, error) : Status();
 }
 
 Result<DrillReport::DataLoss> count_lost(RpcClient& live, const Manifest& backup, uint64_t head) {
@@ -62,11 +122,11 @@ Result<DrillReport::DataLoss> count_lost(RpcClient& live, const Manifest& backup
         std::vector<boost::json::array> params;
         for (; block <= head && params.size() < blocks_at_once; ++block)
             params.push_back({U256(block).to_hex_quantity()});
-        const auto counts = TRY(live.batch("eth_getBlockTransactionCountByNumber", params));
-        for (const auto& count : counts) {
-            if (!count) return std::unexpected(count.error());
-            lost.transactions += TRY(quantity_of(*count)).low64();
-        }
+        constexpr std::string_view method = "eth_getBlockTransactionCountByNumber";
+        const auto counts = TRY(live.batch(method, params));
+        for (const auto& count : counts)
+            lost.transactions +=
+                TRY(decode_response<uint64_t>(method, count, NumberForm::quantity));
     }
     return lost;
 }
@@ -106,15 +166,15 @@ class Drill {
 
     [[nodiscard]] fs::path restored_store() const { return store_folder(folder_ / "backup/data"); }
 
-    Status check_ledger(std::string_view hash, std::string_view where) const {
-        if (hash == to_hex0x(chain::genesis_hash(given_.genesis).view())) return {};
+    Status check_ledger(const Hash32& hash, std::string_view where) const {
+        if (hash == chain::genesis_hash(given_.genesis)) return {};
         return fail(errc::drill_failed, fmt::format("{} and {} belong to different ledgers",
                                                     options_.members.front(), where));
     }
 
     Result<uint64_t> live_head(RpcClient& live) const {
-        const auto hash = TRY(live.call("holdfast_genesisHash"));
-        TRY(check_ledger(text_at(hash, ""), live.url()));
+        const auto hash = TRY(live.fetch<Hash32>("holdfast_genesisHash"));
+        TRY(check_ledger(hash, live.url()));
         return fetch_number(live, "eth_blockNumber");
     }
 
@@ -132,7 +192,7 @@ class Drill {
             return fail(errc::drill_failed, "the backup was not restored");
         }
         report_.backup = TRY(read_manifest(out / "data"));
-        return check_ledger(to_hex0x(report_.backup.genesis.view()), options_.backup);
+        return check_ledger(report_.backup.genesis, options_.backup);
     }
 
     /// Only the settings of the store are the real ones.
@@ -188,13 +248,12 @@ class Drill {
                     return fail(errc::drill_failed,
                                 fmt::format("node {} has ended: {}", stand_ins_[i].id,
                                             last_line_of(log_of(i))));
-            const auto status = client.call("holdfast_status");
-            if (status && is_true_at(*status, "/ready")) return {};
+            const auto status = client.fetch<StatusResponse>("holdfast_status");
+            if (status && status->is_ready.value_or(false)) return {};
             if (DrillClock::now() >= deadline)
-                return fail(
-                    errc::drill_failed,
-                    fmt::format("the ledger is not ready after {} ms: {}", options_.wait_ms,
-                                status ? text_at(*status, "/trouble") : last_line_of(log_of(0))));
+                return fail(errc::drill_failed,
+                            fmt::format("the ledger is not ready after {} ms: {}", options_.wait_ms,
+                                        status ? status->problem : last_line_of(log_of(0))));
         }
     }
 

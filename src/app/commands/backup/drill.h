@@ -46,7 +46,7 @@ struct DrillReport {
 };
 
 /// Afterwards, this thread has no network. Call it before any thread starts. Errors:
-/// errc::drill_failed, errc::no_own_network, and those of keys, settings and `init --refound`.
+/// errc::drill_failed, drill.no_network, and those of keys, settings and `init --refound`.
 Result<DrillReport> run_drill(const DrillOptions& options);
 
 }  // namespace holdfast::app

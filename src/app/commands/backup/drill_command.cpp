@@ -94,29 +94,18 @@ Result<ExitCode> drill_and_report(const DrillArguments& given) {
 void add_drill_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<DrillArguments>();
     DrillOptions& drill = options->drill;
-    CLI::App* command =
-        app.add_subcommand("drill", "Rehearse the loss of all sites, up to the first payment");
-    command
-        ->add_option("from", drill.backup,
-                     "Folder of one backup or of several, s3://BUCKET/FOLDER, or an encrypted file")
-        ->required();
-    add_identity_option(*command, drill.identities);
-    command->add_option("--name", drill.name, "Name of the backup (default: the newest)");
-    command
-        ->add_option("--member", drill.members,
-                     "Folder with your node's config.toml and keys; several must be a quorum")
-        ->required();
-    command->add_option("--rpc", drill.rpc,
-                        "Node of the real ledger, to count what the backup lacks");
-    command->add_option(
-        "--key", drill.key,
-        "Operator's key to check, or a reader's for --rpc (default: in the folder)");
-    command
-        ->add_option("--wait-ms", drill.wait_ms,
-                     "Milliseconds to wait for the nodes, and for the payment")
-        ->capture_default_str();
-    command->add_flag("--json", options->json, "Print JSON");
-    on_verb(*command, chosen, options, drill_and_report);
+    CliCommand(app, "drill", "Rehearse the loss of all sites, up to the first payment")
+        .backup_place("from", drill.backup, drill.identities)
+        .backup_name(drill.name)
+        .option("--member", drill.members,
+                "Folder with your node's config.toml and keys; several must be a quorum",
+                opt::required)
+        .option("--rpc", drill.rpc, "Node of the real ledger, to count what the backup lacks")
+        .option("--key", drill.key,
+                "Operator's key to check, or a reader's for --rpc (default: in the folder)")
+        .wait_ms(drill.wait_ms, "the nodes, and for the payment")
+        .json(options->json)
+        .runs(chosen, options, drill_and_report);
 }
 
 }  // namespace holdfast::app

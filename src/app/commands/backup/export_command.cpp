@@ -5,7 +5,7 @@
 
 #include "app/backup/export.h"
 #include "app/backup/verify.h"
-#include "app/client/json_at.h"
+#include "app/client/responses.h"
 #include "app/commands/verbs.h"
 
 namespace holdfast::app {
@@ -14,6 +14,16 @@ namespace {
 struct ExportArguments {
     std::string from, out, state;
     bool json = false;
+};
+
+/// What `export_ledger` returns.
+struct ExportFacts {
+    uint64_t height = 0, accounts = 0, blocks_left_out = 0;
+    std::string state_root;
+    void read(Fields& fields) {
+        fields("height", height)("accounts", accounts)("stateRoot", state_root);
+        fields("blocksLeftOut", blocks_left_out);
+    }
 };
 
 Result<ExitCode> run_export(const ExportArguments& given) {
@@ -27,17 +37,17 @@ Result<ExitCode> run_export(const ExportArguments& given) {
         reported = Clock::now();
         print_err("holdfast: block {} of {}\n", done, all);
     };
-    const boost::json::value facts =
+    const boost::json::value whole =
         TRY(export_ledger(config, {.out = given.out, .state = given.state, .progress = progress}));
-    if (const uint64_t later = number_at(facts, "/blocksLeftOut"); later != 0)
+    const auto facts = TRY(decode<ExportFacts>(whole, "the export"));
+    if (facts.blocks_left_out != 0)
         print_err("holdfast: {} later blocks are left out: they are not certified or final\n",
-                  later);
-    if (given.json) return print_json(facts);
+                  facts.blocks_left_out);
+    if (given.json) return print_json(whole);
     print_out(
         "{0}/genesis.json   the state after block {1}: {2} accounts, root {3}\n"
         "{0}/history.jsonl  blocks 0 to {1}, with receipts\n",
-        given.out, number_at(facts, "/height"), number_at(facts, "/accounts"),
-        text_at(facts, "/stateRoot"));
+        given.out, facts.height, facts.accounts, facts.state_root);
     return ExitCode::ok;
 }
 
@@ -45,18 +55,14 @@ Result<ExitCode> run_export(const ExportArguments& given) {
 
 void add_export_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<ExportArguments>();
-    CLI::App* command =
-        app.add_subcommand("export", "Write state and history for other clients, or an archive");
-    command->add_option("from", options->from, "Folder of a backup or of a stopped node")
-        ->required()
-        ->check(CLI::ExistingPath);
-    command->add_option("--out", options->out, "New folder for the files")->required();
-    command
-        ->add_option("--state", options->state,
-                     "The file of `init --state`, if the ledger began with one")
-        ->check(CLI::ExistingFile);
-    command->add_flag("--json", options->json, "Print JSON");
-    on_verb(*command, chosen, options, run_export);
+    CliCommand(app, "export", "Write state and history for other clients, or an archive")
+        .option("from", options->from, "Folder of a backup or of a stopped node", opt::required,
+                CLI::ExistingPath)
+        .option("--out", options->out, "New folder for the files", opt::required)
+        .option("--state", options->state,
+                "The file of `init --state`, if the ledger began with one", CLI::ExistingFile)
+        .json(options->json)
+        .runs(chosen, options, run_export);
 }
 
 }  // namespace holdfast::app

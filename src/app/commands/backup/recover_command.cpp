@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <memory>
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
@@ -281,64 +280,58 @@ Result<ExitCode> apply(const RecoverArguments& options) {
     return ExitCode::ok;
 }
 
-void add_stopped_node_options(CLI::App& verb, RecoverArguments& options) {
-    verb.add_option("--config", options.config, "config.toml of the stopped node")->required();
-    verb.add_flag("--json", options.json, "Print JSON");
-}
-
 }  // namespace
 
 void add_recovery_plan(CLI::App& verb, Run& chosen) {
     auto options = std::make_shared<RecoverArguments>();
-    verb.add_option("--lost", options->lost,
-                    "Ids of the members that are lost permanently, such as 3,4")
-        ->required()
-        ->delimiter(',');
-    verb.add_option(
-        "--journal", options->journals,
-        "Copy of another member's folder data/journal, so that its votes count; may be repeated");
-    verb.add_option("--without-journal", options->without_journal,
-                    "Ids of remaining members whose journals cannot be read, such as 2,5. Blocks "
-                    "that only they hold are discarded")
-        ->delimiter(',');
-    verb.add_option(
-        "--observer-rpc", options->observers.addresses,
-        "HOST:PORT of an observer's API, to check that it has no later block; may be repeated");
-    verb.add_option("--without-observer", options->observers.without,
-                    "Ids of observers that are not asked, such as 5,6. Blocks that only they have "
-                    "are discarded")
-        ->delimiter(',');
-    verb.add_flag("--at-observer", options->at_observer,
-                  "Plan from an observer's data. A remaining member must have the same blocks");
-    verb.add_option("--out", options->file, "File for the plan")->capture_default_str();
-    verb.add_flag("--though-they-answer", options->though_they_respond,
-                  "Continue although something listens at the address of a lost member");
-    verb.add_flag(
-        "--accept-loss", options->accept_loss,
-        "Continue before a block that no remaining member has, and discard all later ones");
-    add_stopped_node_options(verb, *options);
-    on_verb(verb, chosen, options, plan);
+    CliCommand(verb)
+        .option("--lost", options->lost,
+                "Ids of the members that are lost permanently, such as 3,4", opt::required,
+                opt::comma_list)
+        .option("--journal", options->journals,
+                "Copy of another member's folder data/journal, so that its votes count; may be "
+                "repeated")
+        .option("--without-journal", options->without_journal,
+                "Ids of remaining members whose journals cannot be read, such as 2,5. Blocks "
+                "that only they hold are discarded",
+                opt::comma_list)
+        .option(
+            "--observer-rpc", options->observers.addresses,
+            "HOST:PORT of an observer's API, to check that it has no later block; may be repeated")
+        .option("--without-observer", options->observers.without,
+                "Ids of observers that are not asked, such as 5,6. Blocks that only they have "
+                "are discarded",
+                opt::comma_list)
+        .option("--at-observer", options->at_observer,
+                "Plan from an observer's data. A remaining member must have the same blocks")
+        .option("--out", options->file, "File for the plan", opt::shows_default)
+        .option("--though-they-answer", options->though_they_respond,
+                "Continue although something listens at the address of a lost member")
+        .option("--accept-loss", options->accept_loss,
+                "Continue before a block that no remaining member has, and discard all later ones")
+        .config(options->config, "the stopped node", opt::required)
+        .json(options->json)
+        .runs(chosen, options, plan);
 }
 
 void add_recover_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<RecoverArguments>();
-    CLI::App* command = app.add_subcommand("recover", "Recover a ledger that has lost its quorum");
-    command->require_subcommand(1);
-    CLI::App* plan_verb =
-        command->add_subcommand("plan", "Write a plan; run it at the member with the newest store");
-    CLI::App* approve_verb = command->add_subcommand("approve", "Approve the plan, as an operator");
-    CLI::App* apply_verb = command->add_subcommand("apply", "Apply the plan to a stopped node");
-    add_recovery_plan(*plan_verb, chosen);
-    for (CLI::App* verb : {approve_verb, apply_verb})
-        verb->add_option("file", options->file, "File with the plan")->required();
-    add_key_option(*approve_verb, options->key, "an operator");
-    apply_verb->add_option("--approval", options->approvals,
-                           "Approval that `recover approve` printed; may be repeated");
-    apply_verb->add_flag("--accept-loss", options->accept_loss,
-                         "Continue although this node has transactions that the plan lacks");
-    add_stopped_node_options(*apply_verb, *options);
-    on_verb(*approve_verb, chosen, options, approve);
-    on_verb(*apply_verb, chosen, options, apply);
+    CliCommand recover(app, "recover", "Recover a ledger that has lost its quorum");
+    recover.verb("plan", "Write a plan; run it at the member with the newest store")
+        .with(add_recovery_plan, chosen);
+    recover.verb("approve", "Approve the plan, as an operator")
+        .runs(chosen, options, approve)
+        .option("file", options->file, "File with the plan", opt::required)
+        .key(options->key, "an operator", opt::required);
+    recover.verb("apply", "Apply the plan to a stopped node")
+        .runs(chosen, options, apply)
+        .option("file", options->file, "File with the plan", opt::required)
+        .option("--approval", options->approvals,
+                "Approval that `recover approve` printed; may be repeated")
+        .option("--accept-loss", options->accept_loss,
+                "Continue although this node has transactions that the plan lacks")
+        .config(options->config, "the stopped node", opt::required)
+        .json(options->json);
 }
 
 }  // namespace holdfast::app

@@ -1,7 +1,5 @@
 // holdfast restore: restores a backup into a new folder, or replaces the lost data of a node. The
 // backup must first pass the same checks as in `holdfast verify`.
-#include <memory>
-
 #include <fmt/format.h>
 
 #include "app/backup/backup.h"
@@ -115,25 +113,19 @@ Result<ExitCode> restore(const RestoreArguments& options) {
 
 void add_restore_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<RestoreArguments>();
-    CLI::App* command = app.add_subcommand("restore", "Restore a node from a backup");
-    command
-        ->add_option("from", options->from,
-                     "Folder of one backup or of several, s3://BUCKET/FOLDER, or an encrypted file")
-        ->required();
-    add_identity_option(*command, options->identities);
-    command->add_option("--name", options->name, "Name of the backup (default: the newest)");
-    CLI::Option* config = command->add_option(
-        "--config", options->config, "config.toml of the stopped node whose data to replace");
-    CLI::Option* out =
-        command->add_option("--out", options->out, "New folder for the backup, instead of a node");
-    config->excludes(out);
-    command
-        ->add_flag("--discard", options->discard, "Set the journal aside too, even if it is intact")
-        ->needs(config);
-    command->callback([options, config, out, &chosen] {
-        if (config->empty() && out->empty()) throw CLI::RequiredError("--config or --out");
-        chosen = [options] { return restore(*options); };
-    });
+    const auto check = [](CLI::App& given) {
+        if (given.count("--config") + given.count("--out") == 0)
+            throw CLI::RequiredError("--config or --out");
+    };
+    CliCommand(app, "restore", "Restore a node from a backup")
+        .runs(chosen, options, restore, check)
+        .backup_place("from", options->from, options->identities)
+        .backup_name(options->name)
+        .config(options->config, "the stopped node whose data to replace")
+        .option("--out", options->out, "New folder for the backup, instead of a node",
+                opt::excludes("--config"))
+        .option("--discard", options->discard, "Set the journal aside too, even if it is intact",
+                opt::needs("--config"));
 }
 
 }  // namespace holdfast::app

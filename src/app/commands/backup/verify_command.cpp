@@ -1,6 +1,4 @@
 // holdfast verify: audits the data of a stopped node.
-#include <memory>
-
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
@@ -93,39 +91,41 @@ boost::json::object json_of(const Verified& found, const LastBlock& last) {
         {"problems", boost::json::value_from(found.ledger.problems)}};
 }
 
+struct VerifyArguments {
+    std::string config, folder;
+    bool json = false;
+};
+
+Result<ExitCode> verify_and_report(const VerifyArguments& options) {
+    const std::filesystem::path file = options.config.empty()
+                                           ? std::filesystem::path(options.folder) / "config.toml"
+                                           : std::filesystem::path(options.config);
+    const auto config = TRY(read_settings_of_data(file));
+    const auto found = verify_data(config);
+    if (!found) return report_for(config, file, found.error());
+    const LastBlock last = find_last_block(config, *found);
+    if (options.json)
+        print_json(json_of(*found, last));
+    else
+        print_report(*found, last);
+    return found->is_sound() ? ExitCode::ok : ExitCode::failed;
+}
+
 }  // namespace
 
 void add_verify_command(CLI::App& app, Run& chosen) {
-    struct Options {
-        std::string config, folder;
-        bool json = false;
-    };
-    auto options = std::make_shared<Options>();
-    CLI::App* command =
-        app.add_subcommand("verify", "Check all data of a stopped node or a backup");
-    command->add_option("--config", options->config, "config.toml of the stopped node");
-    command->add_option("folder", options->folder,
-                        "Folder with a config.toml, such as a backup; instead of --config");
-    command->add_flag("--json", options->json, "Print JSON");
-    command->callback([options, &chosen] {
+    auto options = std::make_shared<VerifyArguments>();
+    const auto check = [options](CLI::App&) {
         if (options->config.empty() == options->folder.empty())
             throw CLI::ValidationError(
                 "verify", "give either --config FILE, or a folder that contains config.toml");
-        chosen = [options]() -> Result<ExitCode> {
-            const std::filesystem::path file =
-                options->config.empty() ? std::filesystem::path(options->folder) / "config.toml"
-                                        : std::filesystem::path(options->config);
-            const auto config = TRY(read_settings_of_data(file));
-            const auto found = verify_data(config);
-            if (!found) return report_for(config, file, found.error());
-            const LastBlock last = find_last_block(config, *found);
-            if (options->json)
-                print_json(json_of(*found, last));
-            else
-                print_report(*found, last);
-            return found->is_sound() ? ExitCode::ok : ExitCode::failed;
-        };
-    });
+    };
+    CliCommand(app, "verify", "Check all data of a stopped node or a backup")
+        .runs(chosen, options, verify_and_report, check)
+        .config(options->config, "the stopped node")
+        .option("folder", options->folder,
+                "Folder with a config.toml, such as a backup; instead of --config")
+        .json(options->json);
 }
 
 }  // namespace holdfast::app

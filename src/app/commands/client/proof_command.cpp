@@ -2,7 +2,6 @@
 // of the genesis is enough. The nodes need no trust: the proof is checked before it is written.
 #include <algorithm>
 #include <deque>
-#include <memory>
 
 #include <fmt/format.h>
 
@@ -166,50 +165,40 @@ Result<ExitCode> write_proof(const ProofArguments& options, ProofQuery::Kind kin
 }  // namespace
 
 void add_proof_command(CLI::App& app, Run& chosen) {
+    using Kind = ProofQuery::Kind;
     auto options = std::make_shared<ProofArguments>();
-    CLI::App* command =
-        app.add_subcommand("proof", "Write a file that proves a part of the ledger");
-    command->require_subcommand(1);
-    CLI::App* account =
-        command->add_subcommand("account", "Prove the balance, nonce and code of an account");
-    CLI::App* slot = command->add_subcommand("slot", "Prove a slot of a contract's storage");
-    CLI::App* receipt = command->add_subcommand("receipt", "Prove the receipt of a transaction");
-    for (CLI::App* verb : {account, slot}) {
-        verb->add_option("address", options->address, "Address of the account")->required();
-        verb->add_option("--block", options->block,
-                         "Prove the state after this block (default: the newest certified one)");
-        verb->add_option("--before", options->before,
-                         "Prove the last state before this time: 2026-10-01 for midnight UTC, or "
-                         "2026-10-01T00:00:00+02:00")
-            ->excludes("--block");
-    }
-    slot->add_option("slot", options->slot, "Slot: a number, or 0x and hexadecimal digits")
-        ->required();
-    receipt->add_option("hash", options->transaction, "Hash of the transaction")->required();
-    CLI::App* anchor =
-        command->add_subcommand("anchor", "Prove which members this ledger knows of another one");
-    anchor->add_option("ledger", options->ledger, "Genesis hash of the other ledger")->required();
-    for (CLI::App* verb : {account, slot, receipt, anchor}) {
-        verb->add_option("--rpc", options->rpc,
-                         "Node's API, as host:port (default: HOLDFAST_RPC, or 127.0.0.1:8545). "
-                         "Repeat it to name nodes that may have older changes of the members");
-        verb->add_option("--config", options->config,
-                         "Read the data of the stopped node with this config.toml instead");
-        verb->add_option("--out", options->out, "File to write")->capture_default_str();
-        verb->add_option("--wait-ms", options->wait_ms,
-                         "Milliseconds to wait for the block's certificate")
-            ->capture_default_str();
-        verb->add_flag("--json", options->json, "Print JSON");
-    }
-    const auto run = [options, &chosen](ProofQuery::Kind kind) {
-        return [options, kind, &chosen] {
-            chosen = [options, kind] { return write_proof(*options, kind); };
-        };
+    CliCommand proof(app, "proof", "Write a file that proves a part of the ledger");
+    const auto verb = [&](const char* name, const char* summary, Kind kind) {
+        return proof.verb(name, summary).runs(chosen, [options, kind] {
+            return write_proof(*options, kind);
+        });
     };
-    account->callback(run(ProofQuery::Kind::account));
-    slot->callback(run(ProofQuery::Kind::slot));
-    anchor->callback(run(ProofQuery::Kind::slot));
-    receipt->callback(run(ProofQuery::Kind::receipt));
+    CliCommand account =
+        verb("account", "Prove the balance, nonce and code of an account", Kind::account);
+    CliCommand slot = verb("slot", "Prove a slot of a contract's storage", Kind::slot);
+    CliCommand receipt = verb("receipt", "Prove the receipt of a transaction", Kind::receipt);
+    CliCommand anchor =
+        verb("anchor", "Prove which members this ledger knows of another one", Kind::slot);
+    for (CliCommand one : {account, slot})
+        one.option("address", options->address, "Address of the account", opt::required)
+            .option("--block", options->block,
+                    "Prove the state after this block (default: the newest certified one)")
+            .option("--before", options->before,
+                    "Prove the last state before this time: 2026-10-01 for midnight UTC, or "
+                    "2026-10-01T00:00:00+02:00",
+                    opt::excludes("--block"));
+    slot.option("slot", options->slot, "Slot: a number, or 0x and hexadecimal digits",
+                opt::required);
+    receipt.option("hash", options->transaction, "Hash of the transaction", opt::required);
+    anchor.option("ledger", options->ledger, "Genesis hash of the other ledger", opt::required);
+    for (CliCommand one : {account, slot, receipt, anchor})
+        one.option("--rpc", options->rpc,
+                   "Node's API, as host:port (default: HOLDFAST_RPC, or 127.0.0.1:8545). "
+                   "Repeat it to name nodes that may have older changes of the members")
+            .config(options->config, "a stopped node, to read its data instead")
+            .option("--out", options->out, "File to write", opt::shows_default)
+            .wait_ms(options->wait_ms, "the block's certificate")
+            .json(options->json);
 }
 
 }  // namespace holdfast::app

@@ -1,10 +1,8 @@
 // holdfast balance, transaction, peers, faults, leader: each asks a running node one thing.
-#include <memory>
-
 #include <fmt/format.h>
 
 #include "app/client/connection.h"
-#include "app/client/json_at.h"
+#include "app/client/fetch_status.h"
 #include "app/client/sender.h"
 #include "app/commands/verbs.h"
 #include "app/config/keys.h"
@@ -25,11 +23,53 @@ struct QueryArguments {
     bool json = false;
 };
 
-std::string field_text(const json::value& value, const char* path) {
-    const json::value* at = field_at(value, path);
-    if (at == nullptr || at->is_null()) return {};
-    return at->is_string() ? std::string(at->get_string()) : json::serialize(*at);
-}
+/// holdfast_transactionFate.
+struct TransactionStatus {
+    struct Reason {
+        std::string code, message;
+        void read(Fields& fields) { fields("code", code)("message", message); }
+    };
+    std::string status;
+    std::optional<Height> block, history_from;
+    bool is_final = false;
+    std::optional<Reason> dropped_because;
+    void read(Fields& fields) {
+        fields("status", status).quantity("blockNumber", block).if_present("final", is_final);
+        fields.quantity("historyFrom", history_from)("reason", dropped_because);
+    }
+};
+
+/// One of holdfast_peers.
+struct PeerResponse {
+    NodeId id;
+    std::string endpoint, last_error;
+    bool is_connected = false;
+    void read(Fields& fields) {
+        fields("id", id)("endpoint", endpoint)("connected", is_connected)("lastError", last_error);
+    }
+};
+
+/// holdfast_faults.
+struct FaultsResponse {
+    struct Member {
+        NodeId id;
+        std::optional<Height> silent_since;
+        uint64_t lies = 0;
+        void read(Fields& fields) { fields("id", id)("silentSince", silent_since)("lies", lies); }
+    };
+    struct Report {
+        NodeId id;
+        std::string condition;
+        Height block;
+        WallMillis time_ms = 0;
+        void read(Fields& fields) {
+            fields("id", id)("condition", condition)("block", block)("timeMs", time_ms);
+        }
+    };
+    std::vector<Member> members;
+    std::vector<Report> reports;
+    void read(Fields& fields) { fields("members", members)("reports", reports); }
+};
 
 /// An address, or dev:0 to dev:9.
 Result<Address> account_from(const std::string& text) {
@@ -68,72 +108,59 @@ Result<ExitCode> transaction(const QueryArguments& options) {
         return refuse_option(options.transaction +
                              " is not the hash of a transaction: use 0x and 64 hexadecimal digits");
     const auto client = connect_to(endpoints_of(options.connection));
-    const auto reported = TRY(client->call("holdfast_transactionFate", {to_hex0x(hash->view())}));
-    const std::string status = field_text(reported, "/status");
-    const bool is_final = field_text(reported, "/final") == "true";
-    const auto number_at = [&](const char* path) {
-        return U256::parse(field_text(reported, path)).value_or(U256{}).to_decimal();
-    };
+    const auto response = client->call("holdfast_transactionFate", {to_hex0x(hash->view())});
+    const auto found =
+        TRY(decode_response<TransactionStatus>("holdfast_transactionFate", response));
     if (options.json) {
-        print_json(reported);
-    } else if (status == "pruned") {
+        print_json(*response);
+    } else if (found.block && found.status == "pruned") {
         print_out("in block {}, which this node has deleted: another may know if it succeeded\n",
-                  number_at("/blockNumber"));
-    } else if (!field_text(reported, "/blockNumber").empty()) {
-        print_out("{} in block {}{}\n", status, number_at("/blockNumber"),
-                  is_final ? ", final" : "; not final yet, so it can still be reverted");
-    } else if (status == "pending") {
+                  *found.block);
+    } else if (found.block) {
+        print_out("{} in block {}{}\n", found.status, *found.block,
+                  found.is_final ? ", final" : "; not final yet, so it can still be reverted");
+    } else if (found.status == "pending") {
         print_out("pending: accepted, but not in a block yet\n");
     } else if (client->is_outdated()) {
         print_out("unknown to {}, which is cut off or behind: ask another node\n", client->url());
-    } else if (status == "dropped") {
-        print_out("dropped: {}\n", field_text(reported, "/reason"));
-    } else if (!field_text(reported, "/historyFrom").empty()) {
+    } else if (const auto& reason = found.dropped_because) {
+        print_out("dropped: {} ({})\n", reason->message, reason->code);
+    } else if (found.history_from) {
         print_out("unknown to {}, whose history begins at block {}: ask another node\n",
-                  client->url(), number_at("/historyFrom"));
+                  client->url(), *found.history_from);
     } else {
         print_out("unknown to {}: it was never sent there, or the node has forgotten it\n",
                   client->url());
     }
-    return status == "executed" && is_final ? ExitCode::ok : ExitCode::failed;
+    return found.status == "executed" && found.is_final ? ExitCode::ok : ExitCode::failed;
 }
 
 Result<ExitCode> peers(const QueryArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
-    const auto response = TRY(client->call("holdfast_peers"));
-    if (options.json || !response.is_array()) return print_json(response);
-    if (response.get_array().empty()) print_out("{} has no peers\n", client->url());
-    for (const json::value& one : response.get_array()) {
-        const bool connected = field_text(one, "/connected") == "true";
-        print_out("node {:<4} {:<24} {}\n", field_text(one, "/id"), field_text(one, "/endpoint"),
-                  connected ? "connected" : "away: " + field_text(one, "/lastError"));
-    }
+    if (options.json) return print_json(TRY(client->call("holdfast_peers")));
+    const auto all = TRY(client->fetch<std::vector<PeerResponse>>("holdfast_peers"));
+    if (all.empty()) print_out("{} has no peers\n", client->url());
+    for (const PeerResponse& one : all)
+        print_out("node {:<4} {:<24} {}\n", one.id.value, one.endpoint,
+                  one.is_connected ? "connected" : "away: " + one.last_error);
     return ExitCode::ok;
 }
 
 Result<ExitCode> faults(const QueryArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
-    const auto response = TRY(client->call("holdfast_faults"));
-    const json::value* members = field_at(response, "/members");
-    const json::value* reports = field_at(response, "/reports");
-    if (options.json || members == nullptr || reports == nullptr) return print_json(response);
-    bool is_any = false;
-    for (const json::value& one : members->as_array()) {
-        const std::string since = field_text(one, "/silentSince"), lies = field_text(one, "/lies");
-        if (!since.empty() && since != "null")
+    if (options.json) return print_json(TRY(client->call("holdfast_faults")));
+    const auto found = TRY(client->fetch<FaultsResponse>("holdfast_faults"));
+    bool is_any = !found.reports.empty();
+    for (const FaultsResponse::Member& one : found.members) {
+        if (one.silent_since)
             print_out("open    member {} has been silent since block {}, as a quorum reported\n",
-                      field_text(one, "/id"), since);
-        if (lies != "0")
-            print_out("proven  member {} has lied in {} views\n", field_text(one, "/id"), lies);
-        is_any = is_any || lies != "0";
+                      one.id, *one.silent_since);
+        if (one.lies != 0) print_out("proven  member {} has lied in {} views\n", one.id, one.lies);
+        is_any = is_any || one.silent_since || one.lies != 0;
     }
-    for (const json::value& one : reports->as_array()) {
-        is_any = true;
-        print_out("{}  member {} {} (block {})\n",
-                  utc_text(one.at("timeMs").to_number<WallMillis>()), field_text(one, "/id"),
-                  field_text(one, "/condition") == "silent" ? "is silent" : "is back",
-                  field_text(one, "/block"));
-    }
+    for (const FaultsResponse::Report& one : found.reports)
+        print_out("{}  member {} {} (block {})\n", utc_text(one.time_ms), one.id,
+                  one.condition == "silent" ? "is silent" : "is back", one.block);
     if (!is_any) print_out("no faults have been reported to the ledger\n");
     return ExitCode::ok;
 }
@@ -142,16 +169,15 @@ Result<ExitCode> leader(const QueryArguments& options) {
     const auto client = TRY(connect_to(options.operators));
     if (options.to != 0)
         TRY(client->call("holdfast_transferLeadership", {U256(options.to).to_hex_quantity()}));
-    const auto status = TRY(client->call("holdfast_status"));
-    const std::string id = field_text(status, "/agreement/leader");
+    const auto status = TRY(fetch_whole_status(*client));
+    const std::optional<NodeId> id = status.facts ? status.facts->agreement.leader : std::nullopt;
     if (options.json)
-        print_json(
-            json::object{{"leader", id.empty() ? json::value() : json::value(std::stoull(id))}});
-    else if (options.to != 0 && id != std::to_string(options.to))
-        print_out("asked node {} to lead; currently {} leads\n", options.to,
-                  id.empty() ? "no node" : "node " + id);
+        return print_json(json::object{{"leader", id ? json::value(id->value) : json::value()}});
+    const std::string name = id ? fmt::format("node {}", *id) : "no node";
+    if (options.to != 0 && id != NodeId(options.to))
+        print_out("asked node {} to lead; currently {} leads\n", options.to, name);
     else
-        print_out("{} leads\n", id.empty() ? "no node" : "node " + id);
+        print_out("{} leads\n", name);
     return ExitCode::ok;
 }
 
@@ -159,28 +185,21 @@ Result<ExitCode> leader(const QueryArguments& options) {
 
 void add_query_commands(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<QueryArguments>();
-    const auto command = [&](const char* name, const char* description,
-                             Result<ExitCode> (*act)(const QueryArguments&)) {
-        CLI::App* made = app.add_subcommand(name, description);
-        made->add_flag("--json", options->json, "Print JSON");
-        on_verb(*made, chosen, options, act);
-        return made;
+    const auto query = [&](const char* name, const char* summary,
+                           Result<ExitCode> (*act)(const QueryArguments&)) {
+        return CliCommand(app, name, summary).runs(chosen, options, act).json(options->json);
     };
-    CLI::App* balance_command = command("balance", "Show the balance of accounts", balance);
-    balance_command->add_option("account", options->accounts, "Addresses, or dev:0 to dev:9")
-        ->required();
-    add_rpc_option(*balance_command, options->connection);
-    balance_command = command("transaction", "Show what happened to a transaction", transaction);
-    balance_command->add_option("hash", options->transaction, "Hash of the transaction")
-        ->required();
-    add_rpc_option(*balance_command, options->connection);
-    add_rpc_option(*command("peers", "List the peers of a node", peers), options->connection);
-    add_rpc_option(*command("faults", "List members that were reported for faults", faults),
-                   options->connection);
-    balance_command = command("leader", "Show the leader, or transfer the leadership", leader);
-    balance_command->add_option("--to", options->to,
-                                "Id of the member that should lead (only raft, paxos)");
-    add_operator_options(*balance_command, options->operators);
+    query("balance", "Show the balance of accounts", balance)
+        .option("account", options->accounts, "Addresses, or dev:0 to dev:9", opt::required)
+        .rpc(options->connection);
+    query("transaction", "Show what happened to a transaction", transaction)
+        .option("hash", options->transaction, "Hash of the transaction", opt::required)
+        .rpc(options->connection);
+    query("peers", "List the peers of a node", peers).rpc(options->connection);
+    query("faults", "List members that were reported for faults", faults).rpc(options->connection);
+    query("leader", "Show the leader, or transfer the leadership", leader)
+        .option("--to", options->to, "Id of the member that should lead (only raft, paxos)")
+        .operator_listener(options->operators);
 }
 
 }  // namespace holdfast::app

@@ -1,6 +1,5 @@
 // holdfast transfer: sends one transfer and waits for its receipt, or many with --load.
 #include <csignal>
-#include <memory>
 #include <thread>
 
 #include <fmt/format.h>
@@ -31,6 +30,7 @@ struct TransferArguments {
     uint64_t seconds = 10;
     LoadOptions settings;
     TokenArguments token;
+    bool has_token = false;
 };
 
 LinkSendOptions link_options_of(const TransferArguments& options, const crypto::AccountKey& key) {
@@ -60,9 +60,11 @@ Result<ExitCode> transfer_elsewhere(const TransferArguments& options, const Remo
                   receipt.there == chain::BundleStatus::committed
                       ? ""
                       : fmt::format(": {} has not confirmed it yet", to.ledger));
+    else if (receipt.here == chain::BundleStatus::aborted && receipt.waits_for.empty())
+        print_out("{} was aborted: the money is back\n", name);
     else if (receipt.here == chain::BundleStatus::aborted)
-        print_out("{} was aborted: the money is back{}{}\n", name,
-                  receipt.waits_for.empty() ? "" : "\nThe last problem was at ", receipt.waits_for);
+        print_out("{} was aborted: the money is back\nThe last problem was at {}\n", name,
+                  receipt.waits_for);
     else
         print_out(
             "{} waits for {}{}{}\n"
@@ -153,7 +155,8 @@ Status check_development_money(const std::vector<std::string>& endpoints) {
                 "money on this ledger: give --key");
 }
 
-volatile std::sig_atomic_t is_interrupted = 0;
+/// A signal handler can reach only a global.
+volatile std::sig_atomic_t is_load_interrupted = 0;
 
 Result<ExitCode> run_load(TransferArguments options) {
     options.settings.endpoints = options.endpoints;
@@ -169,10 +172,10 @@ Result<ExitCode> run_load(TransferArguments options) {
     uint64_t before = 0;
     // After the first signal, the report is still printed. A second one ends the command at once.
     std::signal(SIGINT, [](int signal) {
-        is_interrupted = 1;
+        is_load_interrupted = 1;
         std::signal(signal, SIG_DFL);
     });
-    for (uint64_t second = 0; second < options.seconds && is_interrupted == 0; ++second) {
+    for (uint64_t second = 0; second < options.seconds && is_load_interrupted == 0; ++second) {
         std::this_thread::sleep_for(std::chrono::seconds(1));
         const uint64_t now = load.acknowledged();
         if (!options.json) print_err("{:>4} s  {:>7} per second\n", second + 1, now - before);
@@ -205,63 +208,56 @@ Result<ExitCode> run_load(TransferArguments options) {
     return done.unacknowledged == 0 && done.acknowledged > 0 ? ExitCode::ok : ExitCode::failed;
 }
 
+Result<ExitCode> transfer(const TransferArguments& options) {
+    if (options.has_token) return transfer_tokens(options);
+    return options.load ? run_load(options) : transfer_once(options);
+}
+
 }  // namespace
 
 void add_transfer_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<TransferArguments>();
-    CLI::App* command =
-        app.add_subcommand("transfer", "Send money or tokens, and wait for the receipt");
-    add_nodes_options(*command, options->connection);
-    command->add_option("--to", options->to,
-                        "Receiving account, or LEDGER:ACCOUNT on another ledger");
     options->ledgers = ledgers_in_environment();
-    command
-        ->add_option("--ledger", options->ledgers,
-                     "Node of another ledger, as NAME=HOST:PORT; may be repeated (default: "
-                     "HOLDFAST_LEDGERS)")
-        ->delimiter(',');
-    command->add_option("--money-of", options->asset,
-                        "Name of the ledger whose money to send (default: the payer's own)");
-    command->add_flag("--relayed,--carried", options->is_relayed,
-                      "To another ledger: only start the payment, and let nodes relay it");
-    command
-        ->add_option("--within", options->within_s,
-                     "To another ledger: seconds until an incomplete payment is returned")
-        ->capture_default_str();
-    command->add_option("--value", options->value,
-                        "Amount in wei, or for example 1.5ether or 20gwei");
-    command->add_option("--key", options->key,
-                        "Key of the payer: a file, a PKCS#11 URI, 0x..., or dev:0 to dev:9");
-    command->add_flag("--stamp", options->is_stamped,
-                      "Pay with work if the payer's quota of gas is used up");
-    add_wait_option(*command, options->wait_ms);
-    command->add_flag("--load", options->load,
-                      "Send many transfers for some time, and measure them");
-    command->add_option("--seconds", options->seconds, "With --load: duration in seconds")
-        ->capture_default_str();
-    command
-        ->add_option("--window", options->settings.window,
-                     "With --load: transfers in flight for each account")
-        ->capture_default_str()
-        ->check(CLI::Range(1, 500));
-    add_token_options(*command, options->token);
-    command
-        ->add_flag("--unchecked", options->is_unchecked,
-                   "To another ledger, or with --money-of: pay although the money cannot arrive "
-                   "now, or would be lost")
-        ->excludes("--token");
-    command->add_flag("--json", options->json, "Print the receipt or the measurements as JSON");
-    command->callback([options, command, &chosen] {
+    const auto check = [options](CLI::App& given) {
         options->endpoints = endpoints_of(options->connection);
-        if (!options->load && options->to.empty()) throw CLI::RequiredError("--to");
-        if (!options->load && options->key.empty()) throw CLI::RequiredError("--key");
-        if (command->count("--token") > 0) {
-            chosen = [options] { return transfer_tokens(*options); };
-            return;
-        }
-        if (!options->load && options->value.empty()) throw CLI::RequiredError("--value");
-        chosen = [options] { return options->load ? run_load(*options) : transfer_once(*options); };
-    });
+        options->has_token = given.count("--token") > 0;
+        if (options->load) return;
+        if (options->to.empty()) throw CLI::RequiredError("--to");
+        if (options->key.empty()) throw CLI::RequiredError("--key");
+        if (!options->has_token && options->value.empty()) throw CLI::RequiredError("--value");
+    };
+    CliCommand(app, "transfer", "Send money or tokens, and wait for the receipt")
+        .rpc_or_cluster(options->connection)
+        .option("--to", options->to, "Receiving account, or LEDGER:ACCOUNT on another ledger")
+        .option("--ledger", options->ledgers,
+                "Node of another ledger, as NAME=HOST:PORT; may be repeated (default: "
+                "HOLDFAST_LEDGERS)",
+                opt::comma_list)
+        .option("--money-of", options->asset,
+                "Name of the ledger whose money to send (default: the payer's own)")
+        .option("--relayed,--carried", options->is_relayed,
+                "To another ledger: only start the payment, and let nodes relay it")
+        .option("--within", options->within_s,
+                "To another ledger: seconds until an incomplete payment is returned",
+                opt::shows_default)
+        .option("--value", options->value, "Amount in wei, or for example 1.5ether or 20gwei")
+        .key(options->key, "the payer")
+        .option("--stamp", options->is_stamped,
+                "Pay with work if the payer's quota of gas is used up")
+        .wait_ms(options->wait_ms)
+        .option("--load", options->load, "Send many transfers for some time, and measure them")
+        .option("--seconds", options->seconds, "With --load: duration in seconds",
+                opt::shows_default)
+        .option("--window", options->settings.window,
+                "With --load: transfers in flight for each account", opt::shows_default,
+                CLI::Range(1, 500))
+        .with(add_token_options, options->token)
+        .option("--unchecked", options->is_unchecked,
+                "To another ledger, or with --money-of: pay although the money cannot arrive "
+                "now, or would be lost",
+                opt::excludes("--token"))
+        .json(options->json, "Print the receipt or the measurements as JSON")
+        .runs(chosen, options, transfer, check);
 }
 
 }  // namespace holdfast::app

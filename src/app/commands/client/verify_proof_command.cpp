@@ -1,7 +1,6 @@
 // holdfast verify-proof: checks a proof file. It needs only the hash of the genesis.
 #include <chrono>
 #include <ctime>
-#include <memory>
 
 #include <boost/json.hpp>
 #include <fmt/chrono.h>
@@ -216,23 +215,18 @@ Result<ExitCode> verify_file(const VerifyProofArguments& options) {
 
 void add_verify_proof_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<VerifyProofArguments>();
-    CLI::App* command = app.add_subcommand("verify-proof", "Check a proof offline");
-    command->add_option("file", options->file, "File with the proof")->required();
-    command
-        ->add_option("--genesis", options->genesis,
-                     "Hash of the ledger's genesis, from a source that you trust")
-        ->required();
-    CLI::Option* anchor =
-        command->add_option("--anchor", options->anchor,
-                            "Proof of the members by another ledger, from `holdfast proof anchor`. "
-                            "It detects stolen keys of former members");
-    command
-        ->add_option("--anchor-genesis", options->anchor_genesis,
-                     "Hash of the other ledger's genesis")
-        ->needs(anchor);
-    anchor->needs("--anchor-genesis");
-    command->add_flag("--json", options->json, "Print JSON");
-    on_verb(*command, chosen, options, verify_file);
+    CliCommand command(app, "verify-proof", "Check a proof offline");
+    command.option("file", options->file, "File with the proof", opt::required)
+        .option("--genesis", options->genesis,
+                "Hash of the ledger's genesis, from a source that you trust", opt::required)
+        .option("--anchor", options->anchor,
+                "Proof of the members by another ledger, from `holdfast proof anchor`. "
+                "It detects stolen keys of former members")
+        .option("--anchor-genesis", options->anchor_genesis, "Hash of the other ledger's genesis",
+                opt::needs("--anchor"))
+        .json(options->json)
+        .runs(chosen, options, verify_file);
+    command.app().get_option("--anchor")->needs("--anchor-genesis");
 }
 
 }  // namespace holdfast::app

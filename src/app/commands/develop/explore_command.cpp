@@ -1,6 +1,4 @@
 // holdfast explore: serves a node's API for an imported chain.
-#include <memory>
-
 #include <fmt/format.h>
 
 #include "api/http/server.h"
@@ -58,11 +56,10 @@ Result<ExitCode> run_explore(const ExploreArguments& options) {
 
 void add_explore_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<ExploreArguments>();
-    CLI::App* command = app.add_subcommand("explore", "Serve JSON-RPC for an imported chain");
-    command->add_option("folder", options->folder, "Folder that `holdfast import` created")
-        ->required();
-    add_serving_options(*command, options->serving);
-    on_verb(*command, chosen, options, run_explore);
+    CliCommand(app, "explore", "Serve JSON-RPC for an imported chain")
+        .option("folder", options->folder, "Folder that `holdfast import` created", opt::required)
+        .with(add_serving_options, options->serving)
+        .runs(chosen, options, run_explore);
 }
 
 }  // namespace holdfast::app

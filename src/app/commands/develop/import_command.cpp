@@ -1,7 +1,6 @@
 // holdfast import: executes the blocks of an Ethereum chain, and stores them for reading. After an
 // error, the earlier blocks stay, and the next run continues there.
 #include <fstream>
-#include <memory>
 
 #include <fmt/format.h>
 
@@ -9,6 +8,7 @@
 #include "app/config/data_folder.h"
 #include "app/config/genesis_file.h"
 #include "ethereum/chain/import.h"
+#include "storage/files.h"
 #include "storage/rocks_store.h"
 
 namespace holdfast::app {
@@ -88,9 +88,7 @@ Result<ExitCode> run_import(const ImportArguments& options) {
     std::error_code error;
     const bool is_new = !fs::exists(folder, error);
     fs::create_directories(folder, error);
-    if (error)
-        return fail(storage::errc::cannot_write,
-                    fmt::format("{}: {}", folder.string(), error.message()));
+    if (error) return storage::fail_at(storage::errc::cannot_write, folder, error);
     const auto store = TRY(storage::open_rocks_store(folder, {.create = is_new}));
     const auto import = TRY(ethereum::Import::open(*store, genesis));
     const Status added = add_all(*import, options.blocks);
@@ -111,18 +109,14 @@ Result<ExitCode> run_import(const ImportArguments& options) {
 
 void add_import_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<ImportArguments>();
-    CLI::App* command =
-        app.add_subcommand("import", "Execute and store the blocks of an Ethereum chain");
-    command
-        ->add_option("--genesis", options->genesis, "Genesis file of the chain, in geth's format")
-        ->required();
-    command
-        ->add_option("blocks", options->blocks, "File with the blocks, as `geth export` writes it")
-        ->required();
-    command
-        ->add_option("--out", options->out, "Folder for the chain: a new one, or one to continue")
-        ->required();
-    on_verb(*command, chosen, options, run_import);
+    CliCommand(app, "import", "Execute and store the blocks of an Ethereum chain")
+        .option("--genesis", options->genesis, "Genesis file of the chain, in geth's format",
+                opt::required)
+        .option("blocks", options->blocks, "File with the blocks, as `geth export` writes it",
+                opt::required)
+        .option("--out", options->out, "Folder for the chain: a new one, or one to continue",
+                opt::required)
+        .runs(chosen, options, run_import);
 }
 
 }  // namespace holdfast::app

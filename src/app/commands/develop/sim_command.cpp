@@ -2,14 +2,12 @@
 // same folder counts: one on the PATH could be of another release.
 #include <algorithm>
 #include <filesystem>
-#include <memory>
 
-#include <CLI/CLI.hpp>
 #include <fmt/format.h>
 #include <unistd.h>
 
 #include "app/cli/sim_options.h"
-#include "app/commands/commands.h"
+#include "app/commands/verbs.h"
 
 namespace holdfast::app {
 
@@ -39,11 +37,10 @@ Result<ExitCode> become_simulator(std::span<char*> command_line) {
 
 void add_sim_command(CLI::App& app, Run& chosen, std::span<char*> command_line) {
     const auto options = std::make_shared<SimArguments>();
-    CLI::App* command = app.add_subcommand("sim", sim_summary);
-    add_sim_options(*command, *options);
-    command->callback([options, command_line, &chosen] {
-        chosen = [command_line] { return become_simulator(command_line); };
-    });
+    CliCommand(app, "sim", sim_summary)
+        .with(add_sim_options, *options)
+        .runs(chosen, options,
+              [command_line](const SimArguments&) { return become_simulator(command_line); });
 }
 
 }  // namespace holdfast::app

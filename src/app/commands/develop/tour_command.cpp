@@ -1,17 +1,14 @@
 // holdfast tour: starts the smallest ledger that survives the loss of a node, kills its leader
 // under load, restarts it, and audits every disk.
 #include <chrono>
-#include <memory>
 #include <thread>
 
-#include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
 #include "app/backup/verify.h"
-#include "app/commands/commands.h"
+#include "app/commands/verbs.h"
 #include "app/config/data_folder.h"
 #include "app/config/development.h"
-#include "app/config/print.h"
 #include "app/lab/load.h"
 #include "app/lab/local_cluster.h"
 #include "app/lab/scratch.h"
@@ -245,16 +242,14 @@ class Tour {
 
 void add_tour_command(CLI::App& app, Run& chosen) {
     auto ledger = std::make_shared<InitOptions>();
-    CLI::App* command =
-        app.add_subcommand("tour", "Show how a ledger survives the loss of its leader");
-    add_ledger_options(*command, *ledger);
-    command->callback([ledger, &chosen] {
-        chosen = [ledger]() -> Result<ExitCode> {
-            Tour tour(*ledger);
-            TRY(tour.run());
-            return ExitCode::ok;
-        };
-    });
+    const auto run = [](const InitOptions& options) -> Result<ExitCode> {
+        Tour tour(options);
+        TRY(tour.run());
+        return ExitCode::ok;
+    };
+    CliCommand(app, "tour", "Show how a ledger survives the loss of its leader")
+        .with(add_ledger_options, *ledger)
+        .runs(chosen, ledger, run);
 }
 
 }  // namespace holdfast::app

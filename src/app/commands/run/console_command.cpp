@@ -35,9 +35,9 @@ Result<ExitCode> print_console_link(const std::string& config_file) {
 
 void add_console_command(CLI::App& app, Run& chosen) {
     auto config_file = std::make_shared<std::string>();
-    CLI::App* command = app.add_subcommand("console", "Print the link to a node's web console");
-    command->add_option("--config", *config_file, "The node's configuration")->required();
-    on_verb(*command, chosen, config_file, print_console_link);
+    CliCommand(app, "console", "Print the link to a node's web console")
+        .config(*config_file, "the node", opt::required)
+        .runs(chosen, config_file, print_console_link);
 }
 
 }  // namespace holdfast::app

@@ -1,21 +1,80 @@
 // holdfast local: runs a cluster on this machine until Ctrl-C. ./run starts it.
 #include <csignal>
-#include <memory>
 
 #include <fmt/format.h>
 #include <pthread.h>
 
-#include "app/commands/run/local_parts.h"
 #include "app/commands/verbs.h"
+#include "app/config/development.h"
+#include "app/config/genesis_file.h"
 #include "app/lab/lab.h"
 #include "app/lab/local_cluster.h"
 #include "app/lab/local_private.h"
+#include "app/links/link_arguments.h"
 #include "app/setup/init.h"
+#include "app/setup/new_node.h"
 
 namespace holdfast::app {
 namespace {
 
-constexpr uint64_t ready_timeout_ms = 60'000;
+constexpr uint64_t cluster_ready_timeout_ms = 60'000;
+constexpr size_t local_ledgers_max = 16;
+
+namespace fs = std::filesystem;
+
+std::string part_name(size_t number) {
+    return fmt::format("ledger{}", number + 1);
+}
+
+/// Creates "ledger1" and so on in the folder, unless they exist, each with the addresses of all
+/// others.
+Result<std::vector<fs::path>> make_parts(const InitOptions& options, size_t count) {
+    std::vector<fs::path> folders;
+    const size_t ports = std::max<size_t>(100, options.node_count() * ports_per_node);
+    TRY(check_ports(options.port_base, count * ports / ports_per_node));
+    const auto port_of = [&](size_t part) {
+        return static_cast<uint16_t>(options.port_base + part * ports);
+    };
+    std::string first;
+    for (size_t part = 0; part < count; ++part) {
+        InitOptions one = options;
+        one.out = options.out / part_name(part);
+        one.port_base = port_of(part);
+        one.rules = chain::newest_rules.number;
+        one.part = part;
+        one.family = first;
+        one.is_gas_free = true;
+        for (size_t other = 0; other < count; ++other)
+            if (other != part)
+                one.links.push_back(
+                    fmt::format("{}={}:{}", part_name(other), options.host, port_of(other)));
+        if (!fs::exists(one.out / "genesis.json")) TRY(init_ledger(one));
+        if (part == 0) {
+            const auto genesis = TRY(read_genesis(one.out / "genesis.json"));
+            first = to_hex0x(chain::genesis_hash(genesis).view());
+        }
+        folders.push_back(one.out);
+    }
+    return folders;
+}
+
+/// Links the running ledgers and spreads the accounts over them, unless that was done before. These
+/// are the steps that docs/develop/linked-ledgers.md describes for operators.
+Status join_parts(const std::vector<std::unique_ptr<LocalCluster>>& clusters) {
+    LinkArguments options;
+    for (size_t i = 0; i < clusters.size(); ++i)
+        options.ledgers.push_back(
+            fmt::format("{}={}", part_name(i), clusters[i]->nodes().front().api));
+    const auto nodes = TRY(connect_all(options));
+    const auto parts = TRY(nodes.back()->client().call("holdfast_parts"));
+    if (!parts.is_null()) return {};
+    // The operators of a development ledger have the public development keys.
+    for (const DevelopmentAccount& account : development_accounts())
+        options.keys.push_back(to_hex0x(account.key.view()));
+    options.key = options.keys.front();
+    TRY(register_ledgers(options, nodes));
+    return decide_parts(options, nodes);
+}
 
 struct LocalArguments {
     InitOptions init;
@@ -47,7 +106,7 @@ Result<Clusters> make_once(LocalArguments options) {
 
 Status start(const Clusters& clusters) {
     for (const auto& cluster : clusters) TRY(cluster->start_all());
-    for (const auto& cluster : clusters) TRY(cluster->wait_ready(ready_timeout_ms));
+    for (const auto& cluster : clusters) TRY(cluster->wait_ready(cluster_ready_timeout_ms));
     return clusters.size() > 1 ? join_parts(clusters) : Status{};
 }
 
@@ -147,25 +206,19 @@ Result<ExitCode> run_local(const LocalArguments& options) {
 
 void add_local_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<LocalArguments>();
-    CLI::App* command = app.add_subcommand("local", "Run a development cluster on this machine");
-    command
-        ->add_option("--data", options->data, "Folder of the cluster; created if it does not exist")
-        ->capture_default_str();
-    command->add_option("--nodes", options->init.nodes,
-                        "Number of nodes of a new cluster (default: 4 with bft, otherwise 3)");
-    command
-        ->add_option("--ledgers", options->ledgers,
-                     "Number of ledgers that accounts are spread over")
-        ->check(CLI::Range(size_t{1}, local_ledgers_max))
-        ->capture_default_str();
-    command
-        ->add_option("--private", options->private_members,
-                     "Also a private ledger of these members, as 1,2")
-        ->delimiter(',');
-    add_ledger_options(*command, options->init);
-    command->add_option("--port-base", options->init.port_base, "First port of a new cluster")
-        ->capture_default_str();
-    on_verb(*command, chosen, options, run_local);
+    CliCommand(app, "local", "Run a development cluster on this machine")
+        .option("--data", options->data, "Folder of the cluster; created if it does not exist",
+                opt::shows_default)
+        .option("--nodes", options->init.nodes,
+                "Number of nodes of a new cluster (default: 4 with bft, otherwise 3)")
+        .option("--ledgers", options->ledgers, "Number of ledgers that accounts are spread over",
+                CLI::Range(size_t{1}, local_ledgers_max), opt::shows_default)
+        .option("--private", options->private_members,
+                "Also a private ledger of these members, as 1,2", opt::comma_list)
+        .with(add_ledger_options, options->init)
+        .option("--port-base", options->init.port_base, "First port of a new cluster",
+                opt::shows_default)
+        .runs(chosen, options, run_local);
 }
 
 }  // namespace holdfast::app

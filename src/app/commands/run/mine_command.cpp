@@ -1,10 +1,8 @@
 // holdfast mine: starts, stops and shows mining.
-#include <memory>
-
 #include <fmt/format.h>
 
 #include "app/client/connection.h"
-#include "app/client/json_at.h"
+#include "app/client/status_response.h"
 #include "app/commands/verbs.h"
 
 namespace holdfast::app {
@@ -22,25 +20,17 @@ Result<ExitCode> mine(const MineArguments& options) {
     const auto client = TRY(connect_to(options.connection));
     json::array params;
     if (!options.action.empty()) params.emplace_back(options.action == "on");
-    const auto response = TRY(client->call("holdfast_mine", std::move(params)));
-    boost::system::error_code error;
-    const auto number = [&](const json::value& in, const char* path) {
-        const json::value* at = field_at(in, path);
-        return at == nullptr ? 0.0 : at->to_number<double>(error);
-    };
-    const json::value* on = field_at(response, "/on");
-    if (on == nullptr || !on->is_bool()) return fail(errc::rpc_malformed, client->url());
-    if (options.json) return print_json(response);
-    print_out("mining is {}: {:.0f} threads, {:.0f} hashes per second\n",
-              on->get_bool() ? "on" : "off", number(response, "/threads"),
-              number(response, "/hashesPerSecond"));
+    const auto response = client->call("holdfast_mine", std::move(params));
+    const auto mining = TRY(decode_response<StatusResponse::Mining>("holdfast_mine", response));
+    if (options.json) return print_json(*response);
+    print_out("mining is {}: {} threads, {} hashes per second\n", mining.is_on ? "on" : "off",
+              mining.threads, mining.hashes_per_second);
     print_out(
-        "a block is final after {:.0f} more blocks. Probability that an attacker still reverts "
-        "it:\n",
-        number(response, "/finalDepth"));
-    for (const json::value& one : list_at(response, "/reversal"))
-        print_out("  with {:.0f} % of all computing power: {:.2g} %\n",
-                  number(one, "/attackerPercent"), 100 * number(one, "/probability"));
+        "a block is final after {} more blocks. Probability that an attacker still reverts it:\n",
+        mining.final_depth);
+    for (const auto& one : mining.reversal)
+        print_out("  with {} % of all computing power: {:.2g} %\n", one.attacker_percent,
+                  100 * one.probability);
     return ExitCode::ok;
 }
 
@@ -48,12 +38,12 @@ Result<ExitCode> mine(const MineArguments& options) {
 
 void add_mine_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<MineArguments>();
-    CLI::App* command = app.add_subcommand("mine", "Start, stop or show mining");
-    command->add_option("action", options->action, "on or off (default: only show the state)")
-        ->check(CLI::IsMember({"on", "off"}));
-    command->add_flag("--json", options->json, "Print JSON");
-    add_operator_options(*command, options->connection);
-    on_verb(*command, chosen, options, mine);
+    CliCommand(app, "mine", "Start, stop or show mining")
+        .option("action", options->action, "on or off (default: only show the state)",
+                CLI::IsMember({"on", "off"}))
+        .json(options->json)
+        .operator_listener(options->connection)
+        .runs(chosen, options, mine);
 }
 
 }  // namespace holdfast::app

@@ -3,10 +3,8 @@
 
 #include <atomic>
 #include <csignal>
-#include <memory>
 #include <thread>
 
-#include <CLI/CLI.hpp>
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <pthread.h>
@@ -14,9 +12,8 @@
 
 #include "app/client/operators_line.h"
 #include "app/client/recovery_file.h"
-#include "app/commands/commands.h"
+#include "app/commands/verbs.h"
 #include "app/config/data_folder.h"
-#include "app/config/print.h"
 #include "app/node/logging.h"
 #include "app/node/service_manager.h"
 #include "base/mutex.h"
@@ -198,9 +195,9 @@ ExitCode run_node(const std::string& config_file, const EngineMaker& maker) {
 
 void add_node_command(CLI::App& app, Run& chosen) {
     auto file = std::make_shared<std::string>();
-    CLI::App* command = app.add_subcommand("node", "Run a node");
-    command->add_option("--config", *file, "config.toml of the node")->required();
-    command->callback([file, &chosen] { chosen = [file] { return run_node(*file); }; });
+    CliCommand(app, "node", "Run a node")
+        .config(*file, "the node", opt::required)
+        .runs(chosen, [file] { return run_node(*file); });
 }
 
 }  // namespace holdfast::app

@@ -1,6 +1,4 @@
 // holdfast genesis: checks a genesis file and summarizes it, for people and programs.
-#include <memory>
-
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
@@ -48,7 +46,7 @@ std::string text_of_tolerance(const chain::Genesis& genesis) {
                        genesis.members.members.size(), found.lying);
 }
 
-void print_text(const chain::Genesis& genesis, const std::vector<std::string>& warnings) {
+void print_summary(const chain::Genesis& genesis, const std::vector<std::string>& warnings) {
     print_out("hash      {}\nchain id  {}\nengine    {}\npurpose   {}\naccounts  {}\n",
               to_hex0x(chain::genesis_hash(genesis).view()), genesis.chain_id,
               chain::to_string(genesis.engine), genesis.dev ? "development" : "production",
@@ -122,7 +120,7 @@ Result<ExitCode> show(const GenesisArguments& options) {
     const auto genesis = TRY(read_genesis(options.file, warnings));
     warn_of_old_rules(genesis, warnings);
     if (options.json) return print_json(json_of(genesis, warnings));
-    print_text(genesis, warnings);
+    print_summary(genesis, warnings);
     if (options.connection.rpc.empty()) {
         print_parameters(genesis);
         return ExitCode::ok;
@@ -143,16 +141,15 @@ Result<ExitCode> print_hash(const GenesisArguments& options) {
 
 void add_genesis_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<GenesisArguments>();
-    CLI::App* command = app.add_subcommand("genesis", "Create, check or show a genesis file");
-    command->require_subcommand(1);
-    CLI::App* show_verb = command->add_subcommand("show", "Check a genesis file, and summarize it");
-    CLI::App* hash = command->add_subcommand("hash", "Print the hash that identifies the ledger");
-    for (CLI::App* verb : {show_verb, hash})
-        verb->add_option("file", options->file, "Genesis file")->capture_default_str();
-    add_rpc_option(*show_verb, options->connection);
-    show_verb->add_flag("--json", options->json, "Print JSON");
-    on_verb(*show_verb, chosen, options, show);
-    on_verb(*hash, chosen, options, print_hash);
+    CliCommand genesis(app, "genesis", "Create, check or show a genesis file");
+    genesis.verb("show", "Check a genesis file, and summarize it")
+        .runs(chosen, options, show)
+        .option("file", options->file, "Genesis file", opt::shows_default)
+        .rpc(options->connection)
+        .json(options->json);
+    genesis.verb("hash", "Print the hash that identifies the ledger")
+        .runs(chosen, options, print_hash)
+        .option("file", options->file, "Genesis file", opt::shows_default);
 }
 
 }  // namespace holdfast::app

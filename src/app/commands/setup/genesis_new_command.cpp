@@ -1,7 +1,6 @@
 // holdfast genesis new: creates a genesis from the files of all founders.
 #include <algorithm>
 #include <iostream>
-#include <memory>
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
@@ -119,32 +118,28 @@ Result<ExitCode> run_new(NewGenesisArguments options) {
 
 void add_genesis_new_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<NewGenesisArguments>();
-    CLI::App* command = app.get_subcommand("genesis")->add_subcommand(
-        "new", "Create a genesis from the files of its founders");
-    command
-        ->add_option("files", options->files,
-                     "memberN.json of each founder, from `holdfast init --founder`")
-        ->required();
-    add_ledger_options(*command, options->ledger);
-    add_demand_options(*command, options->ledger.demand);
-    command->add_option("--chain-id", options->ledger.chain_id,
-                        "Chain id, for wallets and signatures (default: a random unused one)");
-    command->add_option(
-        "--alloc", options->ledger.alloc,
-        "Initial balance, as ADDRESS=ETHER; may be repeated (other operators get 1000)");
-    command
-        ->add_option(
+    const auto complete = [options](CLI::App& given) {
+        if (given.count("--chain-id") == 0) options->ledger.chain_id = free_chain_id();
+        options->prompts = may_prompt_for_engine(given);
+    };
+    CliCommand(*app.get_subcommand("genesis"), "new",
+               "Create a genesis from the files of its founders")
+        .option("files", options->files,
+                "memberN.json of each founder, from `holdfast init --founder`", opt::required)
+        .with(add_ledger_options, options->ledger)
+        .with(add_demand_options, options->ledger.demand)
+        .option("--chain-id", options->ledger.chain_id,
+                "Chain id, for wallets and signatures (default: a random unused one)")
+        .option("--alloc", options->ledger.alloc,
+                "Initial balance, as ADDRESS=ETHER; may be repeated (other operators get 1000)")
+        .option(
             "--state", options->state,
-            "Import the accounts of another network from this file. Each founder needs it again")
-        ->check(CLI::ExistingFile);
-    command->add_option("--out", options->out, "File to write")->capture_default_str();
-    command->add_flag("-y,--yes", options->yes, "Ask no questions; without --engine, use bft");
-    command->add_flag("--json", options->json, "Print JSON, and ask no questions");
-    command->callback([options, command, &chosen] {
-        if (command->count("--chain-id") == 0) options->ledger.chain_id = free_chain_id();
-        options->prompts = may_prompt_for_engine(*command);
-        chosen = [options] { return run_new(*options); };
-    });
+            "Import the accounts of another network from this file. Each founder needs it again",
+            CLI::ExistingFile)
+        .option("--out", options->out, "File to write", opt::shows_default)
+        .option("-y,--yes", options->yes, "Ask no questions; without --engine, use bft")
+        .json(options->json, "Print JSON, and ask no questions")
+        .runs(chosen, options, run_new, complete);
 }
 
 }  // namespace holdfast::app

@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <iostream>
 #include <iterator>
-#include <memory>
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
@@ -38,6 +37,7 @@ struct InitArguments {
     bool discard_store = false, founder = false, prompts = false, yes = false, json = false;
     uint64_t id = 0;
     Config::Observer observer;
+    Result<ExitCode> (*begin)(const InitArguments&) = nullptr;  ///< what the options ask for
 };
 
 json::object member_json(const chain::Member& member, const std::filesystem::path& config) {
@@ -274,113 +274,98 @@ Result<ExitCode> restart_from_backup(const InitArguments& options) {
 }
 
 void add_beginning_options(CLI::App& command, InitArguments& options) {
-    command.add_option("--out", options.out, "Folder to create");
-    command.add_option("--nodes", options.ledger.nodes,
-                       "Number of members of the new ledger (default: 4 with bft, otherwise 3)");
-    add_ledger_options(command, options.ledger);
-    add_demand_options(command, options.ledger.demand);
-    command
-        .add_option("--chain-id", options.ledger.chain_id, "Chain id, for wallets and signatures")
-        ->capture_default_str();
-    command.add_flag("--dev", options.ledger.dev,
-                     "Fund the ten public development accounts. Never use them for real money");
-    command
-        .add_option("--host", options.ledger.host,
-                    "Address where the other members reach the nodes")
-        ->capture_default_str();
-    command
-        .add_option("--port-base", options.ledger.port_base,
-                    "API port of the first node. Each node uses three ports; the next node starts "
-                    "10 higher")
-        ->capture_default_str()
-        ->check(CLI::Range(0, 65'535));
-    command.add_option(
-        "--alloc", options.ledger.alloc,
-        "Initial balance, as ADDRESS=AMOUNT, in ether or such as 20gwei; may be repeated");
-    command
-        .add_option("--state", options.state,
-                    "Import the accounts of another network: a genesis.json of geth or Besu, or "
-                    "the output of `geth dump`. Founders and new members need the file too")
-        ->check(CLI::ExistingFile);
-    command.add_flag("-y,--yes", options.yes, "Ask no questions; without --engine, use bft");
-    command.add_flag("--json", options.json, "Print JSON, and ask no questions");
+    CliCommand(command)
+        .option("--out", options.out, "Folder to create")
+        .option("--nodes", options.ledger.nodes,
+                "Number of members of the new ledger (default: 4 with bft, otherwise 3)")
+        .with(add_ledger_options, options.ledger)
+        .with(add_demand_options, options.ledger.demand)
+        .option("--chain-id", options.ledger.chain_id, "Chain id, for wallets and signatures",
+                opt::shows_default)
+        .option("--dev", options.ledger.dev,
+                "Fund the ten public development accounts. Never use them for real money")
+        .option("--host", options.ledger.host, "Address where the other members reach the nodes",
+                opt::shows_default)
+        .option("--port-base", options.ledger.port_base,
+                "API port of the first node. Each node uses three ports; the next node starts "
+                "10 higher",
+                opt::shows_default, CLI::Range(0, 65'535))
+        .option("--alloc", options.ledger.alloc,
+                "Initial balance, as ADDRESS=AMOUNT, in ether or such as 20gwei; may be repeated")
+        .option("--state", options.state,
+                "Import the accounts of another network: a genesis.json of geth or Besu, or "
+                "the output of `geth dump`. Founders and new members need the file too",
+                CLI::ExistingFile)
+        .option("-y,--yes", options.yes, "Ask no questions; without --engine, use bft")
+        .json(options.json, "Print JSON, and ask no questions");
 }
 
 void add_member_options(CLI::App& command, InitArguments& options) {
-    command.add_flag("--founder", options.founder,
-                     "Create the folder of one of several founders, each with its own keys, and a "
-                     "file for the others. Needs --id and --host");
-    command.add_flag("--found", options.found,
-                     "Create block 0 and a journal for a founder. Needs --config, and --genesis "
-                     "unless the file is in place");
-    command.add_flag(
-        "--join", options.join,
-        "Create the folder of a new member. Needs --genesis and, except with pow, --id");
-    command
-        .add_flag("--observer", options.observer.on,
-                  "With --join: a node that checks every block, and has no vote")
-        ->needs("--join");
-    command
-        .add_option("--follow", options.observer.follow,
-                    "With --observer: id of the observer that sends it blocks (default: a member)")
-        ->needs("--observer");
-    command.add_option("--genesis", options.genesis, "genesis.json of the ledger to join or found");
-    command.add_option("--id", options.id,
-                       "Id of the founder or new member: a number that no member has ever had");
-    command.add_option("--rpc", options.rpc,
-                       "With --join: ask this node for the current members; host:port of its API");
-    command.add_option("--peer", options.peer,
-                       "With --join and pow: address for peers of any other node, as host:port");
+    CliCommand(command)
+        .option("--founder", options.founder,
+                "Create the folder of one of several founders, each with its own keys, and a "
+                "file for the others. Needs --id and --host")
+        .option("--found", options.found,
+                "Create block 0 and a journal for a founder. Needs --config, and --genesis "
+                "unless the file is in place")
+        .option("--join", options.join,
+                "Create the folder of a new member. Needs --genesis and, except with pow, --id")
+        .option("--observer", options.observer.on,
+                "With --join: a node that checks every block, and has no vote",
+                opt::needs("--join"))
+        .option("--follow", options.observer.follow,
+                "With --observer: id of the observer that sends it blocks (default: a member)",
+                opt::needs("--observer"))
+        .option("--genesis", options.genesis, "genesis.json of the ledger to join or found")
+        .id(options.id, "the founder or new member: a number that no member has ever had")
+        .option("--rpc", options.rpc,
+                "With --join: ask this node for the current members; host:port of its API")
+        .option("--peer", options.peer,
+                "With --join and pow: address for peers of any other node, as host:port");
 }
 
 void add_again_options(CLI::App& command, InitArguments& options) {
-    command.add_flag("--rejoin", options.rejoin,
-                     "Replace a node's store or journal if it is lost or damaged, and keep what is "
-                     "intact. Needs --config or --data");
-    command.add_flag("--refound", options.refound,
-                     "Restart a ledger that lost all disks, from the store in place, which must be "
-                     "the same for all members. Needs --config");
-    command.add_option("--address", options.addresses,
-                       "With --refound, for the first member: new address of a member, as "
-                       "ID=HOST:PORT; may be repeated");
-    command.add_option("--key", options.key,
-                       "With --refound: key file of the operator (default: keys/operator.key)");
-    command.add_option("--config", options.config,
-                       "config.toml of the node, for --found, --rejoin and --refound");
-    command.add_option("--data", options.data,
-                       "With --rejoin: data folder of the node, if config.toml is next to it");
-    command
-        .add_flag(
-            "--discard-store", options.discard_store,
-            "With --rejoin: set the store aside even if it seems intact, and keep the journal")
-        ->needs("--rejoin");
-    command.add_flag("--discard", options.discard,
-                     "With --rejoin: set journal and store aside even if they seem intact. With "
-                     "--refound: set only the journal aside, and keep its blocks");
+    CliCommand(command)
+        .option("--rejoin", options.rejoin,
+                "Replace a node's store or journal if it is lost or damaged, and keep what is "
+                "intact. Needs --config or --data")
+        .option("--refound", options.refound,
+                "Restart a ledger that lost all disks, from the store in place, which must be "
+                "the same for all members. Needs --config")
+        .option("--address", options.addresses,
+                "With --refound, for the first member: new address of a member, as "
+                "ID=HOST:PORT; may be repeated")
+        .option("--key", options.key,
+                "With --refound: key file of the operator (default: keys/operator.key)")
+        .config(options.config, "the node, for --found, --rejoin and --refound")
+        .option("--data", options.data,
+                "With --rejoin: data folder of the node, if config.toml is next to it")
+        .option("--discard-store", options.discard_store,
+                "With --rejoin: set the store aside even if it seems intact, and keep the journal",
+                opt::needs("--rejoin"))
+        .option("--discard", options.discard,
+                "With --rejoin: set journal and store aside even if they seem intact. With "
+                "--refound: set only the journal aside, and keep its blocks");
 }
 
 void add_restart_options(CLI::App& command, InitArguments& options) {
-    command
-        .add_option("--journal", options.journals,
-                    "With --refound, for the first member: copy of another member's folder "
-                    "data/journal, so that its blocks are kept; may be repeated")
-        ->needs("--refound");
-    command
-        .add_option("--observer-rpc", options.other_observers.addresses,
-                    "With --refound, for the first member: HOST:PORT of an observer's API, to "
-                    "check that it has no later block; may be repeated")
-        ->needs("--refound");
-    command
-        .add_option("--without-observer", options.other_observers.without,
-                    "With --refound, for the first member: ids of observers that are not asked, "
-                    "such as 5,6. Blocks that only they have are discarded")
-        ->delimiter(',')
-        ->needs("--refound");
-    command
-        .add_flag("--accept-loss", options.accept_loss,
-                  "With --refound: continue although a journal or store of this member has "
-                  "transactions that the restart cannot keep")
-        ->needs("--refound");
+    CliCommand(command)
+        .option("--journal", options.journals,
+                "With --refound, for the first member: copy of another member's folder "
+                "data/journal, so that its blocks are kept; may be repeated",
+                opt::needs("--refound"))
+        .option("--observer-rpc", options.other_observers.addresses,
+                "With --refound, for the first member: HOST:PORT of an observer's API, to "
+                "check that it has no later block; may be repeated",
+                opt::needs("--refound"))
+        .option("--without-observer", options.other_observers.without,
+                "With --refound, for the first member: ids of observers that are not asked, "
+                "such as 5,6. Blocks that only they have are discarded",
+                opt::comma_list, opt::needs("--refound"))
+        .option("--accept-loss", options.accept_loss,
+                "With --refound: continue although a journal or store of this member has "
+                "transactions that the restart cannot keep",
+                opt::needs("--refound"));
 }
 
 using InitAction = Result<ExitCode> (*)(const InitArguments&);
@@ -420,54 +405,49 @@ bool may_prompt_for_engine(const CLI::App& command) {
 }
 
 void add_ledger_options(CLI::App& command, InitOptions& options) {
-    command.add_option("--engine", options.engine, "How the nodes agree: bft, raft, paxos or pow")
-        ->capture_default_str();
     // A script whose `holdfast genesis hash` failed gives an empty one.
     const auto check_family = [](const std::string& hash) {
         return hash.empty() ? "give the hash that `holdfast genesis hash` prints" : "";
     };
-    command
-        .add_option("--family", options.family,
-                    "Share the money of the ledger with this genesis hash")
-        ->check(CLI::Validator(check_family, ""));
-    command.add_option("--part", options.part,
-                       "Number of this ledger, if accounts are spread over several");
-    command.add_flag("--free-gas", options.is_gas_free, "Charge no fees for transactions");
-    command.add_option("--rules", options.rules, "Rules of execution, by number")
-        ->capture_default_str();
-    command.add_option("--policy", options.policy,
-                       "With bft: how members are chosen: poa (default), pos or dpos");
-    command.add_option("--epoch-blocks", options.epoch_blocks,
-                       "With bft: members can change after this number of blocks (default: 256)");
-    command.add_option("--stake", options.stake_ether,
-                       "With pos and dpos: initial stake of each founder, in ether (default: 1)");
-    command.add_option(
-        "--interval-ms", options.interval_ms,
-        "With pow: milliseconds between blocks (default: 15000; for development 500)");
-    command.add_option(
-        "--hashes-per-second", options.hashes_per_second,
-        "With pow: maximum speed of each node (default: no limit; for development 20000)");
-    command.add_option("--final-depth", options.final_depth,
-                       "With pow: number of later blocks that make a block final (default: 40; for "
-                       "development 6)");
-    command.add_option("--contract", options.contracts,
-                       "Contract from block 0 on: create2, or ADDRESS=FILE with its code; may be "
-                       "repeated");
+    CliCommand(command)
+        .option("--engine", options.engine, "How the nodes agree: bft, raft, paxos or pow",
+                opt::shows_default)
+        .option("--family", options.family, "Share the money of the ledger with this genesis hash",
+                opt::checked_by(check_family))
+        .option("--part", options.part,
+                "Number of this ledger, if accounts are spread over several")
+        .option("--free-gas", options.is_gas_free, "Charge no fees for transactions")
+        .option("--rules", options.rules, "Rules of execution, by number", opt::shows_default)
+        .option("--policy", options.policy,
+                "With bft: how members are chosen: poa (default), pos or dpos")
+        .option("--epoch-blocks", options.epoch_blocks,
+                "With bft: members can change after this number of blocks (default: 256)")
+        .option("--stake", options.stake_ether,
+                "With pos and dpos: initial stake of each founder, in ether (default: 1)")
+        .option("--interval-ms", options.interval_ms,
+                "With pow: milliseconds between blocks (default: 15000; for development 500)")
+        .option("--hashes-per-second", options.hashes_per_second,
+                "With pow: maximum speed of each node (default: no limit; for development 20000)")
+        .option("--final-depth", options.final_depth,
+                "With pow: number of later blocks that make a block final (default: 40; for "
+                "development 6)")
+        .option("--contract", options.contracts,
+                "Contract from block 0 on: create2, or ADDRESS=FILE with its code; may be "
+                "repeated");
 }
 
 void add_init_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<InitArguments>();
-    CLI::App* command =
-        app.add_subcommand("init", "Create a ledger or a node, or replace lost data");
-    add_beginning_options(*command, *options);
-    add_member_options(*command, *options);
-    add_again_options(*command, *options);
-    add_restart_options(*command, *options);
-    command->callback([options, command, &chosen] {
-        const auto begin = choose(*command, *options);
-        options->prompts = may_prompt_for_engine(*command);
-        chosen = [options, begin] { return begin(*options); };
-    });
+    const auto complete = [options](CLI::App& given) {
+        options->begin = choose(given, *options);
+        options->prompts = may_prompt_for_engine(given);
+    };
+    CliCommand(app, "init", "Create a ledger or a node, or replace lost data")
+        .with(add_beginning_options, *options)
+        .with(add_member_options, *options)
+        .with(add_again_options, *options)
+        .with(add_restart_options, *options)
+        .runs(chosen, [options] { return options->begin(*options); }, complete);
 }
 
 }  // namespace holdfast::app

@@ -1,12 +1,9 @@
 // holdfast install: turns a node's folder into a service of this machine.
 #include <algorithm>
-#include <memory>
 
-#include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include "app/commands/commands.h"
-#include "app/config/print.h"
+#include "app/commands/verbs.h"
 #include "app/setup/install_node.h"
 
 namespace holdfast::app {
@@ -50,16 +47,13 @@ Result<ExitCode> install(const std::string& folder, const std::string& name) {
 void add_install_command(CLI::App& app, Run& chosen) {
     auto folder = std::make_shared<std::string>();
     auto name = std::make_shared<std::string>();
-    CLI::App* command =
-        app.add_subcommand("install", "Install a node as a service of this machine");
-    command->add_option("folder", *folder, "Folder of the node, as created by `holdfast init`")
-        ->required();
-    command
-        ->add_option("--name", *name,
-                     "Name of an additional node on this machine: its service is holdfast@NAME")
-        ->check(CLI::Validator(check_name, ""));
-    command->callback(
-        [folder, name, &chosen] { chosen = [folder, name] { return install(*folder, *name); }; });
+    CliCommand(app, "install", "Install a node as a service of this machine")
+        .option("folder", *folder, "Folder of the node, as created by `holdfast init`",
+                opt::required)
+        .option("--name", *name,
+                "Name of an additional node on this machine: its service is holdfast@NAME",
+                opt::checked_by(check_name))
+        .runs(chosen, [folder, name] { return install(*folder, *name); });
 }
 
 }  // namespace holdfast::app

@@ -1,6 +1,4 @@
 // holdfast key: works without a running node.
-#include <memory>
-
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
@@ -101,39 +99,30 @@ Result<ExitCode> rewrite_keys(const std::vector<std::string>& files, KeyForm for
 
 void add_key_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<KeyArguments>();
-    CLI::App* command = app.add_subcommand("key", "Create, show or encrypt keys");
-    command->require_subcommand(1);
-    for (const bool makes : {true, false}) {
-        CLI::App* verb = command->add_subcommand(
-            makes ? "new" : "show", makes ? "Create a key file, with mode 0600"
-                                          : "Print the public key or the account of a key file");
-        const CLI::Option* kind =
-            verb->add_option(
-                    "--kind", options->kind,
-                    "Kind of key: node (Ed25519, for voting and transport) or account (secp256k1)")
-                ->check(CLI::IsMember({"node", "account"}))
-                ->capture_default_str();
-        verb->add_option("file", options->file,
-                         makes ? "Key file to create, or PKCS#11 URI of a key in a device"
-                               : "Key file to read, or PKCS#11 URI")
-            ->required();
-        verb->add_flag("--json", options->json, "Print JSON");
-        if (makes) verb->add_flag("--encrypt", options->encrypt, "Encrypt it under a passphrase");
-        verb->callback([options, kind, makes, &chosen] {
-            options->kind_given = kind->count() > 0;
-            chosen = [options, makes] { return makes ? new_key(*options) : show_key(*options); };
-        });
-    }
-    for (const KeyForm form : {KeyForm::encrypted, KeyForm::plain}) {
-        const bool encrypts = form == KeyForm::encrypted;
-        CLI::App* verb = command->add_subcommand(
-            encrypts ? "encrypt" : "decrypt",
-            encrypts ? "Encrypt key files under a passphrase" : "Remove this encryption");
-        verb->add_option("file", options->files, "Key files")->required();
-        verb->callback([options, form, &chosen] {
-            chosen = [options, form] { return rewrite_keys(options->files, form); };
-        });
-    }
+    CliCommand key(app, "key", "Create, show or encrypt keys");
+    const auto of_one_key = [&](const char* name, const char* summary, auto act, const char* file) {
+        const auto note_kind = [options](CLI::App& given) {
+            options->kind_given = given.count("--kind") > 0;
+        };
+        return key.verb(name, summary)
+            .runs(chosen, options, act, note_kind)
+            .option("--kind", options->kind,
+                    "Kind of key: node (Ed25519, for voting and transport) or account (secp256k1)",
+                    CLI::IsMember({"node", "account"}), opt::shows_default)
+            .option("file", options->file, file, opt::required)
+            .json(options->json);
+    };
+    of_one_key("new", "Create a key file, with mode 0600", new_key,
+               "Key file to create, or PKCS#11 URI of a key in a device")
+        .option("--encrypt", options->encrypt, "Encrypt it under a passphrase");
+    of_one_key("show", "Print the public key or the account of a key file", show_key,
+               "Key file to read, or PKCS#11 URI");
+    key.verb("encrypt", "Encrypt key files under a passphrase")
+        .runs(chosen, [options] { return rewrite_keys(options->files, KeyForm::encrypted); })
+        .option("file", options->files, "Key files", opt::required);
+    key.verb("decrypt", "Remove this encryption")
+        .runs(chosen, [options] { return rewrite_keys(options->files, KeyForm::plain); })
+        .option("file", options->files, "Key files", opt::required);
 }
 
 }  // namespace holdfast::app

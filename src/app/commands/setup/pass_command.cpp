@@ -1,6 +1,4 @@
 // holdfast pass: creates a pass for nodes that answer only readers.
-#include <memory>
-
 #include <fmt/chrono.h>
 
 #include "app/client/connection.h"
@@ -33,14 +31,12 @@ Result<ExitCode> print_pass(const PassArguments& options) {
 
 void add_pass_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<PassArguments>();
-    CLI::App* command =
-        app.add_subcommand("pass", "Create a pass that lets a client read the ledger");
-    add_rpc_option(*command, options->connection);
-    add_key_option(*command, options->key, "the account");
-    command->add_option("--days", options->days, "Days that the pass is valid")
-        ->check(CLI::Range(uint64_t{1}, days_max))
-        ->capture_default_str();
-    on_verb(*command, chosen, options, print_pass);
+    CliCommand(app, "pass", "Create a pass that lets a client read the ledger")
+        .rpc(options->connection)
+        .key(options->key, "the account", opt::required)
+        .option("--days", options->days, "Days that the pass is valid",
+                CLI::Range(uint64_t{1}, days_max), opt::shows_default)
+        .runs(chosen, options, print_pass);
 }
 
 }  // namespace holdfast::app
