@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 
 #include "app/client/decimal.h"
-#include "app/client/json_at.h"
 #include "base/saved_text.h"
 #include "chain/proposals/change.h"
 #include "crypto/typed_address.h"
@@ -22,24 +21,17 @@ bool has_contract(const KnownAsset& asset) {
     return asset.token && !asset.token->origin.is_zero();
 }
 
-/// Null: the contract is gone, or its view fails. A node that refuses the call itself gives its
-/// error a name, and a failed execution has none.
+/// Null: the contract is gone, or its view fails.
 Result<std::optional<uint8_t>> fetch_decimals(LinkedNode& home, const Address& contract) {
     constexpr uint64_t gas = 21'064 + 300'000;  // for the view, as much as the token link gives it
-    const auto output = home.client().call(
+    const auto output = home.client().fetch<Bytes>(
         "eth_call", {boost::json::object{{"to", to_hex0x(contract.view())},
                                          {"gas", U256(gas).to_hex_quantity()},
                                          {"data", to_hex0x(ledger::abi::selector("decimals()"))}},
                      "latest"});
-    if (!output) {
-        const CallError& error = output.error();
-        if (error.code == errc::rpc_refused && error.http_status == 0 && error.name.empty())
-            return std::nullopt;
-        return std::unexpected(error);
-    }
-    const auto bytes = from_hex(string_at(*output, ""));
-    if (!bytes || bytes->size() < ledger::abi::word_bytes) return std::nullopt;
-    const U256 word = ledger::abi::Decoder(*bytes).number();
+    if (!output && !is_failed_execution(output.error())) return std::unexpected(output.error());
+    if (!output || output->size() < ledger::abi::word_bytes) return std::nullopt;
+    const U256 word = ledger::abi::Decoder(*output).number();
     if (word > U256(UINT8_MAX)) return std::nullopt;
     return static_cast<uint8_t>(word.low64());
 }

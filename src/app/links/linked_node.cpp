@@ -8,7 +8,6 @@
 #include <fmt/format.h>
 
 #include "app/client/fetch_status.h"
-#include "app/client/json_at.h"
 #include "app/client/member_changes.h"
 #include "app/client/recoveries.h"
 #include "app/client/sender.h"
@@ -31,61 +30,102 @@ std::unexpected<Error> malformed(const RpcClient& client, std::string_view what)
     return fail(errc::rpc_malformed, fmt::format("{}: {}", client.url(), what));
 }
 
-Hash32 hash_at(const json::value& response, const char* path) {
-    return fixed_from_hex<Hash32>(text_at(response, path)).value_or(Hash32{});
-}
-
-chain::BundleStatus status_from(std::string_view name) {
+std::optional<chain::BundleStatus> status_from(std::string_view name) {
     for (uint8_t one = 0; one <= static_cast<uint8_t>(chain::BundleStatus::aborted); ++one)
         if (to_string(static_cast<chain::BundleStatus>(one)) == name)
             return static_cast<chain::BundleStatus>(one);
-    return chain::BundleStatus::unknown;
+    return std::nullopt;
 }
 
-/// Only a ledger with proof of work reports it separately.
-const json::object* newest_of(const json::value& response) {
-    const json::value* found = field_at(response, "/newest");
-    return found == nullptr ? nullptr : found->if_object();
-}
+struct ShownPart : ledger::BundlePart {
+    void read(Fields& json) {
+        json.parsed("fate", record.status, status_from)("heard", record.reporters)("time", time);
+        // A release that does not write these has no rules that set them.
+        json.if_present("awaited", record.awaited).if_present("kept", record.is_kept);
+    }
+};
 
-ledger::BundlePart part_at(const json::value& response) {
-    return {.record = {.status = status_from(text_at(response, "/fate")),
-                       .reporters = number_at(response, "/heard"),
-                       .awaited = number_at(response, "/awaited"),
-                       .is_kept = is_true_at(response, "/kept"),
-                       .place = 0,
-                       .since = {}},
-            .time = number_at(response, "/time")};
-}
+/// holdfast_bundle.
+struct ShownBundle {
+    ShownPart part;
+    std::optional<ShownPart> newest;  ///< only a ledger with proof of work reports it separately
+    std::optional<Bytes> statement;   ///< null while such a ledger has no final block
+    void read(Fields& json) {
+        part.read(json);
+        json("newest", newest)("word", statement);
+        if (!newest && !statement) json.refuse("word", "a statement about the bundle");
+    }
+};
 
 Result<links::Report> report_in(const RpcClient& client, const RpcResponse& response) {
-    if (!response) return std::unexpected(response.error());
-    links::Report report{.part = part_at(*response), .statement = {}, .newest = {}};
-    const json::object* newest = newest_of(*response);
-    report.newest = newest == nullptr ? report.part : part_at(*newest);
-    const std::string text = text_at(*response, "/word");
-    if (text.empty() && newest != nullptr) return report;  // no block is final yet
-    const auto bytes = from_hex(text);
-    auto statement = bytes ? chain::decode_storage_proof(*bytes) : fail(errc::rpc_malformed);
+    const auto shown = TRY(decode_response<ShownBundle>("holdfast_bundle", response));
+    links::Report report{
+        .part = shown.part, .statement = {}, .newest = shown.newest.value_or(shown.part)};
+    if (!shown.statement) return report;
+    auto statement = chain::decode_storage_proof(*shown.statement);
     if (!statement) return malformed(client, "the statement about a bundle is invalid");
     report.statement = std::move(*statement);
     return report;
 }
 
-ledger::TrackedChain tracked_chain_in(const json::value& link, const json::array& milestones) {
-    ledger::TrackedChain tracked;
-    tracked.pow.final_depth = number_at(link, "/finalDepth");
-    tracked.pow.interval_ms = number_at(link, "/intervalMs");
-    tracked.work = amount_at(link, "/work");
-    for (const json::value& one : milestones) {
-        tracked.milestones.push_back({.height = Height(number_at(one, "/height")),
-                                      .since = number_at(one, "/since"),
-                                      .checkpoint = hash_at(one, "/mark")});
-        if (tracked.milestones.back().height.value <= number_at(link, "/height"))
-            tracked.final = tracked.milestones.size() - 1;
+/// An entry of holdfast_linkedLedgers.
+struct ShownLink {
+    struct Milestone : ledger::TrackedBlock {
+        void read(Fields& json) { json("height", height)("since", since)("mark", checkpoint); }
+    };
+    Hash32 name;
+    links::FollowStatus followed;
+
+    void read(Fields& json) {
+        ledger::Link& link = followed.link;
+        std::string engine;
+        std::vector<Milestone> milestones;
+        json("ledger", name)("engine", engine)("height", link.height)("members", link.members);
+        // Any account can link a ledger. An engine of a later release must not hide the others.
+        link.engine = chain::engine_kind_from(engine).value_or(chain::EngineKind::bft);
+        json.if_present("milestones", milestones);
+        if (milestones.empty()) return;
+        ledger::TrackedChain& tracked = followed.tracked.emplace();
+        json("finalDepth", tracked.pow.final_depth)("intervalMs", tracked.pow.interval_ms);
+        json("work", tracked.work);
+        for (const Milestone& one : milestones) {
+            if (one.height <= link.height) tracked.final = tracked.milestones.size();
+            tracked.milestones.push_back(one);
+        }
     }
-    return tracked;
-}
+};
+
+/// An entry of holdfast_memberSteps.
+struct ShownStep {
+    Height height;
+    Bytes encoded;
+    void read(Fields& json) { json("height", height)("step", encoded); }
+};
+
+/// holdfast_workOnTop.
+struct ShownWork : links::ConfirmingWork {
+    void read(Fields& json) {
+        json("mark", checkpoint)("head", head)("work", work).if_present("run", run);
+    }
+};
+
+/// holdfast_astray.
+struct ShownMisplaced : ledger::MisplacedPage {
+    struct Account : ledger::MisplacedAccount {
+        void read(Fields& json) { json("account", account)("balance", balance)("home", home); }
+    };
+    void read(Fields& json) {
+        std::vector<Account> shown;
+        // Before rules 6 no money could be moved to contracts, so older releases list none.
+        json.quantity("next", next)("accounts", shown).if_present("contracts", contracts);
+        accounts.assign(shown.begin(), shown.end());
+    }
+};
+
+/// holdfast_rules.
+struct ShownRules : chain::RuleSet {
+    void read(Fields& json) { json("rules", number); }
+};
 
 std::vector<json::array> each(const std::vector<Address>& accounts, const char* block = nullptr) {
     std::vector<json::array> params;
@@ -133,6 +173,23 @@ Status check_links_rules(std::string_view where, chain::RuleSet rules) {
                             where, rules.number));
 }
 
+bool is_failed_execution(const CallError& error) {
+    return error.rpc_code != 0 && error.http_status == 0 && error.name.empty();
+}
+
+CallResult<std::vector<LogResponse>> fetch_link_logs(RpcClient& client,
+                                                     const std::vector<Hash32>& topics,
+                                                     std::optional<Height> from,
+                                                     std::optional<Height> upto) {
+    json::array wanted;
+    for (const Hash32& topic : topics) wanted.emplace_back(to_hex0x(topic.view()));
+    json::object filter{{"address", to_hex0x(ledger::links_address().view())},
+                        {"topics", std::move(wanted)},
+                        {"fromBlock", from ? U256(from->value).to_hex_quantity() : "earliest"}};
+    if (upto) filter["toBlock"] = U256(upto->value).to_hex_quantity();
+    return client.fetch<std::vector<LogResponse>>("eth_getLogs", {filter});
+}
+
 LinkedNode::LinkedNode(const LedgerEndpoint& place)
     : place_(place), client_(place.endpoint, timeout_ms) {
     if (place.key) client_.read_as(*place.key);
@@ -143,21 +200,23 @@ Result<std::unique_ptr<LinkedNode>> LinkedNode::connect(const LedgerEndpoint& pl
     std::unique_ptr<LinkedNode> node(new LinkedNode(place));
     const auto rules = TRY(node->rules());
     TRY(check_links_rules(node->client_.url(), rules));
-    const auto status = TRY(node->client_.call("holdfast_home", {to_hex0x(Address{}.view())}));
-    const auto ledger = fixed_from_hex<Hash32>(text_at(status, "/ledger"));
-    if (!ledger) return malformed(node->client_, "a ledger without a name");
-    node->ledger_ = *ledger;
-    const auto nothing = node->client_.call("holdfast_bundle", {to_hex0x(Hash32{}.view())});
-    // A new private ledger refuses this until it has a certificate. Silence says nothing.
-    if (!nothing && nothing.error().code == errc::rpc_unreachable)
+    node->ledger_ = TRY(node->home({})).ledger;
+    const auto nothing =
+        node->client_.fetch<ShownBundle>("holdfast_bundle", {to_hex0x(Hash32{}.view())});
+    // A new private ledger refuses this until it has a certificate.
+    if (!nothing && nothing.error().code != errc::rpc_refused)
         return std::unexpected(nothing.error());
-    node->is_final_by_work_ = nothing && newest_of(*nothing) != nullptr;
+    node->is_final_by_work_ = nothing && nothing->newest;
     return node;
 }
 
+CallResult<LinkedNode::Home> LinkedNode::home(const Address& account) {
+    return client_.fetch<Home>("holdfast_home", {to_hex0x(account.view())});
+}
+
 Result<bool> LinkedNode::is_private() {
-    const auto status = TRY(fetch_status(client_));
-    const auto engine = chain::engine_kind_from(text_at(status, "/engine"));
+    const auto status = TRY(fetch_whole_status(client_));
+    const auto engine = chain::engine_kind_from(status.facts->engine);
     return engine && chain::traits_of(*engine).is_private;
 }
 
@@ -172,9 +231,8 @@ Result<Hash32> LinkedNode::instance() {
 
 Status LinkedNode::confirm_newest() {
     if (is_final_by_work_) return {};
-    client_.read_surely(true);
+    const RpcClient::SureReads sure(client_);
     const auto read = slot(ledger::open_count_slot());
-    client_.read_surely(false);
     if (read) return {};
     return fail(read.error().code,
                 fmt::format("the node of {} cannot confirm that it has the newest block, so name "
@@ -193,27 +251,25 @@ Result<std::vector<Hash32>> LinkedNode::open_names() {
     for (;;) {
         json::array params{U256(names.size()).to_hex_quantity()};
         if (is_brief) params.emplace_back(true);
-        const auto response = client_.call("holdfast_openBundles", std::move(params));
+        const auto response =
+            client_.fetch<std::vector<ListedBundle>>("holdfast_openBundles", std::move(params));
         if (!response && is_brief && response.error().code == errc::rpc_refused) {
             is_brief = false;
             continue;
         }
         if (!response) return std::unexpected(response.error());
-        if (!response->is_array()) return malformed(client_, "no list of bundles");
-        if (response->get_array().empty()) return names;
-        for (const json::value& one : response->get_array()) names.push_back(hash_at(one, "/name"));
+        if (response->empty()) return names;
+        for (const ListedBundle& one : *response) names.push_back(one.name);
     }
 }
 
 CallResult<size_t> LinkedNode::read_bundles(uint64_t from, std::map<Hash32, chain::Bundle>& into) {
-    const auto response = TRY(client_.call("holdfast_openBundles", {U256(from).to_hex_quantity()}));
-    if (!response.is_array()) return malformed(client_, "no list of bundles");
-    for (const json::value& one : response.get_array()) {
-        const auto bytes = from_hex(text_at(one, "/bundle"));
-        auto bundle = bytes ? chain::decode_bundle(*bytes) : fail(errc::rpc_malformed);
-        if (bundle) into.emplace(bundle->name(), std::move(*bundle));
-    }
-    return response.get_array().size();
+    const auto page = TRY(client_.fetch<std::vector<ListedBundle>>("holdfast_openBundles",
+                                                                   {U256(from).to_hex_quantity()}));
+    for (const ListedBundle& one : page)
+        if (auto bundle = chain::decode_bundle(one.encoded.value_or(Bytes{})))
+            into.emplace(bundle->name(), std::move(*bundle));
+    return page.size();
 }
 
 CallResult<std::map<Hash32, chain::Bundle>> LinkedNode::fetch_open_bundles(
@@ -237,21 +293,15 @@ Result<links::NewBundles> LinkedNode::new_bundles(std::optional<Height> from) {
     constexpr uint64_t blocks_max = 1000;
     if (!from || from->value > head || head - from->value > blocks_max) return found;
     if (is_final_by_work_) {  // a block that is not final may be replaced by another one
-        const auto final = TRY(client_.call("eth_getBlockByNumber", {"finalized", false}));
-        found.next = std::max(*from, Height(amount_at(final, "/number").low64() + 1));
+        const auto final =
+            TRY(client_.fetch<BlockResponse>("eth_getBlockByNumber", {"finalized", false}));
+        found.next = std::max(*from, final.number.next());
     }
-    const auto logs = TRY(client_.call(
-        "eth_getLogs",
-        {json::object{{"address", to_hex0x(ledger::links_address().view())},
-                      {"topics", {to_hex0x(ledger::abi::topic(ledger::bundle_begun_event).view())}},
-                      {"fromBlock", U256(from->value).to_hex_quantity()},
-                      {"toBlock", U256(head).to_hex_quantity()}}}));
-    if (!logs.is_array()) return malformed(client_, "no list of logs");
-    for (const json::value& log : logs.get_array()) {
-        const auto data = from_hex(text_at(log, "/data"));
-        auto bundle = data ? ledger::bundle_in(*data) : std::nullopt;
-        if (bundle) found.bundles.push_back(std::move(*bundle));
-    }
+    const auto logs = TRY(fetch_link_logs(client_, {ledger::abi::topic(ledger::bundle_begun_event)},
+                                          from, Height(head)));
+    for (const LogResponse& one : logs)
+        if (auto bundle = ledger::bundle_in(one.log.data))
+            found.bundles.push_back(std::move(*bundle));
     return found;
 }
 
@@ -273,20 +323,9 @@ Result<std::vector<links::Report>> LinkedNode::reports(const std::vector<Hash32>
 }
 
 Result<std::map<Hash32, links::FollowStatus>> LinkedNode::followed() {
-    const auto response = TRY(client_.call("holdfast_linkedLedgers"));
-    if (!response.is_array()) return malformed(client_, "no list of ledgers");
+    auto shown = TRY(client_.fetch<std::vector<ShownLink>>("holdfast_linkedLedgers"));
     std::map<Hash32, links::FollowStatus> all;
-    for (const json::value& one : response.get_array()) {
-        links::FollowStatus followed{
-            .link = {.engine = chain::engine_kind_from(text_at(one, "/engine"))
-                                   .value_or(chain::EngineKind::bft),
-                     .height = Height(number_at(one, "/height")),
-                     .members = hash_at(one, "/members"),
-                     .instance = {}}};
-        if (const json::array& milestones = list_at(one, "/milestones"); !milestones.empty())
-            followed.tracked = tracked_chain_in(one, milestones);
-        all.emplace(hash_at(one, "/ledger"), std::move(followed));
-    }
+    for (ShownLink& one : shown) all.emplace(one.name, std::move(one.followed));
     return all;
 }
 
@@ -306,26 +345,21 @@ Result<std::vector<chain::MemberStep>> LinkedNode::member_steps(const ledger::Li
 }
 
 Result<std::vector<ledger::MemberStepAt>> LinkedNode::steps_after(Height after) {
-    const auto response =
-        TRY(client_.call("holdfast_memberSteps", {U256(after.value).to_hex_quantity()}));
-    if (!response.is_array()) return malformed(client_, "no list of steps");
+    const auto shown = TRY(client_.fetch<std::vector<ShownStep>>(
+        "holdfast_memberSteps", {U256(after.value).to_hex_quantity()}));
     std::vector<ledger::MemberStepAt> steps;
-    for (const json::value& one : response.get_array()) {
-        const auto bytes = from_hex(text_at(one, "/step"));
-        auto step = bytes ? chain::decode_member_step(*bytes) : fail(errc::rpc_malformed);
+    for (const ShownStep& one : shown) {
+        auto step = chain::decode_member_step(one.encoded);
         if (!step) return malformed(client_, "a change of its members is invalid");
-        steps.push_back({.height = Height(number_at(one, "/height")), .step = std::move(*step)});
+        steps.push_back({.height = one.height, .step = std::move(*step)});
     }
     return steps;
 }
 
 Result<Bytes> LinkedNode::encoded_genesis() {
-    const auto genesis = TRY(client_.call("holdfast_encodedGenesis"));
-    auto bytes =
-        genesis.is_string() ? from_hex(std::string_view(genesis.get_string())) : std::nullopt;
-    if (!bytes) return malformed(client_, "no encoded genesis");
-    if (crypto::sha256(*bytes) != ledger_) return malformed(client_, "another ledger's genesis");
-    return std::move(*bytes);
+    auto bytes = TRY(client_.fetch<Bytes>("holdfast_encodedGenesis"));
+    if (crypto::sha256(bytes) != ledger_) return malformed(client_, "another ledger's genesis");
+    return bytes;
 }
 
 Result<bool> LinkedNode::is_gas_free() {
@@ -333,52 +367,27 @@ Result<bool> LinkedNode::is_gas_free() {
 }
 
 Result<links::ConfirmingWork> LinkedNode::confirming_work(Height height, uint64_t headers_max) {
-    const auto response =
-        TRY(client_.call("holdfast_workOnTop", {U256(height.value).to_hex_quantity(),
-                                                U256(headers_max).to_hex_quantity()}));
-    return links::ConfirmingWork{.checkpoint = hash_at(response, "/mark"),
-                                 .head = Height(number_at(response, "/head")),
-                                 .work = amount_at(response, "/work"),
-                                 .run = from_hex(text_at(response, "/run")).value_or(Bytes())};
+    return client_.fetch<ShownWork>("holdfast_workOnTop", {U256(height.value).to_hex_quantity(),
+                                                           U256(headers_max).to_hex_quantity()});
 }
 
 Result<uint64_t> LinkedNode::time_at(std::string_view block) {
-    const auto response = TRY(client_.call("eth_getBlockByNumber", {json::string(block), false}));
-    const auto time = U256::parse(text_at(response, "/timestamp"));
-    if (!time) return malformed(client_, "a block without a time");
-    return time->low64();
+    return TRY(client_.fetch<BlockResponse>("eth_getBlockByNumber", {block, false})).time_s;
 }
 
 Result<chain::RuleSet> LinkedNode::rules() {
-    const auto response = client_.call("holdfast_rules");
-    if (!response && !response.error().is(RpcFailure::unknown_method))
-        return std::unexpected(response.error());
-    return chain::RuleSet{response ? number_at(*response, "/rules") : 1};
+    const auto shown = client_.fetch<ShownRules>("holdfast_rules");
+    if (!shown && shown.error().is(RpcFailure::unknown_method)) return chain::RuleSet{1};
+    return shown;
 }
 
 Result<uint64_t> LinkedNode::decision() {
-    const auto parts = TRY(client_.call("holdfast_parts"));
-    return parts.is_null() ? 0 : amount_at(parts, "/decision").low64();
+    const auto parts = TRY(client_.fetch<std::optional<Parts>>("holdfast_parts"));
+    return parts ? parts->decision : 0;
 }
 
 Result<ledger::MisplacedPage> LinkedNode::misplaced(Height from) {
-    const auto response =
-        TRY(client_.call("holdfast_astray", {U256(from.value).to_hex_quantity()}));
-    const auto next = U256::parse(text_at(response, "/next"));
-    if (!next) return malformed(client_, "no list of accounts");
-    ledger::MisplacedPage page{.accounts = {}, .contracts = {}, .next = Height(next->low64())};
-    for (const json::value& one : list_at(response, "/accounts")) {
-        const auto account = fixed_from_hex<Address>(text_at(one, "/account"));
-        if (!account) return malformed(client_, "an account without an address");
-        page.accounts.push_back({.account = *account,
-                                 .balance = amount_at(one, "/balance"),
-                                 .home = hash_at(one, "/home")});
-    }
-    // Before rules 6 no money could be moved to them.
-    for (const json::value& one : list_at(response, "/contracts"))
-        if (const auto address = fixed_from_hex<Address>(string_at(one, "")))
-            page.contracts.push_back(*address);
-    return page;
+    return client_.fetch<ShownMisplaced>("holdfast_astray", {U256(from.value).to_hex_quantity()});
 }
 
 Result<std::vector<links::PlacedAccount>> LinkedNode::accounts(
@@ -386,24 +395,26 @@ Result<std::vector<links::PlacedAccount>> LinkedNode::accounts(
     const auto responses = TRY(client_.batch("holdfast_home", each(accounts)));
     std::vector<links::PlacedAccount> found;
     for (const auto& response : responses) {
-        if (!response) return std::unexpected(response.error());
-        found.push_back(
-            {.home = hash_at(*response, "/belongs"), .balance = amount_at(*response, "/balance")});
+        const auto one = TRY(decode_response<Home>("holdfast_home", response));
+        // No ledger has the name zero, so an account with an unknown home is not moved.
+        found.push_back({.home = one.belongs.value_or(Hash32{}), .balance = one.balance});
     }
     return found;
 }
 
 Result<bool> LinkedNode::has_code(const Address& account) {
-    const auto code = TRY(client_.call("eth_getCode", {to_hex0x(account.view()), "latest"}));
-    return code != "0x";
+    return !TRY(client_.fetch<Bytes>("eth_getCode", {to_hex0x(account.view()), "latest"})).empty();
 }
 
 Result<std::vector<bool>> LinkedNode::are_sending(const std::vector<Address>& accounts) {
     const auto executed = TRY(client_.batch("eth_getTransactionCount", each(accounts, "latest")));
     const auto pooled = TRY(client_.batch("eth_getTransactionCount", each(accounts, "pending")));
     std::vector<bool> all;
-    for (size_t i = 0; i < accounts.size(); ++i)
-        all.push_back(!executed[i] || !pooled[i] || *executed[i] != *pooled[i]);
+    for (size_t i = 0; i < accounts.size(); ++i) {
+        const auto done = decode_response<U256>("eth_getTransactionCount", executed[i]);
+        const auto sent = decode_response<U256>("eth_getTransactionCount", pooled[i]);
+        all.push_back(!done || !sent || *done != *sent);
+    }
     return all;
 }
 
@@ -414,17 +425,17 @@ Result<std::vector<U256>> LinkedNode::slots(std::span<const Hash32> keys) {
             {to_hex0x(ledger::links_address().view()), to_hex0x(key.view()), "latest"});
     const auto responses = TRY(client_.batch("eth_getStorageAt", params));
     std::vector<U256> values;
-    for (const auto& response : responses) {
-        if (!response) return std::unexpected(response.error());
-        values.push_back(TRY(quantity_of(*response)));
-    }
+    for (const auto& response : responses)
+        values.push_back(TRY(decode_response<U256>("eth_getStorageAt", response)));
     return values;
 }
 
 Result<U256> LinkedNode::balance(const Hash32& asset, const Address& owner) {
     const auto response = TRY(
         query_contract(client_, ledger::links_address(), ledger::encode_balance_of(asset, owner)));
-    return U256::from_big_endian(response).value_or(U256{});
+    if (response.size() != ledger::abi::word_bytes)
+        return malformed(client_, "the links contract has returned no balance");
+    return ledger::abi::Decoder(response).number();
 }
 
 Result<Executed> LinkedNode::transact(const crypto::AccountKey& payer, Bytes call,
@@ -469,8 +480,8 @@ Result<std::vector<Status>> LinkedNode::send(const std::vector<Bytes>& calls) {
     std::vector<json::array> raw;
     std::vector<size_t> places;
     for (size_t i = 0; i < calls.size(); ++i) {
-        const auto needed = gas[i] ? quantity_of(*gas[i]) : std::unexpected(gas[i].error());
-        done.push_back(needed ? Status() : std::unexpected(needed.error()));
+        const auto needed = decode_response<U256>("eth_estimateGas", gas[i]);
+        done.push_back(needed ? Status() : Status(std::unexpected(needed.error())));
         if (!needed) continue;
         chain::Transaction transaction;
         transaction.chain_id = chain_id_;

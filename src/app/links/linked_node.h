@@ -35,12 +35,53 @@ std::optional<LedgerEndpoint> parse_ledger_place(std::string_view text);
 /// Errors: errc::links_unknown.
 Status check_links_rules(std::string_view where, chain::RuleSet rules);
 
+/// Whether the node ran an eth_call, and the called code failed. A node that refuses the call
+/// itself gives its error a name, and a failed execution has none.
+bool is_failed_execution(const CallError& error);
+
+/// The logs of the links contract whose topics begin with `topics`, in the blocks from `from` up to
+/// `upto`. Without `from` they start at the earliest block, and without `upto` they end at the
+/// newest.
+CallResult<std::vector<LogResponse>> fetch_link_logs(RpcClient& client,
+                                                     const std::vector<Hash32>& topics,
+                                                     std::optional<Height> from = {},
+                                                     std::optional<Height> upto = {});
+
 class LinkedNode final : public links::LinkedLedger {
   public:
+    /// holdfast_home: the state of an account on this ledger.
+    struct Home {
+        Hash32 ledger;
+        std::optional<Hash32> belongs;  ///< a gateway does not report it
+        bool is_here = false;
+        U256 balance;
+        void read(Fields& json) {
+            json("ledger", ledger)("belongs", belongs)("isHere", is_here)("balance", balance);
+        }
+    };
+    /// holdfast_parts, which answers null unless accounts are spread over several ledgers.
+    struct Parts {
+        struct Part {
+            Hash32 ledger;
+            uint64_t weight = 0;
+            void read(Fields& json) { json("ledger", ledger).quantity("weight", weight); }
+        };
+        uint64_t decision = 0;
+        std::vector<Part> all;
+        void read(Fields& json) { json.quantity("decision", decision)("parts", all); }
+    };
+    /// An entry of holdfast_openBundles.
+    struct ListedBundle {
+        Hash32 name;
+        std::optional<Bytes> encoded;  ///< null in a brief list, or if the node lacks its block
+        void read(Fields& json) { json("name", name)("bundle", encoded); }
+    };
+
     /// Errors: rpc.*, errc::links_unknown.
     static Result<std::unique_ptr<LinkedNode>> connect(const LedgerEndpoint& place);
 
     [[nodiscard]] RpcClient& client() { return client_; }
+    CallResult<Home> home(const Address& account);
     /// Whether another ledger keeps its blocks.
     Result<bool> is_private();
     /// A node that is behind lacks payments in the same way as a ledger that has lost them. This

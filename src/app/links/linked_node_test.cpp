@@ -1,4 +1,4 @@
-// A relayer's calls, at a server that notes what it is sent.
+// The calls of relayers and of commands that move money, at a server with scripted answers.
 #include "app/links/linked_node.h"
 
 #include <atomic>
@@ -9,22 +9,46 @@
 #include "api/http/server.h"
 #include "api/methods/rpc.h"
 #include "api/testing/test_backend.h"
-#include "app/client/json_at.h"
 #include "app/client/sender.h"
 #include "app/config/keys.h"
+#include "app/links/token_ledger.h"
+#include "ledger/contracts/abi.h"
 
 namespace holdfast::app {
 namespace {
+
+namespace json = boost::json;
+
+std::string hex_of(const Hash32& hash) {
+    return to_hex0x(hash.view());
+}
+
+/// The data of an eth_call or eth_estimateGas.
+Bytes data_in(const api::Call& call) {
+    return decode<Bytes>(call.params().at(0)->at("data"), "the call").value();
+}
+
+json::object sample_home() {
+    return {{"ledger", hex_of(Hash32{{7}})}, {"isHere", true}, {"balance", "0x5"}};
+}
+
+/// As a ledger with proof of work answers before its first final block.
+json::object sample_bundle() {
+    json::object part{{"fate", "held"}, {"heard", 1}, {"time", 9}};
+    json::object whole = part;
+    whole["newest"] = part;
+    return whole;
+}
 
 class LinkedNodeTest : public ::testing::Test {
   protected:
     LinkedNodeTest() {
         respond("holdfast_rules", fmt::format(R"({{"rules":{}}})", chain::newest_rules.number));
-        respond("holdfast_home", fmt::format(R"({{"ledger":"{}"}})", to_hex0x(Hash32{{7}}.view())));
-        respond("holdfast_bundle", "{}");
+        respond("holdfast_home", json::serialize(sample_home()));
+        respond("holdfast_bundle", json::serialize(sample_bundle()));
     }
     void offer(const char* name, api::OwnMethod run) {
-        methods_.by_name[name] = {.name = name, .params_max = 2, .run = std::move(run)};
+        methods_.by_name[name] = {.name = name, .params_max = 3, .run = std::move(run)};
     }
     void respond(const char* name, const api::RpcResult& always) {
         offer(name, [always](api::Service&, const api::Call&) { return always; });
@@ -39,6 +63,39 @@ class LinkedNodeTest : public ::testing::Test {
             .value();
     }
 
+    using Read = std::function<Status(LinkedNode&)>;
+    /// `read` accepts `sample`, but not if one of its fields is missing or has another type. If
+    /// `is_listed`, the method returns a list with the sample.
+    void expect_strict(const char* method, const json::object& sample, bool is_listed,
+                       const Read& read) {
+        const auto response_with = [is_listed](const json::object& one) {
+            const std::string text = json::serialize(one);
+            return is_listed ? "[" + text + "]" : text;
+        };
+        const auto lock = std::make_shared<std::mutex>();
+        const auto response = std::make_shared<std::string>(response_with(sample));
+        offer(method, [=](api::Service&, const api::Call&) -> api::RpcResult {
+            const std::scoped_lock guard(*lock);
+            return *response;
+        });
+        const auto node = connect();
+        const Status whole = read(*node);
+        ASSERT_TRUE(whole) << describe(whole.error());
+        for (const auto& field : sample) {
+            json::object missing = sample, mistyped = sample;
+            missing.erase(field.key());
+            mistyped[field.key()] = -1;
+            for (const json::object& wrong : {missing, mistyped}) {
+                {
+                    const std::scoped_lock guard(*lock);
+                    *response = response_with(wrong);
+                }
+                EXPECT_EQ(read(*node).error_or(Error{}).code, errc::rpc_malformed) << wrong;
+            }
+        }
+    }
+    static constexpr auto ignore_value = [](const auto&) {};
+
   private:
     api::OwnMethods methods_;
     api::testing::TestBackend backend_;
@@ -51,8 +108,7 @@ TEST_F(LinkedNodeTest, ACallThatWouldRevertUsesNoNonce) {
     respond("eth_chainId", R"("0x9")");
     respond("eth_getTransactionCount", R"("0x5")");
     offer("eth_estimateGas", [](api::Service&, const api::Call& call) -> api::RpcResult {
-        if (text_at(*call.params().at(0), "/data") == "0xff")
-            return api::rpc_fail(Error{errc::reverted, {}});
+        if (data_in(call) == Bytes{0xff}) return api::rpc_fail(Error{errc::reverted, {}});
         return std::string(R"("0x5208")");
     });
     std::mutex lock;
@@ -93,6 +149,139 @@ TEST_F(LinkedNodeTest, AsksOnceForTheStepsAfterGenesis) {
     });
     EXPECT_TRUE(connect()->member_steps({}));
     EXPECT_EQ(requested, 1);
+}
+
+TEST_F(LinkedNodeTest, ABundleNeedsAllItsFields) {
+    expect_strict("holdfast_bundle", sample_bundle(), false, [](LinkedNode& node) {
+        return node.reports({Hash32{{1}}}).transform(ignore_value);
+    });
+}
+
+// Read as "unknown", it would look like a bundle that the ledger has never seen or has cleared.
+TEST_F(LinkedNodeTest, AStatusOfALaterReleaseIsMalformed) {
+    offer("holdfast_bundle", [](api::Service&, const api::Call& call) -> api::RpcResult {
+        json::object bundle = sample_bundle();
+        if (!call.params().hash(0)->is_zero()) bundle["fate"] = "postponed";
+        return json::serialize(bundle);
+    });
+    EXPECT_EQ(connect()->reports({Hash32{{1}}}).error().code, errc::rpc_malformed);
+}
+
+TEST_F(LinkedNodeTest, AHomeNeedsAllItsFields) {
+    expect_strict("holdfast_home", sample_home(), false, [](LinkedNode& node) {
+        return node.accounts({Address{}}).transform(ignore_value);
+    });
+}
+
+TEST_F(LinkedNodeTest, ALinkNeedsAllItsFields) {
+    const json::object link{{"ledger", hex_of(Hash32{{1}})},
+                            {"engine", "bft"},
+                            {"height", 4},
+                            {"members", hex_of(Hash32{{2}})}};
+    expect_strict("holdfast_linkedLedgers", link, true,
+                  [](LinkedNode& node) { return node.followed().transform(ignore_value); });
+}
+
+TEST_F(LinkedNodeTest, ADecisionAboutPartsNeedsAllItsFields) {
+    expect_strict("holdfast_parts", {{"decision", "0x2"}, {"parts", json::array()}}, false,
+                  [](LinkedNode& node) { return node.decision().transform(ignore_value); });
+}
+
+TEST_F(LinkedNodeTest, MisplacedAccountsNeedAllTheirFields) {
+    expect_strict("holdfast_astray", {{"next", "0x2"}, {"accounts", json::array()}}, false,
+                  [](LinkedNode& node) { return node.misplaced({}).transform(ignore_value); });
+}
+
+TEST_F(LinkedNodeTest, ConfirmingWorkNeedsAllItsFields) {
+    const json::object work{{"mark", hex_of(Hash32{{1}})}, {"head", 4}, {"work", "0x10"}};
+    expect_strict("holdfast_workOnTop", work, false, [](LinkedNode& node) {
+        return node.confirming_work({}, 1).transform(ignore_value);
+    });
+}
+
+TEST_F(LinkedNodeTest, ABalanceAndCodeAreNeverGuessed) {
+    respond("eth_call", R"("0x")");
+    respond("eth_getCode", "null");
+    const auto node = connect();
+    EXPECT_EQ(node->balance({}, {}).error_or(Error{}).code, errc::rpc_malformed);
+    EXPECT_EQ(node->has_code({}).error_or(Error{}).code, errc::rpc_malformed);
+}
+
+class TokenLedgerTest : public LinkedNodeTest {
+  protected:
+    TokenLedgerTest() {
+        for (const char* method : {"eth_chainId", "eth_gasPrice", "eth_blockNumber"})
+            respond(method, R"("0x1")");
+        respond("eth_getStorageAt", R"("0x0")");
+    }
+    /// Each call and each estimate reverts with this reason.
+    void revert_with(const std::string& reason) {
+        const std::string data = to_hex0x(ledger::abi::encode_revert(reason));
+        for (const char* method : {"eth_call", "eth_estimateGas"})
+            respond(method, api::rpc_fail(api::rpc_code::execution_reverted,
+                                          "execution reverted: " + reason, '"' + data + '"'));
+    }
+    TokenLedger open(bool is_installed) {
+        respond("eth_getCode", is_installed ? R"("0x01")" : R"("0x")");
+        node_ = connect();
+        return TokenLedger::open(*node_, {.key = new_account_key(), .wait_ms = 1}).value();
+    }
+
+    const token_link::Token token{.home = Hash32{{7}}, .origin = Address{{1}}};
+
+  private:
+    std::unique_ptr<LinkedNode> node_;
+};
+
+TEST_F(TokenLedgerTest, ATokenCannotChooseTheNameOfAnError) {
+    revert_with("too many members");
+    const Error error = open(true).check_payout(token, {}, U256(1)).error();
+    EXPECT_EQ(error.code, errc::token_refused);
+    EXPECT_TRUE(error.detail.contains("too many members")) << error.detail;
+}
+
+TEST_F(TokenLedgerTest, TheLinksContractIsNotBlamedOnAToken) {
+    revert_with("a reason of a later release");
+    TokenLedger ledger = open(false);
+    EXPECT_EQ(ledger.install().error().code, errc::rpc_refused);
+    EXPECT_EQ(ledger.cancel({}).error().code, errc::rpc_refused);
+}
+
+TEST_F(TokenLedgerTest, AnOverloadedNodeIsNotBlamedOnAToken) {
+    respond("eth_call", api::rpc_fail(Error{api::errc::overloaded, {}}));
+    EXPECT_EQ(open(true).check_payout(token, {}, U256(1)).error().code, errc::rpc_refused);
+}
+
+TEST_F(TokenLedgerTest, APayoutWithoutAnOutputIsMalformed) {
+    respond("eth_call", "null");
+    const Status checked = open(true).check_payout(token, {}, U256(1));
+    EXPECT_EQ(checked.error_or(Error{}).code, errc::rpc_malformed);
+}
+
+// Another transaction of the account enters the pool just before the deposit, and stays there.
+TEST_F(TokenLedgerTest, ADepositWaitsOnlyOnceForAPendingTransaction) {
+    std::atomic<int> looks_at_pool = 0;
+    offer("eth_getTransactionCount", [&](api::Service&, const api::Call& call) -> api::RpcResult {
+        const bool has_pending = *call.params().at(1) == "pending" && ++looks_at_pool > 1;
+        return std::string(has_pending ? R"("0x1")" : R"("0x0")");
+    });
+    respond("eth_estimateGas", R"("0x5208")");
+    offer("eth_call", [this](api::Service&, const api::Call& call) -> api::RpcResult {
+        const Bytes data = data_in(call), of_token = token_link::encode_wrapper_of(token);
+        // The balance is zero, and no approval is needed.
+        ledger::abi::Encoder output;
+        if (data == token_link::encode_token_at(token.origin, false, {}))
+            output.raw(ByteView(of_token).subspan(4));
+        else if (data ==
+                 token_link::encode_next_approval({.token = token.origin, .value = U256(1)}))
+            output.word(U256(ledger::abi::word_bytes)).word(U256());
+        else
+            output.word(U256());
+        return '"' + to_hex0x(output.take()) + '"';
+    });
+    const Status provided = open(true).provide(token, U256(1), [] { return Result<bool>(false); });
+    EXPECT_EQ(provided.error().code, errc::transfer_unfinished) << describe(provided.error());
+    EXPECT_EQ(looks_at_pool, 2) << "one before the deposit is built, and one for its nonce";
 }
 
 }  // namespace

@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "app/client/fetch_proof.h"
-#include "app/client/json_at.h"
+#include "app/links/linked_node.h"
 #include "chain/errors.h"
 #include "chain/genesis/genesis_encoding.h"
 #include "consensus/pow/work_proof.h"
@@ -20,9 +20,16 @@ namespace {
 constexpr size_t proofs_at_once = 256;
 constexpr size_t slots_kept_max = 500'000;
 
-Bytes hex_bytes_at(const boost::json::value& value, const char* path) {
-    return from_hex(string_at(value, path)).value_or(Bytes{});
-}
+/// The part of eth_getProof that is about slots.
+struct SlotProofs {
+    struct Slot {
+        U256 value;
+        std::vector<Bytes> nodes;
+        void read(Fields& json) { json("value", value)("proof", nodes); }
+    };
+    std::vector<Slot> all;
+    void read(Fields& json) { json("storageProof", all); }
+};
 
 }  // namespace
 
@@ -60,10 +67,9 @@ Result<Bytes> ProvenBooks::encoded_genesis() {
 Status ProvenBooks::prove_slots(std::span<const Hash32> keys) {
     boost::json::array requested;
     for (const Hash32& key : keys) requested.emplace_back(to_hex0x(key.view()));
-    const auto response =
-        TRY(client_.call("eth_getProof", {to_hex0x(ledger::links_address().view()), requested,
-                                          U256(block_.height.value).to_hex_quantity()}));
-    const boost::json::array& proofs = list_at(response, "/storageProof");
+    const boost::json::array params{to_hex0x(ledger::links_address().view()), requested,
+                                    U256(block_.height.value).to_hex_quantity()};
+    auto proofs = TRY(client_.fetch<SlotProofs>("eth_getProof", params)).all;
     if (proofs.size() != keys.size())
         return fail(chain::errc::proof_invalid, "the server has left out a slot");
     chain::SlotClaim claim{
@@ -73,11 +79,9 @@ Status ProvenBooks::prove_slots(std::span<const Hash32> keys) {
         .slot_proof = {}};
     for (size_t i = 0; i < keys.size(); ++i) {
         claim.slot = keys[i];
-        claim.slot_proof.clear();
-        for (const boost::json::value& node : list_at(proofs[i], "/proof"))
-            claim.slot_proof.push_back(hex_bytes_at(node, ""));
+        claim.slot_proof = std::move(proofs[i].nodes);
         const auto proven = TRY(chain::check_slot(proof_.block.header, claim));
-        if (U256::parse(string_at(proofs[i], "/value")) != proven.value)
+        if (proofs[i].value != proven.value)
             return fail(chain::errc::proof_invalid, "the server has changed the value of a slot");
         slots_.emplace(keys[i], proven.value);
     }
@@ -112,16 +116,11 @@ Result<std::vector<ledger::BundlePart>> ProvenBooks::parts(const std::vector<Has
 
 Result<std::optional<chain::Bundle>> ProvenBooks::logged_bundle(const Hash32& bundle) {
     const auto record = ledger::decode_status(TRY(slot(ledger::status_slot(bundle))));
-    const std::string since = U256(record.since.value).to_hex_quantity();
-    const boost::json::array topics{to_hex0x(ledger::abi::topic(ledger::bundle_begun_event).view()),
-                                    to_hex0x(bundle.view())};
-    const auto logs = client_.call(
-        "eth_getLogs", {boost::json::object{{"address", to_hex0x(ledger::links_address().view())},
-                                            {"topics", topics},
-                                            {"fromBlock", since},
-                                            {"toBlock", since}}});
-    if (!logs) return std::nullopt;
-    auto found = ledger::bundle_in(hex_bytes_at(*logs, "/0/data"));
+    const auto logs =
+        fetch_link_logs(client_, {ledger::abi::topic(ledger::bundle_begun_event), bundle},
+                        record.since, record.since);
+    if (!logs || logs->empty()) return std::nullopt;
+    auto found = ledger::bundle_in(logs->front().log.data);
     if (!found || found->name() != bundle) return std::nullopt;
     return found;
 }
@@ -136,11 +135,12 @@ Result<std::map<Hash32, chain::Bundle>> ProvenBooks::fetch_open_bundles() {
     for (const U256& one : names) lacking.insert(Hash32{one.to_big_endian()});
     std::map<Hash32, chain::Bundle> found;
     for (size_t place = 0; place < names.size();) {
-        const auto page = client_.call("holdfast_openBundles", {U256(place).to_hex_quantity()});
-        if (!page || list_at(*page, "").empty()) break;
-        for (const boost::json::value& one : list_at(*page, "")) {
+        const auto page = client_.fetch<std::vector<LinkedNode::ListedBundle>>(
+            "holdfast_openBundles", {U256(place).to_hex_quantity()});
+        if (!page || page->empty()) break;
+        for (const LinkedNode::ListedBundle& one : *page) {
             ++place;
-            const auto bundle = chain::decode_bundle(hex_bytes_at(one, "/bundle"));
+            const auto bundle = chain::decode_bundle(one.encoded.value_or(Bytes{}));
             if (bundle && lacking.erase(bundle->name()) != 0)
                 found.emplace(bundle->name(), *bundle);
         }

@@ -3,7 +3,6 @@
 
 #include <set>
 
-#include "app/client/json_at.h"
 #include "ledger/contracts/abi.h"
 #include "ledger/contracts/links/links.h"
 
@@ -88,11 +87,8 @@ class HoldingsSearch {
         for (size_t i = 0; i < candidates.size(); ++i) {
             // A contract may revert, as for an item that was burnt. If the node itself has failed,
             // it is unknown what the account owns.
-            if (!responses[i] && (responses[i].error().name.starts_with("api.") ||
-                                  responses[i].error().name.starts_with("node.")))
-                return std::unexpected(responses[i].error());
-            const auto word =
-                responses[i] ? fixed_from_hex<Hash32>(string_at(*responses[i], "")) : std::nullopt;
+            if (!responses[i] && is_failed_execution(responses[i].error())) continue;
+            const auto word = Hash32::from(TRY(decode_response<Bytes>("eth_call", responses[i])));
             if (!word) continue;
             TokenHolding& holding = candidates[i];
             holding.amount = holding.asset.token->is_unique

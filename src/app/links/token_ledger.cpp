@@ -6,8 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "app/client/json_at.h"
-#include "app/client/refusals.h"
+#include "api/wire/rpc_error.h"
 #include "app/config/keys.h"
 #include "app/links/asset_text.h"
 #include "app/links/link_transfer.h"
@@ -27,14 +26,15 @@ constexpr uint64_t token_steps_gas = 3'000'000, token_install_gas = 6'000'000;
 
 /// A node decodes only Error(string) and Panic(uint256).
 std::string revert_text(const CallError& error) {
-    const auto reason = error.revert_reason();
-    if (!reason) return error.detail;
-    if (!reason->empty()) return std::string(*reason);
-    const auto data =
-        from_hex(string_at(json::parse(error.data_json.empty() ? "null" : error.data_json), ""));
-    if (!data || data->empty()) return "the token reverts without a reason";
-    if (equal(*data, ledger::abi::selector("EnforcedPause()"))) return "the token is paused";
-    return "the token reverts with " + to_hex0x(*data);
+    if (error.rpc_code != api::rpc_code::execution_reverted) return error.detail;
+    boost::system::error_code ignored;
+    const auto data = decode<Bytes>(json::parse(error.data_json, ignored), "").value_or(Bytes{});
+    if (data.empty()) return "the token reverts without a reason";
+    const ByteView selector = ByteView(data).first(std::min<size_t>(data.size(), 4));
+    for (const char* decoded : {"Error(string)", "Panic(uint256)"})
+        if (equal(selector, ledger::abi::selector(decoded))) return error.detail;
+    if (equal(data, ledger::abi::selector("EnforcedPause()"))) return "the token is paused";
+    return "the token reverts with " + to_hex0x(data);
 }
 
 }  // namespace
@@ -61,16 +61,21 @@ void TokenLedger::show(std::string_view text) const {
     if (signer_.on_step) signer_.on_step(fmt::format("{}: {}", node_->name(), text));
 }
 
-std::unexpected<Error> TokenLedger::refusal(const CallError& error) const {
+// Any token can revert with the words of the links contract or of a node. So the name of the error,
+// which chooses the advice, depends on the called contract and never on the reason.
+std::unexpected<Error> TokenLedger::refusal(const CallError& error, const Address& called) const {
     constexpr size_t reason_bytes_max = 300;
     if (error.code == errc::no_receipt || error.is(node::errc::no_leader) ||
         error.is(node::errc::read_timeout))
         return fail(errc::transfer_unfinished, error.detail);
-    if (error.code != errc::rpc_refused) return fail(error.code, error.detail);
-    const std::string detail =
-        fmt::format("{}, on {}", issuer_text(revert_text(error), reason_bytes_max), node_->name());
-    const bool is_tokens = error.repair.empty() || error.repair == other_contract_repair;
-    return is_tokens ? fail(errc::token_refused, detail) : fail(error.code, detail, error.repair);
+    const auto placed = [this](std::string_view reason) {
+        return fmt::format("{}, on {}", issuer_text(reason, reason_bytes_max), node_->name());
+    };
+    if (is_failed_execution(error) && called != ledger::links_address())
+        return fail(errc::token_refused, placed(revert_text(error)));
+    Error shown = error;
+    if (error.code == errc::rpc_refused) shown.detail = placed(error.detail);
+    return std::unexpected(shown);
 }
 
 std::unexpected<Error> TokenLedger::invalid_output() const {
@@ -98,7 +103,7 @@ std::string TokenLedger::warning() const {
                        node_->name());
 }
 
-RpcResponse TokenLedger::simulate(const Address& from, const ContractSend& call) {
+CallResult<Bytes> TokenLedger::simulate(const Address& from, const ContractSend& call) {
     json::array params{json::object{{"from", to_hex0x(from.view())},
                                     {"to", to_hex0x(call.to.view())},
                                     {"value", call.value.to_hex_quantity()},
@@ -110,14 +115,13 @@ RpcResponse TokenLedger::simulate(const Address& from, const ContractSend& call)
             json::object{{"code", to_hex0x(token_link::code())}};
         params.emplace_back(std::move(overrides));
     }
-    return node_->client().call("eth_call", std::move(params));
+    return node_->client().fetch<Bytes>("eth_call", std::move(params));
 }
 
 Result<Bytes> TokenLedger::view(const Bytes& call) {
-    const auto response = simulate(account_, {.to = token_link::address(), .data = call});
-    if (!response) return refusal(response.error());
-    auto output = from_hex(string_at(*response, ""));
-    if (!output || output->empty()) return invalid_output();
+    auto output = simulate(account_, {.to = token_link::address(), .data = call});
+    if (!output) return refusal(output.error(), token_link::address());
+    if (output->size() < ledger::abi::word_bytes) return invalid_output();
     return std::move(*output);
 }
 
@@ -148,16 +152,11 @@ Result<Hash32> TokenLedger::arrival_of(const Hash32& from_ledger, const token_li
 
 // The state keeps no trace of a refund. Its log has the status that the receiver's ledger proved.
 Result<Refund> TokenLedger::refund_of(const chain::Bundle& bundle) {
-    const json::array topics{
-        json::string(to_hex0x(ledger::abi::topic(ledger::bundle_paid_event).view())),
-        json::string(to_hex0x(bundle.name().view()))};
-    const auto logs = node_->client().call(
-        "eth_getLogs", {json::object{{"address", to_hex0x(ledger::links_address().view())},
-                                     {"topics", topics},
-                                     {"fromBlock", "earliest"}}});
+    const auto logs = fetch_link_logs(
+        node_->client(), {ledger::abi::topic(ledger::bundle_paid_event), bundle.name()});
     if (!logs && logs.error().code != errc::rpc_refused) return std::unexpected(logs.error());
-    if (!logs || list_at(*logs, "").empty()) return Refund::unknown;
-    const auto proven = fixed_from_hex<Hash32>(text_at(list_at(*logs, "").front(), "/data"));
+    if (!logs || logs->empty()) return Refund::unknown;
+    const auto proven = Hash32::from(logs->front().log.data);
     if (!proven) return fail(errc::rpc_malformed, node_->client().url() + ": an invalid log");
     for (const auto failed : {chain::BundleStatus::refused, chain::BundleStatus::aborted})
         if (*proven == ledger::abi::word_of(static_cast<uint64_t>(failed))) return Refund::made;
@@ -187,7 +186,7 @@ Status TokenLedger::check_can_send(const U256& value) {
     RpcClient& client = node_->client();
     const auto trial = prepare(client, account_, token_link::address(), {},
                                token_link::encode_mailbox_of(account_));
-    if (!trial) return refusal(trial.error());
+    if (!trial) return refusal(trial.error(), token_link::address());
     const U256 fees =
         trial->max_fee_per_gas * U256(token_steps_gas + (is_installed_ ? 0 : token_install_gas));
     const U256 balance = TRY(fetch_balance(client, account_));
@@ -204,22 +203,22 @@ Status TokenLedger::check_payout(const token_link::Token& token, const Address& 
                                                      : "transfer(address,uint256)");
     if (token.is_unique) call.address(token_link::address());
     const Bytes data = call.address(to).word(value).take();
-    const auto response = simulate(token_link::address(), {.to = token.origin, .data = data});
-    if (!response) return refusal(response.error());
-    if (fixed_from_hex<Hash32>(string_at(*response, "")) == Hash32{})
+    const auto output = simulate(token_link::address(), {.to = token.origin, .data = data});
+    if (!output) return refusal(output.error(), token.origin);
+    if (Hash32::from(*output) == Hash32{})
         return fail(errc::token_refused, "its transfer returns false, on " + node_->name());
     return {};
 }
 
 Status TokenLedger::await_pending() {
-    return await_before(TRY(fetch_number(node_->client(), "eth_getTransactionCount",
-                                         {to_hex0x(account_.view()), "pending"})));
+    const uint64_t next = TRY(fetch_number(node_->client(), "eth_getTransactionCount",
+                                           {to_hex0x(account_.view()), "pending"}));
+    return await_before(next, errc::transfer_unfinished);
 }
 
-Status TokenLedger::await_before(uint64_t nonce) {
+Status TokenLedger::await_before(uint64_t nonce, Errc late) {
     if (TRY(await_nonce(node_->client(), account_, nonce, signer_.wait_ms))) return {};
-    return fail(errc::transfer_unfinished,
-                "a transaction of this account is still pending on " + node_->name());
+    return fail(late, "a transaction of this account is still pending on " + node_->name());
 }
 
 Status TokenLedger::take_step(std::string_view text, ContractSend call,
@@ -230,14 +229,15 @@ Status TokenLedger::take_step(std::string_view text, ContractSend call,
         show(fmt::format("{}, in block {}", text, executed->height()));
         return {};
     }
-    if (executed.error().code == errc::no_receipt) return refusal(executed.error());
+    // This step has used up its wait.
+    if (executed.error().code == errc::no_receipt) return refusal(executed.error(), call.to);
     if (is_done && await_pending() && is_done().value_or(false)) {
         show(text);
         return {};
     }
     // Only a call returns the data of the token's own errors.
     const auto again = simulate(account_, call);
-    return refusal(again ? CallError(executed.error()) : again.error());
+    return refusal(again ? CallError(executed.error()) : again.error(), call.to);
 }
 
 Status TokenLedger::install() {
@@ -333,7 +333,7 @@ Status TokenLedger::provide(const token_link::Token& token, const U256& amount,
     const auto is_done = [&]() -> Result<bool> { return TRY(read_balance()) >= amount; };
     // No contract refuses a second deposit. So all transactions before its nonce must be known.
     const auto check = [&](uint64_t nonce) -> Status {
-        TRY(await_before(nonce));
+        TRY(await_before(nonce, errc::no_receipt));
         const U256 now = TRY(read_balance());
         if (now == balance && !TRY(is_overtaken())) return {};
         return fail(errc::transfer_unfinished,
@@ -347,8 +347,12 @@ Status TokenLedger::provide(const token_link::Token& token, const U256& amount,
 }
 
 Status TokenLedger::cancel(const chain::Bundle& bundle) {
-    return take_step("cancelled",
-                     {.to = token_link::address(), .data = token_link::encode_cancel(bundle)});
+    Status cancelled = take_step(
+        "cancelled", {.to = token_link::address(), .data = token_link::encode_cancel(bundle)});
+    // This call runs no code of a token, so its reason is that of the links contract.
+    if (!cancelled && cancelled.error().code == errc::token_refused)
+        cancelled.error().code = errc::rpc_refused;
+    return cancelled;
 }
 
 }  // namespace holdfast::app

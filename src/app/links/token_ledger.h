@@ -43,10 +43,9 @@ class TokenLedger {
     template <class Read>
     std::invoke_result_t<Read> read_newest(const Read& read) {
         TRY(await_confirmation());
-        node_->client().read_surely(can_confirm_);
-        auto result = read();
-        node_->client().read_surely(false);
-        return result;
+        if (!can_confirm_) return read();
+        const RpcClient::SureReads sure(node_->client());
+        return read();
     }
     /// Some ledgers have no linearizable reads. Then such a conclusion ends with this warning.
     [[nodiscard]] std::string warning() const;
@@ -90,15 +89,18 @@ class TokenLedger {
     TokenLedger(LinkedNode& node, TokenSigner signer);
 
     Status await_confirmation();
-    RpcResponse simulate(const Address& from, const ContractSend& call);
+    CallResult<Bytes> simulate(const Address& from, const ContractSend& call);
     Result<Bytes> view(const Bytes& call);
     Result<Bytes> next_approval(const token_link::Order& order);
-    Status await_before(uint64_t nonce);
+    /// Waits for the signer's transactions before `nonce`. After the wait, it fails with `late`.
+    Status await_before(uint64_t nonce, Errc late);
     Status approve(const token_link::Order& order);
     /// Another run may take the same step. So a failure is ignored if `is_done` afterwards.
     Status take_step(std::string_view text, ContractSend call,
                      const std::function<Result<bool>()>& is_done = {});
-    [[nodiscard]] std::unexpected<Error> refusal(const CallError& error) const;
+    /// The error for the user, if a call to the contract at `called` has failed.
+    [[nodiscard]] std::unexpected<Error> refusal(const CallError& error,
+                                                 const Address& called) const;
     [[nodiscard]] std::unexpected<Error> invalid_output() const;
 
     LinkedNode* node_;

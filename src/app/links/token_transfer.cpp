@@ -101,8 +101,9 @@ class TokenAttempt {
         const Status started = start();
         if (started) return true;
         // The sender takes a refusal to mean that no run has sent the tokens.
-        if (started.error().code == errc::token_refused && TRY(here_.read_newest(is_sent)))
-            return false;
+        const bool is_refusal = started.error().code == errc::token_refused ||
+                                started.error().code == errc::rpc_refused;
+        if (is_refusal && TRY(here_.read_newest(is_sent))) return false;
         return std::unexpected(started.error());
     }
 

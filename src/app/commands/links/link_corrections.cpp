@@ -1,11 +1,11 @@
 // holdfast link repay, release and reopen: correct what a restart from a backup has left half done.
 // Without --unchecked, they never send more than the two ledgers' totals show.
 #include <algorithm>
+#include <list>
 
 #include <fmt/format.h>
 
-#include "app/client/fetch_status.h"
-#include "app/client/json_at.h"
+#include "app/client/status_response.h"
 #include "app/commands/links/link_debts.h"
 #include "app/commands/links/link_decisions.h"
 #include "app/config/keys.h"
@@ -101,10 +101,12 @@ Status check_number(std::optional<uint64_t> typed, uint64_t next) {
 /// In seconds. The newest block of an idle ledger is older than its members' clocks.
 Result<uint64_t> time_of_next_block(LinkedNode& node) {
     const uint64_t newest = TRY(node.time());
-    const auto status = TRY(request_status(node.client()));
-    const uint64_t clock_ms = number_at(status, "/clockMs");
-    const auto ahead_ms =
-        static_cast<uint64_t>(std::max<int64_t>(signed_number_at(status, "/clockAheadMs"), 0));
+    const auto status = TRY(node.client().fetch<StatusResponse>("holdfast_status"));
+    if (!status.facts || !status.facts->clock_ms) return newest;
+    const uint64_t clock_ms = *status.facts->clock_ms;
+    // An observer does not compare its clock with those of the members.
+    const auto ahead_ms = static_cast<uint64_t>(
+        std::max<int64_t>(status.contact ? status.contact->clock_ahead_ms : 0, 0));
     return std::max(newest, (clock_ms - std::min(clock_ms, ahead_ms)) / 1000);
 }
 
@@ -121,12 +123,14 @@ Status check_none_can_arrive(LinkedNode& payer, LinkedNode& receiver) {
 }
 
 /// A node that is behind lacks payments in the same way as a ledger that has lost them.
-Status demand_newest_blocks(LinkedNode& node, Difference::Kind kind) {
+/// The node's reads stay linearizable until `sure` is cleared.
+Status demand_newest_blocks(LinkedNode& node, Difference::Kind kind,
+                            std::list<RpcClient::SureReads>& sure) {
     // On proof of work, a private ledger cannot confirm them, and `repay` has no --unchecked.
     if (node.is_final_by_work() || (kind == Difference::Kind::debt && TRY(node.is_private())))
         return {};
     TRY(node.confirm_newest());
-    node.client().read_surely(true);
+    sure.emplace_back(node.client());
     return {};
 }
 
@@ -167,17 +171,18 @@ Result<PlannedCorrection> plan_correction(const LinkArguments& options, const Li
     LinkedNode* debtor = TRY(linked_node_named(nodes, options.here));
     LinkedNode* other = TRY(linked_node_named(nodes, options.other));
     TRY(check_can_correct(*debtor));
+    std::list<RpcClient::SureReads> sure;
     for (const auto& node : nodes) {
         const bool is_compared =
             node.get() == debtor || node.get() == other || TRY(node->money()) == asset;
-        if (is_compared && !options.is_unchecked) TRY(demand_newest_blocks(*node, kind));
+        if (is_compared && !options.is_unchecked) TRY(demand_newest_blocks(*node, kind, sure));
     }
     // First, so that the contract refuses this correction if another one comes in between.
     const uint64_t number = TRY(next_correction(*debtor, other->ledger(), asset, kind));
     std::set<Hash32> issued;
     if (known.issued) issued.insert(asset);
     auto all = TRY(differences_between(*debtor, *other, nodes, issued));
-    for (const auto& node : nodes) node->client().read_surely(false);
+    sure.clear();
     std::erase_if(all, [&](const Difference& one) {
         return one.debtor().ledger != debtor->ledger() || one.asset.name != asset;
     });

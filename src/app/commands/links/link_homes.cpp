@@ -3,10 +3,10 @@
 
 #include <fmt/format.h>
 
-#include "app/client/json_at.h"
 #include "app/commands/links/link_decisions.h"
 #include "app/config/keys.h"
 #include "app/config/print.h"
+#include "app/links/asset_text.h"
 #include "app/links/link_transfer.h"
 #include "ledger/contracts/links/links.h"
 #include "placement/ring.h"
@@ -15,21 +15,6 @@ namespace holdfast::app {
 namespace {
 
 namespace json = boost::json;
-
-/// The state of an account on one ledger.
-struct Seen {
-    bool is_here = false;
-    U256 balance;
-};
-Result<Seen> fetch_home(LinkedNode& node, const Address& account) {
-    const auto response = TRY(node.client().call("holdfast_home", {to_hex0x(account.view())}));
-    const json::value* is_here = field_at(response, "/isHere");
-    const auto balance = U256::parse(text_at(response, "/balance"));
-    if (is_here == nullptr || !is_here->is_bool() || !balance)
-        return fail(errc::rpc_malformed,
-                    node.client().url() + ": the answer does not contain the home of the account");
-    return Seen{.is_here = is_here->get_bool(), .balance = *balance};
-}
 
 Result<uint64_t> last_decision(const LinkedNodes& nodes) {
     uint64_t last = 0;
@@ -67,24 +52,18 @@ Result<ExitCode> show_parts(const LinkArguments& options) {
     const auto nodes = TRY(connect_all(options));
     json::array all;
     for (const auto& node : nodes) {
-        const auto parts = TRY(node->client().call("holdfast_parts"));
-        all.push_back(json::object{{"name", node->name()}, {"says", parts}});
+        const auto response = node->client().call("holdfast_parts");
+        const auto parts =
+            TRY(decode_response<std::optional<LinkedNode::Parts>>("holdfast_parts", response));
+        all.push_back(json::object{{"name", node->name()}, {"says", *response}});
         if (options.json) continue;
-        if (parts.is_null()) {
+        if (!parts) {
             print_out("{}: accounts are not spread over several ledgers\n", node->name());
             continue;
         }
-        print_out("{}: decision {}\n", node->name(), amount_at(parts, "/decision").to_decimal());
-        for (const json::value& part : parts.at("parts").as_array()) {
-            const auto is_it = [&](const auto& one) {
-                return to_hex0x(one->ledger().view()) == text_at(part, "/ledger");
-            };
-            const auto named = std::ranges::find_if(nodes, is_it);
-            print_out(
-                "  {:<16} weight {}\n",
-                named == nodes.end() ? std::string(text_at(part, "/ledger")) : (*named)->name(),
-                amount_at(part, "/weight").to_decimal());
-        }
+        print_out("{}: decision {}\n", node->name(), parts->decision);
+        for (const auto& [ledger, weight] : parts->all)
+            print_out("  {:<16} weight {}\n", ledger_text(ledger, ledger_names(nodes)), weight);
     }
     if (options.json) print_json(all);
     return ExitCode::ok;
@@ -119,7 +98,7 @@ Result<ExitCode> move_home(const LinkArguments& options) {
     LinkedNode* from = to;
     U256 balance;
     for (const auto& node : nodes) {
-        const auto seen = TRY(fetch_home(*node, account));
+        const auto seen = TRY(node->home(account));
         if (!seen.is_here || node.get() == to || seen.balance < balance) continue;
         from = node.get();
         balance = seen.balance;
