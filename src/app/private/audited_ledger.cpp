@@ -1,7 +1,6 @@
 // A server chooses the ledger that a pass is signed for. So `shared.key` has no other use.
 #include "app/private/audited_ledger.h"
 
-#include "app/client/json_at.h"
 #include "app/config/clocks.h"
 #include "app/config/keys.h"
 #include "app/private/inbox.h"
@@ -14,6 +13,12 @@
 namespace holdfast::app {
 namespace {
 
+/// holdfast_genesis.
+struct ServedGenesis {
+    boost::json::value tree;
+    void read(Fields& json) { json("genesis", tree); }
+};
+
 class RpcServer final : public auditor::Server {
   public:
     RpcServer(const std::string& address, const crypto::AccountKey& reader,
@@ -25,9 +30,8 @@ class RpcServer final : public auditor::Server {
     [[nodiscard]] std::string name() const override { return client_.url(); }
 
     Result<chain::Genesis> genesis() override {
-        const auto response = TRY(call("holdfast_genesis", {}));
-        const boost::json::value* tree = field_at(response, "/genesis");
-        auto parsed = chain::parse_genesis(tree == nullptr ? "" : boost::json::serialize(*tree));
+        const auto served = TRY(call<ServedGenesis>("holdfast_genesis", {}));
+        auto parsed = chain::parse_genesis(boost::json::serialize(served.tree));
         if (parsed) return parsed;
         return fail(auditor::errc::unproven, "its genesis: " + describe(parsed.error()));
     }
@@ -44,10 +48,12 @@ class RpcServer final : public auditor::Server {
   private:
     static std::string quantity(Height height) { return U256(height.value).to_hex_quantity(); }
 
-    Result<boost::json::value> call(std::string_view method, boost::json::array params) {
+    /// A server needs no trust, so an answer of the wrong form is one that proves nothing.
+    template <class T>
+    Result<T> call(std::string_view method, boost::json::array params) {
         if (is_cancelled_ && *is_cancelled_) return fail(auditor::errc::stale, "the node stops");
         auto response = client_.call(method, std::move(params));
-        if (response) return std::move(*response);
+        if (response) return decode<T>(*response, "its answer", auditor::errc::unproven);
         const CallError& why = response.error();
         if (why.code == errc::rpc_unreachable) return fail(errc::shared_unreachable, why.detail);
         if (why.is(ledger::errc::not_certified)) return fail(auditor::errc::stale, why.detail);
@@ -58,8 +64,8 @@ class RpcServer final : public auditor::Server {
     }
     template <class Proof>
     Result<Proof> fetch(std::string_view method, boost::json::array params) {
-        const auto response = TRY(call(method, std::move(params)));
-        auto proof = decoded<Proof>(from_hex(string_at(response, "")).value_or(Bytes{}));
+        const auto bytes = TRY(call<Bytes>(method, std::move(params)));
+        auto proof = decoded<Proof>(bytes);
         if (proof) return proof;
         return fail(auditor::errc::unproven, "its answer is no proof: " + describe(proof.error()));
     }

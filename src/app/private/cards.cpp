@@ -3,31 +3,7 @@
 
 #include <algorithm>
 
-#include "app/client/json_at.h"
-
 namespace holdfast::app {
-namespace {
-
-namespace json = boost::json;
-
-/// Only the fields that cards depend on.
-Result<std::vector<chain::Member>> signers_in(const json::value& response) {
-    const json::value* list = field_at(response, "/members");
-    if (list == nullptr || !list->is_array())
-        return fail(errc::rpc_malformed, "the answer contains no members");
-    std::vector<chain::Member> members;
-    for (const json::value& one : list->get_array()) {
-        const auto key = fixed_from_hex<crypto::NodePublicKey>(text_at(one, "/votingKey"));
-        const auto account = fixed_from_hex<Address>(text_at(one, "/operatorAccount"));
-        const NodeId id(number_at(one, "/id"));
-        if (!key || !account || id == NodeId())
-            return fail(errc::rpc_malformed, "a member lacks its id, key or operator");
-        members.push_back({.id = id, .voting_key = *key, .operator_account = *account});
-    }
-    return members;
-}
-
-}  // namespace
 
 // Headers stay when blocks are deleted. But older releases lack their method, and only blocks are
 // fetched from the archive.
@@ -36,11 +12,9 @@ Result<Hash32> fetch_block_hash(RpcClient& shared, uint64_t number) {
     auto response = shared.call("eth_getHeaderByNumber", {name});
     if (response ? response->is_null() : response.error().code == errc::rpc_refused)
         response = shared.call("eth_getBlockByNumber", {name, false});
-    const json::value block = TRY(std::move(response));
-    if (block.is_null()) return Hash32{};
-    const auto hash = fixed_from_hex<Hash32>(text_at(block, "/hash"));
-    if (!hash) return fail(errc::rpc_malformed, "the answer is no block");
-    return *hash;
+    const auto block =
+        TRY(decode_response<std::optional<BlockResponse>>("the request for a block", response));
+    return block ? block->hash : Hash32{};
 }
 
 Result<Hash32> fetch_first_block(RpcClient& shared) {
@@ -54,14 +28,13 @@ Result<std::optional<chain::Member>> Cards::member_in(NodeId member,
     if (!members_.contains(block)) {
         const std::string after =
             block ? U256(std::max<uint64_t>(*block, 1) - 1).to_hex_quantity() : "latest";
-        const auto response = TRY(setup_.call_node("holdfast_members", {after}));
-        auto members = TRY(signers_in(response));
+        auto members =
+            TRY(fetch_from<MembersResponse>(setup_.call_node, "holdfast_members", {after}));
         members_.emplace(block, std::move(members));
     }
-    const auto& members = members_.at(block);
-    const auto found = std::ranges::find(members, member, &chain::Member::id);
-    if (found == members.end()) return std::nullopt;
-    return *found;
+    const MembersResponse::Entry* found = members_.at(block).find(member);
+    if (found == nullptr) return std::nullopt;
+    return found->member;
 }
 
 Result<std::vector<PlacedCard>> Cards::signed_by(NodeId member) {

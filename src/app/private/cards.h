@@ -67,7 +67,8 @@ class Cards {
     Result<std::optional<chain::Member>> member_in(NodeId member, std::optional<uint64_t> block);
 
     Setup setup_;
-    std::map<std::optional<uint64_t>, std::vector<chain::Member>> members_;  ///< by block
+    /// The answers that `member_in` has fetched, by its argument `block`.
+    std::map<std::optional<uint64_t>, MembersResponse> members_;
 };
 
 }  // namespace holdfast::app

@@ -41,8 +41,12 @@ class CardsTest : public ::testing::Test {
             members.push_back(boost::json::object{
                 {"id", member.value},
                 {"votingKey", to_hex0x(key.public_key().view())},
+                {"transportKey", to_hex0x(key.public_key().view())},
+                {"endpoint", "127.0.0.1:1"},
+                {"weight", 1},
                 {"operatorAccount", to_hex0x(filled<Address>(the_operator).view())}});
-        return boost::json::object{{"members", members}};
+        return boost::json::object{
+            {"epoch", 0}, {"hash", to_hex0x(Hash32{}.view())}, {"members", members}};
     }
     Cards cards() {
         const auto call_node = [this](std::string_view, const boost::json::array& params) {

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "app/client/json_at.h"
 #include "app/private/inbox.h"
 
 namespace holdfast::app {
@@ -12,25 +11,22 @@ namespace {
 namespace json = boost::json;
 
 /// Null: it is no post of this kind.
-Result<std::optional<FoundPost>> post_in(const json::value& transaction, sealing::PostKind kind) {
-    const auto sender = fixed_from_hex<Address>(text_at(transaction, "/from"));
-    auto data = from_hex(text_at(transaction, "/input"));
-    if (!sender || !data) return fail(errc::rpc_malformed, "the answer is no transaction");
-    const auto to = fixed_from_hex<Address>(text_at(transaction, "/to"));
-    if (!to) data = to_bytes(card_in(*data));
-    if (sealing::kind_of(*data) != kind) return std::nullopt;
-    return FoundPost{.post = {.block = {.number = quantity_at(transaction, "/blockNumber")},
-                              .index = quantity_at(transaction, "/transactionIndex"),
-                              .sender = *sender,
-                              .nonce = quantity_at(transaction, "/nonce"),
-                              .data = std::move(*data)},
-                     .to = to};
+std::optional<FoundPost> post_in(const PostLog& log, PostTransaction sent, sealing::PostKind kind) {
+    Bytes data = sent.to ? std::move(sent.input) : to_bytes(card_in(sent.input));
+    if (sealing::kind_of(data) != kind) return std::nullopt;
+    return FoundPost{.post = {.block = log.block,
+                              .index = log.index,
+                              .sender = sent.sender,
+                              .nonce = sent.nonce,
+                              .data = std::move(data)},
+                     .to = sent.to};
 }
 
 }  // namespace
 
 Result<uint64_t> fetch_final_block(RpcClient& shared) {
-    return quantity_at(TRY(shared.call("eth_getBlockByNumber", {"finalized", false})), "/number");
+    return TRY(shared.fetch<BlockResponse>("eth_getBlockByNumber", {"finalized", false}))
+        .number.value;
 }
 
 // A bisection, because the node's oldest block does not tell: its archive may end before its store
@@ -54,25 +50,24 @@ Result<KeptLogs> find_kept_logs(const CallNode& call_node, sealing::PostKind kin
 
 Result<FoundPosts> find_posts(RpcClient& shared, sealing::PostKind kind, uint64_t upto) {
     const uint64_t newest = TRY(fetch_final_block(shared));
-    const auto logs = TRY(find_kept_logs(calls_of(shared), kind, std::min(upto, newest)));
+    auto logs = TRY(find_kept_logs(calls_of(shared), kind, std::min(upto, newest)));
+    logs.all.erase(std::ranges::unique(logs.all, {}, &PostLog::place).begin(), logs.all.end());
     // A node that keeps few blocks may know no hashes of old transactions.
+    constexpr std::string_view method = "eth_getTransactionByBlockNumberAndIndex";
     std::vector<json::array> places;
-    for (const json::value& log : logs.all)
-        if (json::array next{text_at(log, "/blockNumber"), text_at(log, "/transactionIndex")};
-            places.empty() || places.back() != next)
-            places.push_back(std::move(next));
-    const auto responses = TRY(shared.batch("eth_getTransactionByBlockNumberAndIndex", places));
+    for (const PostLog& log : logs.all)
+        places.push_back(
+            {U256(log.block.number).to_hex_quantity(), U256(log.index).to_hex_quantity()});
+    const auto responses = TRY(shared.batch(method, places));
     FoundPosts found{.all = {}, .from = logs.from};
     for (size_t i = 0; i < responses.size(); ++i) {
-        // The node has deleted the block since it returned the log.
-        if (responses[i] ? responses[i]->is_null()
-                         : responses[i].error().is(RpcFailure::pruned_history)) {
-            const U256 block = TRY(quantity_of(places[i].front()));
-            found = {.all = {}, .from = block.low64() + 1};
-            continue;
-        }
-        const json::value transaction = TRY(responses[i]);
-        if (auto post = TRY(post_in(transaction, kind))) found.all.push_back(std::move(*post));
+        auto sent = decode_response<std::optional<PostTransaction>>(method, responses[i]);
+        if (!sent && !sent.error().is(RpcFailure::pruned_history))
+            return std::unexpected(sent.error());
+        if (!sent || !*sent)  // the node has deleted the block since it returned the log
+            found = {.all = {}, .from = logs.all[i].block.number + 1};
+        else if (auto post = post_in(logs.all[i], std::move(**sent), kind))
+            found.all.push_back(std::move(*post));
     }
     return found;
 }

@@ -26,7 +26,7 @@ Result<FoundPosts> find_posts(RpcClient& shared, sealing::PostKind kind,
                               uint64_t upto = UINT64_MAX);
 
 struct KeptLogs {
-    std::vector<boost::json::value> all;
+    std::vector<PostLog> all;
     uint64_t from = 0;  ///< as in FoundPosts
 };
 /// The logs of these posts. Errors: rpc.*.

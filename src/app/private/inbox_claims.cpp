@@ -7,7 +7,6 @@
 
 #include <fmt/format.h>
 
-#include "app/client/json_at.h"
 #include "app/client/recoveries.h"
 #include "app/private/inbox.h"
 #include "base/codec.h"
@@ -136,10 +135,7 @@ Result<bool> stays_in(const CallNode& call_node, std::span<const InboxClaim> cla
 }
 
 Result<Bytes> fetch_code_at(const CallNode& call_node, const Address& address) {
-    const auto response = TRY(call_node("eth_getCode", {to_hex0x(address.view()), "latest"}));
-    auto code = from_hex(text_at(response, ""));
-    if (!code) return fail(errc::rpc_malformed, "the answer is no code");
-    return std::move(*code);
+    return fetch_from<Bytes>(call_node, "eth_getCode", {to_hex0x(address.view()), "latest"});
 }
 
 }  // namespace holdfast::app

@@ -8,7 +8,6 @@
 #include <fmt/format.h>
 
 #include "app/client/contract_client.h"
-#include "app/client/json_at.h"
 #include "app/client/member_changes.h"
 #include "app/config/chain_ids.h"
 #include "app/config/data_folder.h"
@@ -248,8 +247,9 @@ Status PrivateMember::check_posts_stay() {
         return fail(errc::private_pruned,
                     "this member's node would delete the posts (store.blocks_kept), and then its "
                     "keys could not restore the private ledger");
-    const auto oldest = TRY(history_->call("eth_getBlockByNumber", {"earliest", false}));
-    if (const uint64_t first = quantity_at(oldest, "/number"); first > 0)
+    const auto oldest =
+        TRY(history_->fetch<BlockResponse>("eth_getBlockByNumber", {"earliest", false}));
+    if (const uint64_t first = oldest.number.value; first > 0)
         return fail(errc::private_pruned,
                     fmt::format("--rpc {} has no block before {}", history_->url(), first));
     return {};

@@ -49,13 +49,10 @@ Status note_loss(const Config& config, const ledger::LedgerView& reader,
                  const group::LossReport& damage, SharedNode& shared) {
     std::string lines = lines_of(damage);
     const auto before = TRY(read_loss(config));
-    const auto name = shared.call("holdfast_genesisHash");
+    const auto name = shared.fetch<Hash32>("holdfast_genesisHash");
     if (!name && !name.error().is(RpcFailure::unknown_method)) return std::unexpected(name.error());
-    const auto hash = name && name->is_string()
-                          ? fixed_from_hex<Hash32>(std::string_view(name->get_string()))
-                          : std::nullopt;
     group::Loss loss = *damage.loss;
-    loss.was_linked = hash && knows_shared_ledger(reader, *hash);
+    loss.was_linked = name && knows_shared_ledger(reader, *name);
     if (before) loss.include(*before);
     // The deleted blocks may have had the removal of a member, which must be sent before these.
     if (damage.may_lack_transactions)

@@ -5,7 +5,6 @@
 
 #include <fmt/format.h>
 
-#include "app/client/json_at.h"
 #include "app/client/member_changes.h"
 #include "app/client/sender.h"
 #include "app/config/node_keys.h"
@@ -67,8 +66,8 @@ Status publish_card(RpcClient& shared, const CardPosts& posts,
 }
 
 // The data after the code costs as much as in any call.
-Result<boost::json::object> create_contract(RpcClient& shared, const crypto::AccountKey& key,
-                                            const Bytes& creation) {
+Result<ReceiptResponse> create_contract(RpcClient& shared, const crypto::AccountKey& key,
+                                        const Bytes& creation) {
     constexpr uint64_t gas_of_the_code = 60'000, receipt_wait_ms = 30'000;
     const auto make = [&]() -> Result<chain::Transaction> {
         auto transaction = TRY(prepare(shared, account_of(key), {}, {}, creation, 1));
@@ -88,14 +87,14 @@ Result<boost::json::object> create_contract(RpcClient& shared, const crypto::Acc
     const Sent done = TRY(std::move(sent));
     if (!done.receipt.has_succeeded)
         return fail(errc::reverted, "the shared ledger did not create the contract");
-    return done.receipt.whole;
+    return done.receipt;
 }
 
 Result<Address> create_inbox(RpcClient& shared, const crypto::AccountKey& key) {
     const auto receipt = TRY(create_contract(shared, key, inbox_creation()));
-    const auto inbox = fixed_from_hex<Address>(text_at(receipt, "/contractAddress"));
-    if (!inbox) return fail(errc::rpc_malformed, "the receipt names no contract");
-    return *inbox;
+    if (!receipt.created_contract)
+        return fail(errc::rpc_malformed, "the receipt names no contract");
+    return *receipt.created_contract;
 }
 
 }  // namespace holdfast::app

@@ -35,8 +35,8 @@ Status publish_card(RpcClient& shared, const CardPosts& posts,
                     const crypto::AccountKey& operator_key);
 
 /// Creates a contract and waits for its receipt. Errors: rpc.*, errc::reverted.
-Result<boost::json::object> create_contract(RpcClient& shared, const crypto::AccountKey& key,
-                                            const Bytes& creation);
+Result<ReceiptResponse> create_contract(RpcClient& shared, const crypto::AccountKey& key,
+                                        const Bytes& creation);
 /// A plain one. Errors: the same.
 Result<Address> create_inbox(RpcClient& shared, const crypto::AccountKey& key);
 

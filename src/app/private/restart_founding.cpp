@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 
 #include "app/client/contract_client.h"
-#include "app/client/json_at.h"
 #include "app/config/node_keys.h"
 #include "app/private/inbox.h"
 #include "app/private/inbox_claims.h"

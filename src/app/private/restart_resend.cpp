@@ -12,9 +12,9 @@
 
 #include "app/client/connection.h"
 #include "app/client/contract_client.h"
-#include "app/client/json_at.h"
 #include "app/client/operator_approvals.h"
 #include "app/client/recoveries.h"
+#include "app/client/status_response.h"
 #include "app/config/genesis_file.h"
 #include "app/config/keys.h"
 #include "app/links/link_arguments.h"
@@ -48,16 +48,26 @@ auto retry_while_closed(const auto& read) {
     }
 }
 
-/// Before, the node does not know whether it may post.
-Status wait_until_ready(RpcClient& node) {
-    boost::json::value status;
+/// A restart from a backup can discard the payment that funded this member's account on the shared
+/// ledger. Then no wait helps. If the balance cannot be read, the caller waits as usual.
+Status check_payer(const Config& config) {
+    const auto payer = read_account_key(config.key_source(config.shared.key));
+    if (!payer) return {};
+    const Status funded = SharedNode(config.shared.nodes, {}, *payer).check_funds();
+    return !funded && funded.error().code == errc::shared_refused ? funded : Status();
+}
+
+/// Until it is ready, the node does not know whether it may post.
+Status wait_until_ready(const Config& config, RpcClient& node) {
+    StatusResponse status;
     for (int i = 0; i < resend_tries; ++i) {
-        status = TRY(retry_while_closed([&] { return node.call("holdfast_status"); }));
-        const auto* ready = status.as_object().if_contains("ready");
-        if (ready != nullptr && *ready == true) return {};
+        status =
+            TRY(retry_while_closed([&] { return node.fetch<StatusResponse>("holdfast_status"); }));
+        if (status.is_ready == true) return {};
+        if (i == 0) TRY(check_payer(config));
         std::this_thread::sleep_for(resend_pause);
     }
-    return fail(errc::rpc_refused, "the node is not ready: " + text_at(status, "/trouble"));
+    return fail(errc::rpc_refused, "the node is not ready: " + status.problem);
 }
 
 /// From a new account: any other one may need its nonces for lost transactions. Gas is free.
@@ -71,6 +81,7 @@ Status send_as_stranger(RpcClient& node, const Address& to, Bytes data) {
 Status approve_restart(const Config& config, const std::string& key_source, RpcClient& node,
                        const std::function<bool(const chain::Recoveries&)>& is_done) {
     const auto key = TRY(read_account_key(key_source));
+    TRY(check_payer(config));
     if (TRY(retry_while_closed([&] { return fetch_number(node, "eth_blockNumber"); })) == 0)
         TRY(send_as_stranger(node, account_of(key), {}));  // a restart needs a block before it
     Hash32 approved;
@@ -193,12 +204,7 @@ Status wait_until_change_is_allowed(RpcClient& node, const chain::RecoveredTrans
 /// A restart voids signed approvals, and those that were open in the backup. The member would then
 /// read all that is sent.
 Status check_removed(RpcClient& node, NodeId removed, const fs::path& file) {
-    const auto members = TRY(node.call("holdfast_members"));
-    const auto is_named = [&](const boost::json::value& member) {
-        const auto* id = field_at(member, "/id");
-        return id != nullptr && *id == removed.value;
-    };
-    if (std::ranges::none_of(list_at(members, "/members"), is_named)) return {};
+    if (TRY(node.fetch<MembersResponse>("holdfast_members")).find(removed) == nullptr) return {};
     return fail(errc::rpc_refused,
                 fmt::format("the restart has voided the removal of member {0}, which would read "
                             "the remaining transactions. Remove it again; if it may stay, delete "
@@ -226,7 +232,7 @@ Result<std::string> send_transactions(const fs::path& file, const chain::Genesis
         }
         const auto& one = std::get<chain::RecoveredTransaction>(event);
         TRY(wait_until_change_is_allowed(node, one));
-        auto done = node.call("eth_sendRawTransactionSync", {to_hex0x(one.raw)});
+        auto done = node.fetch<ReceiptResponse>("eth_sendRawTransactionSync", {to_hex0x(one.raw)});
         if (!done && done.error().code == errc::rpc_unreachable)
             return std::unexpected(done.error());
         // It is in a block already, so it leaves the file. Only its result is unknown.
@@ -243,7 +249,7 @@ Result<std::string> send_transactions(const fs::path& file, const chain::Genesis
                             sent.executed, file.string()));
         // Another member may have sent it.
         if (const auto receipt = done ? std::nullopt : TRY(fetch_receipt(node, one.hash)))
-            done = receipt->whole;
+            done = *receipt;
         const std::string hash = to_hex0x(one.hash.view());
         if (!done) {
             sent.refused.push_back(fmt::format("{}: {}", hash, done.error().detail));
@@ -251,7 +257,7 @@ Result<std::string> send_transactions(const fs::path& file, const chain::Genesis
             continue;
         }
         ++sent.executed;
-        if (text_at(*done, "/status") == "0x0") sent.reverted.push_back(hash);
+        if (!done->has_succeeded) sent.reverted.push_back(hash);
     }
     return refused;
 }
@@ -274,7 +280,7 @@ Result<ResendResult> resend_lost(const SendOptions& options) {
     const auto config = TRY(read_config(options.config));
     const auto genesis = TRY(read_genesis(config.path(config.genesis)));
     const auto node = TRY(connect_to(OperatorConnection{.config = options.config.string()}));
-    TRY(wait_until_ready(*node));
+    TRY(wait_until_ready(config, *node));
     const auto loss = TRY(read_loss(config));
     const auto before = TRY(retry_while_closed([&] { return fetch_recoveries(calls_of(*node)); }));
     // A member that has lost nothing approves if another one asks for it.
@@ -284,7 +290,7 @@ Result<ResendResult> resend_lost(const SendOptions& options) {
     ResendResult sent;
     if (!options.is_alone && (loss || read_restart_plan(config))) {
         if (!is_done(before)) TRY(approve_restart(config, options.operator_key, *node, is_done));
-        TRY(wait_until_ready(*node));
+        TRY(wait_until_ready(config, *node));
         sent.has_restarted = true;
     }
     const fs::path left = left_transactions_file(config);

@@ -6,10 +6,11 @@
 
 #include <fmt/format.h>
 
-#include "app/client/json_at.h"
 #include "app/client/recoveries.h"
 #include "app/client/sender.h"
+#include "app/client/status_response.h"
 #include "app/config/keys.h"
+#include "crypto/typed_address.h"
 #include "ledger/contracts/abi.h"
 #include "ledger/contracts/governance/rights.h"
 #include "private/group/errors.h"
@@ -24,19 +25,36 @@ constexpr uint64_t wait_for_block_ms = 1'000;
 constexpr uint64_t request_timeout_ms = 5'000;
 constexpr size_t posts_at_once = 64;
 constexpr uint64_t gas_of_the_inbox = 5'000;
+/// For errors: `header` uses one of two methods.
+constexpr std::string_view header_request = "the request for a block";
 
 std::string hex(uint64_t number) {
     return U256(number).to_hex_quantity();
 }
 
-Result<group::SharedBlock> block_from(const json::value& value) {
-    const auto hash = fixed_from_hex<Hash32>(text_at(value, "/hash"));
-    if (!hash) return fail(errc::rpc_malformed, "the answer is no block");
-    const group::SharedBlock block{.number = quantity_at(value, "/number"),
-                                   .hash = *hash,
-                                   .time_s = quantity_at(value, "/timestamp")};
-    TRY(check_json_types());
-    return block;
+struct SharedHeader : group::SharedBlock {
+    void read(Fields& json) {
+        json.quantity("number", number)("hash", hash).quantity("timestamp", time_s);
+    }
+};
+
+struct PostReceipt {
+    Hash32 block;
+    uint64_t index = 0, status = 0;
+    void read(Fields& json) {
+        json("blockHash", block).quantity("transactionIndex", index).quantity("status", status);
+    }
+};
+
+/// One log for each transaction after that place. A transaction can write several.
+std::vector<PostLog> first_logs_after(std::vector<PostLog> logs, group::TxPosition after) {
+    std::vector<PostLog> later;
+    for (PostLog& log : logs) {
+        if (log.place() <= after) continue;
+        after = log.place();
+        later.push_back(std::move(log));
+    }
+    return later;
 }
 
 }  // namespace
@@ -58,14 +76,17 @@ void SharedNode::use_next_node() {
 }
 
 // If one does not answer, the next one is asked from now on.
-RpcResponse SharedNode::call(std::string_view method, const json::array& params) {
+RpcResponse SharedNode::call(std::string_view method, const json::array& params, bool is_sure) {
     Error last{.code = errc::shared_unreachable, .detail = "shared.nodes is empty"};
     for (size_t tries = 0; tries < nodes_.size(); ++tries) {
         if (!client_) {
             client_ = std::make_unique<RpcClient>(nodes_[used_], request_timeout_ms);
             client_->read_as(key_);
         }
+        std::optional<RpcClient::SureReads> sure;
+        if (is_sure) sure.emplace(*client_);
         auto result = client_->call(method, params);
+        sure.reset();  // `use_next_node` destroys the client
         if (result || result.error().code != errc::rpc_unreachable) return result;
         last.detail = result.error().detail;
         use_next_node();
@@ -75,26 +96,20 @@ RpcResponse SharedNode::call(std::string_view method, const json::array& params)
 
 // A block comes with the hashes of all its transactions, which cost both nodes more than the posts.
 // But older releases lack the method for headers, and only blocks are fetched from the archive.
-RpcResponse SharedNode::header(std::string_view block) {
+RpcResponse SharedNode::header(std::string_view block, bool is_sure) {
     if (requests_headers_) {
-        auto response = call("eth_getHeaderByNumber", {block});
+        auto response = call("eth_getHeaderByNumber", {block}, is_sure);
         if (response ? !response->is_null() : response.error().code != errc::rpc_refused)
             return response;
         requests_headers_ = response || !response.error().is(RpcFailure::unknown_method);
     }
-    return call("eth_getBlockByNumber", {block, false});
+    return call("eth_getBlockByNumber", {block, false}, is_sure);
 }
 
 Result<group::SharedBlock> SharedNode::newest(bool surely) {
-    if (surely) {
-        // The answer may be late, but then `client_` is there.
-        TRY(call("eth_chainId"));
-        client_->read_surely(true);
-    }
-    auto response = header("finalized");
-    if (client_) client_->read_surely(false);
-    if (response && on_reads_offered_) look_at_reads();
-    return block_from(TRY(std::move(response)));
+    const auto block = decode_response<SharedHeader>(header_request, header("finalized", surely));
+    if (block && on_reads_offered_) look_at_reads();
+    return block;
 }
 
 // A node can get or lose its seat, so the question is repeated.
@@ -103,10 +118,10 @@ void SharedNode::look_at_reads() {
     const auto now = std::chrono::steady_clock::now();
     if (now < reads_known_until_) return;
     reads_known_until_ = now + interval;
-    const auto status = call("holdfast_status");
-    if (!status) return;
-    on_reads_offered_(text_at(*status, "/engine") != "pow" &&
-                      (is_true_at(*status, "/isMember") || is_true_at(*status, "/isObserver")));
+    const auto status = fetch<StatusResponse>("holdfast_status");
+    if (!status || !status->facts) return;
+    const StatusResponse::Facts& facts = *status->facts;
+    on_reads_offered_(facts.engine != "pow" && (facts.is_member || facts.is_observer));
 }
 
 // A member that is cut off still serves its last block, so it looks like an idle ledger.
@@ -137,34 +152,17 @@ Result<std::vector<group::SharedRecovery>> SharedNode::recoveries() {
 }
 
 Result<std::optional<group::SharedBlock>> SharedNode::block(uint64_t number) {
-    const auto response = TRY(header(hex(number)));
-    if (response.is_null()) return std::nullopt;
-    return TRY(block_from(response));
+    return TRY(decode_response<std::optional<SharedHeader>>(header_request, header(hex(number))));
 }
 
-Result<std::vector<SharedNode::Log>> SharedNode::read_logs(std::span<const json::value> logs) {
-    std::vector<Log> found;
-    for (const json::value& log : logs) {
-        const auto hash = fixed_from_hex<Hash32>(text_at(log, "/blockHash"));
-        if (!hash) return fail(errc::rpc_malformed, "a log without its block");
-        const Log one{.block = {.number = quantity_at(log, "/blockNumber"),
-                                .hash = *hash,
-                                .time_s = quantity_at(log, "/blockTimestamp")},
-                      .index = quantity_at(log, "/transactionIndex")};
-        if (found.empty() || found.back().place() < one.place()) found.push_back(one);
-    }
-    TRY(check_json_types());
-    return found;
-}
-
-bool SharedNode::is_own(const Log& log) const {
+bool SharedNode::is_own(const PostLog& log) const {
     return own_ && own_->block == log.block.hash && own_->index == log.index;
 }
 
 // Other contracts may have called the inbox: then the data of the transaction is no post.
-Result<std::vector<group::Post>> SharedNode::read(std::span<const Log> logs) {
+Result<std::vector<group::Post>> SharedNode::read(std::span<const PostLog> logs) {
     std::vector<group::Post> posts;
-    for (Log log : logs) {
+    for (PostLog log : logs) {
         if (is_own(log) && log.block.time_s != 0) {
             posts.push_back({.block = log.block,
                              .index = log.index,
@@ -173,15 +171,13 @@ Result<std::vector<group::Post>> SharedNode::read(std::span<const Log> logs) {
                              .data = own_->data});
             continue;
         }
-        const auto response = TRY(call("eth_getTransactionByBlockNumberAndIndex",
-                                       {hex(log.block.number), hex(log.index)}));
-        const auto sender = fixed_from_hex<Address>(text_at(response, "/from"));
-        auto data = from_hex(text_at(response, "/input"));
-        if (!sender || !data)
+        auto sent = TRY(fetch<std::optional<PostTransaction>>(
+            "eth_getTransactionByBlockNumberAndIndex", {hex(log.block.number), hex(log.index)}));
+        if (!sent)
             return fail(
                 group::errc::pruned,
                 fmt::format("its block {} has a post, and no longer shows it", log.block.number));
-        if (fixed_from_hex<Address>(text_at(response, "/to")) != inbox_) continue;
+        if (sent->to != inbox_) continue;
         // Other clients do not name the time in a log.
         if (log.block.time_s == 0) {
             const auto block = TRY(this->block(log.block.number));
@@ -191,11 +187,10 @@ Result<std::vector<group::Post>> SharedNode::read(std::span<const Log> logs) {
         }
         posts.push_back({.block = log.block,
                          .index = log.index,
-                         .sender = *sender,
-                         .nonce = quantity_at(response, "/nonce"),
-                         .data = std::move(*data)});
+                         .sender = sent->sender,
+                         .nonce = sent->nonce,
+                         .data = std::move(sent->input)});
     }
-    TRY(check_json_types());
     return posts;
 }
 
@@ -211,9 +206,8 @@ Result<std::vector<group::Post>> SharedNode::posts(const group::TxPosition& afte
     while (true) {
         while (found_.empty() && found_upto_ < upto) {
             uint64_t end = upto;
-            const auto logs = TRY(logs_.find(found_upto_ + 1, end, std::nullopt));
-            for (const Log& log : TRY(read_logs(logs)))
-                if (log.place() > after) found_.push_back(log);
+            auto logs = TRY(logs_.find(found_upto_ + 1, end, std::nullopt));
+            std::ranges::move(first_logs_after(std::move(logs), after), std::back_inserter(found_));
             found_upto_ = end;
         }
         if (found_.empty()) {
@@ -222,35 +216,29 @@ Result<std::vector<group::Post>> SharedNode::posts(const group::TxPosition& afte
             return std::vector<group::Post>{};
         }
         const size_t count = std::min(found_.size(), posts_at_once);
-        const std::vector<Log> next(found_.begin(), found_.begin() + static_cast<ptrdiff_t>(count));
+        const std::vector<PostLog> next(found_.begin(),
+                                        found_.begin() + static_cast<ptrdiff_t>(count));
         auto read_now = TRY(read(next));
         found_.erase(found_.begin(), found_.begin() + static_cast<ptrdiff_t>(count));
         if (read_now.empty()) continue;
-        read_upto_ = read_now.back().place();  // who asks for earlier ones again gets them
+        read_upto_ = read_now.back().place();  // a call for earlier ones searches again
         return read_now;
     }
 }
 
 Result<std::vector<group::Post>> SharedNode::key_posts(const group::TxPosition& after,
                                                        uint64_t upto) {
-    const auto logs = TRY(logs_.find_all(after.block, upto, sealing::PostKind::key));
-    std::vector<Log> all = TRY(read_logs(logs));
-    std::erase_if(all, [&after](const Log& log) { return log.place() <= after; });
-    return read(all);
+    auto logs = TRY(logs_.find_all(after.block, upto, sealing::PostKind::key));
+    return read(first_logs_after(std::move(logs), after));
 }
 
 Result<uint64_t> SharedNode::latest_time_s() {
-    const auto block = TRY(header("latest"));
-    return quantity_at(block, "/timestamp");
-}
-
-Result<U256> SharedNode::query_quantity(std::string_view method, const json::array& params) {
-    return quantity_of(TRY(call(method, params)));
+    return TRY(decode_response<SharedHeader>(header_request, header("latest"))).time_s;
 }
 
 Result<uint64_t> SharedNode::count_of_transactions(std::string_view block) {
     const U256 count = TRY(
-        query_quantity("eth_getTransactionCount", {to_hex0x(account_.view()), std::string(block)}));
+        fetch<U256>("eth_getTransactionCount", {to_hex0x(account_.view()), std::string(block)}));
     return count.low64();
 }
 
@@ -266,10 +254,23 @@ Result<uint64_t> SharedNode::final_nonce() {
 }
 
 Status SharedNode::look_at_prices() {
-    const U256 chain_id = TRY(query_quantity("eth_chainId"));
-    price_ = TRY(query_quantity("eth_gasPrice"));
+    const U256 chain_id = TRY(fetch<U256>("eth_chainId"));
+    price_ = TRY(fetch<U256>("eth_gasPrice"));
     chain_id_ = chain_id.low64();
     return {};
+}
+
+Status SharedNode::check_funds() {
+    TRY(look_at_prices());
+    const U256 balance = TRY(fetch<U256>("eth_getBalance", {to_hex0x(account_.view()), "latest"}));
+    chain::Transaction empty;
+    empty.to = inbox_;
+    offer_for_gas(empty, price_);
+    if (balance >= empty.max_fee_per_gas * U256(chain::intrinsic_gas(empty) + gas_of_the_inbox))
+        return {};
+    return fail(errc::shared_refused,
+                fmt::format("the account {} of shared.key has {} there, which pays for no post",
+                            crypto::with_checksum(account_), amount_text(balance)));
 }
 
 Status SharedNode::send(uint64_t nonce, const Bytes& data) {
@@ -291,25 +292,24 @@ Status SharedNode::send(uint64_t nonce, const Bytes& data) {
         signed_one = TRY(sign(std::move(transaction), key_));
     }
     const std::string raw = to_hex0x(signed_one.raw);
-    auto sent = call("eth_sendRawTransactionSync", {raw, wait_for_block_ms});
-    if (!sent && sent.error().is(RpcFailure::unknown_method))
-        sent = call("eth_sendRawTransaction", {raw});
-    if (sent && text_at(*sent, "/status") == "0x0")
+    auto sent = fetch<PostReceipt>("eth_sendRawTransactionSync", {raw, wait_for_block_ms});
+    if (sent && sent->status == 0)
         return fail(errc::shared_refused, "the inbox does not take posts of this account");
     if (sent) {
-        if (const auto block = fixed_from_hex<Hash32>(text_at(*sent, "/blockHash"))) {
-            own_ = {.block = *block,
-                    .index = quantity_at(*sent, "/transactionIndex"),
-                    .nonce = nonce,
-                    .data = data};
-            next_nonce_ = nonce + 1;
-        }
+        own_ = {.block = sent->block, .index = sent->index, .nonce = nonce, .data = data};
+        next_nonce_ = nonce + 1;
         return {};
     }
+    if (sent.error().is(RpcFailure::unknown_method)) {
+        const auto accepted = call("eth_sendRawTransaction", {raw});
+        if (accepted) return {};
+        sent = std::unexpected(accepted.error());
+    }
     const auto& why = sent.error();
-    // It may have been accepted. The inbox will tell.
-    if (why.code == errc::shared_unreachable || why.is(RpcFailure::already_known) ||
-        why.is(RpcFailure::timeout) || why.is(RpcFailure::pruned_history))
+    // It may have been accepted. The search of the inbox will show that.
+    if (why.code == errc::shared_unreachable || why.code == errc::rpc_malformed ||
+        why.is(RpcFailure::already_known) || why.is(RpcFailure::timeout) ||
+        why.is(RpcFailure::pruned_history))
         return {};
     chain_id_ = 0;  // the price may have risen
     if (was_outrun(why)) return fail(group::errc::nonce_used, why.detail);
@@ -321,8 +321,7 @@ Result<size_t> SharedNode::post_bytes_max() {
     const auto second_word = [this](const Bytes& query) -> Result<uint64_t> {
         const json::object view_call{{"to", to_hex0x(ledger::rights_address().view())},
                                      {"data", to_hex0x(query)}};
-        const auto response = TRY(call("eth_call", {view_call, "latest"}));
-        const Bytes words = from_hex(text_at(response, "")).value_or(Bytes{});
+        const Bytes words = TRY(fetch<Bytes>("eth_call", {view_call, "latest"}));
         ledger::abi::Decoder in(words);
         in.number64();
         return in.number64();

@@ -39,20 +39,23 @@ class SharedNode final : public group::Host {
     Status send(uint64_t nonce, const Bytes& data) override;
     Result<size_t> post_bytes_max() override;
 
-    RpcResponse call(std::string_view method, const boost::json::array& params = {});
-    /// Of the node that answered last.
+    /// Errors: errc::shared_refused if the payer has too little money for even the smallest post,
+    /// and those of `call`.
+    Status check_funds();
+
+    /// With `is_sure`, the read is linearizable, whichever of the nodes answers it.
+    RpcResponse call(std::string_view method, const boost::json::array& params = {},
+                     bool is_sure = false);
+    template <class T>
+    CallResult<T> fetch(std::string_view method, const boost::json::array& params = {}) {
+        return decode_response<T>(method, call(method, params));
+    }
+    /// The address of the node that answered last.
     [[nodiscard]] const std::string& address() const { return nodes_.at(used_); }
 
   private:
-    struct Log {
-        group::SharedBlock block;
-        uint64_t index = 0;
-        [[nodiscard]] group::TxPosition place() const {
-            return {.block = block.number, .index = index};
-        }
-    };
-
-    /// The last post of this node, where the shared ledger has it.
+    /// The last post of this node, and its place on the shared ledger. When the search finds its
+    /// log, the transaction need not be fetched.
     struct LastPost {
         Hash32 block;
         uint64_t index = 0, nonce = 0;
@@ -60,35 +63,44 @@ class SharedNode final : public group::Host {
     };
 
     void use_next_node();
-    RpcResponse header(std::string_view block);
-    static Result<std::vector<Log>> read_logs(std::span<const boost::json::value> logs);
-    Result<std::vector<group::Post>> read(std::span<const Log> logs);
-    [[nodiscard]] bool is_own(const Log& log) const;
-    Result<U256> query_quantity(std::string_view method, const boost::json::array& params = {});
+    RpcResponse header(std::string_view block, bool is_sure = false);
+    Result<std::vector<group::Post>> read(std::span<const PostLog> logs);
+    [[nodiscard]] bool is_own(const PostLog& log) const;
     Result<uint64_t> count_of_transactions(std::string_view block);
     Status look_at_prices();
     void look_at_reads();
 
     std::vector<std::string> nodes_;
     std::function<void(bool)> on_reads_offered_;
+    /// Until then, `on_reads_offered_` is not called again.
     std::chrono::steady_clock::time_point reads_known_until_;
-    size_t used_ = 0;
-    std::unique_ptr<RpcClient> client_;
-    bool requests_headers_ = true;
+    size_t used_ = 0;                    ///< the index in `nodes_` of the node that is asked
+    std::unique_ptr<RpcClient> client_;  ///< of that node; null until its first call
+    bool requests_headers_ = true;       ///< false: that node lacks eth_getHeaderByNumber
+    /// Until then, that node counts as current without another question.
     std::chrono::steady_clock::time_point current_until_;
-    std::vector<group::SharedRecovery> recoveries_;              ///< as an older node named them...
-    std::chrono::steady_clock::time_point retry_older_node_at_;  ///< ...until then
+    /// The last answer about recoveries. An older node has to send its whole genesis for them, so
+    /// its answer is used until `retry_older_node_at_`.
+    std::vector<group::SharedRecovery> recoveries_;
+    std::chrono::steady_clock::time_point retry_older_node_at_;
     Address inbox_;
     crypto::AccountKey key_;
     Address account_;
 
     PostLogs logs_;
-    group::TxPosition read_upto_;  ///< the caller has all posts up to here
-    std::deque<Log> found_;        ///< after that
-    uint64_t found_upto_ = 0;      ///< there are no others up to the end of this block
+    // The search for posts continues from one call of `posts` to the next. The caller has all posts
+    // up to `read_upto_`, and `found_` has a log for each later one up to the end of the block
+    // `found_upto_`. If the caller goes back, or the shared ledger recovers, these blocks may have
+    // been replaced, so the search starts again.
+    group::TxPosition read_upto_;
+    std::deque<PostLog> found_;
+    uint64_t found_upto_ = 0;
     std::optional<LastPost> own_;
-    std::optional<uint64_t> next_nonce_;  ///< if nothing else uses the account
-    uint64_t chain_id_ = 0;               ///< 0: prices are not known
+    /// The nonce after that of the last post. It is right unless another sender uses the account.
+    std::optional<uint64_t> next_nonce_;
+    /// These are read together before the first post, and after each refusal, which sets
+    /// `chain_id_` to 0.
+    uint64_t chain_id_ = 0;
     U256 price_;
 };
 

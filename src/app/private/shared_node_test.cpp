@@ -1,4 +1,4 @@
-// What a search for posts has found must not outlast the blocks that it has searched.
+// What a member asks the nodes of the shared ledger, at a server with scripted answers.
 #include "app/private/shared_node.h"
 
 #include <atomic>
@@ -13,18 +13,62 @@
 namespace holdfast::app {
 namespace {
 
-TEST(SharedNode, SearchesAgainIfTheCallerGoesBack) {
+class SharedNodeTest : public ::testing::Test {
+  protected:
+    void offer(const char* name, api::OwnMethod run) {
+        methods_.by_name[name] = {.name = name, .params_max = 2, .run = std::move(run)};
+    }
+    void respond(const char* name, const std::string& always) {
+        offer(name, [always](api::Service&, const api::Call&) -> api::RpcResult { return always; });
+    }
+    std::string start() {
+        server_ =
+            api::Server::start({.listen = "127.0.0.1:0", .own_methods = &methods_}, backend_, {})
+                .value();
+        return fmt::format("127.0.0.1:{}", server_->port());
+    }
+
+  private:
+    api::OwnMethods methods_;
+    api::testing::TestBackend backend_;
+    std::unique_ptr<api::Server> server_;
+};
+
+TEST_F(SharedNodeTest, NamesAPayerThatCannotPayForAnyPost) {
+    std::atomic<uint64_t> price = 1, balance = 0;
+    const auto quantity = [](const std::atomic<uint64_t>& number) {
+        return [&number](api::Service&, const api::Call&) -> api::RpcResult {
+            return fmt::format(R"("{:#x}")", number.load());
+        };
+    };
+    respond("eth_chainId", R"("0x9")");
+    offer("eth_gasPrice", quantity(price));
+    offer("eth_getBalance", quantity(balance));
+    SharedNode node({start()}, {}, new_account_key());
+    EXPECT_EQ(node.check_funds().error().code, errc::shared_refused);
+    balance = 100'000;
+    EXPECT_TRUE(node.check_funds());
+    price = balance = 0;
+    EXPECT_TRUE(node.check_funds()) << "gas is free";
+}
+
+// A time of zero would become that of a private block, on this member alone.
+TEST_F(SharedNodeTest, AHeaderWithoutATimeIsMalformed) {
+    respond("eth_getHeaderByNumber",
+            fmt::format(R"({{"number":"0x5","hash":"{}"}})", to_hex0x(Hash32{{1}}.view())));
+    SharedNode node({start()}, {}, new_account_key());
+    EXPECT_EQ(node.block(5).error().code, errc::rpc_malformed);
+    EXPECT_EQ(node.latest_time_s().error().code, errc::rpc_malformed);
+}
+
+// What a search for posts has found must not outlast the blocks that it has searched.
+TEST_F(SharedNodeTest, SearchesAgainIfTheCallerGoesBack) {
     std::atomic<int> searches = 0;
-    const api::OwnMethod no_logs = [&](api::Service&, const api::Call&) -> api::RpcResult {
+    offer("eth_getLogs", [&](api::Service&, const api::Call&) -> api::RpcResult {
         ++searches;
         return std::string("[]");
-    };
-    api::OwnMethods methods;
-    methods.by_name["eth_getLogs"] = {.name = "eth_getLogs", .params_max = 1, .run = no_logs};
-    api::testing::TestBackend backend;
-    const auto server =
-        api::Server::start({.listen = "127.0.0.1:0", .own_methods = &methods}, backend, {}).value();
-    SharedNode node({fmt::format("127.0.0.1:{}", server->port())}, {}, new_account_key());
+    });
+    SharedNode node({start()}, {}, new_account_key());
 
     const group::TxPosition last_post{.block = 3, .index = 0};
     EXPECT_TRUE(node.posts(last_post, 9).value().empty());
