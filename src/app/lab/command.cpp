@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "app/client/json_at.h"
 #include "app/lab/errors.h"
 
 namespace holdfast::app {
@@ -18,12 +17,16 @@ constexpr std::array<std::string_view, 7> verb_names{"start", "end",   "fault", 
 constexpr std::array<std::string_view, 6> fault_names{"kill", "pause",  "cut",
                                                       "slow", "oneway", "corrupt"};
 
+/// Empty if there is no such string, which each caller refuses with its own message.
+std::string string_in(const boost::json::object& object, const char* key) {
+    const auto* value = object.if_contains(key);
+    return value != nullptr && value->is_string() ? std::string(value->get_string()) : "";
+}
+
 template <class Choice>
 Result<Choice> choice_in(const boost::json::object& object, const char* key, const auto& names) {
-    const auto* value = object.if_contains(key);
-    const auto found = std::ranges::find(names, value == nullptr ? "" : text_at(*value, ""));
-    if (check_json_types() && found != names.end())
-        return static_cast<Choice>(found - names.begin());
+    const auto found = std::ranges::find(names, string_in(object, key));
+    if (found != names.end()) return static_cast<Choice>(found - names.begin());
     return fail(errc::lab_bad_command,
                 fmt::format("\"{}\" must be one of: {}", key, fmt::join(names, ", ")));
 }
@@ -57,9 +60,8 @@ Result<LabCommand> parse_lab_command(std::string_view body) {
     if (command.peer != 0 && (command.member == 0 || command.member == command.peer))
         return bad("a line is between a \"member\" and another one, its \"peer\"");
     if (command.verb == LabVerb::write) {
-        command.text = text_at(value, "/text");
-        if (!check_json_types() || command.text.size() < secret_bytes_min ||
-            command.text.size() > secret_bytes_max)
+        command.text = string_in(object, "text");
+        if (command.text.size() < secret_bytes_min || command.text.size() > secret_bytes_max)
             return bad(fmt::format("\"text\" must have {} to {} bytes", secret_bytes_min,
                                    secret_bytes_max));
     }

@@ -5,7 +5,6 @@
 #include <fmt/format.h>
 
 #include "app/client/contract_client.h"
-#include "app/client/json_at.h"
 #include "app/config/development.h"
 #include "app/config/genesis_file.h"
 #include "app/lab/errors.h"
@@ -45,10 +44,17 @@ FileSearch search_files(const std::filesystem::path& folder, const std::string& 
     return search;
 }
 
-std::string input_of(const boost::json::value& transaction) {
-    const Bytes bytes = from_hex(text_at(transaction, "/input")).value_or(Bytes{});
-    return {bytes.begin(), bytes.end()};
-}
+struct SearchedTransaction {
+    std::optional<Address> to;
+    Bytes input;
+    void read(Fields& json) { json("to", to)("input", input); }
+};
+
+struct SearchedBlock {
+    uint64_t height = 0;
+    std::vector<SearchedTransaction> transactions;
+    void read(Fields& json) { json.quantity("number", height)("transactions", transactions); }
+};
 
 class PrivatePlot final : public LessonScript {
   public:
@@ -117,9 +123,11 @@ class PrivatePlot final : public LessonScript {
 
     void read(const ClusterNode& node, size_t ledger) {
         RpcClient client(node.api, private_timeout_ms);
-        const auto found =
-            client.call("eth_getTransactionByHash", {to_hex0x(secret_->transaction.view())});
-        const std::string text = found ? input_of(*found) : std::string(found.error().code.name);
+        const auto found = client.fetch<std::optional<SearchedTransaction>>(
+            "eth_getTransactionByHash", {to_hex0x(secret_->transaction.view())});
+        const std::string text(!found   ? found.error().code.name
+                               : *found ? text_of((*found)->input)
+                                        : "");
         fact("read", {{"ledger", ledger},
                       {"member", node.id},
                       {"found", found && text == secret_->text},
@@ -137,14 +145,15 @@ class PrivatePlot final : public LessonScript {
         const auto blocks = TRY(client.batch("eth_getBlockByNumber", params));
         std::string post;
         bool is_found = false;
-        for (const auto& block : blocks) {
-            if (!block || !block->is_object()) continue;
-            const uint64_t height = quantity_at(*block, "/number");
-            for (const auto& transaction : block->at("transactions").as_array()) {
-                const std::string input = input_of(transaction);
+        for (const auto& response : blocks) {
+            if (!response || response->is_null()) continue;
+            const auto block =
+                TRY(decode_response<SearchedBlock>("eth_getBlockByNumber", response));
+            for (const SearchedTransaction& transaction : block.transactions) {
+                const std::string_view input = text_of(transaction.input);
                 is_found = is_found || input.contains(secret_->text);
-                if (post.empty() && height > secret_->after && height <= secret_->upto &&
-                    text_at(transaction, "/to") == to_hex0x(genesis.hosted.inbox.view()))
+                if (post.empty() && block.height > secret_->after &&
+                    block.height <= secret_->upto && transaction.to == genesis.hosted.inbox)
                     post = input;
             }
         }

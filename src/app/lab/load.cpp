@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <deque>
 
-#include "app/client/json_at.h"
 #include "app/config/keys.h"
 
 namespace holdfast::app {
@@ -20,6 +19,12 @@ constexpr auto pause_after_error = 50ms;
 constexpr uint64_t max_fee_wei = 100'000'000'000;
 constexpr uint64_t tip_wei = 1'000'000'000;
 constexpr uint64_t transfer_gas = 21'000;
+
+/// The load reads many receipts, so it decodes only what it needs.
+struct ReceiptPlace {
+    uint64_t height = 0;
+    void read(Fields& json) { json.quantity("blockNumber", height); }
+};
 
 uint64_t in_ms(std::chrono::steady_clock::duration duration) {
     return static_cast<uint64_t>(
@@ -155,8 +160,8 @@ class Load::Worker {
     /// Ask before the receipts: a block at this height may still be replaced until then.
     Result<uint64_t> final_height() {
         if (!load_.options_.needs_final) return UINT64_MAX;
-        const auto block = TRY(client_->call("eth_getBlockByNumber", {"finalized", false}));
-        return quantity_at(block, "/number");
+        return TRY(client_->fetch<BlockResponse>("eth_getBlockByNumber", {"finalized", false}))
+            .number.value;
     }
     bool collect() {
         const auto final = final_height();
@@ -169,9 +174,12 @@ class Load::Worker {
         if (!responses) return failed(responses.error());
         std::deque<Flying> still;
         for (size_t i = 0; i < responses->size(); ++i) {
-            const auto& response = (*responses)[i];
-            const bool is_in_block = response && response->is_object();
-            const uint64_t height = is_in_block ? quantity_at(*response, "/blockNumber") : 0;
+            const auto receipt = decode_response<std::optional<ReceiptPlace>>(
+                "eth_getTransactionReceipt", (*responses)[i]);
+            if (!receipt && receipt.error().code == errc::rpc_malformed)
+                last_error_ = describe(receipt.error());
+            const bool is_in_block = receipt && *receipt;
+            const uint64_t height = is_in_block ? (*receipt)->height : 0;
             if (is_in_block) progress_ = Clock::now();
             if (is_in_block && height <= *final) {
                 load_.note_acknowledged(flying_[i].transaction.hash, height,

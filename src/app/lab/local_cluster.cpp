@@ -9,7 +9,8 @@
 
 #include <fmt/format.h>
 
-#include "app/client/json_at.h"
+#include "app/client/rpc_client.h"
+#include "app/client/status_response.h"
 #include "app/config/development.h"
 #include "app/config/genesis_file.h"
 #include "app/config/print.h"
@@ -109,15 +110,14 @@ std::optional<uint64_t> LocalCluster::leader() {
     uint64_t newest = 0;
     for (const auto& [id, process] : processes_) {
         RpcClient client(node(id).api, request_timeout_ms);
-        const auto status = client.call("holdfast_status");
-        if (!status) continue;
+        const auto status = client.fetch<StatusResponse>("holdfast_status");
+        if (!status || !status->facts) continue;
         // A former leader and its followers may not know the new one yet. So the newest view
         // counts.
-        const uint64_t leader = number_at(*status, "/agreement/leader");
-        const uint64_t view = number_at(*status, "/agreement/view");
-        if (leader == 0 || (found && view <= newest)) continue;
-        found = leader;
-        newest = view;
+        const StatusResponse::Facts::Agreement& seen = status->facts->agreement;
+        if (!seen.leader || (found && seen.view <= newest)) continue;
+        found = seen.leader->value;
+        newest = seen.view;
     }
     return found;
 }
@@ -135,11 +135,8 @@ uint64_t LocalCluster::highest() {
 
 std::optional<uint64_t> LocalCluster::final(uint64_t id) {
     RpcClient client(node(id).api, request_timeout_ms);
-    const auto block = client.call("eth_getBlockByNumber", {"finalized", false});
-    const auto* number = block ? field_at(*block, "/number") : nullptr;
-    if (number == nullptr) return std::nullopt;
-    const auto height = quantity_of(*number);
-    return height ? std::optional(height->low64()) : std::nullopt;
+    const auto block = client.fetch<BlockResponse>("eth_getBlockByNumber", {"finalized", false});
+    return block ? std::optional(block->number.value) : std::nullopt;
 }
 
 std::optional<uint64_t> LocalCluster::head(uint64_t id) {

@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include "app/client/json_at.h"
 #include "app/config/data_folder.h"
 #include "app/config/development.h"
 #include "chain/block.h"
@@ -24,9 +23,8 @@ std::string_view state_name(MemberState state) {
     return names.at(static_cast<size_t>(state));
 }
 
-std::string short_hash(const boost::json::value& value, const char* path) {
-    const std::string hash = text_at(value, path);
-    return hash.size() < 2 ? "" : hash.substr(2, hash_digits);
+std::string short_hash(const Hash32& hash) {
+    return to_hex(hash.view()).substr(0, hash_digits);
 }
 
 size_t count_quarantines(const std::filesystem::path& journal) {
@@ -43,6 +41,17 @@ boost::json::array block_params(uint64_t height) {
 }
 
 }  // namespace
+
+struct MemberPoller::PolledBlock {
+    Hash32 hash;
+    chain::Header header;
+    std::vector<Hash32> transactions;
+    void read(Fields& json) {
+        json("hash", hash).quantity("number", header.number)("parentHash", header.parent_hash);
+        json("extraData", header.extra_data).if_present("extraPreimage", header.extra_preimage);
+        json("transactions", transactions);
+    }
+};
 
 MemberPoller::MemberPoller(RunLog& log, size_t ledger, const std::vector<ClusterNode>& nodes,
                            bool is_pow, Audit* audit)
@@ -100,7 +109,7 @@ void MemberPoller::follow(const ClusterNode& node) {
         const Member before = member;
         lock.unlock();
         if (before.state == MemberState::paused) continue;
-        const auto status = client.call("holdfast_status");
+        const auto status = client.fetch<StatusResponse>("holdfast_status");
         const size_t quarantines = count_quarantines(journal);
         {
             const MutexLock held(mutex_);
@@ -109,11 +118,11 @@ void MemberPoller::follow(const ClusterNode& node) {
                 member.state == MemberState::up || member.state == MemberState::repairing;
             if (!status && was_there && status.error().is(RpcFailure::no_listener))
                 put_state(node.id, MemberState::down, "ended");
-            if (!status) continue;
+            if (!status || !status->facts) continue;
             take_status(node.id, *status, quarantines);
         }
-        const uint64_t head = number_at(*status, "/head/number");
-        const std::string hash = short_hash(*status, "/head/hash");
+        const uint64_t head = status->facts->head.number.value;
+        const std::string hash = short_hash(status->facts->head.hash);
         // What fails is asked again in the next round.
         if (!fetch_blocks(client, head, hash)) continue;
         add({{"type", "head"}, {"member", node.id}, {"height", head}, {"hash", hash}},
@@ -122,20 +131,20 @@ void MemberPoller::follow(const ClusterNode& node) {
     }
 }
 
-void MemberPoller::take_status(uint64_t id, const boost::json::value& status, size_t quarantines) {
+void MemberPoller::take_status(uint64_t id, const StatusResponse& status, size_t quarantines) {
     Member& member = members_.at(id);
-    const std::string role = text_at(status, "/agreement/role");
+    const std::string& role = status.facts->agreement.role;
     if (std::exchange(member.quarantines, quarantines) < quarantines) {
         member.is_damaged = member.is_damage_reported = true;
         add({{"type", "fact"}, {"name", "damaged"}, {"member", id}});
     }
-    if (text_at(status, "/state") == "stopped") return put_state(id, MemberState::down, "ended");
+    if (status.facts->state == "stopped") return put_state(id, MemberState::down, "ended");
     const bool votes = role != "abstaining";
     put_state(id, votes ? MemberState::up : MemberState::repairing);
     if (votes) member.is_damaged = false;
     if (votes && std::exchange(member.is_damage_reported, false))
         add({{"type", "fact"}, {"name", "repaired"}, {"member", id}});
-    take_leader(id, role == "leader", number_at(status, "/agreement/view"));
+    take_leader(id, role == "leader", status.facts->agreement.view);
     take_facts(id, status);
 }
 
@@ -147,22 +156,25 @@ void MemberPoller::take_leader(uint64_t id, bool leads, uint64_t view) {
     add({{"type", "leader"}, {"member", leader_}}, "leader");
 }
 
-void MemberPoller::take_facts(uint64_t id, const boost::json::value& status) {
+void MemberPoller::take_facts(uint64_t id, const StatusResponse& status) {
     Member& member = members_.at(id);
     const auto fact = [&](std::string_view name, const char* key, const boost::json::value& value,
                           bool is_state) {
         add({{"type", "fact"}, {"name", name}, {"member", id}, {key, value}},
             is_state ? fmt::format("{} {}", name, id) : "");
     };
-    if (const auto* quorum = field_at(status, "/quorum")) fact("quorum", "has", *quorum, true);
-    boost::json::array missing;
-    for (const auto& one : list_at(status, "/missing")) missing.emplace_back(number_at(one, "/id"));
-    fact("touch", "missing", missing, true);
-    if (!is_pow_) return;
-    const uint64_t taken_back = number_at(status, "/counters/blocksTakenBack");
+    if (const auto quorum = status.facts->has_quorum) fact("quorum", "has", *quorum, true);
+    if (status.contact) {
+        boost::json::array missing;
+        for (const auto& one : status.contact->missing) missing.emplace_back(one.id.value);
+        fact("touch", "missing", missing, true);
+    }
+    if (!is_pow_ || !status.details || !status.details->counters.contains("blocksTakenBack"))
+        return;
+    const uint64_t taken_back = status.details->counters.at("blocksTakenBack");
     const uint64_t before = std::exchange(member.taken_back, taken_back).value_or(taken_back);
     if (taken_back > before) fact("taken_back", "blocks", taken_back - before, false);
-    const std::string note = text_at(status, "/agreement/note");
+    const std::string& note = status.facts->agreement.note;
     const bool is_split = note.contains(consensus::outweighed_note);
     if (!std::exchange(member.is_split, is_split) && is_split)
         fact("split", "note", boost::json::string(note), false);
@@ -182,30 +194,28 @@ Status MemberPoller::fetch_blocks(RpcClient& client, uint64_t head, const std::s
     std::vector<boost::json::array> params;
     for (uint64_t height = follows ? std::min(highest + 1, head) : head; height <= head; ++height)
         params.push_back(block_params(height));
-    std::deque<boost::json::value> blocks;
-    auto responses = TRY(client.batch("eth_getBlockByNumber", params));
-    for (auto& response : responses)
-        if (response && response->is_object()) blocks.push_back(std::move(*response));
+    std::deque<PolledBlock> blocks;
+    const auto responses = TRY(client.batch("eth_getBlockByNumber", params));
+    for (const auto& response : responses)
+        if (response && !response->is_null())
+            blocks.push_back(TRY(decode_response<PolledBlock>("eth_getBlockByNumber", response)));
     // Another branch: go down to where it leaves the known blocks.
-    while (is_pow_ && follows && !blocks.empty() && blocks.size() < blocks_at_once_max &&
-           quantity_at(blocks.front(), "/number") > 1 &&
-           !knows(short_hash(blocks.front(), "/parentHash"))) {
-        auto parent =
-            TRY(client.call("eth_getBlockByHash", {text_at(blocks.front(), "/parentHash"), false}));
-        if (!parent.is_object()) break;
-        blocks.push_front(std::move(parent));
+    while (is_pow_ && follows && !blocks.empty() && blocks.size() < blocks_at_once_max) {
+        const chain::Header& lowest = blocks.front().header;
+        if (lowest.number <= Height(1) || knows(short_hash(lowest.parent_hash))) break;
+        auto parent = TRY(client.fetch<std::optional<PolledBlock>>(
+            "eth_getBlockByHash", {to_hex0x(lowest.parent_hash.view()), false}));
+        if (!parent) break;
+        blocks.push_front(std::move(*parent));
     }
     for (const auto& block : blocks) add_block(block);
     return {};
 }
 
-void MemberPoller::add_block(const boost::json::value& block) {
-    chain::Header header;
-    header.extra_data = from_hex(text_at(block, "/extraData")).value_or(Bytes{});
-    header.extra_preimage = from_hex(text_at(block, "/extraPreimage")).value_or(Bytes{});
-    const chain::Extra extra = chain::extra_of(header).value_or(chain::Extra{});
-    const uint64_t height = quantity_at(block, "/number"), proposer = extra.origin.proposer.value;
-    const std::string hash = short_hash(block, "/hash");
+void MemberPoller::add_block(const PolledBlock& block) {
+    const chain::Extra extra = chain::extra_of(block.header).value_or(chain::Extra{});
+    const uint64_t height = block.header.number.value, proposer = extra.origin.proposer.value;
+    const std::string hash = short_hash(block.hash);
 
     const MutexLock lock(mutex_);
     if (!hashes_.insert(hash).second) return;
@@ -218,17 +228,16 @@ void MemberPoller::add_block(const boost::json::value& block) {
     add({{"type", "block"},
          {"height", height},
          {"hash", hash},
-         {"parent", short_hash(block, "/parentHash")},
+         {"parent", short_hash(block.header.parent_hash)},
          {"member", members_.contains(proposer) ? proposer : 0},
-         {"transfers", list_at(block, "/transactions").size()},
+         {"transfers", block.transactions.size()},
          {"made", log_.time_of(extra.time_ms)}});
 }
 
 Status MemberPoller::check_transfers(RpcClient& client, uint64_t id, uint64_t head) {
-    if (is_pow_) {
-        const auto final = TRY(client.call("eth_getBlockByNumber", {"finalized", false}));
-        head = quantity_at(final, "/number");
-    }
+    if (is_pow_)
+        head = TRY(client.fetch<BlockResponse>("eth_getBlockByNumber", {"finalized", false}))
+                   .number.value;
     const Audit::Queries requested = audit_->queries(id, head);
     std::vector<boost::json::array> params;
     params.reserve(requested.transfers.size());

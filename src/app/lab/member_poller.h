@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "app/client/rpc_client.h"
+#include "app/client/status_response.h"
 #include "app/config/cluster_folder.h"
 #include "app/lab/audit.h"
 #include "app/lab/run_log.h"
@@ -43,16 +44,19 @@ class MemberPoller {
         bool is_damage_reported = false;
         std::optional<uint64_t> taken_back;
     };
+    struct PolledBlock;
+
     void follow(const ClusterNode& node);
     void put_state(uint64_t id, MemberState state, std::string_view why = {}) REQUIRES(mutex_);
-    void take_status(uint64_t id, const boost::json::value& status, size_t quarantines)
+    /// `status` has its `facts`.
+    void take_status(uint64_t id, const StatusResponse& status, size_t quarantines)
         REQUIRES(mutex_);
     void take_leader(uint64_t id, bool leads, uint64_t view) REQUIRES(mutex_);
-    void take_facts(uint64_t id, const boost::json::value& status) REQUIRES(mutex_);
+    void take_facts(uint64_t id, const StatusResponse& status) REQUIRES(mutex_);
 
     [[nodiscard]] bool knows(const std::string& hash) const;
     Status fetch_blocks(RpcClient& client, uint64_t head, const std::string& hash);
-    void add_block(const boost::json::value& block);
+    void add_block(const PolledBlock& block);
     Status check_transfers(RpcClient& client, uint64_t id, uint64_t head);
 
     RunLog& log_;
