@@ -15,6 +15,7 @@
 #include "api/http/tls_stream.h"
 #include "api/wire/rpc_error.h"
 #include "rpc_client/codec.h"
+#include "rpc_client/decode.h"
 #include "rpc_client/https_caller.h"
 #include "rpc_client/node_address.h"
 #include "sockets/dialer.h"
@@ -86,5 +87,17 @@ class Client {
     std::set<Connection*> busy_;
     bool is_reachable_ = true, is_closed_ = false;
 };
+
+/// A result that the gateway itself decides by. Null: the node has refused the call, or its answer
+/// has not the form of a `T`.
+template <class T>
+std::optional<T> decode_result(const api::RpcResult& response) {
+    if (!response) return std::nullopt;
+    boost::system::error_code error;
+    const boost::json::value value = boost::json::parse(*response, error);
+    auto decoded = rpc_client::decode<T>(value, "the answer");
+    if (error || !decoded) return std::nullopt;
+    return std::optional<T>(std::in_place, std::move(*decoded));
+}
 
 }  // namespace holdfast::gateway

@@ -8,14 +8,12 @@
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
 #include <boost/asio/use_awaitable.hpp>
-#include <boost/json.hpp>
 #include <fmt/format.h>
 
 namespace holdfast::gateway {
 namespace {
 
 namespace asio = boost::asio;
-namespace json = boost::json;
 
 constexpr std::chrono::milliseconds watch_interval{1'000};
 /// For nodes that do not answer: clients wait for them to be back.
@@ -23,15 +21,17 @@ constexpr std::chrono::milliseconds silent_retry_interval{200};
 
 constexpr const char* zero_address_json = R"(["0x0000000000000000000000000000000000000000"])";
 
-uint64_t part_number(const json::value& part) {
-    return U256::parse(rpc_client::string_at(part, "/part")).value_or(U256{}).low64();
-}
+/// holdfast_parts, which answers null unless accounts are spread.
+struct ListedParts {
+    std::vector<GatewayLedgers::Part> all;
+    void read(rpc_client::Fields& json) { json("parts", all); }
+};
 
-/// Null: there is no answer.
-json::value value_in(const api::RpcResult& response) {
-    boost::system::error_code error;
-    return response ? json::parse(*response, error) : json::value();
-}
+/// The field of holdfast_home that names the answering ledger.
+struct NamedLedger {
+    Hash32 ledger;
+    void read(rpc_client::Fields& json) { json("ledger", ledger); }
+};
 
 }  // namespace
 
@@ -90,23 +90,13 @@ asio::awaitable<void> GatewayLedgers::watch(Watched& watched) {
 
 // A node names its ledger even before that is a part. What a silent node reported stays valid.
 void GatewayLedgers::update_watched(Watched& watched, const RpcResults& responses) {
-    if (const json::value home = value_in(responses.back()); home.is_object()) {
-        watched.ledger = fixed_from_hex<Hash32>(rpc_client::string_at(home, "/ledger"));
-    }
-    if (&watched == all_.front().get() && responses.front())
-        take_parts(value_in(responses.front()));
-}
-
-void GatewayLedgers::take_parts(const json::value& returned) {
-    std::vector<Part> parts;
-    const json::object* object = returned.if_object();
-    const json::value* list = object == nullptr ? nullptr : object->if_contains("parts");
-    if (list != nullptr && list->is_array())
-        for (const json::value& one : list->get_array())
-            if (const auto ledger = fixed_from_hex<Hash32>(rpc_client::string_at(one, "/ledger")))
-                parts.push_back({.ledger = *ledger, .number = part_number(one)});
-    if (parts.empty()) parts.push_back({.ledger = own_ledger_, .number = 0});
-    parts_ = std::move(parts);
+    if (const auto named = decode_result<NamedLedger>(responses.back()))
+        watched.ledger = named->ledger;
+    if (&watched != all_.front().get()) return;
+    const auto listed = decode_result<std::optional<ListedParts>>(responses.front());
+    if (!listed) return;
+    parts_ = listed->value_or(ListedParts{}).all;
+    if (parts_.empty()) parts_.push_back({.ledger = own_ledger_, .number = 0});
 }
 
 /// A node of this ledger, if possible one that answers.

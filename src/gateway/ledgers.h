@@ -16,6 +16,7 @@ class GatewayLedgers {
     struct Part {
         Hash32 ledger;
         uint64_t number = 0;  ///< as in nonces
+        void read(rpc_client::Fields& json) { json("ledger", ledger).quantity("part", number); }
     };
     /// `own`: this node, which gets requests like any other. `others` may have several nodes of one
     /// ledger, and ledgers that are no parts, which are ignored.
@@ -53,7 +54,6 @@ class GatewayLedgers {
     boost::asio::awaitable<void> watch(Watched& watched);
     boost::asio::awaitable<api::RpcResult> fetch_parts(Watched& watched);
     void update_watched(Watched& watched, const RpcResults& responses);
-    void take_parts(const boost::json::value& returned);
     [[nodiscard]] Watched* node_of(const Hash32& ledger) const;
 
     Hash32 own_ledger_;

@@ -25,39 +25,33 @@ constexpr std::chrono::seconds settling_pause{60};
 constexpr std::chrono::milliseconds settling_poll{100};
 
 /// A ledger that does not know something returns null, or "unknown" as a transaction's status.
+/// Any other answer is passed on, and can be a large trace, so it is not parsed.
 bool is_known(const RpcResults& responses) {
     const api::RpcResult& response = responses.front();
     return response && *response != "null" && !response->starts_with(R"({"status":"unknown")");
 }
 
+/// holdfast_home.
+struct ShownAccount : AccountReport {
+    void read(rpc_client::Fields& json) {
+        json("home", home)("isHere", is_here)("isChosen", is_chosen);
+        json("balance", balance).quantity("nonce", nonce);
+        belongs = home;  // another gateway does not report it
+        json.if_present("belongs", belongs);
+        // Older nodes lack "hasSent". There, an account that sent nothing has its part's first
+        // nonce.
+        has_sent = nonce % (uint64_t{1} << chain::Parameters::part_shift) != 0;
+        json.if_present("hasSent", has_sent);
+    }
+};
+
 std::optional<AccountReport> account_report_in(const Hash32& ledger, const RpcResults& responses) {
-    const api::RpcResult &home = responses[0], &code = responses[1];
-    if (!home || !code) return std::nullopt;
-    boost::system::error_code error;
-    const json::value returned = json::parse(*home, error);
-    const auto is = [&](const char* name) {
-        const json::object* object = returned.if_object();
-        const json::value* value = object == nullptr ? nullptr : object->if_contains(name);
-        return value != nullptr && value->is_bool() && value->get_bool();
-    };
-    const auto at_home = fixed_from_hex<Hash32>(rpc_client::string_at(returned, "/home"));
-    const auto belongs = fixed_from_hex<Hash32>(rpc_client::string_at(returned, "/belongs"));
-    const auto balance = U256::parse(rpc_client::string_at(returned, "/balance"));
-    const auto nonce = U256::parse(rpc_client::string_at(returned, "/nonce"));
-    if (!at_home || !balance || !nonce) return std::nullopt;
-    // Older nodes do not report it: there, an account that sent nothing has its part's first nonce.
-    const bool has_sent_field = returned.as_object().contains("hasSent");
-    const uint64_t part_nonces = uint64_t{1} << chain::Parameters::part_shift;
-    return AccountReport{
-        .ledger = ledger,
-        .home = *at_home,
-        .belongs = belongs.value_or(*at_home),
-        .is_here = is("isHere"),
-        .is_chosen = is("isChosen"),
-        .balance = *balance,
-        .nonce = nonce->low64(),
-        .has_sent = has_sent_field ? is("hasSent") : nonce->low64() % part_nonces != 0,
-        .code = kind_of_code(text_in(*code))};
+    auto report = decode_result<ShownAccount>(responses[0]);
+    const api::RpcResult& code = responses[1];
+    if (!report || !code) return std::nullopt;
+    report->ledger = ledger;
+    report->code = kind_of_code(text_in(*code));
+    return report;
 }
 
 }  // namespace

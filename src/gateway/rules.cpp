@@ -9,6 +9,7 @@
 
 #include "api/wire/params_scalar.h"
 #include "chain/delegation.h"
+#include "rpc_client/decode.h"
 
 namespace holdfast::gateway {
 namespace {
@@ -47,10 +48,13 @@ CodeLocations places_in(std::span<const AccountReport> seen, std::span<const Has
     return places;
 }
 
+/// A log is passed on in any case. One without a valid time is sorted first.
 uint64_t time_of_log(const json::value& log) {
-    const json::object* object = log.if_object();
-    const json::value* time = object == nullptr ? nullptr : object->if_contains("blockTimestamp");
-    return time == nullptr ? 0 : api::scalar::quantity(*time).value_or(0);
+    struct TimedLog {
+        uint64_t time_s = 0;
+        void read(rpc_client::Fields& fields) { fields.quantity("blockTimestamp", time_s); }
+    };
+    return rpc_client::decode<TimedLog>(log, "a log").value_or(TimedLog{}).time_s;
 }
 
 }  // namespace
