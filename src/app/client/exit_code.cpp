@@ -219,6 +219,9 @@ constexpr std::array advices{
            "no file was changed. If the inbox is lost, a founder runs `holdfast private again NAME "
            "--inbox new`, or gives the address of a supervisor's inbox; then the others repeat "
            "their command"},
+    Advice{"private.pending", ExitCode::failed, "the private ledger is still being created again",
+           "no file was changed. Repeat the same command when the shared ledger has a new final "
+           "block"},
     Advice{"private.no_data", ExitCode::failed,
            "the folder of the private ledger has no data, so its lost transactions are not known",
            "if the node is a service, add --installed /etc/holdfast/NAME/config.toml. If the data "

@@ -107,30 +107,48 @@ std::optional<json::array> to_pass_on(const Row& row, const Service& service, co
     return params;
 }
 
-/// The other network continues. What is in its later blocks does not exist here.
+/// Where an answer of the other network is. A block has a "number", and a transaction, a receipt or
+/// a trace has a "blockNumber".
+struct RemotePlace {
+    std::optional<Height> block;
+    bool is_pending = false;
+    void read(rpc_client::Fields& fields) {
+        const json::value* named = fields.whole().if_contains("blockNumber");
+        is_pending = named != nullptr && named->is_null();
+        if (named != nullptr && named->is_number())  // as trace_get writes it
+            fields("blockNumber", block);
+        else
+            fields.quantity(named != nullptr ? "blockNumber" : "number", block);
+    }
+};
+
+/// The other network continues. What is pending there, or in its later blocks, does not exist here.
 bool is_later(const json::value& response, Height first) {
-    if (!response.is_object()) return false;
-    for (const char* name : {"blockNumber", "number"})
-        if (const auto number = number_in(member_of(response, name)))
-            return *number > U256(first.value);
-    // A transaction that is still pending there.
-    return response.get_object().contains("blockNumber");
+    const auto place = rpc_client::decode<RemotePlace>(response, "the answer");
+    return place && (place->is_pending || place->block > first);
 }
+
+/// An error of JSON-RPC, as the other node wrote it.
+struct WrittenError {
+    std::optional<int64_t> code;
+    std::optional<std::string> message;
+    std::optional<json::value> data;
+    void read(rpc_client::Fields& fields) {
+        fields("code", code)("message", message)("data", data);
+    }
+};
 
 api::RpcResult rpc_response(const RemoteResult& response) {
     if (response) return json::serialize(*response);
     const auto& [error, text] = response.error();
     if (text.empty() || error.code != errc::refused) return api::rpc_fail(error);
-    // As the node wrote it: clients read the data of a reverted call.
-    const RemoteResult written = json::parse(text);
+    // The error is passed on unchanged, because clients read the data of a reverted call.
+    const auto written = decode_remote<WrittenError>(json::parse(text)).value_or(WrittenError{});
     api::RpcError copy = api::to_rpc_error(error);
-    boost::system::error_code problem;
-    if (const auto code = member_of(written, "code"); code)
-        if (const int number = code->to_number<int>(problem); !problem) copy.code = number;
-    if (const auto message = member_of(written, "message"); message && message->is_string())
-        copy.message = std::string(message->get_string());
-    const auto data = member_of(written, "data");
-    copy.data_json = data && !data->is_null() ? json::serialize(*data) : std::string();
+    if (written.code && std::in_range<int>(*written.code))
+        copy.code = static_cast<int>(*written.code);
+    copy.message = written.message.value_or(copy.message);
+    copy.data_json = written.data ? json::serialize(*written.data) : std::string();
     return std::unexpected(std::move(copy));
 }
 

@@ -11,53 +11,18 @@
 namespace holdfast::dev::fork {
 namespace {
 
-namespace json = boost::json;
-
-/// Keeps the first error of several reads.
-class Fields {
-  public:
-    explicit Fields(const RemoteResult& object) : object_(object) {}
-    U256 number(std::string_view name) {
-        const auto value = number_in(member_of(object_, name));
-        if (!value && !problem_) problem_ = value.error();
-        return value.value_or(U256{});
+/// The block from which the fork continues.
+struct ForkedBlock : ledger::ForkPoint {
+    void read(rpc_client::Fields& json) {
+        json("hash", hash)("parentHash", header.parent_hash)("miner", header.beneficiary);
+        json.quantity("number", header.number).quantity("timestamp", header.timestamp);
+        json.quantity("gasLimit", header.gas_limit).quantity("gasUsed", header.gas_used);
+        // Networks before the London and Merge forks lack these, and some have a shorter mixHash.
+        Bytes mix;
+        json.if_present("baseFeePerGas", header.base_fee_per_gas).if_present("mixHash", mix);
+        header.prev_randao = Hash32::from(mix).value_or(Hash32{});
     }
-    uint64_t u64(std::string_view name) { return number(name).low64(); }
-    template <class Fixed>
-    Fixed fixed(std::string_view name) {
-        const auto value = bytes_in(member_of(object_, name));
-        if (!value && !problem_) problem_ = value.error();
-        return Fixed::from(value.value_or(Bytes{})).value_or(Fixed{});
-    }
-    [[nodiscard]] bool has(std::string_view name) const {
-        const RemoteResult value = member_of(object_, name);
-        return value && !value->is_null();
-    }
-    [[nodiscard]] const std::optional<Error>& problem() const { return problem_; }
-
-  private:
-    const RemoteResult& object_;
-    std::optional<Error> problem_;
 };
-
-Result<ledger::ForkPoint> read_point(const RemoteResult& chain_id, const RemoteResult& block) {
-    const auto id = TRY(number_in(chain_id));
-    Fields fields(block);
-    ledger::ForkPoint point{
-        .chain_id = id.low64(), .hash = fields.fixed<Hash32>("hash"), .header = {}};
-    chain::Header& header = point.header;
-    header.parent_hash = fields.fixed<Hash32>("parentHash");
-    header.number = Height(fields.u64("number"));
-    header.timestamp = fields.u64("timestamp");
-    header.gas_limit = fields.u64("gasLimit");
-    header.gas_used = fields.u64("gasUsed");
-    header.beneficiary = fields.fixed<Address>("miner");
-    // Absent on networks before the London and Merge forks.
-    if (fields.has("baseFeePerGas")) header.base_fee_per_gas = fields.number("baseFeePerGas");
-    if (fields.has("mixHash")) header.prev_randao = fields.fixed<Hash32>("mixHash");
-    if (fields.problem()) return std::unexpected(*fields.problem());
-    return point;
-}
 
 }  // namespace
 
@@ -71,7 +36,9 @@ Result<RemotePtr> connect(const Options& options, const chain::Genesis& genesis)
     const RemoteResult& block = found.back();
     if (block && block->is_null())
         return fail(errc::no_block, fmt::format("{} has no block {}", node->name(), tag));
-    auto point = TRY(read_point(found.front(), block));
+    const U256 chain_id = TRY(number_in(found.front()));
+    ledger::ForkPoint point = TRY(decode_remote<ForkedBlock>(block));
+    point.chain_id = chain_id.low64();
     auto remote = std::make_shared<RemoteState>(node, point);
     if (!options.cache.empty())
         remote->keep_in(options.cache / std::to_string(point.chain_id) /

@@ -32,6 +32,11 @@ constexpr uint64_t kept_hashes_at_once = 100;
 /// The sum of all balances must fit 256 bits.
 constexpr unsigned balance_bits_max = 224;
 
+struct HashedBlock {
+    U256 hash;
+    void read(rpc_client::Fields& fields) { fields("hash", hash); }
+};
+
 std::string key_of(Column column, ByteView key) {
     std::string text(1, static_cast<char>(column));
     return text.append(text_of(key));
@@ -83,7 +88,8 @@ std::string RemoteState::block_tag() const {
     return hex_number(point_.header.number.value);
 }
 
-// Nodes say in many ways that they have deleted an old state.
+// No program has a name for a deleted state: Holdfast copies geth's error for an unknown block. So
+// only the words show it, and they choose nothing but the advice.
 Error RemoteState::explained(Error error) const {
     if (error.code != errc::refused) return error;
     const std::string& error_text = error.detail;
@@ -123,7 +129,7 @@ Status RemoteState::fetch_accounts(const std::vector<Address>& accounts) {
         const auto values = std::span(results).subspan(3 * i, 3);
         const auto balance = TRY(number_in(values[0]));
         const auto nonce = TRY(number_in(values[1]));
-        const auto code = TRY(bytes_in(values[2]));
+        const auto code = TRY(decode_remote<Bytes>(values[2]));
         if (balance.bit_length() > balance_bits_max || !nonce.fits_u64())
             return fail(errc::malformed,
                         fmt::format("{}: the balance or nonce of {} is too large: at most 2^{} - 1 "
@@ -193,7 +199,7 @@ Status RemoteState::fetch_kept_hash(const Hash32& slot, bool has_contract) {
 
 Status RemoteState::fetch_block_hash(uint64_t number, const Hash32& slot) {
     const auto block = node_->query("eth_getBlockByNumber", {hex_number(number), false});
-    const auto hash = TRY(number_in(member_of(block, "hash")));
+    const auto hash = TRY(decode_remote<HashedBlock>(block)).hash;
     keep(slot_key(ledger::block_hashes_address(), slot), ledger::stored_form(hash));
     return {};
 }

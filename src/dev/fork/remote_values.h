@@ -7,14 +7,18 @@
 #include "base/bytes.h"
 #include "base/u256.h"
 #include "dev/fork/remote_node.h"
+#include "rpc_client/decode.h"
 
 namespace holdfast::dev::fork {
 
-/// Also from 32 bytes, as nodes return slots.
+template <class T>
+Result<T> decode_remote(const RemoteResult& value) {
+    if (!value) return std::unexpected(value.error().error);
+    return rpc_client::decode<T>(*value, "the answer of the forked network's node",
+                                 errc::malformed);
+}
+/// A hexadecimal number. Nodes return a slot as 32 bytes, and some return an empty one as "0x".
 Result<U256> number_in(const RemoteResult& value);
-Result<Bytes> bytes_in(const RemoteResult& value);
-/// Null if the object has no such member.
-RemoteResult member_of(const RemoteResult& object, std::string_view name);
 std::string hex_number(uint64_t number);
 
 }  // namespace holdfast::dev::fork
