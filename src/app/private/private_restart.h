@@ -18,6 +18,8 @@ namespace holdfast::app {
 namespace errc {
 /// Too few operators have approved the restart so far.
 inline constexpr Errc private_unapproved{"private.unapproved"};
+/// A transaction that creates the private ledger again is not final on the shared ledger yet.
+inline constexpr Errc private_pending{"private.pending"};
 inline constexpr Errc auditor_all_lost{"auditor.all_lost"};
 }  // namespace errc
 
@@ -35,7 +37,8 @@ struct RestartResult {
     std::optional<Address> moved_to = {};  ///< the inbox, if it is another one than before
 };
 /// `config`: of a private ledger whose node has stopped. Data with lost blocks is set aside.
-/// Errors: errc::private_no_inbox, errc::private_pruned, with no file changed.
+/// Errors: errc::private_no_inbox, errc::private_pending, errc::private_pruned, with no file
+/// changed.
 Result<RestartResult> restart_private(const Config& config, const PrivateRestartOptions& options);
 /// The same for an auditor without a seat. Returns the newest block that is kept. Errors: shared.*,
 /// errc::private_no_data, errc::auditor_all_lost.
@@ -55,7 +58,7 @@ struct ResendResult {
     bool are_some_left = false;         ///< for a later call: see left_transactions_file
 };
 /// With the running node. After its next start, clients are let in again. Errors:
-/// errc::private_unapproved, with nothing sent.
+/// errc::private_unapproved with nothing sent, errc::shared_refused if the payer has no money.
 Result<ResendResult> resend_lost(const SendOptions& options);
 
 }  // namespace holdfast::app

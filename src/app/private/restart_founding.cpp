@@ -130,8 +130,7 @@ Result<Address> Refounding::claim() {
     if (setup_.recoveries.empty()) return own;
     // Another founder may have been faster.
     const auto first = TRY(claimed_inbox());
-    if (!first)
-        return fail(errc::private_no_inbox, "its new post is not final yet: repeat the command");
+    if (!first) return fail(errc::private_pending, "its new post is not final yet");
     has_posted_key_ = has_posted_key_ && *first == own;
     return *first;
 }
@@ -157,8 +156,7 @@ Result<Address> Refounding::usable_inbox() {
         if (*nonce >= next && TRY(create_inbox_with(*nonce))) return inbox;
         // The transaction that has taken the nonce may be that of another run.
         if (!TRY(await_nonce(shared_, account, *nonce + 1, founding_wait_ms)))
-            return fail(errc::private_no_inbox,
-                        "a pending transaction may still create it: repeat the command");
+            return fail(errc::private_pending, "a pending transaction may still create its inbox");
         if (TRY(exists())) return inbox;
     }
     TRY(check_may_move());

@@ -17,7 +17,8 @@ struct RecreatedLedger {
     bool is_new = false;  ///< this call has posted the first group key
 };
 /// For a member that has no block left. Changes no file. `shared_node`: an address. `recoveries`:
-/// all of the shared ledger. Errors: errc::private_no_inbox, errc::private_pruned, rpc.*.
+/// all of the shared ledger. Errors: errc::private_no_inbox, errc::private_pending,
+/// errc::private_pruned, rpc.*.
 Result<RecreatedLedger> recreate_ledger(const Config& config, const chain::Genesis& genesis,
                                         const std::string& shared_node,
                                         std::span<const group::SharedRecovery> recoveries,
