@@ -15,7 +15,7 @@
 
 namespace holdfast::app {
 
-/// Zeros: the ledger has no such block.
+/// Returns zeros if the ledger has no such block.
 Result<Hash32> fetch_block_hash(RpcClient& shared, uint64_t number);
 /// The hash of block 0, which names the shared ledger in cards and in the genesis of private ones.
 Result<Hash32> fetch_first_block(RpcClient& shared);
@@ -39,8 +39,9 @@ class Cards {
     };
     explicit Cards(Setup setup) : setup_(std::move(setup)) {}
 
-    /// The last approved card before this place; null `before`: now. If the member has none, an old
-    /// card counts until the key that signed it is replaced. Null: none counts.
+    /// The member's last approved card before this place, or now if `before` is null. If the member
+    /// has none, an old card without an approval counts until the key that signed it is replaced.
+    /// Returns null if no card counts.
     Result<std::optional<PlacedCard>> in_force(NodeId member,
                                                std::optional<group::TxPosition> before = {});
 
@@ -49,21 +50,24 @@ class Cards {
     /// operator can also confirm the keys later, with a new card.
     Result<Match> compare(const chain::Member& entry, const group::TxPosition& founded);
 
-    /// Those that this sealing key of a card has signed. The last one is in force.
+    /// The member's offers of spare keys that `signer`, the sealing key of its card, has signed.
+    /// The last one is in force.
     [[nodiscard]] std::vector<sealing::KeyOffer> offers(NodeId member,
                                                         const crypto::NodePublicKey& signer) const;
     /// Whether the entry has the keys of the card. Its sealing key may be from an offer instead.
     [[nodiscard]] bool fits(chain::Member entry, const sealing::Card& card) const;
 
-    /// For the member's next card. Older programs take the card with the highest number.
+    /// The number for the member's next card. It must exceed all earlier ones, because older
+    /// programs take the card with the highest number.
     Result<uint64_t> next_number(NodeId member);
-    /// As in FoundPosts.
+    /// Cards in blocks before this one are unknown: see FoundPosts::from.
     [[nodiscard]] uint64_t known_from() const { return setup_.posts.from; }
 
   private:
     /// The cards that the member signed with its key of that time, the oldest first.
     Result<std::vector<PlacedCard>> signed_by(NodeId member);
-    /// The member while this block was executed; null `block`: now. Null: it had no seat.
+    /// The member as it was while this block was executed, or as it is now if `block` is null.
+    /// Returns null if it had no seat.
     Result<std::optional<chain::Member>> member_in(NodeId member, std::optional<uint64_t> block);
 
     Setup setup_;

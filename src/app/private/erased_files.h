@@ -10,17 +10,17 @@
 
 namespace holdfast::app {
 
-/// It is in `folder` from the first step of an erasure to the last.
+/// This file is in `folder` from the first step of an erasure to the last.
 std::filesystem::path erasure_note_file(const std::filesystem::path& folder, std::string_view name);
 
-/// They are deleted in the order in which they were added.
+/// The files are deleted in the order in which they were added.
 class ErasedFiles {
   public:
     /// The key file, those numbered after it, and their drafts.
     void add_keys(const std::filesystem::path& first);
     /// What a crash has left of attempts to write this file.
     void add_drafts(const std::filesystem::path& file);
-    /// Without it, the node cannot start.
+    /// Once its genesis is deleted, the node cannot start.
     void add_genesis(const Config& node);
     /// Data and lost transactions. Also the sealing keys, if they are in its folder.
     void add_node(const Config& node);
@@ -37,10 +37,11 @@ class ErasedFiles {
         std::filesystem::path path;
         bool only_if_empty = false;
     };
-    /// After an error, `remove` fails: it would leave files without a word.
+    /// If the folder cannot be listed, the error is kept in `listed_`, and `remove` returns it.
+    /// Otherwise files would stay unnoticed.
     std::vector<std::filesystem::path> entries_of(const std::filesystem::path& folder);
     void add_data(const std::filesystem::path& data);
-    /// With all that is in it, unless that is another disk.
+    /// Adds the path with all that is below it, unless that is another disk.
     void add_tree(const std::filesystem::path& path);
 
     std::vector<Step> steps_;

@@ -24,12 +24,19 @@ inline constexpr Errc private_ambiguous{"private.ambiguous"};  ///< the files to
 struct ErasureNote {
     Hash32 ledger;                            ///< the hash of its genesis
     std::string installed;                    ///< as in the options, but absolute
-    std::vector<crypto::NodePublicKey> keys;  ///< to destroy in the stock
+    std::vector<crypto::NodePublicKey> keys;  ///< those that are to be destroyed in the stock
     std::vector<NodeId> others;               ///< all other members that it is known to have had
-    bool has_common_key = false;              ///< that key opens the ledger, and stays
-    bool is_checked = false;      ///< all key posts and nodes were found: no further key opens it
-    bool is_member = false;       ///< the others still seal their posts for this member
-    std::string shares_key_with;  ///< a ledger for which a key stays; empty: none
+    /// The member's common sealing key opens the ledger. That key stays, so the erasure cannot end
+    /// the member's access.
+    bool has_common_key = false;
+    /// All key posts and nodes of the ledger were found, so no further key opens it. False means
+    /// that this is unknown.
+    bool is_checked = false;
+    /// The member has not been removed, so the others still seal their posts for it.
+    bool is_member = false;
+    /// The name of another ledger that needs one of the keys, which therefore stays. It is empty if
+    /// there is none.
+    std::string shares_key_with;
 };
 
 class Erasure {
@@ -47,9 +54,9 @@ class Erasure {
     static Result<Erasure> prepare(Options options);
 
     [[nodiscard]] const ErasureNote& note() const { return note_; }
-    /// What could be lost, or was not checked. None if an earlier run has begun.
+    /// What could be lost, or was not checked. There are none if an earlier run has begun to erase.
     [[nodiscard]] const std::vector<std::string>& risks() const { return risks_; }
-    /// Whose copies open the ledger.
+    /// The folder with the keys. Copies of it still open the ledger after the erasure.
     [[nodiscard]] std::filesystem::path keys_folder() const;
     [[nodiscard]] std::vector<std::string> warnings() const;
 
@@ -60,10 +67,10 @@ class Erasure {
   private:
     Erasure(Options options, Config config);
     [[nodiscard]] std::filesystem::path folder() const;
-    /// Says that this ledger needs no key any more, although one still opens it.
+    /// The file that marks a ledger as erased. Such a ledger needs no key, even if one opens it.
     [[nodiscard]] std::filesystem::path erased_mark(const Hash32& ledger) const;
     [[nodiscard]] ErasedFiles files() const;
-    /// False: there is none.
+    /// Reads the note of an earlier run. Returns false if there is none.
     Result<bool> read_note();
     Status find_nodes();
     /// Errors: errc::private_ambiguous, if another part has shown another ledger.

@@ -1,14 +1,64 @@
-// A node refuses a search in a deleted block that may have a post, and answers all others.
+// Nodes limit how many blocks or logs an answer has, each in its own way. A node also refuses a
+// search in a deleted block that may have a post.
 #include "app/private/found_posts.h"
 
 #include <algorithm>
 
+#include "app/client/rpc_client.h"
 #include "app/private/inbox.h"
 
 namespace holdfast::app {
+
 namespace {
 
 namespace json = boost::json;
+
+/// A block with whole transactions.
+struct BlockOfCalls {
+    struct Call {
+        Hash32 hash;
+        std::optional<Address> to;
+        Bytes input;
+        void read(Fields& json) { json("hash", hash)("to", to)("input", input); }
+    };
+    std::vector<Call> calls;
+    void read(Fields& json) { json("transactions", calls); }
+};
+
+struct LogsOfReceipt {
+    std::vector<PostLog> all;
+    void read(Fields& json) { json("logs", all); }
+};
+
+bool may_be_post(const BlockOfCalls::Call& call, const std::optional<Address>& inbox) {
+    if (inbox) return call.to == inbox;
+    return sealing::kind_of(call.to ? ByteView(call.input) : card_in(call.input)).has_value();
+}
+
+/// A contract can call an inbox so often that the logs of one block fit in no answer. Such calls
+/// are no posts. Returns one log for each transaction that may be one.
+CallResult<std::vector<PostLog>> logs_by_receipts(const CallNode& call_node, uint64_t number,
+                                                  const std::optional<Address>& inbox,
+                                                  const std::vector<Hash32>& topics) {
+    const auto matches = [&](const PostLog& log) {
+        return (!inbox || log.address == inbox) &&
+               std::ranges::mismatch(topics, log.topics).in1 == topics.end();
+    };
+    const auto block = TRY(fetch_from<BlockOfCalls>(call_node, "eth_getBlockByNumber",
+                                                    {U256(number).to_hex_quantity(), true}));
+    std::vector<PostLog> found;
+    for (const BlockOfCalls::Call& call : block.calls) {
+        if (!may_be_post(call, inbox)) continue;
+        auto receipt = fetch_from<LogsOfReceipt>(call_node, "eth_getTransactionReceipt",
+                                                 {to_hex0x(call.hash.view())});
+        // With so many logs, its receiver is no inbox.
+        if (!inbox && !receipt && receipt.error().is(RpcFailure::range_too_large)) continue;
+        const auto logs = TRY(std::move(receipt)).all;
+        if (const auto log = std::ranges::find_if(logs, matches); log != logs.end())
+            found.push_back(*log);
+    }
+    return found;
+}
 
 /// Null: it is no post of this kind.
 std::optional<FoundPost> post_in(const PostLog& log, PostTransaction sent, sealing::PostKind kind) {
@@ -23,6 +73,47 @@ std::optional<FoundPost> post_in(const PostLog& log, PostTransaction sent, seali
 }
 
 }  // namespace
+
+void PostLog::read(Fields& json) {
+    json("address", address)("topics", topics).quantity("transactionIndex", index);
+    json.quantity("blockNumber", block.number)("blockHash", block.hash);
+    json.if_present("blockTimestamp", block.time_s, NumberForm::quantity);
+}
+
+CallResult<std::vector<PostLog>> PostLogs::find(uint64_t from, uint64_t& upto,
+                                                std::optional<sealing::PostKind> kind) {
+    std::vector<Hash32> topics{post_topic()};
+    if (kind) topics.push_back(topic_of(*kind));
+    json::array wanted;
+    for (const Hash32& topic : topics) wanted.emplace_back(to_hex0x(topic.view()));
+    json::object filter{{"topics", wanted}, {"fromBlock", U256(from).to_hex_quantity()}};
+    if (inbox_) filter["address"] = to_hex0x(inbox_->view());
+    while (true) {
+        const uint64_t blocks = std::min(upto - from + 1, range_);
+        filter["toBlock"] = U256(from + blocks - 1).to_hex_quantity();
+        auto logs = fetch_from<std::vector<PostLog>>(call_node_, "eth_getLogs", {filter});
+        if (!logs && logs.error().is(RpcFailure::range_too_large)) {
+            range_ = std::max<uint64_t>(blocks / 2, 1);
+            if (blocks > 1) continue;
+            logs = logs_by_receipts(call_node_, from, inbox_, topics);
+        }
+        if (!logs) return logs;
+        upto = from + blocks - 1;
+        if (range_ < UINT64_MAX / 2) range_ *= 2;
+        return logs;
+    }
+}
+
+CallResult<std::vector<PostLog>> PostLogs::find_all(uint64_t from, uint64_t upto,
+                                                    std::optional<sealing::PostKind> kind) {
+    std::vector<PostLog> all;
+    while (from <= upto) {
+        uint64_t end = upto;
+        for (PostLog& log : TRY(find(from, end, kind))) all.push_back(std::move(log));
+        from = end + 1;
+    }
+    return all;
+}
 
 Result<uint64_t> fetch_final_block(RpcClient& shared) {
     return TRY(shared.fetch<BlockResponse>("eth_getBlockByNumber", {"finalized", false}))

@@ -13,14 +13,14 @@ const Hash32& post_topic();
 /// The first two bytes of the post, as a number.
 Hash32 topic_of(sealing::PostKind kind);
 
-/// Of a plain inbox, which takes posts of all accounts.
+/// The code of a plain inbox, which takes posts of all accounts.
 Bytes inbox_code();
-/// Creates one.
+/// The data of a transaction that creates a plain inbox.
 Bytes inbox_creation();
-/// Creates an empty contract, and emits the log of this post, which is behind the code: for cards,
-/// which belong to no inbox.
+/// Cards belong to no inbox. So each is sent as a transaction that creates an empty contract, and
+/// emits the log of a post while it does. This returns its data: the code, and then the card.
 Bytes card_creation(ByteView card);
-/// The post behind that code; empty: it is something else.
+/// The card in such data. Returns no bytes if the data creates something else.
 ByteView card_in(ByteView creation);
 
 }  // namespace holdfast::app

@@ -1,7 +1,7 @@
-// In which inbox a private ledger is. Genesis names one, but the shared ledger may have lost it,
-// and its address cannot always be had again. Then a founder signs a move to another one. The first
-// claim on the shared ledger decides, so all members choose the same inbox, whatever strangers
-// copy.
+// Decides which inbox a private ledger is in. Its genesis names one, but the shared ledger may lose
+// that contract in a recovery, and it cannot always be created at the same address again. Then a
+// founder signs a move to another inbox. The first claim on the shared ledger decides, so all
+// members choose the same inbox, whatever other accounts copy.
 #pragma once
 
 #include <optional>
@@ -20,12 +20,13 @@ namespace errc {
 inline constexpr Errc private_no_inbox{"private.no_inbox"};
 }  // namespace errc
 
-/// The one that the node with these settings uses.
+/// The inbox that the node with these settings uses.
 Address inbox_of(const Config& config, const chain::Genesis& genesis);
 
 /// What a founder signs with its voting key in genesis. `ledger`: the hash of that genesis.
 Bytes move_message(const Hash32& ledger, const Address& inbox);
-/// To be sent to that inbox. It is found among the key posts, and nodes skip it as a malformed one.
+/// The post of a move, to be sent to the new inbox. It has the kind of a key post, so a search for
+/// those finds it. Nodes skip it as a malformed key post.
 Bytes move_post(const Hash32& ledger, NodeId signer, const crypto::NodeSignature& signature);
 
 /// A move, or a first key post in the inbox that genesis names.
@@ -35,21 +36,22 @@ struct InboxClaim {
     bool is_move = false;
     uint64_t block = 0;
 };
-/// In the order of the shared ledger. Moves count only after its first recovery: before it, no
-/// inbox can be lost. Errors: rpc.*.
+/// Returns the claims in the order of the shared ledger. Moves count only after its first recovery,
+/// because no inbox can be lost before it. Errors: rpc.*.
 Result<std::vector<InboxClaim>> find_claims(const CallNode& call_node,
                                             std::span<const FoundPost> key_posts,
                                             const chain::Genesis& genesis);
 /// The same, if `unbroken` is the last block before the first recovery.
 std::vector<InboxClaim> claims_in(std::span<const FoundPost> key_posts,
                                   const chain::Genesis& genesis, uint64_t unbroken);
-/// Of the first key post in this inbox: no post before it counts. Null: there is none.
+/// The block of the first key post in this inbox, or null if there is none. No post before it
+/// counts.
 std::optional<uint64_t> first_block_of(std::span<const FoundPost> key_posts, const Address& inbox);
 bool has_moved_to(std::span<const InboxClaim> claims, NodeId founder, const Address& inbox);
 
-/// That of the first claim; null: there is none. A contract with other code than a plain inbox can
-/// refuse members, so one founder cannot impose it: the operator must name it as `wanted`, or name
-/// a plain inbox to pass over it. Errors: errc::private_no_inbox, rpc.*.
+/// Returns the inbox of the first claim, or null if there is none. A contract with other code than
+/// a plain inbox can refuse members, so one founder cannot impose it. The operator must name it as
+/// `wanted`, or name a plain inbox to pass over it. Errors: errc::private_no_inbox, rpc.*.
 Result<std::optional<Address>> choose_inbox(const CallNode& call_node,
                                             std::span<const InboxClaim> claims,
                                             const chain::Genesis& genesis,
@@ -60,7 +62,7 @@ Result<std::optional<Address>> choose_inbox(const CallNode& call_node,
 Result<bool> stays_in(const CallNode& call_node, std::span<const InboxClaim> claims,
                       const chain::Genesis& genesis, const Address& present);
 
-/// Empty: there is no contract, or an empty one. Errors: rpc.*.
+/// Returns no bytes if there is no contract, or an empty one. Errors: rpc.*.
 Result<Bytes> fetch_code_at(const CallNode& call_node, const Address& address);
 
 }  // namespace holdfast::app

@@ -18,9 +18,12 @@
 #include "app/private/cards.h"
 #include "app/private/erased_files.h"
 #include "app/private/free_port.h"
+#include "app/private/inbox.h"
 #include "app/private/publish_card.h"
 #include "app/private/restart_files.h"
 #include "crypto/typed_address.h"
+#include "ledger/contracts/members/member_guards.h"
+#include "ledger/contracts/members/validators.h"
 #include "private/group/errors.h"
 #include "private/sealing/former_keys.h"
 #include "private/sealing/key_post.h"
@@ -143,7 +146,8 @@ Result<chain::Member> PrivateMember::self() const {
                     id_));
 }
 
-// Not beyond the blocks of the own node, which has to know their members.
+// The search ends at the final block of this member's own node, which has to know the members of
+// each block with a post.
 Result<FoundPosts> PrivateMember::posts(sealing::PostKind kind) {
     if (!history_) return find_posts(*shared_, kind);
     const uint64_t upto = TRY(fetch_final_block(*shared_));
@@ -317,7 +321,7 @@ Result<PrivateMember::Joined> PrivateMember::create(const Options& options) {
     TRY(take_keys(ledgers));
     const auto seal = TRY(assign_keys(genesis));
     TRY(renew_offer(inbox));
-    // As every node will read it.
+    // The genesis is signed in the form in which every node will read it from its file.
     genesis = TRY(chain::parse_genesis(chain::genesis_to_json(genesis)));
     auto draft = TRY(sealing::draft_first_key_post(
         genesis, {.signer = id_, .sealing_key = seal, .random = random_hash()}));
@@ -450,6 +454,392 @@ Result<PrivateMember::Joined> PrivateMember::write_folder(const std::string& nam
             "this member's node deletes old blocks (store.blocks_kept). The private ledger can be "
             "restored from its keys only while another node keeps all blocks");
     return Joined{.config = home / "config.toml", .api = config.listen.api};
+}
+
+// ------------------------------------------------------------------------------------------- cards
+
+Result<Cards*> PrivateMember::cards() {
+    if (!cards_) {
+        auto found = TRY(posts(sealing::PostKind::card));
+        cards_.emplace(Cards::Setup{.call_node = calls_of(*shared_),
+                                    .ledger = ledger_,
+                                    .posts = std::move(found),
+                                    .has_old_cards = has_old_cards_});
+    }
+    return &*cards_;
+}
+
+// The members of a private ledger have no connections, so the endpoint only has to be unique.
+Result<chain::Member> PrivateMember::member_on_card(NodeId id) {
+    const chain::Member* member = members_.find(id);
+    if (member == nullptr) return fail(errc::private_no_member, fmt::format("{}", id));
+    Cards* all = TRY(cards());
+    const auto found = TRY(all->in_force(id));
+    if (!found) {
+        std::string detail = fmt::format("member {}", id);
+        if (may_roll_back_) detail += ", in blocks that are final by now";
+        if (all->known_from() > 0)
+            detail +=
+                fmt::format(" since block {} (the node has deleted older ones)", all->known_from());
+        return fail(errc::private_no_card, detail);
+    }
+    if (!found->is_approved)
+        warnings_.push_back(fmt::format(
+            "the operator of member {} has not approved its keys, so a thief of its node's keys "
+            "could have published them. Before you post secrets, that operator should run "
+            "`holdfast private on`, and see this ledger in `holdfast private list`",
+            id));
+    return chain::Member{.id = id,
+                         .voting_key = found->card.voting_key,
+                         .transport_key = found->card.sealing_key,
+                         .operator_account = found->card.operator_account,
+                         .endpoint = member->endpoint};
+}
+
+Result<PrivateMember::Published> PrivateMember::publish(const std::string& operator_key) {
+    TRY(self());
+    // First, so that a wrong passphrase is noticed before it encrypts anything.
+    const auto genesis = TRY(read_genesis(config_.path(config_.genesis)));
+    TRY(read_keys(config_, genesis));
+    const bool had_keys = !keys_.files().empty(), had_stock = keys_.has_stock();
+    if (!keys_.exist()) {
+        const KeyForm form = private_key_form(config_);
+        TRY(keys_.create(form));
+        if (form == KeyForm::plain && is_in_device(config_.voting_key))
+            warnings_.push_back(fmt::format(
+                "the node's voting key is in a device, but the keys for private ledgers are plain "
+                "text. Encrypt them: holdfast key encrypt {}/*.key",
+                keys().string()));
+    }
+    const auto offers = TRY(own_offers());
+    TRY(keys_.change_stock([&](sealing::KeyStock& stock) { stock.follow(offers); }));
+    // A warning, so that it is also shown after an error: the next run would not know.
+    if (had_keys && !had_stock)
+        warnings_.push_back(fmt::format(
+            "{} is new, and has the keys of future private ledgers. Copy the whole folder again: "
+            "older copies cannot restore these ledgers",
+            keys_.stock_file().string()));
+    auto published = TRY(publish_again(operator_key));
+    published.had_keys = had_keys;
+    return published;
+}
+
+Result<PrivateMember::Published> PrivateMember::publish_again(const std::string& operator_key) {
+    const chain::Member member = TRY(self());
+    const auto genesis = TRY(read_genesis(config_.path(config_.genesis)));
+    const auto signer = TRY(read_keys(config_, genesis)).named_by(&member).voting;
+    const auto common = TRY(keys_.sealing_keys());
+    CardPosts posts;
+    posts.offer = TRY(next_offer_post(common.back()));
+    Published published;
+    sealing::Card card = TRY(keys_.card(id_));
+    Cards* all = TRY(cards());
+    if (const auto last = TRY(all->in_force(id_)); last && last->is_approved) {
+        card.number = last->card.number;
+        published.is_new = card != last->card;
+        if (!published.is_new && (posts.offer.empty() || send_offer(posts.offer, std::nullopt)))
+            return published;
+    }
+    card.number = TRY(all->next_number(id_));
+    const auto signature = TRY(signer.sign(sealing::card_message(card, ledger_)));
+    posts.card = sealing::card_post(card, signature);
+    TRY(sealing::verify_card(posts.card, ledger_, member.voting_key));
+
+    std::optional<crypto::AccountKey> key;
+    if (operator_key.empty())
+        key = TRY(find_operator_key(config_, member));
+    else
+        key = TRY(read_account_key(operator_key));
+    if (key)
+        TRY(publish_card(*shared_, posts, *key));
+    else
+        published.waiting = posts.to_text();
+    return published;
+}
+
+Result<std::optional<Error>> PrivateMember::compare(const Found& ledger,
+                                                    const group::TxPosition& place) {
+    Cards* all = TRY(cards());
+    for (const chain::Member& entry : ledger.genesis.members.members) {
+        if (entry.id == id_ && keys_.fit(entry, ledger.access.keys)) continue;
+        const Cards::Match match = TRY(all->compare(entry, place));
+        if (match == Cards::Match::same) continue;
+        if (match == Cards::Match::other_keys)
+            return Error{
+                errc::private_strange,
+                fmt::format("it has other keys for member {} than that member had published",
+                            entry.id)};
+        if (all->known_from() > 0)
+            return Error{
+                errc::private_pruned,
+                fmt::format("the keys of member {} were not published in block {} or later",
+                            entry.id, all->known_from())};
+        return Error{errc::private_strange,
+                     fmt::format("member {} had published no keys", entry.id)};
+    }
+    return std::nullopt;
+}
+
+// ------------------------------------------------------------------------------------ sealing keys
+// Each ledger gets sealing keys of its own. Those of this member come from its stock, and those of
+// the others from their offers.
+
+namespace {
+
+constexpr size_t picked_keys_max = 4096;
+
+/// Keys of other members that this one has put into ledgers, the newest first. They stay on offer
+/// until their owners join.
+struct PickedKeys {
+    std::vector<crypto::NodePublicKey> all;
+};
+void fields(auto& codec, Like<PickedKeys> auto& it) {
+    codec.list(it.all, picked_keys_max);
+}
+
+std::string common_key_warning(NodeId member, std::string_view repair) {
+    return fmt::format(
+        "member {} has no spare sealing key, so it gets its common one, and `private erase` cannot "
+        "end its access to this ledger. For later ledgers, its operator should {}",
+        member, repair);
+}
+
+}  // namespace
+
+Result<std::vector<sealing::KeyOffer>> PrivateMember::own_offers() {
+    const auto common = TRY(keys_.sealing_keys());
+    const Cards* published = TRY(cards());
+    std::vector<sealing::KeyOffer> all;
+    for (const sealing::SealingKey& signer : common)
+        for (sealing::KeyOffer& offer : published->offers(id_, signer.listed()))
+            all.push_back(std::move(offer));
+    if (!all.empty() && !keys_.has_stock())
+        warnings_.push_back(
+            fmt::format("this member has published keys from {}, which was not found. Ledgers "
+                        "with these keys need a copy of the folder that has that file",
+                        keys_.stock_file().string()));
+    return all;
+}
+
+Result<std::vector<sealing::SealingKey>> PrivateMember::all_sealing_keys(
+    const std::set<Hash32>& joined) {
+    auto all = TRY(keys_.sealing_keys());
+    const auto offers = TRY(own_offers());
+    if (keys_.has_stock()) {
+        auto stock = TRY(keys_.stock());
+        stock.follow(offers);
+        std::ranges::copy(stock.keys(), std::back_inserter(all));
+    }
+    for (const sealing::SealingKey& key : TRY(read_sealing_keys(keys_.ledger_files(joined))))
+        if (!is_among(all, key.listed())) all.push_back(key);
+    return all;
+}
+
+// Any account can make up a ledger, and must not use up the stock that way.
+Status PrivateMember::take_keys(std::span<const Found> ledgers) {
+    if (!keys_.has_stock()) return {};
+    const auto offers = TRY(own_offers());
+    return keys_.change_stock([&](sealing::KeyStock& stock) {
+        stock.follow(offers);
+        for (const Found& ledger : ledgers) {
+            if (ledger.refusal) continue;
+            for (const sealing::SealingKey& key : ledger.access.keys) stock.take(key.listed());
+        }
+    });
+}
+
+Result<Bytes> PrivateMember::next_offer_post(const sealing::SealingKey& signer) {
+    if (!keys_.has_stock()) return Bytes{};
+    const Cards* published = TRY(cards());
+    auto stock = TRY(keys_.stock());
+    stock.follow(TRY(own_offers()));
+    auto offer = stock.next_offer(id_, published->offers(id_, signer.listed()));
+    if (!offer) return Bytes{};
+    // As for cards: the height is above the numbers in deleted blocks.
+    offer->number = std::max(offer->number, published->known_from());
+    return sealing::offer_post(*offer, ledger_, signer);
+}
+
+// The inbox is the second choice, because it shows to outsiders who reads that ledger.
+Status PrivateMember::send_offer(const Bytes& post, const std::optional<Address>& inbox) {
+    const auto key = TRY(read_account_key(payer()));
+    const auto created = create_contract(*shared_, key, card_creation(post));
+    if (created) return {};
+    if (!inbox || created.error().code != errc::rpc_refused)
+        return std::unexpected(created.error());
+    TRY(execute(*shared_, key, {.to = *inbox, .value = {}, .data = post}));
+    return {};
+}
+
+Status PrivateMember::renew_offer(const Address& inbox,
+                                  std::span<const crypto::NodePublicKey> withdrawn) {
+    const auto common = TRY(keys_.sealing_keys());
+    Cards* published = TRY(cards());
+    const auto card = TRY(published->in_force(id_));
+    const sealing::SealingKey* signer = &common.back();
+    for (const sealing::SealingKey& key : common)
+        if (card && key.listed() == card->card.sealing_key) signer = &key;
+    const Bytes post = TRY(next_offer_post(*signer));
+    if (post.empty()) return {};
+    const Status sent = send_offer(post, inbox);
+    if (sent) return {};
+    const auto offers = published->offers(id_, signer->listed());
+    if (!offers.empty() &&
+        std::ranges::find_first_of(withdrawn, offers.back().spare) != withdrawn.end())
+        return fail(
+            sent.error().code,
+            "the key is still published as a spare one, so it must stay: " + sent.error().detail);
+    warnings_.push_back(fmt::format(
+        "this member's spare keys were not renewed: {}. Run `holdfast private on`, or another "
+        "ledger may get the same key",
+        describe(sent.error())));
+    return {};
+}
+
+Result<crypto::NodePublicKey> PrivateMember::pick_key(const chain::Member& member) {
+    const auto offers = TRY(cards())->offers(member.id, member.transport_key);
+    if (offers.empty()) {
+        warnings_.push_back(common_key_warning(member.id, "run `holdfast private on`"));
+        return member.transport_key;
+    }
+    const auto lock = TRY(keys_.lock());
+    const auto file = folder() / "picked.bin";
+    const auto bytes = storage::read_file(file, 2 * picked_keys_max * Hash32::size_bytes);
+    auto picked = decoded<PickedKeys>(bytes.value_or(Bytes{})).value_or(PickedKeys{});
+    const auto part = std::ranges::count_if(
+        members_.members, [this](const chain::Member& other) { return other.id < id_; });
+    const auto key =
+        offers.back().pick(static_cast<size_t>(part), members_.members.size(), picked.all);
+    if (!key) {
+        warnings_.push_back(common_key_warning(member.id, "join those that wait for it"));
+        return member.transport_key;
+    }
+    picked.all.insert(picked.all.begin(), *key);
+    picked.all.resize(std::min(picked.all.size(), picked_keys_max));
+    TRY(storage::write_file(file, encoded(picked), 0644));
+    return *key;
+}
+
+Result<sealing::SealingKey> PrivateMember::assign_keys(chain::Genesis& genesis) {
+    const auto common = TRY(keys_.sealing_keys());
+    const auto on_card = std::ranges::find(common, genesis.members.find(id_)->transport_key,
+                                           &sealing::SealingKey::listed);
+    if (on_card == common.end())
+        return fail(errc::private_off, "the newest card of this member has another key");
+    std::optional<sealing::SealingKey> own;
+    if (keys_.has_stock())
+        TRY(keys_.change_stock([&](sealing::KeyStock& stock) { own = stock.take_from_reserve(); }));
+    if (!own) {
+        warnings_.push_back(common_key_warning(id_, "run `holdfast private on`"));
+        own = *on_card;
+    }
+    for (chain::Member& member : genesis.members.members)
+        member.transport_key = member.id == id_ ? own->listed() : TRY(pick_key(member));
+    return *own;
+}
+
+Result<std::filesystem::path> PrivateMember::key_file_for(
+    const chain::Genesis& genesis, std::span<const sealing::SealingKey> own) const {
+    const auto common = TRY(keys_.sealing_keys());
+    const auto is_common = [&](const auto& key) { return is_among(common, key.listed()); };
+    if (!genesis.rules.has_own_sealing_keys() || std::ranges::all_of(own, is_common))
+        return keys() / PrivateKeys::sealing_file;
+    return keys_.ledger_file(chain::genesis_hash(genesis));
+}
+
+// ------------------------------------------------------------------------------------- invitations
+// Approvals count together only if they name the same sealing key. So the first operator picks the
+// key, and the others follow.
+
+namespace {
+
+constexpr uint64_t returns_max = 100;  ///< of one member to one ledger
+
+struct OpenAdmissions {
+    std::vector<crypto::NodePublicKey> keys;  ///< of those that differ in nothing else
+    bool has_other = false;
+};
+
+/// `member`: with the sealing key of its card.
+Result<OpenAdmissions> open_admissions(RpcClient& node, const chain::Member& member,
+                                       std::span<const sealing::KeyOffer> offers) {
+    OpenAdmissions found;
+    auto changes = TRY(fetch_changes(node));
+    for (ledger::OpenProposal& open : changes.open) {
+        if (open.action != ledger::Action::add || open.member.id != member.id) continue;
+        const crypto::NodePublicKey key = open.member.transport_key;
+        if (std::ranges::any_of(offers, [&](const auto& offer) { return offer.names(key); }))
+            open.member.transport_key = member.transport_key;
+        if (open.member == member)
+            found.keys.push_back(key);
+        else
+            found.has_other = true;
+    }
+    return found;
+}
+
+Result<PrivateMember::Approval> approve_admission(RpcClient& node,
+                                                  const crypto::AccountKey& operator_key,
+                                                  chain::Member member,
+                                                  const crypto::NodePublicKey& key) {
+    member.transport_key = key;
+    const ContractSend call{
+        .to = ledger::validators_address(), .value = {}, .data = ledger::encode_add_member(member)};
+    const auto approval = ledger::read_approval(TRY(execute(node, operator_key, call)).logs());
+    return PrivateMember::Approval{.approvals = approval ? approval->approvals : 0,
+                                   .needed = approval ? approval->needed : 0,
+                                   .id = member.id};
+}
+
+/// Operators that act at the same time pick different keys. Each approves those of the others too,
+/// so the earliest proposal gets all approvals.
+Result<PrivateMember::Approval> approve_admissions(RpcClient& node,
+                                                   const crypto::AccountKey& operator_key,
+                                                   const chain::Member& member,
+                                                   const crypto::NodePublicKey& first,
+                                                   std::span<const sealing::KeyOffer> offers) {
+    auto best = approve_admission(node, operator_key, member, first);
+    const auto open = open_admissions(node, member, offers).value_or(OpenAdmissions{});
+    for (const crypto::NodePublicKey& key : open.keys) {
+        if (key == first || (best && best->approvals >= best->needed)) continue;
+        auto other = approve_admission(node, operator_key, member, key);
+        if (other && (!best || other->approvals > best->approvals)) best = std::move(other);
+    }
+    return best;
+}
+
+}  // namespace
+
+Result<PrivateMember::Approval> PrivateMember::invite(std::string_view name, NodeId id,
+                                                      bool only_reads) {
+    const auto config = read_config(folder() / name / "config.toml");
+    if (!config) return fail(errc::private_unknown, fmt::format("\"{}\" is not joined", name));
+    const auto genesis = TRY(read_genesis(config->path(config->genesis)));
+    const auto on_card = TRY(member_on_card(id));
+    const auto offers = TRY(cards())->offers(id, on_card.transport_key);
+    chain::Member member = on_card;
+    if (only_reads) member.weight = 0;
+    const auto operator_key = TRY(keys_.operator_key());
+    RpcClient node(config->listen.api);
+    node.read_as(operator_key);
+    std::optional<crypto::NodePublicKey> picked;
+    // Operators of an older ledger may have a program that knows no offers.
+    if (!genesis.rules.has_own_sealing_keys()) picked = on_card.transport_key;
+    // All operators try the same ids in the same order, so they approve the same proposal.
+    for (uint64_t returns = 0;; ++returns, member.id.value += return_id_step) {
+        const auto open = TRY(open_admissions(node, member, offers));
+        // A vote cannot be given or taken later, because no id is used twice.
+        if (open.has_other) return Approval{.differs = true, .id = member.id};
+        if (open.keys.empty() && !picked) picked = TRY(pick_key(on_card));
+        auto done = approve_admissions(node, operator_key, member,
+                                       open.keys.empty() ? *picked : open.keys.front(), offers);
+        if (done || done.error().detail != ledger::id_used_before || returns == returns_max)
+            return done;
+        // The last approval may have arrived since the members were read.
+        if (TRY(fetch_members(node)).find(member.id) != nullptr)
+            return fail(errc::private_joined,
+                        fmt::format("member {} is in \"{}\", with the id {}", id, name, member.id));
+    }
 }
 
 }  // namespace holdfast::app

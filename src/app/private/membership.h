@@ -62,22 +62,26 @@ class PrivateMember {
     [[nodiscard]] const std::vector<std::string>& warnings() const { return warnings_; }
 
     [[nodiscard]] RpcClient& shared() const { return *shared_; }
-    /// Others see what this member does there when its block is final. Only with proof of work,
-    /// that takes long.
+    /// Other members see a post only when its block is final. Returns whether that takes long, as
+    /// it does with proof of work.
     [[nodiscard]] bool has_to_wait() const { return may_roll_back_; }
 
     struct Published {
         bool is_new = true;     ///< false: the card in force had these keys already
-        bool had_keys = false;  ///< they were in the folder before
-        std::string waiting;    ///< CardPosts, if the operator's key is not here to send them
+        bool had_keys = false;  ///< the keys were in the folder before this call
+        /// The CardPosts as text, if the operator's key is not on this machine. Nothing was sent
+        /// then, and the operator has to send them from elsewhere.
+        std::string waiting;
     };
     /// Creates the missing keys, and puts card and offer on the shared ledger. Empty
     /// `operator_key`: see find_operator_key. Errors: those of publish_card.
     Result<Published> publish(const std::string& operator_key = {});
     /// The same, but creates no key: the operator would not know that its copy lacks it.
     Result<Published> publish_again(const std::string& operator_key = {});
-    /// After keys were taken. If it may create no contract, it uses `inbox`. Failing to send it is
-    /// only a warning, unless one of `withdrawn` then stays on offer.
+    /// Publishes the spare sealing keys that are left after some were taken. If the payer may
+    /// create no contract, the offer goes to `inbox`. A failure to send it is only a warning,
+    /// unless one of the keys `withdrawn` would stay on offer: a founder could then pick a key
+    /// that this member has destroyed.
     Status renew_offer(const Address& inbox, std::span<const crypto::NodePublicKey> withdrawn = {});
 
     /// A private ledger that this member can open.
@@ -85,20 +89,20 @@ class PrivateMember {
         std::string name;
         chain::Genesis genesis;
         bool is_joined = false;                ///< its folder is here
-        std::optional<Error> refusal = {};     ///< of `join`
+        std::optional<Error> refusal = {};     ///< why `join` would refuse it
         std::optional<Address> moved_to = {};  ///< its inbox, if genesis names another one
         sealing::Access access = {};
         bool has_posts = true;  ///< false: only its folder was found
     };
-    /// In the order of their creation, then those of which only the folder is left. `wanted`: see
-    /// choose_inbox. Errors: errc::private_off.
+    /// Returns the ledgers in the order of their creation, and then those of which only the folder
+    /// is left. For `wanted`, see choose_inbox. Errors: errc::private_off.
     Result<std::vector<Found>> list(const std::optional<Address>& wanted = {});
     /// Takes the keys of these ledgers out of the next offer.
     Status take_keys(std::span<const Found> ledgers);
 
     struct Options {
         std::string name;
-        std::vector<uint64_t> others;  ///< members, without this one
+        std::vector<uint64_t> others;  ///< the founders other than this member
         uint64_t chain_id = 0;         ///< 0: a free one
         std::map<Address, U256> alloc;
         std::optional<Address> inbox;  ///< null: a new one
@@ -114,33 +118,40 @@ class PrivateMember {
     Result<Joined> create(const Options& options);
     struct Approval {
         size_t approvals = 0, needed = 0;
-        bool differs = false;  ///< from an open proposal, so nothing was sent
-        NodeId id;             ///< on the private ledger: a later one, if the member returns
+        /// An open proposal admits this member on other terms, so nothing was sent.
+        bool differs = false;
+        /// The member's id on the private ledger. No id is used twice, so a member that returns
+        /// gets another one than it has on the shared ledger.
+        NodeId id;
     };
-    /// Approves that this member joins. Its operator has published a card. `only_reads`: as an
+    /// Approves that `member` joins, with the keys on its card. With `only_reads`, it joins as an
     /// auditor. Errors: as `create`, errc::private_joined, those of the private ledger.
     Result<Approval> invite(std::string_view name, NodeId member, bool only_reads);
-    /// Takes part in one that another member created. `id`: of this member there, if it has
-    /// returned. `installed`: the settings of its service, which then gets that id. Errors:
-    /// errc::private_unknown, errc::private_strange, errc::private_joined, errc::private_pruned,
-    /// errc::private_no_inbox.
+    /// Takes part in a ledger that another member created. If this member returns to it, `id` is
+    /// its new id there. If its node runs as a service, `installed` names the settings of that
+    /// service, which then get the id. Errors: errc::private_unknown, errc::private_strange,
+    /// errc::private_joined, errc::private_pruned, errc::private_no_inbox.
     Result<Joined> join(std::string_view name, uint16_t port, std::optional<NodeId> id = {},
                         const std::optional<Address>& inbox = {},
                         const std::filesystem::path& installed = {});
 
   private:
     explicit PrivateMember(Config config);
+    /// The source of the key that pays for posts on the shared ledger.
     [[nodiscard]] std::string payer() const;
     /// This member on the shared ledger. Errors: errc::not_a_member.
     [[nodiscard]] Result<chain::Member> self() const;
     Result<FoundPosts> posts(sealing::PostKind kind);
-    /// Reads them at the first call.
+    /// The cards of all members. They are fetched at the first call, and not again.
     Result<Cards*> cards();
-    /// As private ledgers list it. Errors: errc::private_no_member, errc::private_no_card.
+    /// The member as a private ledger lists it, with the keys of its card. Errors:
+    /// errc::private_no_member, errc::private_no_card.
     Result<chain::Member> member_on_card(NodeId id);
-    /// Null if its members have the keys of their cards at the time of its first key post.
+    /// A founder writes the genesis alone, and could give another member's seat keys of its own.
+    /// Returns null if all members have the keys that their cards had at `place`, the first key
+    /// post, and otherwise the reason to refuse the ledger.
     Result<std::optional<Error>> compare(const Found& ledger, const group::TxPosition& place);
-    /// Null: this member may join it.
+    /// Returns why this member must not join the ledger, or null if it may.
     Result<std::optional<Error>> refusal_of(const Found& ledger, std::span<const InboxClaim> claims,
                                             const group::TxPosition& place);
     /// Errors: errc::private_exists.
@@ -163,14 +174,14 @@ class PrivateMember {
                               const std::filesystem::path& installed);
     Result<Joined> write_folder(const std::string& name, const chain::Genesis& genesis, Seat seat);
 
-    // membership_keys.cpp
     Result<std::vector<sealing::KeyOffer>> own_offers();
-    /// Without the key files of these ledgers: each encrypted one takes long.
+    /// Skips the key files of the ledgers in `joined`, because each encrypted file takes long.
     Result<std::vector<sealing::SealingKey>> all_sealing_keys(const std::set<Hash32>& joined);
-    /// Empty: none is needed.
+    /// Returns an empty post if the published offer still holds, or if there is no stock.
     Result<Bytes> next_offer_post(const sealing::SealingKey& signer);
     Status send_offer(const Bytes& post, const std::optional<Address>& inbox);
-    /// A sealing key of this other member, whose entry has the one of its card.
+    /// Picks a spare sealing key from another member's offer. `member` has the common key of its
+    /// card, which is returned if no spare one is left.
     Result<crypto::NodePublicKey> pick_key(const chain::Member& member);
     /// Gives each founder a sealing key for this ledger alone. Returns that of this member.
     Result<sealing::SealingKey> assign_keys(chain::Genesis& genesis);
@@ -190,7 +201,9 @@ class PrivateMember {
     bool may_roll_back_ = false;
     bool has_old_cards_ = false;  ///< see Cards::Setup
     std::optional<Cards> cards_;
-    uint64_t ledgers_known_from_ = 0;  ///< FoundPosts::from of the key posts, after `list`
+    /// FoundPosts::from of the key posts that `list` has read. A ledger that was created in an
+    /// earlier block may exist although `list` has not found it.
+    uint64_t ledgers_known_from_ = 0;
     std::vector<std::string> warnings_;
 };
 

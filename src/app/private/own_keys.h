@@ -34,14 +34,14 @@ class PrivateKeys {
 
     [[nodiscard]] const std::filesystem::path& folder() const { return folder_; }
     [[nodiscard]] bool exist() const;
-    /// Those that are here.
+    /// The key files that exist.
     [[nodiscard]] std::vector<std::filesystem::path> files() const;
-    /// Creates the missing ones. Errors: those of write_key.
+    /// Creates the missing keys. Errors: those of write_key.
     [[nodiscard]] Status create(KeyForm form) const;
 
-    /// With the newest keys, and without a number. Errors, also below: errc::key_*.
+    /// A card with the newest keys, and without a number. Errors, also below: errc::key_*.
     [[nodiscard]] Result<sealing::Card> card(NodeId member) const;
-    /// The common ones. Errors: errc::private_off.
+    /// The common sealing keys, the newest last. Errors: errc::private_off.
     [[nodiscard]] Result<std::vector<sealing::SealingKey>> sealing_keys() const;
     /// Errors: errc::private_off, if the key is not here.
     [[nodiscard]] Result<crypto::NodeKey> voting_key(const crypto::NodePublicKey& named) const;
@@ -50,7 +50,7 @@ class PrivateKeys {
     [[nodiscard]] bool fit(const chain::Member& entry,
                            std::span<const sealing::SealingKey> sealing_keys) const;
 
-    /// Waits until no other command has it. Errors: those of storage.
+    /// Locks the folder, and waits while another command has the lock. Errors: those of storage.
     [[nodiscard]] Result<storage::FileHandle> lock() const;
     [[nodiscard]] std::filesystem::path stock_file() const { return folder_ / "stock"; }
     [[nodiscard]] bool has_stock() const;

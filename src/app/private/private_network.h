@@ -18,10 +18,10 @@ namespace holdfast::app {
 
 class PrivateNetwork final : public net::Network {
   public:
-    /// The node around it.
+    /// What the network needs from the node that it serves.
     struct Hooks {
         std::function<ledger::LedgerView()> reader;
-        std::function<void()> flush;  ///< the store
+        std::function<void()> flush;  ///< writes the store to the disk
         std::function<void(NodeId from, Buffer message)> received;
         std::function<void(Error reason)> stop;          ///< ends the node
         std::function<void(chain::Recoveries)> restart;  ///< starts it again, with these
@@ -47,6 +47,7 @@ class PrivateNetwork final : public net::Network {
     void stop() override;
 
   private:
+    /// What the node's thread has handed over since the last round of `work`.
     struct QueuedInput {
         std::vector<private_engine::ToShared> from_engine;
         std::vector<Buffer> messages;
@@ -61,8 +62,10 @@ class PrivateNetwork final : public net::Network {
     std::shared_ptr<const group::Approvals> approvals_;
     group::GroupClient client_;
     Logger logger_;
-    std::string logged_problem_;           ///< the last problem in the log
-    std::optional<chain::Recovery> plan_;  ///< in the file
+    std::string logged_problem_;  ///< the last problem in the log, which is not logged again
+    /// The restart that `plan_file` offers to the operator. It is computed again at
+    /// `plan_again_at_`, because each new block changes it.
+    std::optional<chain::Recovery> plan_;
     Instant plan_again_at_;
 
     Mutex mutex_;

@@ -33,7 +33,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// Together a minute.
+/// A wait of `resend_tries` pauses takes a minute.
 constexpr auto resend_pause = std::chrono::milliseconds(200);
 constexpr int resend_tries = 300;
 constexpr int reopen_tries = 50;
@@ -70,7 +70,8 @@ Status wait_until_ready(const Config& config, RpcClient& node) {
     return fail(errc::rpc_refused, "the node is not ready: " + status.problem);
 }
 
-/// From a new account: any other one may need its nonces for lost transactions. Gas is free.
+/// Sends from a new account, because any other one may need its nonces for lost transactions. The
+/// account needs no money: gas is free on a private ledger.
 Status send_as_stranger(RpcClient& node, const Address& to, Bytes data) {
     const crypto::AccountKey key(new_account_key());
     TRY(execute(node, key, {.to = to, .value = {}, .data = std::move(data)}));
@@ -157,8 +158,8 @@ Status follow_shared_ledger(const Config& config, const chain::Genesis& genesis,
 /// A transaction, or a member that had left before the next one.
 using LostEvent = std::variant<chain::RecoveredTransaction, NodeId>;
 
-/// In their first order. So each has the money that it spends, and a member that was removed reads
-/// only what it could read before.
+/// Returns the events in their original order. So each transaction has the money that it spends,
+/// and a member that was removed reads only what it could read before.
 Result<std::vector<LostEvent>> events_in(const fs::path& file, const chain::Genesis& genesis) {
     const std::string text = TRY(read_transactions(file));
     std::vector<LostEvent> all;

@@ -6,7 +6,7 @@
 #include <deque>
 
 #include "app/client/rpc_client.h"
-#include "app/private/post_logs.h"
+#include "app/private/found_posts.h"
 #include "private/group/host.h"
 
 namespace holdfast::app {
@@ -19,9 +19,9 @@ inline constexpr Errc shared_unreachable{"shared.unreachable"};
 
 class SharedNode final : public group::Host {
   public:
-    /// `nodes`: addresses as in node_address.h, each trusted like this machine. The first that
-    /// answers is used. `payer` pays for the posts. `on_reads_offered` learns whether the node
-    /// in use serves linearizable reads: none does with proof of work, or without a seat.
+    /// `nodes` are addresses as in node_address.h, and each is trusted like this machine. The first
+    /// that answers is used. `payer` pays for the posts. `on_reads_offered` learns whether the node
+    /// in use serves linearizable reads, which none does with proof of work or without a seat.
     SharedNode(std::vector<std::string> nodes, const Address& inbox,
                const crypto::AccountKey& payer, std::function<void(bool)> on_reads_offered = {});
 

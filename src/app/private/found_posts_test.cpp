@@ -1,12 +1,12 @@
 // Nodes of the shared ledger that limit their answers, have deleted blocks, or answer wrongly.
-#include "app/private/post_logs.h"
+
+#include "app/private/found_posts.h"
 
 #include <numeric>
 
 #include <gtest/gtest.h>
 
 #include "app/client/rpc_client.h"
-#include "app/private/found_posts.h"
 #include "app/private/inbox.h"
 #include "base/u256.h"
 
