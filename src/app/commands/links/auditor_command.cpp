@@ -1,10 +1,9 @@
 // docs/reference/auditors.md is the manual.
-#include "app/commands/links/auditor_command.h"
-
 #include <fmt/format.h>
 
 #include "app/client/member_changes.h"
 #include "app/client/operators_line.h"
+#include "app/commands/links/private_verbs.h"
 #include "app/config/genesis_file.h"
 #include "app/config/print.h"
 #include "app/private/auditor_folder.h"

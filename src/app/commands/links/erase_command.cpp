@@ -1,6 +1,4 @@
 // What stays is printed before the confirmation, because it may change the operator's decision.
-#include "app/commands/links/erase_command.h"
-
 #include <iostream>
 #include <ranges>
 
@@ -8,6 +6,7 @@
 #include <fmt/ranges.h>
 #include <unistd.h>
 
+#include "app/commands/links/private_verbs.h"
 #include "app/config/print.h"
 #include "app/private/erasure.h"
 

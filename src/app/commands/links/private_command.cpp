@@ -5,8 +5,7 @@
 
 #include "app/client/connection.h"
 #include "app/client/operators_line.h"
-#include "app/commands/links/auditor_command.h"
-#include "app/commands/links/erase_command.h"
+#include "app/commands/links/private_verbs.h"
 #include "app/commands/verbs.h"
 #include "app/config/genesis_file.h"
 #include "app/config/node_keys.h"
