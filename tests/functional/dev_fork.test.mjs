@@ -89,6 +89,7 @@ const questions = ({ from, to, first, last }) => [
     ["eth_getLogs", { address: to, fromBlock: "0x2", toBlock: "latest" }],
     ["eth_getLogs", { address: to, blockHash: first.blockHash }],
     ["debug_traceTransaction", first.transactionHash, { tracer: "callTracer" }],
+    ["trace_get", first.transactionHash, []],
 ];
 
 describe("a fork of a long development network", () => {
@@ -155,6 +156,7 @@ describe("a fork of a long development network", () => {
         // It happened later, and so not here.
         const later = history.last.transactionHash;
         assert.equal(await fork.call("eth_getTransactionReceipt", later), null);
+        assert.equal(await fork.call("trace_get", later, []), null);
         await fork.stop();
     });
 

@@ -5,7 +5,7 @@
 
 #include "api/service/log_query.h"
 #include "dev/fork/failure.h"
-#include "dev/fork/remote_values.h"
+#include "dev/fork/remote_node.h"
 
 namespace holdfast::dev::fork {
 namespace {

@@ -4,7 +4,7 @@
 #include <fmt/format.h>
 
 #include "dev/fork/failure.h"
-#include "dev/fork/remote_values.h"
+#include "dev/fork/remote_node.h"
 #include "ledger/history/block_records.h"
 #include "ledger/ledger.h"
 

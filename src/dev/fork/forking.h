@@ -2,7 +2,7 @@
 #pragma once
 
 #include "dev/fork/forked_store.h"
-#include "dev/fork/http_post.h"
+#include "dev/fork/remote_node.h"
 
 namespace holdfast::dev::fork {
 

@@ -10,10 +10,13 @@
 
 #include <boost/json.hpp>
 
+#include "base/bytes.h"
 #include "base/mutex.h"
 #include "base/result.h"
 #include "base/time.h"
+#include "base/u256.h"
 #include "dev/fork/public_url.h"
+#include "rpc_client/decode.h"
 
 namespace holdfast::dev::fork {
 
@@ -94,5 +97,28 @@ class RemoteNode {
     Mutex mutex_;
     size_t batch_max_ GUARDED_BY(mutex_) = 100;
 };
+
+/// Errors: errc::malformed, and that of the call.
+template <class T>
+Result<T> decode_remote(const RemoteResult& value) {
+    if (!value) return std::unexpected(value.error().error);
+    return rpc_client::decode<T>(*value, "the answer of the forked network's node",
+                                 errc::malformed);
+}
+/// A hexadecimal number. Nodes return a slot as 32 bytes, and some return an empty one as "0x".
+Result<U256> number_in(const RemoteResult& value);
+std::string hex_number(uint64_t number);
+
+struct HttpOptions {
+    std::string url;
+    std::vector<std::string> headers;  ///< "Name: value"
+    Duration timeout = 45s;            ///< for one request
+    /// Asked several times a second. Once it is true, requests and waits end. Null: never.
+    std::function<bool()> is_stopping = {};
+};
+/// Sends requests through libcurl. The result is not thread-safe.
+Post http_post(HttpOptions options);
+/// Reports the reason on standard error, and sleeps unless the program stops.
+Wait real_wait(std::function<bool()> is_stopping);
 
 }  // namespace holdfast::dev::fork

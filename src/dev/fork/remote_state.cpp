@@ -10,7 +10,7 @@
 #include "chain/account.h"
 #include "crypto/hash.h"
 #include "dev/fork/failure.h"
-#include "dev/fork/remote_values.h"
+#include "dev/fork/remote_node.h"
 #include "ledger/contracts/block_hashes.h"
 #include "ledger/ledger_view.h"
 #include "ledger/state/live_state.h"
