@@ -19,6 +19,11 @@ namespace {
 
 namespace json = boost::json;
 
+/// It has no name if the call has succeeded.
+Errc code_of(const auto& result) {
+    return result ? Errc{} : result.error().code;
+}
+
 std::string hex_of(const Hash32& hash) {
     return to_hex0x(hash.view());
 }
@@ -63,7 +68,7 @@ class LinkedNodeTest : public ::testing::Test {
             .value();
     }
 
-    using Read = std::function<Status(LinkedNode&)>;
+    using Read = std::function<Errc(LinkedNode&)>;
     /// `read` accepts `sample`, but not if one of its fields is missing or has another type. If
     /// `is_listed`, the method returns a list with the sample.
     void expect_strict(const char* method, const json::object& sample, bool is_listed,
@@ -79,8 +84,7 @@ class LinkedNodeTest : public ::testing::Test {
             return *response;
         });
         const auto node = connect();
-        const Status whole = read(*node);
-        ASSERT_TRUE(whole) << describe(whole.error());
+        ASSERT_EQ(read(*node).name, "");
         for (const auto& field : sample) {
             json::object missing = sample, mistyped = sample;
             missing.erase(field.key());
@@ -90,11 +94,10 @@ class LinkedNodeTest : public ::testing::Test {
                     const std::scoped_lock guard(*lock);
                     *response = response_with(wrong);
                 }
-                EXPECT_EQ(read(*node).error_or(Error{}).code, errc::rpc_malformed) << wrong;
+                EXPECT_EQ(read(*node), errc::rpc_malformed) << wrong;
             }
         }
     }
-    static constexpr auto ignore_value = [](const auto&) {};
 
   private:
     api::OwnMethods methods_;
@@ -152,9 +155,8 @@ TEST_F(LinkedNodeTest, AsksOnceForTheStepsAfterGenesis) {
 }
 
 TEST_F(LinkedNodeTest, ABundleNeedsAllItsFields) {
-    expect_strict("holdfast_bundle", sample_bundle(), false, [](LinkedNode& node) {
-        return node.reports({Hash32{{1}}}).transform(ignore_value);
-    });
+    expect_strict("holdfast_bundle", sample_bundle(), false,
+                  [](LinkedNode& node) { return code_of(node.reports({Hash32{{1}}})); });
 }
 
 // Read as "unknown", it would look like a bundle that the ledger has never seen or has cleared.
@@ -168,9 +170,8 @@ TEST_F(LinkedNodeTest, AStatusOfALaterReleaseIsMalformed) {
 }
 
 TEST_F(LinkedNodeTest, AHomeNeedsAllItsFields) {
-    expect_strict("holdfast_home", sample_home(), false, [](LinkedNode& node) {
-        return node.accounts({Address{}}).transform(ignore_value);
-    });
+    expect_strict("holdfast_home", sample_home(), false,
+                  [](LinkedNode& node) { return code_of(node.accounts({Address{}})); });
 }
 
 TEST_F(LinkedNodeTest, ALinkNeedsAllItsFields) {
@@ -179,32 +180,31 @@ TEST_F(LinkedNodeTest, ALinkNeedsAllItsFields) {
                             {"height", 4},
                             {"members", hex_of(Hash32{{2}})}};
     expect_strict("holdfast_linkedLedgers", link, true,
-                  [](LinkedNode& node) { return node.followed().transform(ignore_value); });
+                  [](LinkedNode& node) { return code_of(node.followed()); });
 }
 
 TEST_F(LinkedNodeTest, ADecisionAboutPartsNeedsAllItsFields) {
     expect_strict("holdfast_parts", {{"decision", "0x2"}, {"parts", json::array()}}, false,
-                  [](LinkedNode& node) { return node.decision().transform(ignore_value); });
+                  [](LinkedNode& node) { return code_of(node.decision()); });
 }
 
 TEST_F(LinkedNodeTest, MisplacedAccountsNeedAllTheirFields) {
     expect_strict("holdfast_astray", {{"next", "0x2"}, {"accounts", json::array()}}, false,
-                  [](LinkedNode& node) { return node.misplaced({}).transform(ignore_value); });
+                  [](LinkedNode& node) { return code_of(node.misplaced({})); });
 }
 
 TEST_F(LinkedNodeTest, ConfirmingWorkNeedsAllItsFields) {
     const json::object work{{"mark", hex_of(Hash32{{1}})}, {"head", 4}, {"work", "0x10"}};
-    expect_strict("holdfast_workOnTop", work, false, [](LinkedNode& node) {
-        return node.confirming_work({}, 1).transform(ignore_value);
-    });
+    expect_strict("holdfast_workOnTop", work, false,
+                  [](LinkedNode& node) { return code_of(node.confirming_work({}, 1)); });
 }
 
 TEST_F(LinkedNodeTest, ABalanceAndCodeAreNeverGuessed) {
     respond("eth_call", R"("0x")");
     respond("eth_getCode", "null");
     const auto node = connect();
-    EXPECT_EQ(node->balance({}, {}).error_or(Error{}).code, errc::rpc_malformed);
-    EXPECT_EQ(node->has_code({}).error_or(Error{}).code, errc::rpc_malformed);
+    EXPECT_EQ(code_of(node->balance({}, {})), errc::rpc_malformed);
+    EXPECT_EQ(code_of(node->has_code({})), errc::rpc_malformed);
 }
 
 class TokenLedgerTest : public LinkedNodeTest {
@@ -255,7 +255,7 @@ TEST_F(TokenLedgerTest, AnOverloadedNodeIsNotBlamedOnAToken) {
 TEST_F(TokenLedgerTest, APayoutWithoutAnOutputIsMalformed) {
     respond("eth_call", "null");
     const Status checked = open(true).check_payout(token, {}, U256(1));
-    EXPECT_EQ(checked.error_or(Error{}).code, errc::rpc_malformed);
+    EXPECT_EQ(code_of(checked), errc::rpc_malformed);
 }
 
 // Another transaction of the account enters the pool just before the deposit, and stays there.
