@@ -6,7 +6,6 @@
 
 #include <fmt/format.h>
 
-#include "api/wire/rpc_error.h"
 #include "app/config/keys.h"
 #include "app/links/asset_text.h"
 #include "app/links/link_transfer.h"
@@ -24,15 +23,13 @@ namespace json = boost::json;
 /// More than one ledger needs for all steps of a transfer, and for the installation.
 constexpr uint64_t token_steps_gas = 3'000'000, token_install_gas = 6'000'000;
 
-/// A node decodes only Error(string) and Panic(uint256).
+/// A node decodes only Error(string) and Panic(uint256). For any other revert, it writes just the
+/// two words of geth, whose code differs between programs.
 std::string revert_text(const CallError& error) {
-    if (error.rpc_code != api::rpc_code::execution_reverted) return error.detail;
+    if (error.message != "execution reverted") return error.detail;
     boost::system::error_code ignored;
     const auto data = decode<Bytes>(json::parse(error.data_json, ignored), "").value_or(Bytes{});
     if (data.empty()) return "the token reverts without a reason";
-    const ByteView selector = ByteView(data).first(std::min<size_t>(data.size(), 4));
-    for (const char* decoded : {"Error(string)", "Panic(uint256)"})
-        if (equal(selector, ledger::abi::selector(decoded))) return error.detail;
     if (equal(data, ledger::abi::selector("EnforcedPause()"))) return "the token is paused";
     return "the token reverts with " + to_hex0x(data);
 }
