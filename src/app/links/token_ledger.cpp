@@ -23,10 +23,11 @@ namespace json = boost::json;
 /// More than one ledger needs for all steps of a transfer, and for the installation.
 constexpr uint64_t token_steps_gas = 3'000'000, token_install_gas = 6'000'000;
 
-/// A node decodes only Error(string) and Panic(uint256). For any other revert, it writes just the
-/// two words of geth, whose code differs between programs.
+/// A node decodes only Error(string) and Panic(uint256).
 std::string revert_text(const CallError& error) {
-    if (error.message != "execution reverted") return error.detail;
+    const auto reason = error.revert_reason();
+    if (!reason) return error.detail;
+    if (!reason->empty()) return std::string(*reason);
     boost::system::error_code ignored;
     const auto data = decode<Bytes>(json::parse(error.data_json, ignored), "").value_or(Bytes{});
     if (data.empty()) return "the token reverts without a reason";

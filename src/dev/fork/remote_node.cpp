@@ -10,6 +10,7 @@
 
 #include "base/retry.h"
 #include "base/saved_text.h"
+#include "base/shown_text.h"
 #include "rpc_client/codec.h"
 #include "storage/http_client.h"
 
@@ -183,7 +184,7 @@ Wait real_wait(std::function<bool()> is_stopping) {
     return [is_stopping = std::move(is_stopping)](Duration whole, const std::string& why) {
         constexpr Duration step = 100ms;
         if (is_stopping && is_stopping()) return;
-        fmt::print(stderr, "{}. Next try in {:.1f} s.\n", why,
+        fmt::print(stderr, "{}. Next try in {:.1f} s.\n", shown_line(why),
                    std::chrono::duration<double>(whole).count());
         for (Duration left = whole; left > Duration{} && !(is_stopping && is_stopping());
              left -= step)
