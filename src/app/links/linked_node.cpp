@@ -203,10 +203,17 @@ Result<std::unique_ptr<LinkedNode>> LinkedNode::connect(const LedgerEndpoint& pl
     node->ledger_ = TRY(node->home({})).ledger;
     const auto nothing =
         node->client_.fetch<ShownBundle>("holdfast_bundle", {to_hex0x(Hash32{}.view())});
-    // A new private ledger refuses this until it has a certificate.
-    if (!nothing && nothing.error().code != errc::rpc_refused)
-        return std::unexpected(nothing.error());
-    node->is_final_by_work_ = nothing && nothing->newest;
+    if (nothing) {
+        node->is_final_by_work_ = nothing->newest.has_value();
+        return node;
+    }
+    // A new private ledger refuses this until it has a certificate, and an overloaded node may
+    // refuse it too. So a refusal does not show how blocks become final.
+    if (nothing.error().code != errc::rpc_refused) return std::unexpected(nothing.error());
+    const auto status = TRY(node->client_.fetch<StatusResponse>("holdfast_status"));
+    if (!status.facts) return std::unexpected(nothing.error());
+    node->is_final_by_work_ =
+        chain::engine_kind_from(status.facts->engine) == chain::EngineKind::pow;
     return node;
 }
 

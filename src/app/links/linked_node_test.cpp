@@ -154,6 +154,16 @@ TEST_F(LinkedNodeTest, AsksOnceForTheStepsAfterGenesis) {
     EXPECT_EQ(requested, 1);
 }
 
+TEST_F(LinkedNodeTest, ARefusalDoesNotHideThatALedgerIsMined) {
+    respond("holdfast_bundle", api::rpc_fail(Error{api::errc::overloaded, {}}));
+    respond("holdfast_status", fmt::format(R"({{"trouble": "", "self": 1, "engine": "pow",
+        "state": "running", "isMember": true, "certified": 0, "syncTarget": 0,
+        "agreement": {{"role": "miner", "view": 0, "final": 0}},
+        "head": {{"number": 0, "hash": "{}", "timeMs": 0}}}})",
+                                           to_hex0x(Hash32{}.view())));
+    EXPECT_TRUE(connect()->is_final_by_work());
+}
+
 TEST_F(LinkedNodeTest, ABundleNeedsAllItsFields) {
     expect_strict("holdfast_bundle", sample_bundle(), false,
                   [](LinkedNode& node) { return code_of(node.reports({Hash32{{1}}})); });
