@@ -6,7 +6,7 @@
 
 #include "app/backup/all_cores.h"
 #include "app/backup/old_blocks.h"
-#include "app/client/json_at.h"
+#include "app/client/responses.h"
 #include "app/config/data_folder.h"
 #include "app/config/node_address.h"
 #include "app/node/restored.h"
@@ -96,6 +96,13 @@ Result<Manifest> settle(const fs::path& folder, BackupOrigin& origin, Config& co
                     .engine = std::string(chain::to_string(origin.genesis.engine)),
                     .store_bytes = storage::store_bytes(folder, UINT64_MAX)};
 }
+
+struct SavedManifest : Manifest {
+    void read(Fields& json) {
+        json("height", height)("hash", hash)("timeMs", time_ms)("genesis", genesis);
+        json("engine", engine)("storeBytes", store_bytes);
+    }
+};
 
 Status write_manifest(const fs::path& data, const Manifest& manifest) {
     const json::object text{
@@ -244,19 +251,8 @@ Result<Manifest> write_backup(const fs::path& folder, BackupOrigin& origin,
 Result<Manifest> read_manifest(const fs::path& data) {
     const fs::path file = data / manifest_name;
     const auto bytes = TRY(storage::read_file(file, manifest_bytes_max));
-    boost::system::error_code error;
-    const json::value value = json::parse(text_of(bytes), error);
-    const auto hash = fixed_from_hex<Hash32>(text_at(value, "/hash"));
-    const auto genesis = fixed_from_hex<Hash32>(text_at(value, "/genesis"));
-    Manifest manifest{.height = Height(number_at(value, "/height")),
-                      .hash = hash.value_or(Hash32{}),
-                      .time_ms = number_at(value, "/timeMs"),
-                      .genesis = genesis.value_or(Hash32{}),
-                      .engine = text_at(value, "/engine"),
-                      .store_bytes = number_at(value, "/storeBytes")};
-    if (!check_json_types() || error || !hash || !genesis)
-        return fail(errc::backup_unfinished, fmt::format("{} is damaged", file.string()));
-    return manifest;
+    return decode_text<SavedManifest>(text_of(bytes), "the damaged file " + file.string(),
+                                      errc::backup_unfinished);
 }
 
 std::string size_text(uint64_t bytes) {

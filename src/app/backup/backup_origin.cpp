@@ -6,8 +6,8 @@
 #include <fmt/format.h>
 
 #include "api/service/backend.h"
-#include "app/client/json_at.h"
 #include "app/client/rpc_client.h"
+#include "app/client/status_response.h"
 #include "app/config/cluster_folder.h"
 #include "app/config/data_folder.h"
 #include "app/config/genesis_file.h"
@@ -54,6 +54,31 @@ Error explain_refusal(const CallError& error, const std::string& endpoint) {
 }
 Error explain_refusal(const Error&, const std::string&) = delete;
 
+/// A null in `next` ends a copy. So a response without that field must not pass for the last one.
+void read_records_and_next(Fields& json, Bytes& records, auto& next) {
+    json("records", records)("next", next);
+    if (!json.whole().contains("next")) json.refuse("next", "present");
+}
+
+/// holdfast_backup.
+struct CopyPiece {
+    uint64_t copy = 0;
+    uint64_t store_bytes = 0;  ///< only in the first piece
+    Bytes records;
+    std::optional<Bytes> next;
+    void read(Fields& json) {
+        read_records_and_next(json("copy", copy).if_present("storeBytes", store_bytes), records,
+                              next);
+    }
+};
+
+/// holdfast_oldBlocks.
+struct OldBlocksPart {
+    Bytes records;
+    std::optional<uint64_t> next;
+    void read(Fields& json) { read_records_and_next(json, records, next); }
+};
+
 /// The pieces of one copy, one call each.
 class RunningPieces {
   public:
@@ -71,44 +96,42 @@ class RunningPieces {
     }
     Result<std::optional<Bytes>> next() {
         if (!waiting_ && copy_ == 0) return std::optional<Bytes>();
-        if (!waiting_) TRY(send_request({copy_, place_}));
+        if (!waiting_) TRY(send_request({copy_, to_hex0x(place_)}));
         return std::exchange(waiting_, std::nullopt);
     }
 
   private:
     Status send_request(json::array params) {
-        const auto response = client_->call("holdfast_backup", std::move(params));
-        if (!response && response.error().code == errc::rpc_unreachable) copy_ = 0;
-        if (!response) return std::unexpected(explain_refusal(response.error(), client_->url()));
-        auto records = from_hex(text_at(*response, "/records"));
-        if (!records)
-            return fail(errc::rpc_malformed, client_->url() + ": the answer has no records");
-        if (store_bytes_ == 0) store_bytes_ = number_at(*response, "/storeBytes");
-        place_ = text_at(*response, "/next");
-        copy_ = place_.empty() ? 0 : number_at(*response, "/copy");
-        TRY(check_json_types());  // or a wrong `next` would end the copy
-        waiting_ = std::move(*records);
+        auto piece = client_->fetch<CopyPiece>("holdfast_backup", std::move(params));
+        if (!piece && piece.error().code == errc::rpc_unreachable) copy_ = 0;
+        if (!piece) return std::unexpected(explain_refusal(piece.error(), client_->url()));
+        if (store_bytes_ == 0) store_bytes_ = piece->store_bytes;
+        copy_ = piece->next ? piece->copy : 0;
+        place_ = piece->next.value_or(Bytes{});
+        waiting_ = std::move(piece->records);
         return {};
     }
 
     std::shared_ptr<RpcClient> client_;
     uint64_t copy_ = 0;  ///< 0: nothing follows
     uint64_t store_bytes_ = 0;
-    std::string place_;
+    Bytes place_;
     std::optional<Bytes> waiting_;
 };
 
 /// Fetches the range in parts, since an answer has a limited size.
 CallResult<Bytes> request_range(RpcClient& client, Height height) {
     Bytes range;
-    for (json::value at = 0; !at.is_null();) {
-        const auto response = TRY(client.call("holdfast_oldBlocks", {height.value, at}));
-        const auto part = from_hex(text_at(response, "/records"));
-        if (!part || part->empty())
+    for (std::optional<uint64_t> at = 0; at;) {
+        const auto part =
+            TRY(client.fetch<OldBlocksPart>("holdfast_oldBlocks", {height.value, *at}));
+        if (part.records.empty())
             return fail(errc::rpc_malformed, client.url() + ": the answer has no records");
-        append(range, *part);
-        const uint64_t next = number_at(response, "/next");
-        at = next == 0 ? json::value() : json::value(next);
+        append(range, part.records);
+        at = part.next;
+        if (at && *at != range.size())
+            return fail(errc::rpc_malformed,
+                        client.url() + ": the parts of a range do not fit together");
     }
     return range;
 }
@@ -136,12 +159,10 @@ Result<Bytes> fetch_old_blocks(RpcClient& client, Height height) {
 }
 
 Result<chain::Genesis> fetch_genesis(RpcClient& client) {
-    const auto response = client.call("holdfast_genesis");
+    const auto response = client.fetch<GenesisResponse>("holdfast_genesis");
     if (!response) return std::unexpected(explain_refusal(response.error(), client.url()));
-    const json::value* text = field_at(*response, "/genesis");
-    if (text == nullptr) return fail(errc::rpc_malformed, client.url() + ": no genesis");
-    auto genesis = chain::parse_genesis(json::serialize(*text));
-    if (genesis && to_hex0x(chain::genesis_hash(*genesis).view()) != text_at(*response, "/hash"))
+    auto genesis = chain::parse_genesis(json::serialize(response->file));
+    if (genesis && chain::genesis_hash(*genesis) != response->hash)
         return fail(errc::rpc_malformed,
                     client.url() + ": its genesis does not match its hash; give --config");
     return genesis;
@@ -167,16 +188,16 @@ Result<BackupOrigin> begin_running(const OperatorAccess& access, const Config* c
     BackupOrigin origin;
     origin.genesis = TRY(config == nullptr ? fetch_genesis(*client)
                                            : read_genesis(config->path(config->genesis)));
-    const auto status = TRY(client->call("holdfast_status"));
+    const auto node = TRY(client->fetch<StatusResponse>("holdfast_status")).facts;
     if (config != nullptr)
         origin.config = *config;
     else
-        origin.config.id = std::max<uint64_t>(1, number_at(status, "/self"));
-    if (const auto state = text_at(status, "/state"); state != "running")
+        origin.config.id = node ? std::max<uint64_t>(1, node->self.value) : 1;
+    if (!node || node->state != "running")
         origin.note = fmt::format(
             "this node is {}, so the others may be further: see `holdfast "
             "status`, and ask one of them",
-            state);
+            node ? node->state : "too busy to report its state");
     origin.name = fmt::format("node {}, running, at {}", origin.config.id, client->url());
     const auto pieces = std::make_shared<RunningPieces>(client);
     origin.store_bytes = TRY(pieces->begin());
@@ -253,10 +274,10 @@ std::optional<int> rank_of(const Config& config) {
     if (!access) return std::nullopt;
     RpcClient client(access->endpoint, status_timeout_ms);
     client.set_token(access->token);
-    const auto status = client.call("holdfast_status");
+    const auto status = client.fetch<StatusResponse>("holdfast_status");
     if (!status) return std::nullopt;
-    const bool is_well = text_at(*status, "/state") == "running";
-    const bool leads = text_at(*status, "/agreement/role") == "leader";
+    const bool is_well = status->facts && status->facts->state == "running";
+    const bool leads = status->facts && status->facts->agreement.role == "leader";
     return (is_well ? 0 : 2) + (leads ? 1 : 0);
 }
 

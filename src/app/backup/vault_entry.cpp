@@ -4,7 +4,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "app/client/json_at.h"
+#include "app/client/responses.h"
 #include "app/config/genesis_file.h"
 #include "base/writer.h"
 
@@ -29,40 +29,39 @@ json::object json_of(const VaultBackup& backup) {
             {"bytes", backup.bytes}};
 }
 
-std::optional<Hash32> hash_at(const json::value& value, const char* path) {
-    return fixed_from_hex<Hash32>(text_at(value, path));
-}
-
-/// Null: one of them is invalid.
-std::optional<std::vector<VaultRange>> read_ranges(const json::value* list) {
-    std::vector<VaultRange> ranges;
-    if (list == nullptr) return ranges;  // made by an earlier program
-    if (!list->is_array()) return std::nullopt;
-    for (const json::value& one : list->get_array()) {
-        const auto manifest = hash_at(one, "/manifest"), hash = hash_at(one, "/hash");
-        if (!manifest || !hash) return std::nullopt;
-        ranges.push_back({.manifest = *manifest,
-                          .hash = *hash,
-                          .bytes = number_at(one, "/bytes"),
-                          .from = Height(number_at(one, "/from")),
-                          .upto = Height(number_at(one, "/upto"))});
+struct SavedRange : VaultRange {
+    void read(Fields& json) {
+        json("manifest", manifest)("hash", hash)("bytes", bytes)("from", from)("upto", upto);
     }
-    return ranges;
-}
+};
 
-/// Null: one of them is invalid.
-std::optional<std::vector<Hash32>> read_hashes(const json::value* list) {
-    if (list == nullptr || !list->is_array()) return std::nullopt;
-    std::vector<Hash32> hashes;
-    for (const json::value& one : list->get_array()) {
-        const auto hash = one.is_string()
-                              ? fixed_from_hex<Hash32>(std::string_view(one.get_string()))
-                              : std::nullopt;
-        if (!hash) return std::nullopt;
-        hashes.push_back(*hash);
+/// Either text of a backup. Only the public text has `encrypted`, and it lacks genesis and
+/// settings.
+struct SavedBackup {
+    struct Encrypted : EncryptedBackup {
+        std::vector<Hash32> labels;  ///< one for each chunk
+        void read(Fields& json) {
+            json("list", list)("key", key)("ledger", ledger)("seal", seal)("labels", labels);
+        }
+    };
+    VaultBackup backup;
+    std::vector<SavedRange> ranges;
+    std::optional<Encrypted> encrypted;
+    std::string genesis, config;
+    void read(Fields& json) {
+        json("previous", backup.previous)("height", backup.height)("timeMs", backup.time_ms);
+        json("bytes", backup.bytes)("chunks", backup.chunks)("encrypted", encrypted);
+        // The earliest backups have neither of these two.
+        json.if_present("ranges", ranges)("firstBlock", backup.first_block);
+        if (!encrypted) json("genesis", genesis)("config", config);
     }
-    return hashes;
-}
+};
+
+struct SavedNotedParts {
+    Hash32 key, seal;
+    std::vector<Hash32> labels, chunks;
+    void read(Fields& json) { json("key", key)("seal", seal)("labels", labels)("chunks", chunks); }
+};
 
 /// A node that was asked by address does not report its listener for peers, and a configuration
 /// without one is invalid. write_backup takes it from the ledger.
@@ -84,23 +83,6 @@ std::pair<json::array, json::array> labels_and_chunks(const std::map<Hash32, Has
         chunks.emplace_back(to_hex(hash.view()));
     }
     return {std::move(labels), std::move(chunks)};
-}
-
-/// Null: something in it is missing or invalid.
-std::optional<EncryptedBackup> read_public(const json::value& value,
-                                           const std::vector<Hash32>& parts,
-                                           const std::vector<VaultRange>& ranges) {
-    const auto list = hash_at(value, "/encrypted/list"), key = hash_at(value, "/encrypted/key"),
-               ledger = hash_at(value, "/encrypted/ledger"),
-               seal = hash_at(value, "/encrypted/seal");
-    const auto labels = read_hashes(field_at(value, "/encrypted/labels"));
-    if (!list || !key || !ledger || !seal || !labels || labels->size() != parts.size())
-        return std::nullopt;
-    EncryptedBackup encrypted{.list = *list, .key = *key, .ledger = *ledger};
-    for (size_t i = 0; i < parts.size(); ++i) encrypted.parts.emplace((*labels)[i], parts[i]);
-    for (const VaultRange& range : ranges) encrypted.ranges.emplace(range.manifest, range);
-    encrypted.seal = *seal;
-    return encrypted;
 }
 
 }  // namespace
@@ -130,17 +112,12 @@ std::string to_text(const EncryptedBackup& noted) {
 }
 
 EncryptedBackup read_noted(ByteView text) {
-    boost::system::error_code error;
-    const json::value value = json::parse(text_of(text), error);
-    const auto key = error ? std::nullopt : hash_at(value, "/key"),
-               seal = error ? std::nullopt : hash_at(value, "/seal");
-    if (!check_json_types() || !key || !seal) return {};
-    const auto labels = read_hashes(field_at(value, "/labels")),
-               chunks = read_hashes(field_at(value, "/chunks"));
-    EncryptedBackup noted{
-        .list = {}, .key = *key, .ledger = {}, .parts = {}, .ranges = {}, .seal = *seal};
-    if (labels && chunks && labels->size() == chunks->size())
-        for (size_t i = 0; i < labels->size(); ++i) noted.parts.emplace((*labels)[i], (*chunks)[i]);
+    const auto saved =
+        decode_text<SavedNotedParts>(text_of(text), "the noted parts", errc::backup_damaged);
+    if (!saved || saved->labels.size() != saved->chunks.size()) return {};
+    EncryptedBackup noted{.key = saved->key, .seal = saved->seal};
+    for (size_t i = 0; i < saved->labels.size(); ++i)
+        noted.parts.emplace(saved->labels[i], saved->chunks[i]);
     return noted;
 }
 
@@ -174,47 +151,30 @@ std::string public_text(const VaultBackup& backup) {
     return json::serialize(text);
 }
 
-namespace {
-
-Result<VaultBackup> read_backup_fields(const std::string& name, ByteView bytes) {
-    const auto damaged = [&name](std::string_view what) {
-        return fail(errc::backup_damaged, fmt::format("backups/{}: {}", name, what));
-    };
-    boost::system::error_code error;
-    const json::value value = json::parse(text_of(bytes), error);
-    if (error) return damaged("damaged");
-    auto chunks = read_hashes(field_at(value, "/chunks"));
-    auto ranges = read_ranges(field_at(value, "/ranges"));
-    if (!chunks || !ranges) return damaged("a part has no valid hash");
-    VaultBackup backup{.name = name,
-                       .previous = text_at(value, "/previous"),
-                       .height = Height(number_at(value, "/height")),
-                       .time_ms = number_at(value, "/timeMs"),
-                       .bytes = number_at(value, "/bytes"),
-                       .chunks = std::move(*chunks),
-                       .ranges = std::move(*ranges)};
-    if (field_at(value, "/firstBlock") != nullptr)
-        backup.first_block = Height(number_at(value, "/firstBlock"));
-    if (field_at(value, "/encrypted") != nullptr) {
-        backup.encrypted = read_public(value, backup.chunks, backup.ranges);
+Result<VaultBackup> read_backup(const std::string& name, ByteView bytes) {
+    const std::string place = "backups/" + name;
+    auto saved = TRY(decode_text<SavedBackup>(text_of(bytes), place, errc::backup_damaged));
+    VaultBackup backup = std::move(saved.backup);
+    backup.name = name;
+    backup.ranges.assign(saved.ranges.begin(), saved.ranges.end());
+    if (saved.encrypted) {
+        const std::vector<Hash32>& labels = saved.encrypted->labels;
+        if (labels.size() != backup.chunks.size())
+            return fail(errc::backup_damaged, place + ": incomplete");
+        EncryptedBackup& encrypted = backup.encrypted.emplace(*saved.encrypted);
+        for (size_t i = 0; i < labels.size(); ++i)
+            encrypted.parts.emplace(labels[i], backup.chunks[i]);
+        for (const VaultRange& range : backup.ranges)
+            encrypted.ranges.emplace(range.manifest, range);
         backup.is_locked = true;
-        return backup.encrypted ? Result<VaultBackup>(std::move(backup)) : damaged("incomplete");
+        return backup;
     }
-    auto genesis = chain::parse_genesis(text_at(value, "/genesis"));
-    auto config = read_settings_of(text_at(value, "/config"));
-    if (!genesis || !config) return damaged("genesis or settings are missing");
+    auto genesis = chain::parse_genesis(saved.genesis);
+    auto config = read_settings_of(saved.config);
+    if (!genesis || !config)
+        return fail(errc::backup_damaged, place + ": genesis or settings are invalid");
     backup.genesis = std::move(*genesis);
     backup.config = std::move(*config);
-    return backup;
-}
-
-}  // namespace
-
-Result<VaultBackup> read_backup(const std::string& name, ByteView bytes) {
-    auto backup = read_backup_fields(name, bytes);
-    if (const Status types = check_json_types(); !types)
-        return fail(errc::backup_damaged,
-                    fmt::format("backups/{}: {}", name, types.error().detail));
     return backup;
 }
 

@@ -6,7 +6,6 @@
 
 #include <fmt/format.h>
 
-#include "app/client/json_at.h"
 #include "app/client/rpc_client.h"
 #include "base/utc.h"
 
@@ -61,14 +60,13 @@ Result<Height> last_block_before(uint64_t time_s, Height head, const TimeOfBlock
 
 Result<Height> last_block_before(uint64_t time_s, RpcClient& client) {
     // Not eth_blockNumber: a node without a quorum may refuse that, and still knows the past.
-    const auto newest = TRY(client.call("eth_getHeaderByNumber", {"latest"}));
+    const auto newest = TRY(client.fetch<BlockResponse>("eth_getHeaderByNumber", {"latest"}));
     const auto time_of = [&client](Height height) -> Result<std::optional<uint64_t>> {
-        const auto header =
-            TRY(client.call("eth_getHeaderByNumber", {U256(height.value).to_hex_quantity()}));
-        if (header.is_null()) return std::nullopt;
-        return quantity_at(header, "/timestamp");
+        const auto header = TRY(client.fetch<std::optional<BlockResponse>>(
+            "eth_getHeaderByNumber", {U256(height.value).to_hex_quantity()}));
+        return header.transform([](const BlockResponse& found) { return found.time_s; });
     };
-    return last_block_before(time_s, Height(quantity_at(newest, "/number")), time_of);
+    return last_block_before(time_s, newest.number, time_of);
 }
 
 }  // namespace holdfast::app

@@ -5,30 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "app/client/json_at.h"
-
 namespace holdfast::app {
-namespace {
-
-namespace json = boost::json;
-
-std::optional<uint64_t> number_in(const json::value& object, std::string_view path) {
-    const json::value* value = field_at(object, path);
-    boost::system::error_code error;
-    const auto number = value == nullptr ? 0 : value->to_number<uint64_t>(error);
-    if (value == nullptr || error || number > INT64_MAX) return std::nullopt;
-    return number;
-}
-
-std::optional<net::Peer> peer_from(const json::value& value) {
-    const auto id = number_in(value, "/id");
-    const auto key = fixed_from_hex<crypto::NodePublicKey>(string_at(value, "/transportKey"));
-    const std::string endpoint = string_at(value, "/endpoint");
-    if (!id || *id == 0 || !key || !parse_endpoint(endpoint)) return std::nullopt;
-    return net::Peer{.id = NodeId(*id), .transport_key = *key, .endpoint = endpoint};
-}
-
-}  // namespace
 
 // A list of a later epoch replaces the older one completely: members that are only in the older one
 // have left.
@@ -51,20 +28,20 @@ node::Bootstrap node_bootstrap(const Config::Bootstrap& bootstrap) {
     return result;
 }
 
-Result<Config::Bootstrap> bootstrap_from(const json::value& response) {
+Result<Config::Bootstrap> bootstrap_from(const MembersResponse& response) {
     const auto malformed = [](std::string_view what) {
         return fail(errc::rpc_malformed, fmt::format("the list of members is invalid: {}", what));
     };
-    if (!response.is_object()) return malformed("it is not an object");
-    const auto epoch = number_in(response, "/epoch");
-    const json::array& members = list_at(response, "/members");
-    if (!epoch || members.empty() || members.size() > chain::members_max)
-        return malformed("it has no epoch or no members");
-    Config::Bootstrap result{.epoch = *epoch, .members = {}};
-    for (const json::value& member : members) {
-        auto peer = peer_from(member);
-        if (!peer) return malformed("a member lacks its id, key or endpoint");
-        result.members.push_back(std::move(*peer));
+    if (response.epoch > INT64_MAX || response.members.empty() ||
+        response.members.size() > chain::members_max)
+        return malformed("its epoch or its number of members is out of range");
+    Config::Bootstrap result{.epoch = response.epoch, .members = {}};
+    for (const MembersResponse::Entry& entry : response.members) {
+        const chain::Member& one = entry.member;
+        if (one.id == NodeId{} || one.id.value > INT64_MAX || !parse_endpoint(one.endpoint))
+            return malformed("a member has an invalid id or endpoint");
+        result.members.push_back(
+            {.id = one.id, .transport_key = one.transport_key, .endpoint = one.endpoint});
     }
     std::ranges::sort(result.members, {}, &net::Peer::id);
     if (std::ranges::adjacent_find(result.members, {}, &net::Peer::id) != result.members.end())
@@ -77,14 +54,12 @@ Result<Config::Bootstrap> bootstrap_from(const json::value& response) {
 // The operator's own genesis identifies the ledger. The other node only returns its current
 // members.
 Result<Config::Bootstrap> fetch_bootstrap(RpcClient& client, const Hash32& genesis) {
-    const auto theirs = TRY(client.call("holdfast_genesis"));
-    const auto hash = fixed_from_hex<Hash32>(string_at(theirs, "/hash"));
-    if (!hash) return fail(errc::rpc_malformed, "the answer has no genesis hash");
-    if (*hash != genesis)
+    const Hash32 theirs = TRY(fetch_ledger_id(client));
+    if (theirs != genesis)
         return fail(errc::init_other_ledger,
                     fmt::format("{} has the genesis {}, not {}", client.url(),
-                                to_hex0x(hash->view()), to_hex0x(genesis.view())));
-    return bootstrap_from(TRY(client.call("holdfast_members")));
+                                to_hex0x(theirs.view()), to_hex0x(genesis.view())));
+    return bootstrap_from(TRY(client.fetch<MembersResponse>("holdfast_members")));
 }
 
 }  // namespace holdfast::app

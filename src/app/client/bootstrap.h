@@ -2,8 +2,6 @@
 // the list in its configuration, the members in that list.
 #pragma once
 
-#include <boost/json.hpp>
-
 #include "app/client/rpc_client.h"
 #include "app/config/config.h"
 #include "chain/members/member.h"
@@ -22,7 +20,7 @@ node::Bootstrap node_bootstrap(const Config::Bootstrap& bootstrap);
 
 /// The current members in the ledger of that node. Errors: errc rpc.*, errc::init_other_ledger.
 Result<Config::Bootstrap> fetch_bootstrap(RpcClient& client, const Hash32& genesis);
-/// Parses the answer to holdfast_members. Errors: errc::rpc_malformed.
-Result<Config::Bootstrap> bootstrap_from(const boost::json::value& response);
+/// Refuses a list that the settings could not hold. Errors: errc::rpc_malformed.
+Result<Config::Bootstrap> bootstrap_from(const MembersResponse& response);
 
 }  // namespace holdfast::app

@@ -12,15 +12,19 @@ const std::string key_a = "0x" + std::string(64, 'a');
 const std::string key_b = "0x" + std::string(64, 'b');
 
 json::object member(uint64_t id, const std::string& key, const std::string& endpoint) {
-    return {{"id", id}, {"transportKey", key}, {"endpoint", endpoint}, {"weight", 1}};
+    return {{"id", id},    {"transportKey", key}, {"endpoint", endpoint},
+            {"weight", 1}, {"votingKey", key_a},  {"operatorAccount", to_hex0x(Address{}.view())}};
 }
 json::value response(uint64_t epoch, json::array members) {
-    return json::object{{"epoch", epoch}, {"members", std::move(members)}};
+    return json::object{{"epoch", epoch}, {"hash", key_a}, {"members", std::move(members)}};
+}
+Result<Config::Bootstrap> bootstrap_in(const json::value& sent) {
+    return bootstrap_from(TRY(decode<MembersResponse>(sent, "the answer")));
 }
 
 TEST(Bootstrap, IsTakenFromANodesAnswer) {
     const auto found =
-        bootstrap_from(response(6, {member(5, key_b, "b:1"), member(4, key_a, "a:1")}));
+        bootstrap_in(response(6, {member(5, key_b, "b:1"), member(4, key_a, "a:1")}));
     ASSERT_TRUE(found) << describe(found.error());
     EXPECT_EQ(found->epoch, 6U);
     ASSERT_EQ(found->members.size(), 2U);
@@ -30,14 +34,14 @@ TEST(Bootstrap, IsTakenFromANodesAnswer) {
 }
 
 TEST(Bootstrap, GenesisItselfNeedsNone) {
-    const auto found = bootstrap_from(response(0, {member(1, key_a, "a:1")}));
+    const auto found = bootstrap_in(response(0, {member(1, key_a, "a:1")}));
     ASSERT_TRUE(found);
     EXPECT_TRUE(found->members.empty());
 }
 
 TEST(Bootstrap, RefusesAnAnswerThatMakesNoSense) {
     const json::value good = member(4, key_a, "a:1");
-    EXPECT_TRUE(bootstrap_from(response(1, {good})));
+    EXPECT_TRUE(bootstrap_in(response(1, {good})));
     for (const json::value& bad :
          {json::value(nullptr), json::value("members"), json::value(json::object{}),
           response(1, {}), response(1, {4}), response(1, {good, good}),
@@ -45,7 +49,7 @@ TEST(Bootstrap, RefusesAnAnswerThatMakesNoSense) {
           response(1, {member(4, key_a, "a")}),
           json::value(json::object{{"epoch", -1}, {"members", json::array{good}}}),
           json::value(json::object{{"epoch", 1}, {"members", good}})}) {
-        const auto found = bootstrap_from(bad);
+        const auto found = bootstrap_in(bad);
         ASSERT_FALSE(found) << json::serialize(bad);
         EXPECT_EQ(found.error().code, errc::rpc_malformed);
     }
@@ -55,7 +59,7 @@ TEST(Bootstrap, CountsUntilTheLedgerIsAsNew) {
     node::PeerSet founders{
         .members = {.epoch = 0, .members = {{.id = NodeId(1), .endpoint = "old:1"}}},
         .followers = {{.id = NodeId(2), .endpoint = "made-up:1"}}};
-    const auto list = bootstrap_from(response(6, {member(4, key_a, "a:1")})).value();
+    const auto list = bootstrap_in(response(6, {member(4, key_a, "a:1")})).value();
     EXPECT_EQ(peers_of(founders, {}).at(0).endpoint, "old:1");
     EXPECT_EQ(peers_of(founders, list), list.members);
     founders.members.epoch = 5;

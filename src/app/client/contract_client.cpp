@@ -12,18 +12,10 @@ json::array call_params(const Address& contract, const Bytes& call) {
     return {json::object{{"to", to_hex0x(contract.view())}, {"data", to_hex0x(call)}}, "latest"};
 }
 
-CallResult<Bytes> bytes_of(const RpcResponse& response, const std::string& url) {
-    if (!response) return std::unexpected(response.error());
-    const json::string* text = response->if_string();
-    auto bytes = text == nullptr ? std::nullopt : from_hex(std::string_view(*text));
-    if (!bytes) return fail(errc::rpc_malformed, url + ": the answer is not hexadecimal");
-    return std::move(*bytes);
-}
-
 }  // namespace
 
 CallResult<Bytes> query_contract(RpcClient& client, const Address& contract, const Bytes& call) {
-    return bytes_of(client.call("eth_call", call_params(contract, call)), client.url());
+    return client.fetch<Bytes>("eth_call", call_params(contract, call));
 }
 
 Result<std::vector<Bytes>> query_contract(RpcClient& client, const Address& contract,
@@ -32,7 +24,8 @@ Result<std::vector<Bytes>> query_contract(RpcClient& client, const Address& cont
     for (const Bytes& call : calls) params.push_back(call_params(contract, call));
     const auto responses = TRY(client.batch("eth_call", params));
     std::vector<Bytes> outputs;
-    for (const auto& one : responses) outputs.push_back(TRY(bytes_of(one, client.url())));
+    for (const auto& one : responses)
+        outputs.push_back(TRY(decode_response<Bytes>("eth_call", one)));
     return outputs;
 }
 

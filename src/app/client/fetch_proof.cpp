@@ -6,7 +6,6 @@
 #include <thread>
 
 #include "app/client/block_by_time.h"
-#include "app/client/json_at.h"
 #include "app/client/recoveries.h"
 #include "chain/errors.h"
 #include "ledger/queries/prove.h"
@@ -17,23 +16,44 @@ namespace {
 namespace json = boost::json;
 constexpr auto certificate_poll_interval = std::chrono::milliseconds(50);
 
-RpcResponse fetch_evidence(RpcClient& client, const ProofQuery& query) {
+/// A block in a proof, or a change of the members. chain::parse_proof reads its other fields.
+struct ProofPart {
+    Bytes header;
+    json::object whole;
+    void read(Fields& json) {
+        json("header", header);
+        whole = json.whole();
+    }
+};
+
+struct ProofEvidence {
+    ProofPart block;
+    json::value claim;
+    std::optional<json::value> work;
+    void read(Fields& json) { json("block", block)("claim", claim)("work", work); }
+};
+
+CallResult<ProofEvidence> fetch_evidence(RpcClient& client, const ProofQuery& query) {
     const json::value block =
         query.height ? json::value(U256(query.height->value).to_hex_quantity()) : json::value();
     switch (query.kind) {
         case ProofQuery::Kind::account:
-            return client.call("holdfast_accountProof", {to_hex0x(query.address.view()), block});
+            return client.fetch<ProofEvidence>("holdfast_accountProof",
+                                               {to_hex0x(query.address.view()), block});
         case ProofQuery::Kind::slot:
-            return client.call("holdfast_slotProof", {to_hex0x(query.address.view()),
-                                                      to_hex0x(query.slot.view()), block});
+            return client.fetch<ProofEvidence>(
+                "holdfast_slotProof",
+                {to_hex0x(query.address.view()), to_hex0x(query.slot.view()), block});
         case ProofQuery::Kind::receipt:
-            return client.call("holdfast_receiptProof", {to_hex0x(query.transaction.view())});
+            return client.fetch<ProofEvidence>("holdfast_receiptProof",
+                                               {to_hex0x(query.transaction.view())});
     }
     return fail(errc::rpc_malformed);
 }
 
 /// Waits for the certificate: blocks are executed before they are certified.
-RpcResponse wait_evidence(RpcClient& client, const ProofQuery& query, uint64_t wait_ms) {
+CallResult<ProofEvidence> wait_evidence(RpcClient& client, const ProofQuery& query,
+                                        uint64_t wait_ms) {
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(wait_ms);
     while (true) {
         auto response = fetch_evidence(client, query);
@@ -50,22 +70,20 @@ Result<json::array> fetch_history(const std::vector<RpcClient*>& clients, Height
     json::array newest_first;
     size_t client_index = 0, history_bytes = 0;
     while (true) {
-        const auto page = clients[client_index]->call("holdfast_memberHistory",
-                                                      {U256(upto.value).to_hex_quantity()});
+        const auto page = clients[client_index]->fetch<std::vector<ProofPart>>(
+            "holdfast_memberHistory", {U256(upto.value).to_hex_quantity()});
         if (!page) {
             if (++client_index < clients.size()) continue;
             return std::unexpected(page.error());
         }
-        const json::array* list = page->if_array();
-        if (list == nullptr)
-            return fail(errc::rpc_malformed, "the history of the members is not a list");
-        if (list->empty()) break;
-        history_bytes += json::serialize(*list).size();
+        if (page->empty()) break;
+        for (const ProofPart& change : *page) {
+            history_bytes += json::serialize(change.whole).size();
+            newest_first.push_back(change.whole);
+        }
         if (history_bytes > chain::proof_bytes_max)
             return fail(chain::errc::proof_too_large, "the history of the members");
-        newest_first.insert(newest_first.end(), list->begin(), list->end());
-        const auto bytes = from_hex(string_at(list->back(), "/header"));
-        const auto decoded = chain::decode_header(bytes.value_or(Bytes{}));
+        const auto decoded = chain::decode_header(page->back().header);
         if (!decoded || decoded->number > upto || decoded->number == Height(0))
             return fail(errc::rpc_malformed, "a change of the members has a wrong header");
         upto = decoded->number.previous();
@@ -99,36 +117,30 @@ bool is_about(const chain::Proof& proof, const ProofQuery& query) {
 
 Result<chain::Proof> fetch_proof(const std::vector<RpcClient*>& clients, ProofQuery query,
                                  uint64_t wait_ms) {
-    const auto genesis = TRY(clients[0]->call("holdfast_genesis"));
+    const auto genesis = TRY(clients[0]->fetch<GenesisResponse>("holdfast_genesis"));
     if (query.before_s) query.height = TRY(last_block_before(*query.before_s, *clients[0]));
     const auto evidence = TRY(wait_evidence(*clients[0], query, wait_ms));
-    const json::object* found = evidence.if_object();
-    const json::object* response = genesis.if_object();
-    if (found == nullptr || response == nullptr || !found->contains("block") ||
-        !found->contains("claim") || !response->contains("genesis"))
-        return fail(errc::rpc_malformed, "the answer lacks a part of the proof");
     json::object file{{"format", "holdfast/proof/v1"},
-                      {"genesis", response->at("genesis")},
+                      {"genesis", genesis.file},
                       {"history", json::array()},
-                      {"block", found->at("block")},
-                      {"claim", found->at("claim")}};
-    if (const json::value* work = found->if_contains("work")) file["work"] = *work;
+                      {"block", evidence.block.whole},
+                      {"claim", evidence.claim}};
+    if (evidence.work) file["work"] = *evidence.work;
     auto proof = chain::parse_proof(json::serialize(file), chain::JsonStrictness::any);
     const Height height = proof ? proof->block.header.number : Height(0);
     if (proof && !is_about(*proof, query))
         return fail(errc::rpc_malformed, "the node returned a proof of something else");
     if (!proof || height == Height(0) || !proof->genesis.traits().members_sign) return proof;
     file["history"] = TRY(fetch_history(clients, height.previous()));
-    if (const auto before = chain::before(TRY(recoveries_in(genesis)), height); !before.empty())
+    if (const auto before = chain::before(TRY(recoveries_in(genesis.recoveries)), height);
+        !before.empty())
         file["continuations"] = to_hex0x(chain::encode_recoveries(before));
     return chain::parse_proof(json::serialize(file), chain::JsonStrictness::any);
 }
 
 Result<Height> newest_provable_block(RpcClient& client) {
     const auto evidence = TRY(fetch_evidence(client, {}));
-    const auto bytes = from_hex(string_at(evidence, "/block/header"));
-    const auto header = TRY(chain::decode_header(bytes.value_or(Bytes{})));
-    return header.number;
+    return TRY(chain::decode_header(evidence.block.header)).number;
 }
 
 }  // namespace holdfast::app

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "api/wire/rpc_error.h"
 #include "app/client/exit_code.h"
 #include "chain/members/operator_approval.h"
 #include "chain/proposals/change.h"
@@ -61,6 +62,18 @@ Result<Parsed> understood(const RpcClient& client, std::optional<Parsed> respons
     return fail(errc::rpc_malformed, client.url());
 }
 
+/// For a function of the validators contract that only some rules or engines have. Returns an empty
+/// value if the ledger lacks it. Any other failure is an error, because the value is then unknown.
+template <class Parsed>
+Result<Parsed> query_if_offered(RpcClient& client, const Bytes& call,
+                                std::optional<Parsed> (*parse)(ByteView)) {
+    const auto response = query_contract(client, ledger::validators_address(), call);
+    if (response ? response->empty()
+                 : response.error().rpc_code == api::rpc_code::execution_reverted)
+        return Parsed{};
+    return understood(client, parse(TRY(response)));
+}
+
 }  // namespace
 
 size_t MemberChanges::needed() const {
@@ -80,31 +93,22 @@ CallResult<chain::MemberSet> fetch_members(RpcClient& client) {
 }
 
 Result<std::vector<chain::Member>> fetch_observers(RpcClient& client) {
-    const auto response =
-        query_contract(client, ledger::validators_address(), ledger::encode_observers_call());
-    if (response ? response->empty() : response.error().code == errc::rpc_refused)
-        return std::vector<chain::Member>{};
-    const Bytes result = TRY(response);
-    return TRY(understood(client, ledger::read_members(result))).members;
+    return TRY(query_if_offered(client, ledger::encode_observers_call(), ledger::read_members))
+        .members;
 }
 
 Result<MemberChanges> fetch_changes(RpcClient& client) {
-    const auto call_view = [&client](const Bytes& call) {
-        return query_contract(client, ledger::validators_address(), call);
-    };
     MemberChanges changes;
     changes.members = TRY(fetch_members(client));
-    const auto proposals = TRY(call_view(ledger::encode_proposals_call()));
+    const auto proposals =
+        TRY(query_contract(client, ledger::validators_address(), ledger::encode_proposals_call()));
     changes.open = TRY(understood(client, ledger::read_proposals(proposals)));
-    // Without epochs no change is ever pending, and the contract does not have this function.
-    if (const auto pending = call_view(ledger::encode_pending_call())) {
-        changes.decided = TRY(understood(client, ledger::read_pending(*pending)));
-    }
+    // Without epochs no change is ever pending.
+    changes.decided =
+        TRY(query_if_offered(client, ledger::encode_pending_call(), ledger::read_pending));
     // Only under newer rules does the ledger wait for new members.
-    if (const auto expected = call_view(ledger::encode_expected_call())) {
-        auto coming = TRY(understood(client, ledger::read_members(*expected)));
-        changes.expected = std::move(coming.members);
-    }
+    changes.expected =
+        TRY(query_if_offered(client, ledger::encode_expected_call(), ledger::read_members)).members;
     changes.zones = fetch_zones(client);
     return changes;
 }

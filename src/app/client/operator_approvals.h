@@ -1,17 +1,13 @@
-// The operators of a ledger, and their signatures of a text. app/proposals collects and sends them.
+// Operators' signatures of a text. app/proposals collects and sends them.
 #pragma once
 
 #include <optional>
 #include <string_view>
 
-#include "app/client/rpc_client.h"
 #include "chain/members/certificate.h"
 #include "crypto/account_key.h"
 
 namespace holdfast::app {
-
-/// The members with their operators and weights, and nothing else.
-Result<chain::MemberSet> fetch_operators(RpcClient& client);
 
 /// Parses the output of --print-approval. Null if it is not an approval.
 std::optional<crypto::RecoverableSignature> read_approval(std::string_view typed);

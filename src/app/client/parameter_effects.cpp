@@ -1,10 +1,8 @@
 // The effects are computed from the values alone: nothing is measured.
 #include "app/client/parameter_effects.h"
 
-#include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "app/client/json_at.h"
 #include "app/client/sender.h"
 #include "chain/block_gas.h"
 #include "chain/genesis/term_limits.h"
@@ -13,27 +11,15 @@
 namespace holdfast::app {
 namespace {
 
-std::optional<U256> parameter_number(const boost::json::value& value) {
-    if (value.is_bool()) return U256(value.get_bool() ? 1U : 0U);
-    return U256::parse(value.is_string() ? std::string(value.get_string())
-                                         : boost::json::serialize(value));
-}
-
-Error malformed_parameters() {
-    return {.code = errc::rpc_malformed, .detail = "the answer to holdfast_parameters"};
-}
-
-Result<std::vector<chain::NamedValue>> parameter_values(const boost::json::value* object,
-                                                        chain::EngineKind engine) {
-    if (object == nullptr || !object->is_object()) return std::unexpected(malformed_parameters());
-    std::vector<chain::NamedValue> values;
-    for (const auto& [name, value] : object->get_object()) {
+Result<std::vector<chain::NamedValue>> known_values(const ParametersResponse::Values& values,
+                                                    chain::EngineKind engine) {
+    std::vector<chain::NamedValue> known;
+    for (const auto& [name, text, number] : values.all) {
         if (!chain::range_of(name, engine)) continue;
-        const auto number = parameter_number(value);
-        if (!number) return std::unexpected(malformed_parameters());
-        values.push_back({std::string(name), *number});
+        if (!number) return fail(errc::rpc_malformed, "the node reports no number for " + name);
+        known.push_back({name, *number});
     }
-    return values;
+    return known;
 }
 
 std::string seconds_of_ms(uint64_t ms) {
@@ -71,21 +57,23 @@ std::vector<ParameterEffect> parameter_effects(const chain::ChainParams& terms,
 
 }  // namespace
 
-Result<LedgerTerms> read_ledger_terms(const boost::json::value& response,
-                                      chain::EngineKind engine) {
+Result<LedgerTerms> ledger_terms(const ParametersResponse& response, chain::EngineKind engine) {
     LedgerTerms terms;
-    const auto now = TRY(parameter_values(field_at(response, "/now"), engine));
+    const auto now = TRY(known_values(response.now, engine));
+    if (now.size() != chain::values_of({}, engine).size())
+        return fail(errc::rpc_malformed, "the node does not report all parameters of its engine");
     for (const chain::NamedValue& value : now) chain::set_value(terms.now, value, engine);
-    const boost::json::value* later = field_at(response, "/later");
-    if (later == nullptr || !later->is_array()) return std::unexpected(malformed_parameters());
-    for (const boost::json::value& one : later->get_array()) {
-        const boost::json::value* block = field_at(one, "/fromBlock");
-        const auto from = block == nullptr ? std::nullopt : parameter_number(*block);
-        if (!from) return std::unexpected(malformed_parameters());
-        auto changes = TRY(parameter_values(field_at(one, "/parameters"), engine));
-        terms.later.push_back({.from = Height(from->low64()), .changes = std::move(changes)});
+    for (const ParametersResponse::Later& one : response.later) {
+        auto changes = TRY(known_values(one.changes, engine));
+        terms.later.push_back({.from = one.from, .changes = std::move(changes)});
     }
     return terms;
+}
+
+Result<LedgerTerms> read_ledger_terms(const boost::json::value& response,
+                                      chain::EngineKind engine) {
+    return ledger_terms(TRY(decode_response<ParametersResponse>("holdfast_parameters", response)),
+                        engine);
 }
 
 uint64_t worst_block_ms(uint64_t gas_limit) {

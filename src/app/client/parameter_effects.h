@@ -4,8 +4,7 @@
 #include <string>
 #include <vector>
 
-#include <boost/json/value.hpp>
-
+#include "app/client/responses.h"
 #include "ledger/contracts/governance/parameters.h"
 
 namespace holdfast::app {
@@ -15,8 +14,9 @@ struct LedgerTerms {
     chain::ChainParams now;
     std::vector<ledger::Decision> later;
 };
-/// From an answer to holdfast_parameters. Leaves out parameters that this program does not know.
-/// Errors: errc::rpc_malformed.
+/// Leaves out parameters that this program does not know. Errors: errc::rpc_malformed.
+Result<LedgerTerms> ledger_terms(const ParametersResponse& response, chain::EngineKind engine);
+/// The same, for a response that is not decoded yet.
 Result<LedgerTerms> read_ledger_terms(const boost::json::value& response, chain::EngineKind engine);
 
 /// The time to execute a block that is full of the slowest calls, on a slow processor.

@@ -4,21 +4,13 @@
 
 #include <algorithm>
 
-#include <boost/json.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "app/client/json_at.h"
 #include "sockets/endpoint.h"
 
 namespace holdfast::app {
 namespace {
-
-namespace json = boost::json;
-
-std::string shown(const json::value& value) {
-    return value.is_string() ? std::string(value.get_string()) : json::serialize(value);
-}
 
 std::string range_text(const chain::ValueRange& range) {
     return range.kind == chain::ValueKind::flag
@@ -51,23 +43,25 @@ Result<chain::NamedValue> typed_parameter(const std::string& typed, chain::Engin
 
 }  // namespace
 
-std::string parameters_text(const json::value& response, bool is_all) {
-    const json::object* first = response.at("first").if_object();
-    const json::object* now = response.at("now").if_object();
-    if (first == nullptr || now == nullptr) return {};
+std::string parameters_text(const ParametersResponse& response, bool is_all) {
+    using Value = ParametersResponse::Values::Value;
     std::string text;
-    for (const auto& [name, value] : *now) {
-        const json::value* before = first->if_contains(name);
-        const bool is_changed = before != nullptr && *before != value;
+    for (const Value& now : response.now.all) {
+        const auto first = std::ranges::find(response.first.all, now.name, &Value::name);
+        const bool is_changed = first != response.first.all.end() && first->text != now.text;
         if (!is_all && !is_changed) continue;
-        text += fmt::format("{:<18} {}{}\n", std::string_view(name), shown(value),
-                            is_changed ? fmt::format("  (at the start {})", shown(*before)) : "");
+        text += fmt::format("{:<18} {}{}\n", now.name, now.text,
+                            is_changed ? fmt::format("  (at the start {})", first->text) : "");
     }
-    for (const json::value& one : response.at("later").as_array())
-        for (const auto& [name, value] : one.at("parameters").as_object())
-            text += fmt::format("{:<18} {}  from block {} on\n", std::string_view(name),
-                                shown(value), number_at(one, "/fromBlock"));
+    for (const ParametersResponse::Later& later : response.later)
+        for (const Value& one : later.changes.all)
+            text += fmt::format("{:<18} {}  from block {} on\n", one.name, one.text, later.from);
     return text;
+}
+
+std::string parameters_text(const boost::json::value& response, bool is_all) {
+    const auto decoded = decode_response<ParametersResponse>("holdfast_parameters", response);
+    return decoded ? parameters_text(*decoded, is_all) : describe(decoded.error()) + "\n";
 }
 
 // In the order of the ledger's list, so that all operators sign the same text.

@@ -15,6 +15,8 @@ inline constexpr Errc parameters_fixed{"parameters.fixed"};      ///< no vote ca
 }  // namespace errc
 
 /// What holds now and what comes, for people. Only what votes have changed, or everything.
+std::string parameters_text(const ParametersResponse& response, bool is_all);
+/// The same, for a response that is not decoded yet. If it is malformed, the text is the error.
 std::string parameters_text(const boost::json::value& response, bool is_all);
 
 /// `typed` has the form NAME=VALUE. Errors: errc::parameters_invalid.

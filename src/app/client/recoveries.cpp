@@ -1,27 +1,38 @@
 // Only a node that does not know a method is asked in another way: other errors are returned.
 #include "app/client/recoveries.h"
 
-#include "app/client/json_at.h"
 #include "chain/members/recovery_restart.h"
 
 namespace holdfast::app {
+namespace {
 
-Result<chain::Recoveries> recoveries_in(const boost::json::value& genesis) {
-    if (!genesis.is_object()) return fail(errc::rpc_malformed, "the answer is no genesis");
-    const auto bytes = from_hex(text_at(genesis, "/continuations"));
-    TRY(check_json_types());
-    if (!bytes) return fail(errc::rpc_malformed, "its recoveries are not in hex");
-    return bytes->empty() ? chain::Recoveries{} : chain::decode_recoveries(*bytes);
+/// The small part of a GenesisResponse. The rest can have many megabytes.
+struct GenesisRecoveries {
+    Bytes encoded;
+    void read(Fields& json) { json.if_present("continuations", encoded); }
+};
+
+}  // namespace
+
+Result<chain::Recoveries> recoveries_in(ByteView encoded) {
+    return encoded.empty() ? chain::Recoveries{} : chain::decode_recoveries(encoded);
 }
 
 Result<chain::Recoveries> fetch_recoveries(const CallNode& call_node) {
-    auto response = call_node("holdfast_genesis", {});
+    const auto response = call_node("holdfast_genesis", {});
     if (!response && response.error().is(RpcFailure::unknown_method)) return chain::Recoveries{};
-    return recoveries_in(TRY(std::move(response)));
+    return recoveries_in(
+        TRY(decode_response<GenesisRecoveries>("holdfast_genesis", response)).encoded);
+}
+
+void RecoveryNames::NamedRecovery::read(Fields& json) {
+    std::string kind;
+    json("name", name).quantity("height", height)("kind", kind);
+    is_restart = kind == "restart";
 }
 
 Result<RecoveryNames> fetch_recovery_names(const CallNode& call_node) {
-    auto fetched = call_node("holdfast_recoveries", {});
+    const auto fetched = call_node("holdfast_recoveries", {});
     RecoveryNames names{
         .all = {}, .is_of_older_node = !fetched && fetched.error().is(RpcFailure::unknown_method)};
     if (names.is_of_older_node) {
@@ -31,17 +42,7 @@ Result<RecoveryNames> fetch_recovery_names(const CallNode& call_node) {
                                  .is_restart = chain::is_restart(one)});
         return names;
     }
-    const boost::json::value response = TRY(std::move(fetched));
-    if (!response.is_array())
-        return fail(errc::rpc_malformed, "the answer is no list of recoveries");
-    for (const boost::json::value& one : response.get_array()) {
-        const auto name = fixed_from_hex<Hash32>(text_at(one, "/name"));
-        if (!name) return fail(errc::rpc_malformed, "a recovery without a name");
-        names.all.push_back({.name = *name,
-                             .height = quantity_at(one, "/height"),
-                             .is_restart = text_at(one, "/kind") == "restart"});
-    }
-    TRY(check_json_types());
+    names.all = TRY(decode_response<decltype(names.all)>("holdfast_recoveries", fetched));
     return names;
 }
 

@@ -9,8 +9,8 @@
 
 namespace holdfast::app {
 
-/// From an answer to `holdfast_genesis`. Errors: errc::rpc_malformed, those of the encoding.
-Result<chain::Recoveries> recoveries_in(const boost::json::value& genesis);
+/// For GenesisResponse::recoveries. Errors: those of the encoding.
+Result<chain::Recoveries> recoveries_in(ByteView encoded);
 /// Nodes of other clients have none. Errors: rpc.*, those of the encoding.
 Result<chain::Recoveries> fetch_recoveries(const CallNode& call_node);
 
@@ -19,6 +19,7 @@ struct RecoveryNames {
         Hash32 name;
         uint64_t height = 0;
         bool is_restart = false;
+        void read(Fields& json);
     };
     std::vector<NamedRecovery> all;
     bool is_of_older_node = false;  ///< which had to send its whole genesis for them

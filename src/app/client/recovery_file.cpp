@@ -6,8 +6,8 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "app/client/json_at.h"
 #include "app/client/operator_approvals.h"
+#include "app/client/responses.h"
 #include "app/config/keys.h"
 #include "base/saved_text.h"
 #include "storage/files.h"
@@ -17,6 +17,18 @@ namespace {
 
 namespace fs = std::filesystem;
 namespace json = boost::json;
+
+struct SavedPlan {
+    std::string format;
+    Bytes plan;
+    RecoveryFile content;
+    void read(Fields& json) {
+        if (json("format", format); format != recovery_format)
+            json.refuse("format", "that of a file from `holdfast recover plan`");
+        json("plan", plan).if_present("restarted", content.restarted);
+        json.if_present("journals", content.journals);
+    }
+};
 
 }  // namespace
 
@@ -51,34 +63,12 @@ Status write_recovery_file(const std::filesystem::path& file, const RecoveryFile
 }
 
 Result<RecoveryFile> read_recovery_file(const std::filesystem::path& file) {
+    const Errc malformed = node::errc::recovery_malformed;
     const auto bytes = TRY(storage::read_file(file, recovery_bytes_max));
-    const auto malformed = [&](std::string_view why) {
-        return fail(node::errc::recovery_malformed, fmt::format("{}: {}", file.string(), why));
-    };
-    const auto text = TRY(saved_text(text_of(bytes), node::errc::recovery_malformed));
-    boost::system::error_code error;
-    const json::value tree = json::parse(text, error);
-    const json::object* fields = tree.if_object();
-    if (error || fields == nullptr) return malformed("not JSON");
-    if (string_at(tree, "/format") != recovery_format)
-        return malformed("not written by `holdfast recover plan`");
-    const json::value* plan = fields->if_contains("plan");
-    const auto encoded =
-        plan != nullptr && plan->is_string() ? from_hex(plan->as_string()) : std::nullopt;
-    if (!encoded) return malformed("the field `plan` is missing");
-    auto recovery = TRY(node::decode_recovery_plan(*encoded));
-    RecoveryFile content{.recovery = std::move(recovery)};
-    if (const json::value* restarted = fields->if_contains("restarted")) {
-        auto ids = json::try_value_to<std::vector<uint64_t>>(*restarted);
-        if (!ids) return malformed("`restarted` is not a list of members");
-        content.restarted = std::move(*ids);
-    }
-    if (const json::value* journals = fields->if_contains("journals")) {
-        auto hashes = json::try_value_to<std::vector<std::string>>(*journals);
-        if (!hashes) return malformed("`journals` is not a list of hashes");
-        content.journals = std::move(*hashes);
-    }
-    return content;
+    const auto text = TRY(saved_text(text_of(bytes), malformed));
+    auto saved = TRY(decode_text<SavedPlan>(text, file.string(), malformed));
+    saved.content.recovery = TRY(node::decode_recovery_plan(saved.plan));
+    return std::move(saved.content);
 }
 
 void forget_restart_file(const Config& config, const Hash32& instance) {

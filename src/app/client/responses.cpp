@@ -1,7 +1,36 @@
 // The names are those that api/methods and api/wire write.
 #include "app/client/responses.h"
 
+#include <boost/json/serialize.hpp>
+
 namespace holdfast::app {
+
+void GenesisResponse::read(Fields& json) {
+    json("hash", hash)("genesis", file).if_present("continuations", recoveries);
+}
+
+void RulesResponse::read(Fields& json) {
+    json("rules", in_force.number)("known", known.number)("members", members);
+    whole = json.whole();
+}
+
+void ParametersResponse::Values::read(Fields& json) {
+    for (const auto& [name, value] : json.whole()) {
+        std::string text = value.is_string() ? std::string(value.get_string()) : serialize(value);
+        const auto number = value.is_bool() ? U256(value.get_bool() ? 1U : 0U) : U256::parse(text);
+        all.push_back({.name = name, .text = std::move(text), .number = number});
+    }
+}
+
+void ParametersResponse::read(Fields& json) {
+    json("block", next_block)("decisions", decisions)("first", first)("now", now)("later", later);
+    whole = json.whole();
+}
+
+void MembersResponse::read(Fields& json) {
+    json("epoch", epoch)("hash", hash)("members", members);
+    whole = json.whole();
+}
 
 void MembersResponse::Entry::read(Fields& json) {
     json("id", member.id)("votingKey", member.voting_key)("transportKey", member.transport_key);

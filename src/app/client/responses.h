@@ -2,8 +2,11 @@
 // observer or an older release leaves it out. Its absence then means "unknown", and not "no".
 #pragma once
 
+#include <boost/json/parse.hpp>
+
 #include "chain/members/member.h"
 #include "chain/receipt.h"
+#include "chain/rule_set.h"
 #include "rpc_client/decode.h"
 
 namespace holdfast::app {
@@ -11,6 +14,61 @@ namespace holdfast::app {
 using rpc_client::decode;
 using rpc_client::Fields;
 using rpc_client::NumberForm;
+
+/// The same as `decode`, for the text of a file.
+template <class T>
+Result<T> decode_text(std::string_view text, std::string_view subject, Errc code) {
+    boost::system::error_code error;
+    const boost::json::value tree = boost::json::parse(text, error);
+    if (error) return fail(code, std::string(subject) + " is not JSON, or is cut off");
+    return decode<T>(tree, subject, code);
+}
+
+/// holdfast_genesis.
+struct GenesisResponse {
+    Hash32 hash;
+    boost::json::value file;  ///< for chain::parse_genesis
+    Bytes recoveries;         ///< encoded; empty if the ledger has had none
+    void read(Fields& json);
+};
+
+/// holdfast_rules. The first release does not have this method.
+struct RulesResponse {
+    struct Node {
+        NodeId id;
+        std::optional<uint64_t> known;  ///< null: that node has not reported its newest rules
+        void read(Fields& json) { json("id", id)("known", known); }
+    };
+    chain::RuleSet in_force;
+    chain::RuleSet known;  ///< the newest that the responding node knows
+    std::vector<Node> members;
+    boost::json::object whole;  ///< only to be printed
+    void read(Fields& json);
+};
+
+/// holdfast_parameters.
+struct ParametersResponse {
+    /// In the node's order. A newer node may have parameters that this program does not know.
+    struct Values {
+        struct Value {
+            std::string name, text;
+            std::optional<U256> number;  ///< a flag is 0 or 1; null: the text is no number
+        };
+        std::vector<Value> all;
+        void read(Fields& json);
+    };
+    struct Later {
+        Height from;
+        Values changes;
+        void read(Fields& json) { json("fromBlock", from)("parameters", changes); }
+    };
+    Height next_block;  ///< `now` applies to it
+    uint64_t decisions = 0;
+    Values first, now;
+    std::vector<Later> later;
+    boost::json::object whole;  ///< only to be printed
+    void read(Fields& json);
+};
 
 /// holdfast_members.
 struct MembersResponse {
@@ -24,7 +82,8 @@ struct MembersResponse {
     uint64_t epoch = 0;
     Hash32 hash;
     std::vector<Entry> members;
-    void read(Fields& json) { json("epoch", epoch)("hash", hash)("members", members); }
+    boost::json::object whole;  ///< only to be printed
+    void read(Fields& json);
     /// Null if the id is not a member's.
     [[nodiscard]] const Entry* find(NodeId id) const;
 };

@@ -3,8 +3,6 @@
 
 #include <fmt/format.h>
 
-#include "app/client/json_at.h"
-
 namespace holdfast::app {
 
 Result<RightsSettings> fetch_rights(RpcClient& client) {
@@ -59,13 +57,6 @@ Result<chain::AccessListEntry> make_stamp(RpcClient& client, const ledger::Stamp
     while (!ledger::find_salt(what, gas_limit, quota.hashes_per_gas, tries, salt)) continue;
     return chain::AccessListEntry{.address = ledger::rights_address(),
                                   .storage_keys = {Hash32{salt.to_big_endian()}}};
-}
-
-Result<Hash32> fetch_ledger_id(RpcClient& client) {
-    const auto response = TRY(client.call("holdfast_genesis"));
-    const auto hash = fixed_from_hex<Hash32>(text_at(response, "/hash"));
-    if (!hash) return fail(errc::rpc_malformed, client.url());
-    return *hash;
 }
 
 std::vector<std::string> names_of(ledger::Roles roles) {

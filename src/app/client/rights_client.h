@@ -33,9 +33,6 @@ Result<std::vector<RightsHolder>> fetch_holders(RpcClient& client, uint64_t list
 Result<chain::AccessListEntry> make_stamp(RpcClient& client, const ledger::StampInput& what,
                                           uint64_t gas_limit);
 
-/// The hash of the genesis, which approvals contain.
-Result<Hash32> fetch_ledger_id(RpcClient& client);
-
 std::vector<std::string> names_of(ledger::Roles roles);
 /// Errors: errc::rights_argument.
 Result<ledger::Roles> typed_roles(const std::vector<std::string>& names);

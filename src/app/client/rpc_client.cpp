@@ -14,17 +14,21 @@ namespace json = boost::json;
 
 constexpr const char* genesis_hash = "holdfast_genesisHash";
 
+/// The first release has no holdfast_genesisHash, so this is the hash in holdfast_genesis.
+struct LedgerId {
+    Hash32 hash;
+    void read(Fields& json) { json("hash", hash); }
+};
+
 /// Creates a pass for the ledger that the node named.
 Result<api::Pass> pass_for(const RpcResponse& named, const crypto::AccountKey& key,
                            std::chrono::seconds valid, const std::optional<Hash32>& guarded = {}) {
-    if (!named) return std::unexpected(named.error());
-    const auto ledger = fixed_from_hex<Hash32>(string_at(*named, ""));
-    if (!ledger) return fail(errc::rpc_malformed, "the answer is not a genesis hash");
+    const auto ledger = TRY(decode_response<Hash32>(genesis_hash, named));
     if (ledger == guarded)
         return fail(errc::rpc_malformed,
                     "the node asked for a pass to another ledger: none was created");
     const auto until = std::chrono::system_clock::now().time_since_epoch() + valid;
-    return api::sign_pass(*ledger, static_cast<uint64_t>(until / std::chrono::seconds(1)), key);
+    return api::sign_pass(ledger, static_cast<uint64_t>(until / std::chrono::seconds(1)), key);
 }
 
 /// What the repair of a refused eth_call or eth_estimateGas depends on.
@@ -95,25 +99,28 @@ bool RpcClient::is_outdated() {
 }
 
 Result<U256> quantity_of(const json::value& value) {
-    const json::string* text = value.if_string();
-    const auto number = text == nullptr ? std::nullopt : U256::parse(std::string_view(*text));
-    if (!number)
-        return fail(errc::rpc_malformed, "not a hexadecimal number: " + json::serialize(value));
-    return *number;
+    return decode<U256>(value, "the answer");
 }
 
 Result<U256> fetch_quantity(RpcClient& client, std::string_view method, json::array params) {
-    return quantity_of(TRY(client.call(method, std::move(params))));
+    return client.fetch<U256>(method, std::move(params));
 }
 
 Result<uint64_t> fetch_number(RpcClient& client, std::string_view method, json::array params) {
-    const auto value = TRY(fetch_quantity(client, method, std::move(params)));
-    if (!value.fits_u64()) return fail(errc::rpc_malformed, "a number has more than 64 bits");
-    return value.low64();
+    return decode_response<uint64_t>(method, client.call(method, std::move(params)),
+                                     NumberForm::quantity);
 }
 
 Result<U256> fetch_balance(RpcClient& client, const Address& account) {
     return fetch_quantity(client, "eth_getBalance", {to_hex0x(account.view()), "latest"});
+}
+
+Result<uint64_t> fetch_nonce(RpcClient& client, const Address& account, std::string_view block) {
+    return fetch_number(client, "eth_getTransactionCount", {to_hex0x(account.view()), block});
+}
+
+Result<Hash32> fetch_ledger_id(RpcClient& client) {
+    return TRY(client.fetch<LedgerId>("holdfast_genesis")).hash;
 }
 
 Result<api::Pass> make_pass(RpcClient& client, const crypto::AccountKey& key,

@@ -99,6 +99,10 @@ Result<uint64_t> fetch_number(RpcClient& client, std::string_view method,
                               boost::json::array params = {});
 /// At the newest block.
 Result<U256> fetch_balance(RpcClient& client, const Address& account);
+/// The number of the account's transactions at `block`: "pending", "latest" or "finalized".
+Result<uint64_t> fetch_nonce(RpcClient& client, const Address& account, std::string_view block);
+/// The hash of the genesis, which approvals contain.
+Result<Hash32> fetch_ledger_id(RpcClient& client);
 /// A pass to read the node's ledger. It expires by this machine's clock.
 Result<api::Pass> make_pass(RpcClient& client, const crypto::AccountKey& key,
                             std::chrono::seconds valid);

@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 
 #include "app/client/decimal.h"
-#include "app/client/json_at.h"
 #include "app/config/keys.h"
 #include "base/retry.h"
 #include "crypto/hash.h"
@@ -19,15 +18,22 @@ constexpr uint64_t tip_wei = 1'000'000'000;
 constexpr auto poll_interval = std::chrono::milliseconds(20);
 constexpr int polls_until_count = 25;
 
+/// txpool_contentFrom: the transactions of one account, by their nonces in decimal.
+struct PooledOfAccount {
+    struct Entry {
+        Hash32 hash;
+        void read(Fields& json) { json("hash", hash); }
+    };
+    std::map<std::string, Entry> by_nonce;
+    void read(Fields& json) { json("pending", by_nonce)("queued", by_nonce); }
+};
+
 /// Another transaction, signed by the same account with the same nonce. Only one of the two can
 /// ever be executed, even if the node is dishonest.
-bool is_rival(RpcClient& client, const Signed& ours, const boost::json::value& hash) {
+bool is_rival(RpcClient& client, const Signed& ours, const Hash32& hash) {
     const auto own = chain::decode_transaction(ours.raw);
-    if (!hash.is_string() || !own) return false;
-    const auto response = client.call("eth_getRawTransactionByHash", {hash});
-    if (!response || !response->is_string()) return false;
-    const auto raw = from_hex(std::string_view(response->get_string()));
-    if (!raw || *raw == ours.raw) return false;
+    const auto raw = client.fetch<Bytes>("eth_getRawTransactionByHash", {to_hex0x(hash.view())});
+    if (!own || !raw || *raw == ours.raw) return false;
     // A transaction for another ledger does not use a nonce of this one.
     const chain::TxRules rules{.chain_id = own->chain_id.value_or(0), .gas_limit_max = UINT64_MAX};
     const auto known = chain::recover_transaction(*raw, rules);
@@ -38,14 +44,13 @@ bool is_rival(RpcClient& client, const Signed& ours, const boost::json::value& h
 /// show the transaction that used the nonce, in a block or in its pool.
 bool shows_rival(RpcClient& client, const Signed& ours) {
     const std::string account = to_hex0x(ours.from.view());
-    const auto pooled = client.call("txpool_contentFrom", {account});
-    for (const char* state : {"pending", "queued"}) {
-        const auto* found =
-            pooled ? field_at(*pooled, fmt::format("/{}/{}/hash", state, ours.nonce)) : nullptr;
-        if (found != nullptr && is_rival(client, ours, *found)) return true;
+    if (const auto pooled = client.fetch<PooledOfAccount>("txpool_contentFrom", {account})) {
+        const auto found = pooled->by_nonce.find(std::to_string(ours.nonce));
+        if (found != pooled->by_nonce.end() && is_rival(client, ours, found->second.hash))
+            return true;
     }
-    const auto executed = client.call("ots_getTransactionBySenderAndNonce",
-                                      {account, U256(ours.nonce).to_hex_quantity()});
+    const auto executed = client.fetch<Hash32>("ots_getTransactionBySenderAndNonce",
+                                               {account, U256(ours.nonce).to_hex_quantity()});
     return executed && is_rival(client, ours, *executed);
 }
 
@@ -62,8 +67,7 @@ bool has_rival(RpcClient& client, const Signed& ours) {
 /// Another transaction of the account has used this nonce in a final block. Before that, proof of
 /// work can still replace the block by one with this transaction.
 bool is_used_up(RpcClient& client, const Signed& transaction) {
-    const auto count = fetch_number(client, "eth_getTransactionCount",
-                                    {to_hex0x(transaction.from.view()), "finalized"});
+    const auto count = fetch_nonce(client, transaction.from, "finalized");
     if (!count || *count <= transaction.nonce) return false;
     const auto receipt = fetch_receipt(client, transaction.hash);
     return receipt && !*receipt;
@@ -183,12 +187,11 @@ constexpr uint64_t gas_to_spare = 300'000;
 Result<chain::Transaction> prepare(RpcClient& client, const Address& from, const Address& to,
                                    const U256& value, Bytes data, std::optional<uint64_t> gas) {
     const auto chain_id = TRY(fetch_number(client, "eth_chainId"));
-    const std::string sender = to_hex0x(from.view());
     const auto price = TRY(fetch_quantity(client, "eth_gasPrice"));
     if (!gas) {
         const auto estimated =
             TRY(fetch_number(client, "eth_estimateGas",
-                             {boost::json::object{{"from", sender},
+                             {boost::json::object{{"from", to_hex0x(from.view())},
                                                   {"to", to_hex0x(to.view())},
                                                   {"value", value.to_hex_quantity()},
                                                   {"data", to_hex0x(data)}}}));
@@ -197,7 +200,7 @@ Result<chain::Transaction> prepare(RpcClient& client, const Address& from, const
     chain::Transaction transaction;
     transaction.chain_id = chain_id;
     // The last question, so that another sender has little time to take the nonce.
-    transaction.nonce = TRY(fetch_number(client, "eth_getTransactionCount", {sender, "pending"}));
+    transaction.nonce = TRY(fetch_nonce(client, from, "pending"));
     offer_for_gas(transaction, price);
     transaction.gas_limit = *gas;
     transaction.to = to;
@@ -209,8 +212,7 @@ Result<chain::Transaction> prepare(RpcClient& client, const Address& from, const
 Result<bool> await_nonce(RpcClient& client, const Address& account, uint64_t nonce,
                          uint64_t wait_ms) {
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(wait_ms);
-    while (TRY(fetch_number(client, "eth_getTransactionCount",
-                            {to_hex0x(account.view()), "latest"})) < nonce) {
+    while (TRY(fetch_nonce(client, account, "latest")) < nonce) {
         if (std::chrono::steady_clock::now() >= deadline) return false;
         std::this_thread::sleep_for(poll_interval);
     }

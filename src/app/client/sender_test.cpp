@@ -70,7 +70,8 @@ class NonceRace : public ::testing::Test {
             offer(name, [](Params) { return quantity(development_chain_id); });
         offer("eth_getTransactionCount", [this](Params) { return quantity(next_nonce_); });
         offer("eth_getTransactionReceipt", [](Params) { return std::string("{}"); });
-        offer("ots_getTransactionBySenderAndNonce", [](Params) { return std::string(R"("0x")"); });
+        offer("ots_getTransactionBySenderAndNonce",
+              [](Params) { return '"' + to_hex0x(Hash32{}.view()) + '"'; });
         offer("eth_getRawTransactionByHash",
               [this](Params) { return '"' + to_hex0x(rival_) + '"'; });
     }

@@ -4,7 +4,6 @@
 
 #include <fmt/format.h>
 
-#include "app/client/json_at.h"
 #include "app/config/keys.h"
 #include "app/proposals/errors.h"
 #include "app/proposals/member_checks.h"
@@ -67,7 +66,7 @@ Result<Executed> send_rules_vote(RpcClient& rpc, const Delivery& delivery,
     };
     auto sent = TRY(build_and_send(rpc, delivery.payer, make, delivery.wait_ms));
     Executed done{.transaction = sent.transaction.hash, .receipt = std::move(sent.receipt)};
-    if (number_at(TRY(fetch_rules(rpc)), "/rules") >= vote.rules.number) return done;
+    if (TRY(fetch_rules(rpc)).in_force >= vote.rules) return done;
     return fail(errc::rules_not_enough,
                 fmt::format("the vote is in block {}, but decided nothing: the members have "
                             "changed, or it came too late",
@@ -104,8 +103,7 @@ Status send_member_approval(RpcClient& rpc, const MemberSubject& subject, const 
         return {};
     }
     TRY(estimate_vote(rpc, account, contract, approval.data));
-    const auto next =
-        TRY(fetch_number(rpc, "eth_getTransactionCount", {to_hex0x(account.view()), "latest"}));
+    const auto next = TRY(fetch_nonce(rpc, account, "latest"));
     if (next != approval.nonce)
         return fail(errc::proposal_bad_file,
                     fmt::format("the approval of {} has the nonce {}, but that account is at {}. "

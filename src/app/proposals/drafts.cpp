@@ -3,10 +3,10 @@
 
 #include <fmt/format.h>
 
-#include "app/client/json_at.h"
 #include "app/client/rights_client.h"
 #include "app/config/keys.h"
 #include "app/proposals/errors.h"
+#include "app/proposals/progress.h"
 
 namespace holdfast::app {
 namespace {
@@ -16,13 +16,11 @@ constexpr uint64_t busy_blocks_per_s = 100;
 Result<chain::Proposal> draft_proposal(const LedgerClient& client,
                                        const chain::ProposedChange& change,
                                        const DraftTerms& terms) {
-    const auto head = TRY(client.rpc->call("holdfast_proposals"));
-    const auto instance = fixed_from_hex<Hash32>(text_at(head, "/instance"));
-    if (!instance) return fail(errc::rpc_malformed, "the answer names no instance");
+    const auto head = TRY(client.rpc->fetch<ProposalsPage>("holdfast_proposals"));
     // Block times never go back, so they can be ahead of all clocks.
-    const uint64_t now_s = std::max(unix_time_s(), number_at(head, "/time"));
+    const uint64_t now_s = std::max(unix_time_s(), head.time_s.value_or(0));
     chain::Proposal proposal{.ledger = client.id,
-                             .instance = *instance,
+                             .instance = head.instance,
                              .change = change,
                              .note = terms.note,
                              .proposer = terms.proposer,
@@ -63,7 +61,8 @@ Result<MemberSubject> draft_member(const LedgerClient& client,
 
 Result<ParametersSubject> draft_parameters(const LedgerClient& client,
                                            const chain::SetParameters& change) {
-    const uint64_t last = number_at(TRY(client.rpc->call("holdfast_parameters")), "/decisions");
+    const uint64_t last =
+        TRY(client.rpc->fetch<ParametersResponse>("holdfast_parameters")).decisions;
     return ParametersSubject{.ledger = client.id, .number = last + 1, .change = change};
 }
 

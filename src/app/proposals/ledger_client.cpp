@@ -5,9 +5,6 @@
 
 #include "app/client/connection.h"
 #include "app/client/fetch_status.h"
-#include "app/client/json_at.h"
-#include "app/client/operator_approvals.h"
-#include "app/client/rights_client.h"
 #include "app/config/clocks.h"
 #include "app/proposals/errors.h"
 
@@ -16,13 +13,13 @@ namespace holdfast::app {
 Result<LedgerClient> connect_ledger(const std::vector<std::string>& endpoints) {
     LedgerClient client{.rpc = connect_to(endpoints)};
     client.id = TRY(fetch_ledger_id(*client.rpc));
-    client.members = TRY(fetch_operators(*client.rpc));
-    const auto status = TRY(fetch_status(*client.rpc));
-    client.engine = chain::engine_kind_from(text_at(status, "/engine")).value_or(client.engine);
-    client.self = NodeId(number_at(status, "/self"));
-    const auto rules = client.rpc->call("holdfast_rules");
-    if (rules || !rules.error().is(RpcFailure::unknown_method))
-        client.rules.number = number_at(TRY(rules), "/rules");
+    const auto listed = TRY(client.rpc->fetch<MembersResponse>("holdfast_members"));
+    for (const auto& one : listed.members) client.members.members.push_back(one.member);
+    const auto node = TRY(fetch_whole_status(*client.rpc)).facts.value();
+    client.engine = chain::engine_kind_from(node.engine).value_or(client.engine);
+    client.self = node.self;
+    const auto rules = client.rpc->fetch<RulesResponse>("holdfast_rules");
+    if (rules || !rules.error().is(RpcFailure::unknown_method)) client.rules = TRY(rules).in_force;
     return client;
 }
 

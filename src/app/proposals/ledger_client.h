@@ -13,8 +13,8 @@ struct LedgerClient {
     Hash32 id;  ///< the hash of genesis
     chain::EngineKind engine = chain::EngineKind::bft;
     chain::RuleSet rules;
-    chain::MemberSet members;  ///< only their ids, operators and weights
-    NodeId self;               ///< the node at the other end
+    chain::MemberSet members;
+    NodeId self;  ///< the node at the other end
 };
 /// One for each ledger that decides a subject. Only a spread has several.
 using LedgerClients = std::vector<LedgerClient>;

@@ -2,12 +2,12 @@
 #include "app/proposals/member_checks.h"
 
 #include <chrono>
+#include <ranges>
 #include <thread>
 
 #include <fmt/format.h>
 
 #include "app/client/fetch_status.h"
-#include "app/client/json_at.h"
 #include "app/config/keys.h"
 #include "base/utc.h"
 #include "crypto/typed_address.h"
@@ -15,7 +15,15 @@
 namespace holdfast::app {
 namespace {
 
-namespace json = boost::json;
+/// holdfast_certificate.
+struct CertificateSigners {
+    struct Signature {
+        NodeId signer;
+        void read(Fields& json) { json("signer", signer); }
+    };
+    std::vector<Signature> all;
+    void read(Fields& json) { json("signatures", all); }
+};
 
 bool lacks_money(RpcClient& client, const Address& account) {
     const auto balance = fetch_balance(client, account);
@@ -31,20 +39,17 @@ Result<std::set<NodeId>> fetch_signers(RpcClient& client, const crypto::AccountK
         execute(client, key, {.to = account_of(key), .value = {}, .data = {}, .wait_ms = wait_ms}));
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(wait_ms);
     uint64_t certified = 0;
-    while ((certified = number_at(TRY(fetch_status(client)), "/certified")) < trial.height()) {
+    while ((certified = TRY(fetch_whole_status(client)).facts.value().certified.value) <
+           trial.height()) {
         if (std::chrono::steady_clock::now() >= deadline)
             return fail(errc::too_few_sign, fmt::format("block {} has no certificate after {} ms",
                                                         trial.height(), wait_ms));
         std::this_thread::sleep_for(std::chrono::milliseconds(100));
     }
-    const auto certificate =
-        TRY(client.call("holdfast_certificate", {U256(certified).to_hex_quantity()}));
-    const json::value* signatures = field_at(certificate, "/signatures");
-    if (signatures == nullptr || !signatures->is_array())
-        return fail(errc::rpc_malformed, "no certificate");
+    const auto certificate = TRY(client.fetch<CertificateSigners>(
+        "holdfast_certificate", {U256(certified).to_hex_quantity()}));
     std::set<NodeId> signers;
-    for (const json::value& one : signatures->get_array())
-        signers.emplace(number_at(one, "/signer"));
+    for (const auto& one : certificate.all) signers.insert(one.signer);
     return signers;
 }
 
@@ -53,13 +58,19 @@ Result<std::set<NodeId>> fetch_signers(RpcClient& client, const crypto::AccountK
 std::vector<std::string> member_warnings(RpcClient& client, const MemberChanges& changes,
                                          const ledger::PendingChange& change) {
     std::vector<std::string> all = warnings_about(changes, change);
-    const auto status = fetch_status(client);
+    const auto status = fetch_whole_status(client);
     if (!status) return all;
-    const auto engine = chain::engine_kind_from(text_at(*status, "/engine"));
+    const auto engine = chain::engine_kind_from(status->facts.value().engine);
     const std::string losses = engine ? losses_text(changes, change, *engine) : "";
     if (!losses.empty()) all.push_back(losses);
     const bool adds = change.action == ledger::Action::add;
-    const uint64_t at_risk = number_at(*status, "/archive/atRisk");
+    if (change.action == ledger::Action::remove && !status->contact &&
+        changes.members.find(change.member.id) != nullptr)
+        all.emplace_back(
+            "this node does not report which members are missing, so it is unknown whether the "
+            "others keep a quorum: name a member's node with --rpc");
+    const auto& archive = status->details.value().archive;
+    const uint64_t at_risk = archive ? archive->at_risk.value_or(0) : 0;
     if (!adds && at_risk != 0 && changes.has_member(change.member.id))
         all.push_back(fmt::format(
             "{} ranges of old blocks would not survive the loss of one more node, and this member "
@@ -73,20 +84,25 @@ std::vector<std::string> member_warnings(RpcClient& client, const MemberChanges&
     return all;
 }
 
-Result<Absences> fetch_absences(RpcClient& client, const json::value& status) {
+Result<Absences> fetch_absences(RpcClient& client, const StatusResponse& status) {
     Absences absences;
-    const auto listed = TRY(client.call("holdfast_members"));
+    const auto listed = TRY(client.fetch<MembersResponse>("holdfast_members"));
     // The contract compares an announcement with the time of blocks, and not with any clock.
-    const uint64_t now = number_at(status, "/head/timeMs") / 1000;
-    for (const json::value& member : list_at(listed, "/members"))
-        if (const uint64_t until = number_at(member, "/awayUntil"); until > now)
-            absences[NodeId(number_at(member, "/id"))] =
-                "has announced an absence until " + utc_text(until * 1000);
-    for (const json::value& member : list_at(status, "/notVoting"))
-        absences[NodeId(number_at(member, "/id"))] = "does not vote";
-    for (const json::value& member : list_at(status, "/missing"))
-        absences[NodeId(number_at(member, "/id"))] = "is missing";
+    const uint64_t now_s = status.facts.value().head.time_ms / 1000;
+    for (const MembersResponse::Entry& one : listed.members)
+        if (one.away_until > now_s)
+            absences[one.member.id] =
+                "has announced an absence until " + utc_text(one.away_until * 1000);
+    if (!status.contact) return absences;
+    if (status.contact->not_voting)
+        for (const auto& one : *status.contact->not_voting) absences[one.id] = "does not vote";
+    for (const auto& one : status.contact->missing) absences[one.id] = "is missing";
     return absences;
+}
+
+std::set<NodeId> absent_ids(const Absences& absences) {
+    const auto ids = std::views::keys(absences);
+    return {ids.begin(), ids.end()};
 }
 
 std::string absences_text(const Absences& absences) {
@@ -101,14 +117,14 @@ Status check_removal(RpcClient& client, const MemberChanges& changes,
     // Members report once a second, so one that has just begun to vote may still be listed.
     constexpr int looks = 12;
     for (int left = looks - 1;; --left) {
-        const auto status = TRY(fetch_status(client));
-        const auto engine = chain::engine_kind_from(text_at(status, "/engine"));
-        std::set<NodeId> away;
-        const Absences absences = TRY(fetch_absences(client, status));
-        for (const auto& [id, cause] : absences) away.insert(id);
+        const auto status = TRY(fetch_whole_status(client));
+        const auto engine = chain::engine_kind_from(status.facts.value().engine);
+        const std::set<NodeId> away = absent_ids(TRY(fetch_absences(client, status)));
         if (!engine || chain::traits_of(*engine).is_private || away.empty()) return {};
         Status remaining = check_remaining_quorum(changes, change, away, *engine);
-        if (remaining || left == 0 || list_at(status, "/notVoting").empty()) return remaining;
+        const bool lists_non_voters =
+            status.contact && status.contact->not_voting && !status.contact->not_voting->empty();
+        if (remaining || left == 0 || !lists_non_voters) return remaining;
         std::this_thread::sleep_for(std::chrono::milliseconds(250));
     }
 }

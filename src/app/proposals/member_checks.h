@@ -4,6 +4,7 @@
 #include <map>
 
 #include "app/client/member_changes.h"
+#include "app/client/status_response.h"
 #include "app/proposals/ledger_client.h"
 
 namespace holdfast::app {
@@ -15,8 +16,10 @@ std::vector<std::string> member_warnings(RpcClient& client, const MemberChanges&
 /// The members that a quorum cannot count on, each with the cause, such as "is missing".
 using Absences = std::map<NodeId, std::string>;
 /// Those that the node with this status reports as missing or as not voting, and those that have
-/// announced an absence, even if they still run. Errors: rpc.*.
-Result<Absences> fetch_absences(RpcClient& client, const boost::json::value& status);
+/// announced an absence, even if they still run. The status must have `facts`. Without `contact`,
+/// only the announcements are known. Errors: rpc.*.
+Result<Absences> fetch_absences(RpcClient& client, const StatusResponse& status);
+std::set<NodeId> absent_ids(const Absences& absences);
 std::string absences_text(const Absences& absences);
 
 /// Counts the members of `fetch_absences` as away. Accepts any removal from a private

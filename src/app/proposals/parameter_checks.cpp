@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include "app/client/json_at.h"
 #include "app/client/parameter_effects.h"
 #include "app/client/parameters_client.h"
 #include "ledger/contracts/governance/decision_risks.h"
@@ -47,8 +46,8 @@ Result<chain::SetParameters> typed_parameter_change(const LedgerClient& client,
     chain::SetParameters change{.from = from};
     change.values = TRY(typed_parameters(typed, client.engine));
     if (from == Height{} && !client.rules.has_proposals()) {
-        const auto now = TRY(client.rpc->call("holdfast_parameters"));
-        change.from = Height(number_at(now, "/block") + parameters_blocks_ahead);
+        const auto now = TRY(client.rpc->fetch<ParametersResponse>("holdfast_parameters"));
+        change.from = now.next_block + parameters_blocks_ahead;
     }
     return change;
 }
@@ -57,9 +56,9 @@ Result<std::string> checked_effects(const LedgerClient& client,
                                     const chain::SetParameters& change) {
     const chain::EngineKind engine = client.engine;
     TRY(check_parameter_ranges(change, engine));
-    const auto now = TRY(client.rpc->call("holdfast_parameters"));
-    const auto terms = TRY(read_ledger_terms(now, engine));
-    const Height from = std::max(change.from, Height(number_at(now, "/block")).next());
+    const auto now = TRY(client.rpc->fetch<ParametersResponse>("holdfast_parameters"));
+    const auto terms = TRY(ledger_terms(now, engine));
+    const Height from = std::max(change.from, now.next_block.next());
     const ledger::Decision decision{.from = from, .changes = change.values};
     const ledger::DecisionRisks harm = ledger::harm_of(terms.now, terms.later, decision, engine);
     if (!harm.excesses.empty()) {

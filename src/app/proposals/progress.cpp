@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "app/client/json_at.h"
 #include "app/client/member_changes.h"
 #include "app/client/rights_client.h"
 #include "app/proposals/drafts.h"
@@ -22,9 +21,24 @@ using ledger::ProposalState;
 
 constexpr size_t history_pages_max = 100;
 
-Result<ListedProposal> listed_from(const json::value& entry) {
-    auto record =
-        decoded<ledger::ProposalRecord>(from_hex(text_at(entry, "/record")).value_or(Bytes{}));
+/// holdfast_parts.
+struct SpreadInForce {
+    struct Part : ledger::Part {
+        void read(Fields& json) { json("ledger", ledger).quantity("weight", weight); }
+    };
+    uint64_t decision = 0;
+    std::vector<Part> parts;
+    void read(Fields& json) { json.quantity("decision", decision)("parts", parts); }
+};
+
+/// eth_getTransactionByHash.
+struct TransactionInput {
+    Bytes data;
+    void read(Fields& json) { json("input", data); }
+};
+
+Result<ListedProposal> listed_from(const ProposalsPage::Entry& entry) {
+    auto record = decoded<ledger::ProposalRecord>(entry.record);
     if (!record) return fail(errc::rpc_malformed, "a proposal that this program cannot read");
     VoteProgress progress{.state = record->state,
                           .reason = record->reason,
@@ -68,12 +82,13 @@ Result<U256> fetch_links_slot(RpcClient& rpc, const Hash32& key) {
 }
 
 Result<VoteProgress> progress_at(RpcClient& rpc, const chain::Proposal& proposal) {
-    const auto entry = TRY(rpc.call("holdfast_proposal", {to_hex0x(proposal.id().view())}));
-    if (!entry.is_null()) return TRY(listed_from(entry)).progress;
-    const auto head = TRY(rpc.call("holdfast_proposals"));
-    if (text_at(head, "/instance") != to_hex0x(proposal.instance.view()))
+    const auto entry = TRY(rpc.fetch<std::optional<ProposalsPage::Entry>>(
+        "holdfast_proposal", {to_hex0x(proposal.id().view())}));
+    if (entry) return TRY(listed_from(*entry)).progress;
+    const auto head = TRY(rpc.fetch<ProposalsPage>("holdfast_proposals"));
+    if (head.instance != proposal.instance)
         return VoteProgress{.state = ProposalState::voided, .reason = "the ledger has recovered"};
-    if (number_at(head, "/time") >= proposal.deadline_s)
+    if (head.time_s && *head.time_s >= proposal.deadline_s)
         return VoteProgress{.state = ProposalState::expired};
     return VoteProgress{};
 }
@@ -90,7 +105,7 @@ Result<VoteProgress> progress_at(RpcClient& rpc, const MemberSubject& subject) {
 
 Result<VoteProgress> progress_at(RpcClient& rpc, const ParametersSubject& subject) {
     const auto& [from, values] = subject.change;
-    if (number_at(TRY(rpc.call("holdfast_parameters")), "/decisions") < subject.number)
+    if (TRY(rpc.fetch<ParametersResponse>("holdfast_parameters")).decisions < subject.number)
         return from == Height{} ? VoteProgress{} : draft_until(rpc, from.previous());
     const Bytes call = ledger::abi::call_to("decisionAt(uint64)").word(subject.number).take();
     const Bytes result = TRY(query_contract(rpc, ledger::parameters_address(), call));
@@ -115,21 +130,16 @@ Result<VoteProgress> progress_at(RpcClient& rpc, const AdministratorSubject& sub
 }
 
 Result<VoteProgress> progress_at(RpcClient& rpc, const RulesSubject& subject) {
-    if (number_at(TRY(rpc.call("holdfast_rules")), "/rules") < subject.change.rules.number)
+    if (TRY(rpc.fetch<RulesResponse>("holdfast_rules")).in_force < subject.change.rules)
         return draft_until(rpc, subject.until);
     return VoteProgress{.state = ProposalState::passed};
 }
 
 Result<VoteProgress> progress_at(RpcClient& rpc, const SpreadSubject& subject) {
-    const auto response = TRY(rpc.call("holdfast_parts"));
-    if (response.is_null()) return VoteProgress{};
-    ledger::PartitionMap now{.number = amount_at(response, "/decision").low64()};
-    if (now.number < subject.spread.number) return VoteProgress{};
-    for (const json::value& part : list_at(response, "/parts"))
-        now.parts.push_back(
-            {.ledger = fixed_from_hex<Hash32>(text_at(part, "/ledger")).value_or(Hash32{}),
-             .weight = amount_at(part, "/weight").low64()});
-    return used_number(std::ranges::is_permutation(now.parts, subject.spread.parts));
+    const auto now = TRY(rpc.fetch<std::optional<SpreadInForce>>("holdfast_parts"));
+    if (!now || now->decision < subject.spread.number) return VoteProgress{};
+    const std::vector<ledger::Part> parts(now->parts.begin(), now->parts.end());
+    return used_number(std::ranges::is_permutation(parts, subject.spread.parts));
 }
 
 /// The state counts releases, but does not keep them. A log lacks the number, so two equal releases
@@ -140,20 +150,20 @@ Result<bool> is_shown_as_paid(RpcClient& rpc, const ReleaseSubject& subject) {
     json::array topics;
     for (const Hash32& topic : {ledger::abi::topic(event), it.ledger, it.asset})
         topics.emplace_back(to_hex0x(topic.view()));
-    const auto logs =
-        rpc.call("eth_getLogs", {json::object{{"address", to_hex0x(ledger::links_address().view())},
-                                              {"topics", std::move(topics)},
-                                              {"fromBlock", "earliest"}}});
+    const auto logs = rpc.fetch<std::vector<LogResponse>>(
+        "eth_getLogs", {json::object{{"address", to_hex0x(ledger::links_address().view())},
+                                     {"topics", std::move(topics)},
+                                     {"fromBlock", "earliest"}}});
     if (!logs && logs.error().code != errc::rpc_refused) return std::unexpected(logs.error());
     if (!logs) return false;
     const Bytes data = ledger::abi::Encoder().address(subject.to).word(it.amount).take();
     Bytes call = ledger::encode_release(it, subject.to, {});
     call.resize(call.size() - ledger::abi::word_bytes);  // the length of the approvals follows
-    for (const json::value& log : list_at(*logs, "")) {
-        if (text_at(log, "/data") != to_hex0x(data)) continue;
-        const auto sent =
-            TRY(rpc.call("eth_getTransactionByHash", {text_at(log, "/transactionHash")}));
-        if (!sent.is_null() && text_at(sent, "/input").starts_with(to_hex0x(call))) return true;
+    for (const LogResponse& one : *logs) {
+        if (one.log.data != data) continue;
+        const auto input = TRY(rpc.fetch<std::optional<TransactionInput>>(
+            "eth_getTransactionByHash", {to_hex0x(one.transaction.view())}));
+        if (input && text_of(input->data).starts_with(text_of(call))) return true;
     }
     return false;
 }
@@ -183,13 +193,19 @@ Result<std::vector<ListedProposal>> fetch_candidates(const LedgerClient& client,
                                                      std::string_view typed_id) {
     if (!client.rules.has_proposals() || !fixed_from_hex<Hash32>(typed_id))
         return fetch_all_proposals(client);
-    const auto entry = TRY(client.rpc->call("holdfast_proposal", {std::string(typed_id)}));
-    if (entry.is_null()) return fetch_open_proposals(client);
-    auto one = TRY(listed_from(entry));
+    const auto entry = TRY(client.rpc->fetch<std::optional<ProposalsPage::Entry>>(
+        "holdfast_proposal", {std::string(typed_id)}));
+    if (!entry) return fetch_open_proposals(client);
+    auto one = TRY(listed_from(*entry));
     return std::vector<ListedProposal>{std::move(one)};
 }
 
 }  // namespace
+
+void ProposalsPage::read(Fields& json) {
+    json("instance", instance)("time", time_s)("proposals", proposals)("next", next);
+    json.if_present("olderVotes", older_votes);
+}
 
 std::string VoteProgress::state_text() const {
     const std::string name(state ? ledger::to_string(*state) : "draft");
@@ -216,18 +232,16 @@ std::set<Address> possible_signers(const LedgerClients& clients, const VoteProgr
 Result<std::vector<ListedProposal>> fetch_open_proposals(const LedgerClient& client) {
     std::vector<ListedProposal> all;
     if (!chain::traits_of(client.engine).has_operators) return all;
-    std::set<std::string> older;
+    std::set<Hash32> older;
     if (client.rules.has_proposals()) {
-        const auto response = TRY(client.rpc->call("holdfast_proposals"));
-        for (const json::value& entry : list_at(response, "/proposals"))
-            all.push_back(TRY(listed_from(entry)));
-        for (const json::value& entry : list_at(response, "/olderVotes"))
-            older.insert(text_at(entry, "/hash"));
+        const auto open = TRY(client.rpc->fetch<ProposalsPage>("holdfast_proposals"));
+        for (const auto& entry : open.proposals) all.push_back(TRY(listed_from(entry)));
+        for (const auto& vote : open.older_votes) older.insert(vote.hash);
         if (older.empty()) return all;
     }
     const auto changes = TRY(fetch_changes(*client.rpc));
     for (const ledger::OpenProposal& vote : changes.open) {
-        if (client.rules.has_proposals() && !older.contains(to_hex0x(vote.hash.view()))) continue;
+        if (client.rules.has_proposals() && !older.contains(vote.hash)) continue;
         auto subject = TRY(draft_member(client, {vote.action, vote.member}));
         all.push_back({std::move(subject), progress_of_vote(changes, vote)});
     }
@@ -241,14 +255,14 @@ Result<std::vector<ListedProposal>> fetch_all_proposals(const LedgerClient& clie
     for (const ListedProposal& one : all) seen.insert(id_of(one.subject));
     uint64_t before = 0;
     for (size_t pages = 0; pages < history_pages_max; ++pages) {
-        const auto page =
-            TRY(client.rpc->call("holdfast_proposals", {U256(before).to_hex_quantity()}));
-        for (const json::value& entry : list_at(page, "/proposals")) {
+        const auto page = TRY(client.rpc->fetch<ProposalsPage>("holdfast_proposals",
+                                                               {U256(before).to_hex_quantity()}));
+        for (const auto& entry : page.proposals) {
             auto one = TRY(listed_from(entry));
             if (seen.insert(id_of(one.subject)).second) all.push_back(std::move(one));
         }
-        before = number_at(page, "/next");
-        if (before == 0) break;
+        if (!page.next) break;
+        before = *page.next;
     }
     return all;
 }

@@ -7,6 +7,26 @@
 
 namespace holdfast::app {
 
+/// holdfast_proposals: the open ones without a parameter, and otherwise a page of the history.
+struct ProposalsPage {
+    /// Also the response to holdfast_proposal. Its other fields only repeat the record.
+    struct Entry {
+        Bytes record;  ///< an encoded ledger::ProposalRecord
+        void read(Fields& json) { json("record", record); }
+    };
+    /// A vote on a member from before rules 8. The history has none.
+    struct OlderVote {
+        Hash32 hash;
+        void read(Fields& json) { json("hash", hash); }
+    };
+    Hash32 instance;
+    std::optional<uint64_t> time_s;  ///< of the newest block, if the node has its header
+    std::vector<Entry> proposals;
+    std::vector<OlderVote> older_votes;
+    std::optional<uint64_t> next;  ///< the parameter for the next page; null: this is the last
+    void read(Fields& json);
+};
+
 struct VoteProgress {
     std::optional<ledger::ProposalState> state;  ///< null: a draft, which no ledger knows yet
     std::string reason;

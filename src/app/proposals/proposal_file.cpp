@@ -5,7 +5,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "app/client/json_at.h"
+#include "app/client/responses.h"
 #include "app/config/keys.h"
 #include "app/proposals/errors.h"
 #include "base/saved_text.h"
@@ -36,8 +36,23 @@ void fields(auto& codec, Like<Review> auto& it) {
 
 namespace {
 
-Bytes hex_field(const json::value& tree, const char* path) {
-    return from_hex(string_at(tree, path)).value_or(Bytes{});
+struct SavedProposal {
+    std::string text;
+    Bytes subject, review;
+    std::vector<Bytes> responses;
+    void read(Fields& json) {
+        json("text", text)("subject", subject)("review", review)("answers", responses);
+    }
+};
+
+struct SavedFormat {
+    std::string name;
+    void read(Fields& json) { json("format", name); }
+};
+
+/// Empty if the file names none.
+std::string format_of(const json::value& tree) {
+    return decode<SavedFormat>(tree, "the file").value_or(SavedFormat{}).name;
 }
 
 Result<json::value> parse_saved_json(std::string_view saved) {
@@ -49,24 +64,25 @@ Result<json::value> parse_saved_json(std::string_view saved) {
 }
 
 Result<ProposalFile> proposal_in(const json::value& tree) {
-    if (string_at(tree, "/format") != proposal_format)
+    if (format_of(tree) != proposal_format)
         return fail(errc::proposal_bad_file,
                     "not a proposal: use a file that `holdfast proposals` wrote with --out");
     const auto damaged =
         fail(errc::proposal_bad_file, "it is damaged, or from a newer program: copy it again");
-    auto subject = decode_subject(hex_field(tree, "/subject"));
-    auto review = decoded<Review>(hex_field(tree, "/review"));
-    const json::array& responses = list_at(tree, "/answers");
+    const auto saved = TRY(
+        decode<SavedProposal>(tree, "it is damaged, so copy it again", errc::proposal_bad_file));
+    auto subject = decode_subject(saved.subject);
+    auto review = decoded<Review>(saved.review);
     if (!subject || !review || std::holds_alternative<chain::Recovery>(*subject) ||
-        responses.size() > file_operators_max)
+        saved.responses.size() > file_operators_max)
         return damaged;
-    if (string_at(tree, "/text") != subject_text(*subject))
+    if (saved.text != subject_text(*subject))
         return fail(
             errc::proposal_bad_file,
             "its text is not what would be signed: for another change, make a new proposal");
     ProposalFile file{.subject = std::move(*subject), .review = std::move(*review)};
-    for (const json::value& one : responses) {
-        const auto response = decoded<chain::Response>(hex_field(one, ""));
+    for (const Bytes& one : saved.responses) {
+        const auto response = decoded<chain::Response>(one);
         if (!response || !file.add(*response)) return damaged;
     }
     return file;
@@ -89,7 +105,7 @@ Result<ProposalFile> read_proposal_file(const std::string& path) {
                     path + ": there is no such file. An id begins with 0x, and is in lower case");
     const auto bytes = TRY(storage::read_file(path, recovery_bytes_max));
     const auto tree = parse_saved_json(text_of(bytes));
-    if (tree && string_at(*tree, "/format") == recovery_format)
+    if (tree && format_of(*tree) == recovery_format)
         return proposal_of_plan(TRY(read_recovery_file(path)));
     auto file = tree ? proposal_in(*tree) : std::unexpected(tree.error());
     if (!file) return fail(file.error().code, path + ": " + file.error().detail);

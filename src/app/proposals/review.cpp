@@ -5,19 +5,35 @@
 
 #include <fmt/format.h>
 
-#include "app/client/json_at.h"
 #include "app/client/parameters_client.h"
 #include "app/client/refusals.h"
 #include "app/proposals/member_checks.h"
 #include "app/proposals/parameter_checks.h"
 #include "app/proposals/rules_checks.h"
+#include "chain/proposals/effects.h"
 
 namespace holdfast::app {
 namespace {
 
-namespace json = boost::json;
-
 constexpr size_t findings_at_once_max = 64;
+
+/// holdfast_tryChange.
+struct TrialResponse {
+    struct Effects : chain::LedgerEffects {
+        void read(Fields& json) {
+            json("transferPrice", transfer_price)("members", members)("mayFail", may_fail);
+            json("pauseMs", pause_ms)("idleBlocksPerDay", idle_blocks_per_day);
+        }
+    };
+    std::string refusal;  ///< empty: the ledger would accept the change
+    Effects before, after;
+    bool is_much_worse = false;
+    std::vector<std::string> warnings;
+    void read(Fields& json) {
+        json.if_present("refusal", refusal)("before", before)("after", after);
+        json("muchWorse", is_much_worse)("warnings", warnings);
+    }
+};
 
 void add_findings(Review& review, const std::string& lines) {
     std::istringstream in(lines);
@@ -64,44 +80,42 @@ Status review_parameters(Review& review, const LedgerClient& client,
 
 // Nodes can be upgraded while the operators sign, so only sending insists on that.
 Status review_rules(Review& review, const LedgerClient& client, chain::RuleSet rules) {
-    add_findings(review, activated_contracts(TRY(fetch_genesis_of(client)), client.rules, rules));
+    add_findings(review,
+                 activated_contracts(TRY(fetch_genesis_of(*client.rpc)), client.rules, rules));
     if (const Status known = check_rules_known(client, rules, {}); !known)
         add_findings(review, known.error().detail);
     return {};
 }
 
-std::vector<std::string> effect_sizes(const json::value& effects) {
-    return {amount_text(amount_at(effects, "/transferPrice")),
-            fmt::format("{} of {}", number_at(effects, "/mayFail"), number_at(effects, "/members")),
-            fmt::format("{:g} s", static_cast<double>(number_at(effects, "/pauseMs")) / 1000),
-            std::to_string(number_at(effects, "/idleBlocksPerDay"))};
+std::vector<std::string> effect_sizes(const chain::LedgerEffects& effects) {
+    return {amount_text(effects.transfer_price),
+            fmt::format("{} of {}", effects.may_fail, effects.members),
+            fmt::format("{:g} s", static_cast<double>(effects.pause_ms) / 1000),
+            std::to_string(effects.idle_blocks_per_day)};
 }
 
 Status review_trial(Review& review, RpcClient& rpc, const chain::ProposedChange& change) {
-    const auto response = rpc.call("holdfast_tryChange", {to_hex0x(chain::encode_change(change))});
+    const auto response =
+        rpc.fetch<TrialResponse>("holdfast_tryChange", {to_hex0x(chain::encode_change(change))});
     if (!response && response.error().is(RpcFailure::unknown_method)) {
         add_findings(review, "the change was not executed: the node's program is too old for that");
         return {};
     }
-    const json::value trial = TRY(response);
-    if (const std::string refusal = text_at(trial, "/refusal"); !refusal.empty()) {
-        add_refusal(review, refusal);
+    const TrialResponse trial = TRY(response);
+    if (!trial.refusal.empty()) {
+        add_refusal(review, trial.refusal);
         return {};
     }
     constexpr std::array names{"price of a transfer", "members that may fail",
                                "pause after a failure", "idle blocks a day"};
-    const json::value *earlier = field_at(trial, "/before"), *later = field_at(trial, "/after");
-    if (earlier == nullptr || later == nullptr)
-        return fail(errc::rpc_malformed, "a trial without a result");
-    const auto before = effect_sizes(*earlier), after = effect_sizes(*later);
+    const auto before = effect_sizes(trial.before), after = effect_sizes(trial.after);
     std::vector<std::string> lines;
     for (size_t i = 0; i < names.size(); ++i)
         lines.push_back(fmt::format("{}: {} ({})", names[i], after[i],
                                     after[i] == before[i] ? "unchanged" : "before: " + before[i]));
     review.findings.insert(review.findings.begin(), lines.begin(), lines.end());
-    for (const json::value& warning : list_at(trial, "/warnings"))
-        add_findings(review, text_at(warning, ""));
-    if (is_true_at(trial, "/muchWorse"))
+    for (const std::string& warning : trial.warnings) add_findings(review, warning);
+    if (trial.is_much_worse)
         add_objection(review, "the price, the pause or the idle blocks grow at least tenfold");
     return {};
 }
@@ -118,8 +132,7 @@ Status review_change(Review& review, const LedgerClient& client,
 
 Result<uint64_t> fetch_counter(RpcClient& rpc, const Subject& subject, const VoteProgress& progress,
                                const Address& account) {
-    if (std::holds_alternative<MemberSubject>(subject))
-        return fetch_number(rpc, "eth_getTransactionCount", {to_hex0x(account.view()), "pending"});
+    if (std::holds_alternative<MemberSubject>(subject)) return fetch_nonce(rpc, account, "pending");
     const auto known = progress.positions.find(account);
     return known == progress.positions.end() ? 0 : known->second.counter;
 }
@@ -135,7 +148,6 @@ Result<Review> fetch_review(const LedgerClients& clients, const Subject& subject
     }
     if (const auto change = change_of(subject); change && !progress.is_closed())
         TRY(review_change(review, clients.front(), *change));
-    TRY(check_json_types());
     return review;
 }
 

@@ -7,26 +7,25 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "app/client/json_at.h"
 #include "ledger/rules/rules_vote.h"
 
 namespace holdfast::app {
 
-Result<boost::json::value> fetch_rules(RpcClient& client) {
-    auto response = client.call("holdfast_rules");
+Result<RulesResponse> fetch_rules(RpcClient& client) {
+    auto response = client.fetch<RulesResponse>("holdfast_rules");
     if (response || !response.error().is(RpcFailure::unknown_method)) return response;
     return fail(errc::rules_unknown, client.url() +
                                          ": this node runs the first release, which knows only "
                                          "rules 1: upgrade it, or ask an upgraded node: --rpc");
 }
 
-Result<chain::Genesis> fetch_genesis_of(const LedgerClient& client) {
-    const auto response = TRY(client.rpc->call("holdfast_genesis"));
-    return chain::parse_genesis(boost::json::serialize(response.at("genesis")));
+Result<chain::Genesis> fetch_genesis_of(RpcClient& client) {
+    const auto response = TRY(client.fetch<GenesisResponse>("holdfast_genesis"));
+    return chain::parse_genesis(boost::json::serialize(response.file));
 }
 
 Status check_adoptable(const LedgerClient& client, chain::RuleSet rules) {
-    const uint64_t now = number_at(TRY(fetch_rules(*client.rpc)), "/rules");
+    const uint64_t now = TRY(fetch_rules(*client.rpc)).in_force.number;
     if (rules > chain::newest_rules)
         return fail(errc::rules_unknown,
                     fmt::format("this program knows rules up to {}, not {}: install a newer one",
@@ -35,7 +34,7 @@ Status check_adoptable(const LedgerClient& client, chain::RuleSet rules) {
         return fail(errc::rules_in_force,
                     fmt::format("rules {} already apply: nothing to do", now));
     if (chain::traits_of(client.engine).has_operators) return {};
-    const ledger::WorkVote vote = ledger::work_vote(TRY(fetch_genesis_of(client)));
+    const ledger::WorkVote vote = ledger::work_vote(TRY(fetch_genesis_of(*client.rpc)));
     return fail(
         errc::rules_by_work,
         fmt::format("with proof of work, blocks vote: each node votes for the newest rules that it "
@@ -45,26 +44,24 @@ Status check_adoptable(const LedgerClient& client, chain::RuleSet rules) {
 
 Status check_rules_known(const LedgerClient& client, chain::RuleSet rules,
                          const std::vector<uint64_t>& without) {
-    return check_rules_known(TRY(fetch_rules(*client.rpc)), client.members,
+    return check_rules_known(TRY(fetch_rules(*client.rpc)).members, client.members,
                              chain::quorum_rule_of(client.engine), rules, without);
 }
 
-Status check_rules_known(const boost::json::value& nodes, const chain::MemberSet& members,
-                         chain::QuorumRule quorum, chain::RuleSet rules,
-                         const std::vector<uint64_t>& without) {
+Status check_rules_known(const std::vector<RulesResponse::Node>& nodes,
+                         const chain::MemberSet& members, chain::QuorumRule quorum,
+                         chain::RuleSet rules, const std::vector<uint64_t>& without) {
     std::vector<uint64_t> behind, unnamed;
     uint64_t weight = 0;
-    for (const boost::json::value& node : nodes.at("members").as_array()) {
-        const auto id = node.at("id").to_number<uint64_t>();
-        const boost::json::value& known = node.at("known");
-        const chain::Member* member = members.find(NodeId(id));
+    for (const auto& [id, known] : nodes) {
+        const chain::Member* member = members.find(id);
         if (member != nullptr && member->weight == 0) continue;
-        if (!known.is_null() && known.to_number<uint64_t>() >= rules.number) {
+        if (known && *known >= rules.number) {
             weight += member == nullptr ? 0 : member->weight;
             continue;
         }
-        behind.push_back(id);
-        if (std::ranges::find(without, id) == without.end()) unnamed.push_back(id);
+        behind.push_back(id.value);
+        if (std::ranges::find(without, id.value) == without.end()) unnamed.push_back(id.value);
     }
     if (!chain::is_quorum(weight, members.total_weight(), quorum))
         return fail(

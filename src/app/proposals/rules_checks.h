@@ -13,20 +13,20 @@ inline constexpr Errc rules_not_enough{"rules.not_enough"};      ///< too few ap
 inline constexpr Errc rules_bad_approval{"rules.bad_approval"};  ///< wrong text or signer
 }  // namespace errc
 
-/// The answer of holdfast_rules. Errors: errc::rules_unknown from the first release, rpc.*.
-Result<boost::json::value> fetch_rules(RpcClient& client);
-Result<chain::Genesis> fetch_genesis_of(const LedgerClient& client);
+/// Errors: errc::rules_unknown from the first release, rpc.*.
+Result<RulesResponse> fetch_rules(RpcClient& client);
+Result<chain::Genesis> fetch_genesis_of(RpcClient& client);
 /// Whether operators can vote for these rules. Errors: errc::rules_unknown, errc::rules_in_force,
 /// errc::rules_by_work, rpc.*.
 Status check_adoptable(const LedgerClient& client, chain::RuleSet rules);
 
-/// `nodes` is the answer of holdfast_rules. Nodes that do not know the rules stop at the first
+/// Nodes that do not know the rules stop at the first
 /// block under them, so each must be named in `without`. The others must be a quorum. Otherwise the
 /// old nodes might continue under the old rules, and what they acknowledged would be rolled back
 /// after their upgrade. Errors: errc::rules_unknown.
-Status check_rules_known(const boost::json::value& nodes, const chain::MemberSet& members,
-                         chain::QuorumRule quorum, chain::RuleSet rules,
-                         const std::vector<uint64_t>& without);
+Status check_rules_known(const std::vector<RulesResponse::Node>& nodes,
+                         const chain::MemberSet& members, chain::QuorumRule quorum,
+                         chain::RuleSet rules, const std::vector<uint64_t>& without);
 Status check_rules_known(const LedgerClient& client, chain::RuleSet rules,
                          const std::vector<uint64_t>& without);
 

@@ -1,7 +1,6 @@
 // Which nodes a vote for newer rules may leave out.
 #include "app/proposals/rules_checks.h"
 
-#include <boost/json/parse.hpp>
 #include <gtest/gtest.h>
 
 namespace holdfast::app {
@@ -10,14 +9,13 @@ namespace {
 /// Four members. Those up to `upgraded` know rules 2, and the others have reported nothing.
 Status check(uint64_t upgraded, const std::vector<uint64_t>& without,
              chain::QuorumRule quorum = chain::QuorumRule::majority) {
-    boost::json::array nodes;
+    std::vector<RulesResponse::Node> nodes;
     chain::MemberSet members;
     for (uint64_t id = 1; id <= 4; ++id) {
         members.members.push_back({.id = NodeId(id), .operator_account = {}, .weight = 1});
-        nodes.push_back({{"id", id}, {"known", id <= upgraded ? boost::json::value(2) : nullptr}});
+        nodes.push_back({NodeId(id), id <= upgraded ? std::optional<uint64_t>(2) : std::nullopt});
     }
-    return check_rules_known(boost::json::object{{"members", nodes}}, members, quorum, {2},
-                             without);
+    return check_rules_known(nodes, members, quorum, {2}, without);
 }
 
 TEST(WhoKnowsTheRules, LeavesOutOnlyWhomAnOperatorNames) {

@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "app/client/json_at.h"
+#include "app/client/responses.h"
 #include "app/config/keys.h"
 #include "app/setup/init.h"
 #include "app/setup/new_node.h"
@@ -31,12 +31,21 @@ Bytes signed_bytes(const chain::Member& member) {
                                  encoded(chain::MemberSet{.epoch = 0, .members = {member}}));
 }
 
-std::string_view text_at(const chain::Json& json, std::string_view name) {
-    const chain::Json* value = json.find(name);
-    return value == nullptr || value->kind != chain::Json::Kind::string
-               ? std::string_view{}
-               : std::string_view(value->text);
-}
+/// A file with an id is taken for a founder's, so anything else that is wrong in it was edited.
+struct FounderId {
+    NodeId id;
+    void read(Fields& json) { json("id", id); }
+};
+
+struct SavedFounder {
+    chain::Member member;
+    crypto::NodeSignature signature;
+    void read(Fields& json) {
+        json("id", member.id)("votingKey", member.voting_key)("transportKey", member.transport_key);
+        json("account", member.operator_account)("endpoint", member.endpoint)("signature",
+                                                                              signature);
+    }
+};
 
 /// Both are written after the keys.
 bool has_settings_or_member_file(const fs::path& folder) {
@@ -146,33 +155,24 @@ Result<std::string> founder_to_json(const chain::Member& member, const crypto::V
 
 Result<chain::Member> founder_from_json(std::string_view text) {
     const auto saved = TRY(saved_text(text, errc::founder_unreadable));
+    // This parser names the line of a mistake, and refuses a field that is there twice.
     const auto json = chain::parse_json(saved, depth_max);
     if (!json && text.find('{') != std::string_view::npos)
         return fail(errc::founder_unreadable,
                     fmt::format("{}; use the file exactly as `holdfast init --founder` wrote it",
                                 json.error().detail));
-    const auto id =
-        json && json->find("id") != nullptr ? U256::parse(json->find("id")->text) : std::nullopt;
-    if (!id)
+    if (!json || !decode_text<FounderId>(saved, "the file", errc::founder_unreadable))
         return fail(errc::founder_unreadable,
                     "this is not a founder's file; give the files memberN.json that `holdfast init "
                     "--founder` created, and no keys");
-    const auto voting = fixed_from_hex<crypto::NodePublicKey>(text_at(*json, "votingKey"));
-    const auto transport = fixed_from_hex<crypto::NodePublicKey>(text_at(*json, "transportKey"));
-    const auto account = fixed_from_hex<Address>(text_at(*json, "account"));
-    const auto signature = fixed_from_hex<crypto::NodeSignature>(text_at(*json, "signature"));
-    chain::Member member{.id = NodeId(id->low64()),
-                         .voting_key = voting.value_or(crypto::NodePublicKey{}),
-                         .transport_key = transport.value_or(crypto::NodePublicKey{}),
-                         .operator_account = account.value_or(Address{}),
-                         .endpoint = std::string(text_at(*json, "endpoint"))};
-    if (!voting || !transport || !account || !signature || !id->fits_u64() ||
-        !crypto::verify(*voting, signed_bytes(member), *signature))
+    const auto founder = decode_text<SavedFounder>(saved, "the file", errc::founder_edited);
+    if (!founder || !crypto::verify(founder->member.voting_key, signed_bytes(founder->member),
+                                    founder->signature))
         return fail(
             errc::founder_edited,
             "the file was changed after its founder signed it; ask for it again. To correct an id "
             "or an address, the founder repeats `holdfast init --founder` in the same folder");
-    return member;
+    return founder->member;
 }
 
 Result<std::vector<chain::Member>> read_founders(const std::vector<fs::path>& files) {

@@ -7,8 +7,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "app/client/json_at.h"
 #include "app/client/rpc_client.h"
+#include "app/client/status_response.h"
 #include "app/config/data_folder.h"
 #include "app/config/genesis_file.h"
 #include "app/config/print.h"
@@ -144,41 +144,31 @@ std::unexpected<Error> refuse_to_drop(const std::string& what, const chain::Reco
                 fmt::format("{}. To keep those blocks, start no node, {}. {}", what, again, input));
 }
 
-struct ObserverHead {
-    NodeId id;
-    Height height;
-    std::string hash;
-};
-
-Result<ObserverHead> query_observer(const std::string& address, const chain::Genesis& genesis) {
+Result<StatusResponse::Facts> query_observer(const std::string& address,
+                                             const chain::Genesis& genesis) {
     RpcClient client(address);
     const auto refuse = [&](std::string_view why) {
         return fail(errc::recovery_observer_unknown,
                     fmt::format("--observer-rpc {}: {}", client.url(), why));
     };
-    const auto ledger = client.call("holdfast_genesisHash");
+    const auto ledger = client.fetch<Hash32>("holdfast_genesisHash");
     if (!ledger) return refuse(ledger.error().detail);
-    if (!ledger->is_string() ||
-        ledger->as_string() != to_hex0x(chain::genesis_hash(genesis).view()))
-        return refuse("that node has another ledger");
-    const auto status = client.call("holdfast_status");
+    if (*ledger != chain::genesis_hash(genesis)) return refuse("that node has another ledger");
+    const auto status = client.fetch<StatusResponse>("holdfast_status");
     if (!status) return refuse(status.error().detail);
-    ObserverHead head{.id = NodeId(number_at(*status, "/self")),
-                      .height = Height(number_at(*status, "/head/number")),
-                      .hash = app::text_at(*status, "/head/hash")};
-    TRY(check_json_types());
-    if (head.hash.empty()) return refuse("that node does not report its newest block yet");
-    return head;
+    if (!status->facts) return refuse("that node does not report its newest block yet");
+    return *status->facts;
 }
 
-Status check_not_ahead(const ObserverHead& head, const chain::Recovery& plan) {
-    if (head.height <= plan.certified) return {};
-    const auto planned = plan.block_at(head.height);
-    if (planned && to_hex0x(planned->view()) == head.hash) return {};
-    return fail(errc::recovery_observer_ahead,
-                fmt::format("node {} has block {}, and the plan {}", head.id, head.height,
-                            planned ? "has another block there"
-                                    : fmt::format("ends with block {}", plan.height)));
+Status check_not_ahead(const StatusResponse::Facts& observer, const chain::Recovery& plan) {
+    if (observer.head.number <= plan.certified) return {};
+    const auto planned = plan.block_at(observer.head.number);
+    if (planned == observer.head.hash) return {};
+    return fail(
+        errc::recovery_observer_ahead,
+        fmt::format(
+            "node {} has block {}, and the plan {}", observer.self, observer.head.number,
+            planned ? "has another block there" : fmt::format("ends with block {}", plan.height)));
 }
 
 /// Members that a recovery gave up stay among the followers, but most of them no longer exist.
@@ -288,9 +278,9 @@ Result<std::vector<uint64_t>> query_observers(const std::vector<std::string>& ad
                                               const chain::Genesis& genesis) {
     std::vector<uint64_t> ids;
     for (const std::string& address : addresses) {
-        const ObserverHead head = TRY(query_observer(address, genesis));
-        TRY(check_not_ahead(head, plan));
-        ids.push_back(head.id.value);
+        const auto observer = TRY(query_observer(address, genesis));
+        TRY(check_not_ahead(observer, plan));
+        ids.push_back(observer.self.value);
     }
     return ids;
 }

@@ -10,7 +10,6 @@
 
 #include "app/client/connection.h"
 #include "app/client/fetch_status.h"
-#include "app/client/json_at.h"
 #include "app/commands/governance/stake_forecast.h"
 #include "app/config/config.h"
 #include "app/private/found_posts.h"
@@ -43,8 +42,8 @@ Result<chain::MemberSet> fetch_next_members(RpcClient& client) {
     return ledger::next_by_authority(changes.members, changes.decided.changes).members;
 }
 
-StopVerdict judge_miner(const boost::json::value& status) {
-    if (field_at(status, "/mining/on") != nullptr && !is_true_at(status, "/mining/on"))
+StopVerdict judge_miner(const StatusResponse& status) {
+    if (status.details && status.details->mining && !status.details->mining->is_on)
         return {.outcome = StopOutcome::yes, .why = "the node does not mine"};
     return stop_is_unknown(
         "the node mines, and cannot know whether another node does. Run `holdfast mine off`, and "
@@ -52,7 +51,7 @@ StopVerdict judge_miner(const boost::json::value& status) {
 }
 
 /// Its node reports how many members sign, but not which. So the lightest ones are counted.
-StopVerdict judge_private_members(const boost::json::value& status, const chain::MemberSet& members,
+StopVerdict judge_private_members(const StatusResponse& status, const chain::MemberSet& members,
                                   const std::set<NodeId>& stopping) {
     std::vector<uint64_t> weights;
     for (const chain::Member& member : members.members)
@@ -69,7 +68,7 @@ StopVerdict judge_private_members(const boost::json::value& status, const chain:
                 .why = fmt::format("without {}, the other members are no majority, so new blocks "
                                    "of the private ledger would have no proofs",
                                    without)};
-    const uint64_t signing = number_at(status, "/inTouch");
+    const uint64_t signing = status.contact ? status.contact->in_touch : 0;
     const uint64_t leaving = members.members.size() - weights.size();
     if (signing > leaving && are_majority(signing - leaving))
         return {.outcome = StopOutcome::yes,
@@ -85,8 +84,8 @@ StopVerdict judge_voters(const chain::MemberSet& members, const chain::MemberSet
     const std::string without = stopping_text(stopping);
     Absences others = absences;
     std::erase_if(others, [&](const auto& one) { return stopping.contains(one.first); });
-    std::set<NodeId> gone = stopping;
-    for (const auto& [id, cause] : others) gone.insert(id);
+    std::set<NodeId> gone = absent_ids(others);
+    gone.insert(stopping.begin(), stopping.end());
     if (!chain::is_live_without(gone, members, engine))
         return {.outcome = StopOutcome::no,
                 .why = fmt::format("without {}, the ledger has no quorum{}", without,
@@ -103,26 +102,33 @@ StopVerdict judge_voters(const chain::MemberSet& members, const chain::MemberSet
             .why = fmt::format("the ledger keeps its quorum without {}", without)};
 }
 
+Result<uint64_t> fetch_members_epoch(RpcClient& client, Height height) {
+    return TRY(client.fetch<MembersResponse>("holdfast_members",
+                                             {U256(height.value).to_hex_quantity()}))
+        .epoch;
+}
+
 Result<StopVerdict> fetch_stop_verdict(RpcClient& client, const std::set<NodeId>& stopping) {
-    const auto status = TRY(request_status(client));
-    if (lacks_pass(status))
-        return stop_is_unknown(
-            "the node shows its members only to readers: add --key, or use --config");
-    const auto engine = chain::engine_kind_from(text_at(status, "/engine"));
-    if (!engine || !is_true_at(status, "/ready"))
-        return stop_is_unknown(
-            fmt::format("the node is not ready, so it may not know which members vote ({})",
-                        text_at(status, "/trouble")));
+    auto status = TRY(client.fetch<StatusResponse>("holdfast_status"));
+    if (status.needs_pass && status.facts) {
+        auto whole = fetch_whole_status(client);
+        if (!whole && whole.error().code == errc::rpc_refused)
+            return stop_is_unknown(
+                "the node shows its members only to readers: add --key, or use --config");
+        status = TRY(std::move(whole));
+    }
+    const auto engine = status.facts ? chain::engine_kind_from(status.facts->engine) : std::nullopt;
+    if (!engine || !status.is_ready.value_or(false))
+        return stop_is_unknown(fmt::format(
+            "the node is not ready, so it may not know which members vote ({})", status.problem));
     const chain::EngineTraits traits = chain::traits_of(*engine);
     if (traits.is_mined) return judge_miner(status);
 
     const auto members = TRY(fetch_members(client));
     // The certificate of a change needs a quorum of the members before it.
-    const std::string certified = U256(number_at(status, "/certified")).to_hex_quantity();
-    const auto certified_members = TRY(client.call("holdfast_members", {certified}));
-    const std::string head = U256(number_at(status, "/head/number")).to_hex_quantity();
-    const auto newest_members = TRY(client.call("holdfast_members", {head}));
-    if (number_at(certified_members, "/epoch") != number_at(newest_members, "/epoch"))
+    const StatusResponse::Facts& node = status.facts.value();
+    const uint64_t certified_epoch = TRY(fetch_members_epoch(client, node.certified));
+    if (certified_epoch != TRY(fetch_members_epoch(client, node.head.number)))
         return stop_is_unknown("the last change of members is not certified yet");
     const auto next = traits.has_epochs ? TRY(fetch_next_members(client)) : chain::MemberSet{};
     if (!has_any_of(members, stopping) && !has_any_of(next, stopping))
@@ -130,7 +136,7 @@ Result<StopVerdict> fetch_stop_verdict(RpcClient& client, const std::set<NodeId>
             .outcome = StopOutcome::yes,
             .why = fmt::format("the quorum does not include {}", stopping_text(stopping))};
     if (traits.is_private) return judge_private_members(status, members, stopping);
-    if (!is_true_at(status, "/isMember") || field_at(status, "/notVoting") == nullptr)
+    if (!node.is_member || !status.contact || !status.contact->not_voting)
         return stop_is_unknown(
             "this node does not report which members vote, because it has no seat, or runs an "
             "older release");
@@ -150,11 +156,12 @@ std::set<std::filesystem::path> configs_below(const std::filesystem::path& paren
 
 Result<StopVerdict> judge_hosted_node(const std::filesystem::path& config_file) {
     const auto client = TRY(connect_to(OperatorConnection{.config = config_file.string()}));
-    const auto status = request_status(*client);
+    const auto status = client->fetch<StatusResponse>("holdfast_status");
     if (!status && status.error().is(RpcFailure::no_listener))
         return StopVerdict{.outcome = StopOutcome::yes, .why = "its node does not run"};
     if (!status) return std::unexpected(status.error());
-    return judge_stop_patiently(*client, {NodeId(number_at(*status, "/self"))});
+    if (!status->facts) return stop_is_unknown("its node reports no status: " + status->problem);
+    return judge_stop_patiently(*client, {status->facts->self});
 }
 
 }  // namespace

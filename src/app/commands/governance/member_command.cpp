@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include "app/client/connection.h"
-#include "app/client/json_at.h"
 #include "app/commands/governance/member_options.h"
 #include "app/config/keys.h"
 #include "app/config/print.h"
@@ -41,24 +40,18 @@ json::array observers_json(const std::vector<chain::Member>& observers) {
 
 Result<ExitCode> list_members(const MemberArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
-    auto response = TRY(client->call("holdfast_members"));
+    auto listed = TRY(client->fetch<MembersResponse>("holdfast_members"));
     const auto observers = TRY(fetch_observers(*client));
-    if (json::object* out = response.if_object())
-        out->emplace("observers", observers_json(observers));
-    if (options.json) return print_json(response);
-    const json::value* members = field_at(response, "/members");
-    if (members == nullptr || !members->is_array())
-        return fail(errc::rpc_malformed, "the answer contains no members");
+    listed.whole.emplace("observers", observers_json(observers));
+    if (options.json) return print_json(listed.whole);
     print_out("{:<4} {:<22} {:>6}  {}\n", "id", "endpoint", "weight", "operator");
-    for (const json::value& member : members->as_array()) {
-        const auto account = fixed_from_hex<Address>(text_at(member, "/operatorAccount"));
-        print_out("{:<4} {:<22} {:>6}  {}\n", number_at(member, "/id"),
-                  chain::escaped_text(text_at(member, "/endpoint")), number_at(member, "/weight"),
-                  account ? crypto::with_checksum(*account) : "");
-        if (const std::string zone = text_at(member, "/zone"); !zone.empty())
-            print_out("     in zone {}\n", zone);
-        if (const uint64_t until = number_at(member, "/awayUntil"); until != 0)
-            print_out("     may be away until {}\n", utc_text(until * 1000));
+    for (const MembersResponse::Entry& one : listed.members) {
+        const chain::Member& member = one.member;
+        print_out("{:<4} {:<22} {:>6}  {}\n", member.id.value, chain::escaped_text(member.endpoint),
+                  member.weight, crypto::with_checksum(member.operator_account));
+        if (!one.zone.empty()) print_out("     in zone {}\n", one.zone);
+        if (one.away_until != 0)
+            print_out("     may be away until {}\n", utc_text(one.away_until * 1000));
     }
     for (const chain::Member& one : observers)
         print_out("{:<4} {:<20} observer  {}\n", one.id.value, chain::escaped_text(one.endpoint),

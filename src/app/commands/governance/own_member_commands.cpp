@@ -9,7 +9,6 @@
 #include "app/client/connection.h"
 #include "app/client/contract_client.h"
 #include "app/client/fetch_status.h"
-#include "app/client/json_at.h"
 #include "app/client/member_changes.h"
 #include "app/commands/governance/can_stop.h"
 #include "app/commands/governance/stake_holdings.h"
@@ -162,13 +161,13 @@ Result<ExitCode> set_zone(const OwnArguments& options) {
 
 /// Empty if enough members keep old blocks after this change.
 std::string capacity_warning(RpcClient& client, const OwnArguments& options) {
-    const auto status = client.call("holdfast_status");
+    const auto status = client.fetch<StatusResponse>("holdfast_status");
     auto notes = fetch_notes(client);
     const auto own = std::ranges::find(notes, NodeId(options.id), &ledger::MemberNote::id);
     const auto members = fetch_members(client);
-    if (!status || !members || own == notes.end()) return {};
+    if (!status || !status->facts || !members || own == notes.end()) return {};
     own->capacity_gb = options.gigabytes;
-    const auto engine = chain::engine_kind_from(text_at(*status, "/engine"));
+    const auto engine = chain::engine_kind_from(status->facts->engine);
     const auto code = engine ? archive::code_for(*members, *engine) : std::nullopt;
     return code ? low_capacity_warning(*code, notes) : "";
 }
@@ -187,29 +186,27 @@ Result<ExitCode> set_capacity(const OwnArguments& options) {
 /// The time that the next block will have, in seconds. The newest block of an idle ledger may be a
 /// minute old, so the members' common clock counts too, if the node knows it.
 Result<uint64_t> fetch_ledger_time(RpcClient& client) {
-    const auto status = TRY(fetch_status(client));
-    int64_t time_ms = signed_number_at(status, "/head/timeMs");
-    if (field_at(status, "/clockAheadMs") != nullptr)
-        time_ms = std::max(time_ms, signed_number_at(status, "/clockMs") -
-                                        signed_number_at(status, "/clockAheadMs"));
+    const auto status = TRY(fetch_whole_status(client));
+    const StatusResponse::Facts& node = status.facts.value();
+    auto time_ms = static_cast<int64_t>(node.head.time_ms);
+    if (status.contact && node.clock_ms)
+        time_ms = std::max(time_ms,
+                           static_cast<int64_t>(*node.clock_ms) - status.contact->clock_ahead_ms);
     return static_cast<uint64_t>(time_ms) / 1000;
 }
 
 /// The end of the member's last absence; 0: it has announced none.
 Result<uint64_t> fetch_away_until(RpcClient& client, NodeId member) {
-    const auto listed = TRY(client.call("holdfast_members"));
-    for (const boost::json::value& one : list_at(listed, "/members"))
-        if (number_at(one, "/id") == member.value) return number_at(one, "/awayUntil");
-    return 0;
+    const auto listed = TRY(client.fetch<MembersResponse>("holdfast_members"));
+    const MembersResponse::Entry* own = listed.find(member);
+    return own == nullptr ? 0 : own->away_until;
 }
 
 // Of two announcements that passed the first check together, the later one sees the earlier one
 // here. A linearizable read also does so behind a load balancer.
 StopVerdict judge_after_announcement(RpcClient& client, NodeId member) {
-    client.read_surely(true);
-    StopVerdict verdict = judge_stop(client, {member});
-    client.read_surely(false);
-    return verdict;
+    const RpcClient::SureReads sure(client);
+    return judge_stop(client, {member});
 }
 
 Result<ExitCode> leave(const OwnArguments& options) {

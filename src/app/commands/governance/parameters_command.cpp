@@ -26,8 +26,8 @@ struct ParametersArguments {
 
 Result<ExitCode> show(const ParametersArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
-    const auto response = TRY(client->call("holdfast_parameters"));
-    if (options.json) return print_json(response);
+    const auto response = TRY(client->fetch<ParametersResponse>("holdfast_parameters"));
+    if (options.json) return print_json(response.whole);
     print_out("{}", parameters_text(response, true));
     return ExitCode::ok;
 }

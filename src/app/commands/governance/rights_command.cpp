@@ -146,8 +146,7 @@ Result<ExitCode> stamp(const RightsArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
     const auto chain_id = TRY(fetch_number(*client, "eth_chainId"));
     const auto nonce = TRY(options.nonce ? Result<uint64_t>(*options.nonce)
-                                         : fetch_number(*client, "eth_getTransactionCount",
-                                                        {to_hex0x(account.view()), "pending"}));
+                                         : fetch_nonce(*client, account, "pending"));
     const auto entry = TRY(make_stamp(
         *client, {.chain_id = chain_id, .sender = account, .nonce = nonce}, options.gas));
     const json::object shown{

@@ -40,18 +40,15 @@ Result<RulesSubject> draft_rules(const LedgerClient& client, const RulesArgument
 Result<ExitCode> show_rules(const RulesArguments& options) {
     const auto connected = connect_to(endpoints_of(options.connection));
     const auto response = TRY(fetch_rules(*connected));
-    if (options.json) return print_json(response);
-    print_out("rules {} apply; this node knows rules up to {}\n",
-              json::serialize(response.at("rules")), json::serialize(response.at("known")));
-    if (const std::string risk = risk_under({response.at("rules").to_number<uint64_t>()});
-        !risk.empty())
+    if (options.json) return print_json(response.whole);
+    print_out("rules {} apply; this node knows rules up to {}\n", response.in_force.number,
+              response.known.number);
+    if (const std::string risk = risk_under(response.in_force); !risk.empty())
         print_out("{}: vote for rules {}\n", risk, chain::final_rules.number);
-    for (const json::value& member : response.at("members").as_array()) {
-        const json::value& known = member.at("known");
-        print_out("node {}: {}\n", json::serialize(member.at("id")),
-                  known.is_null() ? "unknown; it is away, or runs the first release"
-                                  : "knows rules up to " + json::serialize(known));
-    }
+    for (const auto& [id, known] : response.members)
+        print_out("node {}: {}\n", id,
+                  known ? fmt::format("knows rules up to {}", *known)
+                        : "unknown; it is away, or runs the first release");
     return ExitCode::ok;
 }
 
@@ -63,7 +60,7 @@ Result<ExitCode> approve(const RulesArguments& options) {
     if (!chain::is_operator(client.members, account))
         return fail(errc::rules_bad_approval,
                     to_hex0x(account.view()) + " operates no member of this ledger");
-    const auto genesis = TRY(fetch_genesis_of(client));
+    const auto genesis = TRY(fetch_genesis_of(*client.rpc));
     print_err("{}", activated_contracts(genesis, client.rules, {options.number}));
     const auto signature = TRY(key.sign(digest_of(subject, {})));
     print_err(

@@ -7,13 +7,14 @@
 #include <fmt/ranges.h>
 
 #include "app/client/fetch_status.h"
-#include "app/client/json_at.h"
 #include "app/client/losses.h"
 #include "app/client/member_changes.h"
 #include "app/commands/governance/can_stop.h"
 #include "app/commands/governance/stake_holdings.h"
 #include "app/config/genesis_file.h"
+#include "app/config/print.h"
 #include "app/proposals/member_checks.h"
+#include "app/proposals/rules_checks.h"
 #include "chain/members/tolerance.h"
 #include "ledger/contracts/members/arrivals.h"
 #include "ledger/contracts/members/validators.h"
@@ -29,19 +30,12 @@ std::set<NodeId> ids_of(const chain::MemberSet& set) {
     return ids;
 }
 
-Result<chain::Genesis> fetch_stake_genesis(RpcClient& client) {
-    const auto response = TRY(client.call("holdfast_genesis"));
-    const boost::json::value* file = field_at(response, "/genesis");
-    if (file == nullptr) return fail(errc::rpc_malformed, client.url());
-    return chain::parse_genesis(boost::json::serialize(*file));
-}
-
 }  // namespace
 
 Result<std::optional<std::set<NodeId>>> fetch_expected(RpcClient& client) {
-    const auto rules = client.call("holdfast_rules");
-    if (!rules || !chain::RuleSet{number_at(*rules, "/rules")}.seats_only_arrived())
-        return std::nullopt;
+    const auto rules = client.fetch<RulesResponse>("holdfast_rules");
+    if (!rules && rules.error().is(RpcFailure::unknown_method)) return std::nullopt;
+    if (!TRY(rules).in_force.seats_only_arrived()) return std::nullopt;
     const auto response =
         TRY(query_contract(client, ledger::validators_address(), ledger::encode_expected_call()));
     const auto expected = ledger::read_members(response);
@@ -112,7 +106,7 @@ ledger::Candidates moved(ledger::Candidates candidates, const StakeMove& move) {
 }
 
 Result<std::optional<chain::MemberSet>> fetch_seats_by_stake(RpcClient& client) {
-    const auto genesis = TRY(fetch_stake_genesis(client));
+    const auto genesis = TRY(fetch_genesis_of(client));
     if (!genesis.has_stakes()) return std::nullopt;
     const auto candidates = TRY(fetch_candidates(client));
     const auto expected = TRY(fetch_expected(client));
@@ -124,9 +118,11 @@ Result<StakeForecast> fetch_forecast(RpcClient& client, const Address& account, 
     if (move.from) {  // an account can move only its own stake
         const auto held = TRY(query_contract(client, ledger::staking_address(),
                                              ledger::encode_holding_call(*move.from, account)));
-        move.value = std::min(move.value, ledger::read_holding(held).value_or(U256{}));
+        const auto worth = ledger::read_holding(held);
+        if (!worth) return fail(errc::rpc_malformed, client.url());
+        move.value = std::min(move.value, *worth);
     }
-    const auto genesis = TRY(fetch_stake_genesis(client));
+    const auto genesis = TRY(fetch_genesis_of(client));
     const auto expected = TRY(fetch_expected(client));
     std::set<NodeId> waiting = expected.value_or(std::set<NodeId>{});
     const chain::MemberSet now = seats_by_stake(candidates, genesis.bft, waiting);
@@ -151,10 +147,13 @@ Result<StakeForecast> fetch_forecast(RpcClient& client, const Address& account, 
 
 Status check_quorum_after(RpcClient& client, const StakeForecast& forecast) {
     if (forecast.after.members.empty()) return {};  // then the present members stay
-    const auto status = TRY(fetch_status(client));
+    const auto status = TRY(fetch_whole_status(client));
+    if (!status.contact)
+        print_err(
+            "holdfast: this node does not report which members are missing, so it is unknown "
+            "whether the ledger keeps its quorum\n");
     const Absences absences = TRY(fetch_absences(client, status));
-    std::set<NodeId> gone;
-    for (const auto& [id, cause] : absences) gone.insert(id);
+    const std::set<NodeId> gone = absent_ids(absences);
     const auto is_live = [&gone](const chain::MemberSet& members) {
         return chain::is_live_without(gone, members, chain::EngineKind::bft);
     };

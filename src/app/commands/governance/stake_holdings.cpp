@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "app/client/json_at.h"
+#include "app/config/print.h"
 #include "ledger/contracts/abi.h"
 #include "ledger/contracts/staking/staking.h"
 
@@ -28,7 +28,7 @@ namespace {
 
 /// Candidates from which the account took everything back. They may no longer be in the list, but
 /// still have to pay it out.
-std::set<NodeId> once_left(RpcClient& client, const Address& account) {
+Result<std::set<NodeId>> once_left(RpcClient& client, const Address& account) {
     const Hash32 event = ledger::abi::topic("Unstaked(uint64,address,uint256,uint64)");
     const Hash32 by = ledger::abi::word_of(account);
     const json::object filter{
@@ -36,11 +36,19 @@ std::set<NodeId> once_left(RpcClient& client, const Address& account) {
         {"fromBlock", "earliest"},
         {"topics", json::array{to_hex0x(event.view()), nullptr, to_hex0x(by.view())}}};
     std::set<NodeId> ids;
-    const auto logs = client.call("eth_getLogs", {filter});
-    if (!logs || !logs->is_array()) return ids;  // the node may no longer have the old blocks
-    for (const json::value& log : logs->get_array())
-        if (const auto* id = field_at(log, "/topics/1"); id != nullptr)
-            if (const auto number = quantity_of(*id)) ids.insert(NodeId(number->low64()));
+    const auto logs = client.fetch<std::vector<LogResponse>>("eth_getLogs", {filter});
+    if (!logs && logs.error().code != errc::rpc_refused) return std::unexpected(logs.error());
+    if (!logs) {
+        print_err(
+            "holdfast: withdrawals from former candidates may be missing below, because this "
+            "node does not search all old blocks: {}\n",
+            logs.error().detail);
+        return ids;
+    }
+    for (const LogResponse& one : *logs) {
+        if (one.log.topics.size() < 2) return fail(errc::rpc_malformed, "a log names no candidate");
+        ids.emplace(U256::from_big_endian(one.log.topics[1].view()).value().low64());
+    }
     return ids;
 }
 
@@ -48,7 +56,7 @@ std::set<NodeId> once_left(RpcClient& client, const Address& account) {
 
 Result<Holdings> fetch_holdings(RpcClient& client, const Address& account) {
     const auto candidates = TRY(fetch_candidates(client));
-    std::set<NodeId> ids = once_left(client, account);
+    std::set<NodeId> ids = TRY(once_left(client, account));
     for (const ledger::Candidate& one : candidates.all) ids.insert(one.member.id);
     const std::vector<NodeId> ordered_ids(ids.begin(), ids.end());
     std::vector<Bytes> calls;
