@@ -148,16 +148,19 @@ Result<Bytes> read_file(const std::filesystem::path& path, size_t bytes_max) {
     if (::fstat(file.fd(), &about) != 0) return fail_at(errc::cannot_read, path);
     if (!S_ISREG(about.st_mode) && !S_ISFIFO(about.st_mode) && !S_ISCHR(about.st_mode))
         return fail_at(errc::cannot_read, path, "not a file");
+    const auto too_large = [&] {
+        return fail_at(errc::cannot_read, path, fmt::format("larger than {} bytes", bytes_max));
+    };
+    if (static_cast<size_t>(about.st_size) > bytes_max) return too_large();
     // The size from stat may be zero (pipes, /proc) or change meanwhile: read to the end.
     Bytes bytes;
-    bytes.reserve(std::min(static_cast<size_t>(about.st_size), bytes_max));
+    bytes.reserve(static_cast<size_t>(about.st_size));
     std::array<uint8_t, 65536> chunk{};
     for (;;) {
         const ssize_t got = retry([&] { return ::read(file.fd(), chunk.data(), chunk.size()); });
         if (got < 0) return fail_at(errc::cannot_read, path);
         if (got == 0) return bytes;
-        if (bytes.size() + static_cast<size_t>(got) > bytes_max)
-            return fail_at(errc::cannot_read, path, fmt::format("larger than {} bytes", bytes_max));
+        if (bytes.size() + static_cast<size_t>(got) > bytes_max) return too_large();
         append(bytes, ByteView(chunk).first(static_cast<size_t>(got)));
     }
 }

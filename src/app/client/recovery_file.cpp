@@ -2,6 +2,7 @@
 #include "app/client/recovery_file.h"
 
 #include <algorithm>
+#include <fstream>
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
@@ -31,6 +32,16 @@ struct SavedPlan {
 };
 
 }  // namespace
+
+bool is_large_and_no_plan(const fs::path& file) {
+    constexpr std::streamsize start_bytes = 1 << 16;
+    std::error_code error;
+    if (fs::file_size(file, error) <= proposal_file_bytes_max || error) return false;
+    std::string start(start_bytes, '\0');
+    // If the file cannot be read, the caller's own attempt reports why.
+    return std::ifstream(file, std::ios::binary).read(start.data(), start_bytes) &&
+           !start.contains(fmt::format("\"{}\"", recovery_format));
+}
 
 void RecoveryFile::add(const crypto::RecoverableSignature& approval) {
     auto& all = decision().approvals;
@@ -64,6 +75,8 @@ Status write_recovery_file(const std::filesystem::path& file, const RecoveryFile
 
 Result<RecoveryFile> read_recovery_file(const std::filesystem::path& file) {
     const Errc malformed = node::errc::recovery_malformed;
+    if (is_large_and_no_plan(file))
+        return storage::fail_at(malformed, file, "not written by `holdfast recover plan`");
     const auto bytes = TRY(storage::read_file(file, recovery_bytes_max));
     const auto text = TRY(saved_text(text_of(bytes), malformed));
     auto saved = TRY(decode_text<SavedPlan>(text, file.string(), malformed));

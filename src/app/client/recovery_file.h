@@ -15,7 +15,12 @@ inline constexpr Errc recovery_no_operator{"recovery.no_operator"};  ///< not ev
 }  // namespace errc
 
 inline constexpr std::string_view recovery_format = "holdfast/recovery/v1";
-inline constexpr size_t recovery_bytes_max = size_t{1} << 30;
+/// A plan can contain blocks. Every other file that operators sign is small.
+inline constexpr size_t recovery_bytes_max = size_t{1} << 30,
+                        proposal_file_bytes_max = size_t{2} << 20;
+/// Whether a file is too large for a proposal, and does not begin like a recovery plan. It reads
+/// only the file's start, because a tree of JSON needs up to thirty times the memory of its text.
+bool is_large_and_no_plan(const std::filesystem::path& file);
 
 struct RecoveryFile {
     node::RecoveryPlan recovery;

@@ -7,6 +7,7 @@ namespace holdfast::app::errc {
 
 inline constexpr Errc proposal_unknown{"proposal.unknown"};  ///< no such id, or several
 inline constexpr Errc proposal_bad_file{"proposal.bad_file"};
+inline constexpr Errc proposal_file_too_large{"proposal.file_too_large"};
 inline constexpr Errc proposal_other_ledger{"proposal.other_ledger"};
 inline constexpr Errc proposal_no_operator{"proposal.no_operator"};
 inline constexpr Errc proposal_unsupported{"proposal.unsupported"};  ///< by these rules, or kind

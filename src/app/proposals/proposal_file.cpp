@@ -103,6 +103,7 @@ Result<ProposalFile> read_proposal_file(const std::string& path) {
     if (std::error_code error; !std::filesystem::exists(path, error) && !error)
         return fail(errc::proposal_bad_file,
                     path + ": there is no such file. An id begins with 0x, and is in lower case");
+    if (is_large_and_no_plan(path)) return fail(errc::proposal_file_too_large, path);
     const auto bytes = TRY(storage::read_file(path, recovery_bytes_max));
     const auto tree = parse_saved_json(text_of(bytes));
     if (tree && format_of(*tree) == recovery_format)

@@ -54,7 +54,7 @@ std::string proposal_file_text(const ProposalFile& file);
 Result<ProposalFile> parse_proposal_file(std::string_view saved);
 
 /// Merges one or more copies, and keeps the review of the first. Errors: errc::proposal_bad_file,
-/// those of read_recovery_file.
+/// errc::proposal_file_too_large, those of read_recovery_file.
 Result<ProposalFile> read_proposal_files(const std::vector<std::string>& paths);
 /// Errors: those of storage.
 Status write_proposal_file(const std::string& path, const ProposalFile& file);

@@ -4,8 +4,10 @@
 #include <gtest/gtest.h>
 
 #include "app/config/keys.h"
+#include "app/config/testing/test_folder.h"
 #include "app/proposals/errors.h"
 #include "app/proposals/proposal_report.h"
+#include "storage/files.h"
 
 namespace holdfast::app {
 namespace {
@@ -103,6 +105,26 @@ TEST(ProposalFile, IsReadAsSavedOrRefusedWithTheCause) {
     EXPECT_TRUE(refusal("[]").contains("not a proposal"));
     text.at(text.find("5000000000")) = '1';
     EXPECT_TRUE(refusal(text).contains("not what would be signed"));
+}
+
+TEST(ProposalFile, WithoutItsListOfResponsesIsDamaged) {
+    std::string text = proposal_file_text(unsigned_file(all_subjects().front()));
+    text.at(text.find("\"answers\"") + 1) = 'A';
+    EXPECT_EQ(parse_proposal_file(text).error().code, errc::proposal_bad_file);
+}
+
+TEST(ProposalFile, IsLargeOnlyIfItBeginsLikeARecoveryPlan) {
+    const TestFolder folder;
+    const auto refusal = [&](std::string text, size_t bytes) {
+        text.resize(bytes, ' ');
+        EXPECT_TRUE(storage::write_file(folder / "file", view_of(text), 0644));
+        return read_proposal_files({folder / "file"}).error().code;
+    };
+    EXPECT_EQ(refusal("[]", proposal_file_bytes_max), errc::proposal_bad_file);
+    EXPECT_EQ(refusal("[]", proposal_file_bytes_max + 1), errc::proposal_file_too_large);
+    EXPECT_TRUE(read_recovery_file(folder / "file").error().detail.contains("not written by"));
+    EXPECT_EQ(refusal(R"({"format": "holdfast/recovery/v1"})", proposal_file_bytes_max + 1),
+              node::errc::recovery_malformed);
 }
 
 TEST(ProposalReport, PrintsNoControlCharacters) {
