@@ -128,3 +128,17 @@ it("operators decide with offline keys, where only readers may read", async () =
     await assert.rejects(proposals.json("send p.json 1.json"), /not copies of one proposal/);
     await assert.rejects(proposals.json("show 0x12345678"), /proposal\.unknown/);
 });
+
+it("a removal that waits for the end of the epoch is shown with its block", async (t) => {
+    const init = ["--dev", "--epoch-blocks", "5000"];
+    const own = await Cluster.create(t, { nodes: 2, engine: "bft", init });
+    const operators = new Proposals(own.folder, own.nodes);
+    const { id } = await operators.json("new remove-member --id 2", 1);
+    const leaves = /member 2 leaves after block 5000/;
+    assert.match((await operators.json(`approve ${id}`, 2)).reason, leaves);
+    for (const line of ["member list", "proposals list", `proposals show ${id}`]) {
+        assert.match(await operators.run(line), leaves);
+    }
+    const { leaving } = JSON.parse(await operators.run("member list --json"));
+    assert.deepEqual(leaving, [{ id: 2, boundary: 5000 }]);
+});

@@ -113,6 +113,20 @@ Result<MemberChanges> fetch_changes(RpcClient& client) {
     return changes;
 }
 
+Result<std::map<NodeId, Height>> fetch_pending_removals(RpcClient& client) {
+    const auto decided =
+        TRY(query_if_offered(client, ledger::encode_pending_call(), ledger::read_pending));
+    std::map<NodeId, Height> removals;
+    for (const ledger::PendingChange& one : decided.changes)
+        if (one.action == Action::remove) removals[one.member.id] = decided.boundary;
+    return removals;
+}
+
+std::string removal_text(NodeId member, Height last_block) {
+    return fmt::format("member {} leaves after block {}, the last of this epoch", member,
+                       last_block);
+}
+
 std::vector<ledger::MemberNote> fetch_notes(RpcClient& client) {
     const auto response =
         query_contract(client, ledger::validators_address(), ledger::encode_notes_call());

@@ -26,6 +26,11 @@ CallResult<chain::MemberSet> fetch_members(RpcClient& client);
 /// None before rules 8.
 Result<std::vector<chain::Member>> fetch_observers(RpcClient& client);
 Result<MemberChanges> fetch_changes(RpcClient& client);
+/// The members whose removal is decided and waits for the end of the epoch, each with its last
+/// block.
+Result<std::map<NodeId, Height>> fetch_pending_removals(RpcClient& client);
+/// "member 4 leaves after block 256, the last of this epoch".
+std::string removal_text(NodeId member, Height last_block);
 /// Empty if the ledger has none.
 std::vector<ledger::MemberNote> fetch_notes(RpcClient& client);
 chain::Zones fetch_zones(RpcClient& client);

@@ -220,6 +220,12 @@ Result<VoteProgress> fetch_progress(const LedgerClients& clients, const Subject&
         if (all.state == ProposalState::passed || one.state == ProposalState::voided)
             all = std::move(one);
     }
+    const auto change = change_of(subject);
+    const auto* removal = change ? std::get_if<chain::RemoveMember>(&*change) : nullptr;
+    if (removal == nullptr || all.state != ProposalState::passed) return all;
+    const auto pending = TRY(fetch_pending_removals(*clients.at(0).rpc));
+    if (pending.contains(removal->id))
+        all.reason = removal_text(removal->id, pending.at(removal->id));
     return all;
 }
 

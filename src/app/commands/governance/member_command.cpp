@@ -43,12 +43,19 @@ Result<ExitCode> list_members(const MemberArguments& options) {
     auto listed = TRY(client->fetch<MembersResponse>("holdfast_members"));
     const auto observers = TRY(fetch_observers(*client));
     listed.whole.emplace("observers", observers_json(observers));
+    const auto removals = TRY(fetch_pending_removals(*client));
+    json::array leaving;
+    for (const auto& [id, last_block] : removals)
+        leaving.push_back(json::object{{"id", id.value}, {"boundary", last_block.value}});
+    listed.whole.emplace("leaving", std::move(leaving));
     if (options.json) return print_json(listed.whole);
     print_out("{:<4} {:<22} {:>6}  {}\n", "id", "endpoint", "weight", "operator");
     for (const MembersResponse::Entry& one : listed.members) {
         const chain::Member& member = one.member;
         print_out("{:<4} {:<22} {:>6}  {}\n", member.id.value, chain::escaped_text(member.endpoint),
                   member.weight, crypto::with_checksum(member.operator_account));
+        if (removals.contains(member.id))
+            print_out("     {}\n", removal_text(member.id, removals.at(member.id)));
         if (!one.zone.empty()) print_out("     in zone {}\n", one.zone);
         if (one.away_until != 0)
             print_out("     may be away until {}\n", utc_text(one.away_until * 1000));

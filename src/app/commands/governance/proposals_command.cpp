@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "app/client/member_changes.h"
 #include "app/commands/links/link_decisions.h"
 #include "app/config/keys.h"
 #include "app/config/print.h"
@@ -86,6 +87,8 @@ Result<ExitCode> list_decisions(const ProposalsArguments& options) {
     for (const ListedProposal& one : all) print_out("{}", summary_report(one));
     if (all.empty())
         print_out("no proposal {}\n", options.only_waiting ? "waits for this operator" : "is open");
+    for (const auto& [id, last_block] : TRY(fetch_pending_removals(*client.rpc)))
+        print_out("decided: {}\n", removal_text(id, last_block));
     if (!client.rules.has_proposals())
         print_err("holdfast: under rules {}, the ledger knows only proposals about members\n",
                   client.rules.number);
