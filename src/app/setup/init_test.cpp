@@ -368,6 +368,48 @@ TEST_F(Init, AFounderMustBeTheOneThatGenesisLists) {
     EXPECT_EQ(init_found(node).error().code, errc::key_wrong_member);
 }
 
+// A ledger under rules 1, whose genesis has "rules": null.
+class NullRules : public Init {
+  protected:
+    void SetUp() override {
+        InitOptions given = options(1);
+        given.rules = 1;
+        ASSERT_TRUE(init_ledger(given));
+        hash = chain::genesis_hash(read_genesis(file()).value());
+        write_rules("null");
+    }
+    fs::path file() { return folder / "ledger/genesis.json"; }
+    fs::path data() { return config(1).path(config(1).data); }
+    void write_rules(std::string_view value) {
+        std::string text = chain::genesis_to_json(read_genesis(file()).value());
+        text.insert(text.find("\"engine\""), fmt::format("\"rules\": {}, ", value));
+        ASSERT_TRUE(storage::write_file(file(), view_of(text), 0644));
+    }
+    Hash32 hash;
+};
+
+TEST_F(NullRules, AreRefusedForANewLedgerWithARepairThatKeepsTheHash) {
+    fs::remove_all(data());
+    const auto found = init_found(config(1));
+    ASSERT_FALSE(found);
+    EXPECT_EQ(found.error().code.name, "genesis.invalid");
+    EXPECT_TRUE(found.error().detail.contains("holdfast.rules: null means rules 1"));
+    EXPECT_FALSE(fs::exists(data()));
+    write_rules("1");
+    EXPECT_EQ(init_found(config(1)).value(), hash);
+}
+
+TEST_F(NullRules, LetAnExistingLedgerOpenJoinRestartAndRejoin) {
+    EXPECT_EQ(chain::genesis_hash(read_genesis(file()).value()), hash);
+    EXPECT_TRUE(verify_data(config(1))->is_sound());
+    EXPECT_TRUE(init_join({.out = folder / "second", .genesis = file(), .id = 2}));
+    fs::remove_all(journal_folder(data()));
+    const auto restarted = refound(config(1), {});
+    EXPECT_TRUE(restarted) << describe(restarted.error());
+    fs::remove_all(data());
+    EXPECT_TRUE(init_rejoin(config(1), Discard::nothing));
+}
+
 // All disks are lost: each member gets the same store, and runs this command.
 class Restart : public Init {
   protected:

@@ -202,7 +202,14 @@ void parse_engine(GenesisDiagnostics& diagnostics, GenesisFields& holdfast, Gene
 void parse_holdfast(GenesisDiagnostics& diagnostics, const Json& json, Genesis& genesis) {
     GenesisFields fields(diagnostics, json, "holdfast");
     parse_engine(diagnostics, fields, genesis);
-    fields.number("rules", genesis.rules.number);
+    if (fields.take("rules") != nullptr)
+        fields.number("rules", genesis.rules.number);
+    else if (json.find("rules") != nullptr)
+        diagnostics.refuse_before_start(
+            "holdfast.rules",
+            fmt::format("null means rules 1, which run no contracts. For a new ledger, write {}. "
+                        "If the ledger already runs, write 1, which keeps the genesis hash",
+                        final_rules.number));
     fields.boolean("dev", genesis.dev);
     fields.boolean("allowUnprotected", genesis.allow_unprotected);
     fields.number("transactionGasMax", genesis.transaction_gas_max);
