@@ -75,8 +75,10 @@ class Scanner {
             return decide(Finding::unsupported,
                           fmt::format("format version {} where this program knows {}",
                                       header.version, format_version));
-        if (header.identity.genesis != identity_.genesis)
+        if (header.identity.genesis != identity_.genesis) {
+            result_.newest_header = header;
             return decide(Finding::wrong_genesis, to_hex0x(header.identity.genesis.view()));
+        }
         if (header.identity.node != identity_.node) {
             result_.newest_header = header;
             return decide(Finding::wrong_node, fmt::format("{}", header.identity.node));

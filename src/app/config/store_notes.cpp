@@ -72,6 +72,8 @@ Status write_store_notes(const std::filesystem::path& data, const StoreNotes& no
     const Bytes content = out.take();
     Bytes file = to_bytes(crypto::sha256(content).view());
     file.insert(file.end(), content.begin(), content.end());
+    // A node calls this every few seconds, and each write costs two syncs.
+    if (storage::read_file(data / store_notes_name, file.size()) == file) return {};
     return storage::write_file(data / store_notes_name, file, 0644);
 }
 

@@ -14,6 +14,7 @@
 #include "app/config/genesis_file.h"
 #include "app/config/keys.h"
 #include "app/config/node_keys.h"
+#include "app/config/store_notes.h"
 #include "app/config/testing/test_folder.h"
 #include "app/setup/init_refound.h"
 #include "app/setup/new_genesis.h"
@@ -366,6 +367,18 @@ TEST_F(Init, AFounderMustBeTheOneThatGenesisLists) {
     EXPECT_EQ(init_found(node).error().code, errc::not_a_member);
     node.id = 1;
     EXPECT_EQ(init_found(node).error().code, errc::key_wrong_member);
+}
+
+TEST_F(Init, StoreNotesAreWrittenOnlyIfTheyDiffer) {
+    const fs::path file = folder / "store-notes", first = folder / "first";
+    StoreNotes notes;
+    ASSERT_TRUE(write_store_notes(file.parent_path(), notes));
+    fs::create_hard_link(file, first);
+    ASSERT_TRUE(write_store_notes(file.parent_path(), notes));
+    EXPECT_TRUE(fs::equivalent(file, first));
+    notes.journal.incarnation = 7;
+    ASSERT_TRUE(write_store_notes(file.parent_path(), notes));
+    EXPECT_EQ(read_store_notes(file.parent_path()).value().value().journal.incarnation, 7U);
 }
 
 // A ledger under rules 1, whose genesis has "rules": null.
