@@ -321,13 +321,15 @@ Result<std::string> init_rejoin(const Config& config, Discard discard, const fs:
     const auto lock = TRY(storage::FolderLock::take(data));
 
     TRY(storage::finish_move(store_folder(data)));
-    if (discard != Discard::nothing || !TRY(has_sound_store(data))) {
+    const bool discards = discard != Discard::nothing;
+    if (discards || !TRY(has_sound_store(data))) {
         const fs::path draft = storage::draft_of(store_folder(data), "rejoining");
         std::error_code ignored;
         fs::remove_all(draft, ignored);
         const Status created = create_store(draft, genesis, state);
-        const auto replaced = created ? replace_store(config, genesis, draft, discard)
-                                      : std::unexpected(created.error());
+        const auto replaced =
+            created ? replace_store(config, genesis, draft, discard, /*may_be_sound=*/discards)
+                    : std::unexpected(created.error());
         fs::remove_all(draft, ignored);
         if (!replaced) return std::unexpected(replaced.error());
         return "the store begins at genesis, and will be fetched from the other members. " +

@@ -49,7 +49,7 @@ std::optional<Hash32> other_instance_of(const fs::path& folder, const Hash32& ex
     if (!device) return std::nullopt;
     const journal::Scan found = journal::scan(**device, {.genesis = expected, .node = {}});
     if (found.finding != journal::Finding::wrong_genesis) return std::nullopt;
-    return fixed_from_hex<Hash32>(found.note);
+    return found.newest_header.identity.genesis;
 }
 
 /// Whether the ledger of `store` has made a block after it left this instance. The operators have

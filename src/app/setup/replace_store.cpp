@@ -51,8 +51,8 @@ std::unexpected<Error> fail_to_keep(Errc code, std::string_view why) {
 journal::Scan scan_any_instance(const env::ByteDevice& device, const journal::Identity& first) {
     journal::Scan found = journal::scan(device, first);
     if (found.finding != journal::Finding::wrong_genesis) return found;
-    const Hash32 instance = fixed_from_hex<Hash32>(found.note).value_or(first.genesis);
-    return journal::scan(device, {.genesis = instance, .node = first.node});
+    return journal::scan(device,
+                         {.genesis = found.newest_header.identity.genesis, .node = first.node});
 }
 
 /// Whether the notes have a recovery that came after `instance`.
@@ -134,12 +134,12 @@ Result<bool> has_sound_store(const fs::path& data) {
 }
 
 Result<ReplacedStore> replace_store(const Config& config, const chain::Genesis& genesis,
-                                    const fs::path& draft, Discard discard) {
+                                    const fs::path& draft, Discard discard, bool may_be_sound) {
     const fs::path data = config.path(config.data);
     TRY(storage::finish_move(store_folder(data)));
     ReplacedStore result;
     std::optional<StoreNotes> of_old;
-    if (const auto old = open_sound_store(data); old && *old != nullptr) {
+    if (const auto old = may_be_sound ? open_sound_store(data) : nullptr; old && *old != nullptr) {
         result.old_head = ledger::reader_at_head(**old).head();
         of_old = notes_of(**old);
     }

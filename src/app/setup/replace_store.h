@@ -23,7 +23,9 @@ struct ReplacedStore {
 /// Discard::everything, the journal is set aside too. Errors: journal::errc::wrong_node,
 /// wrong_genesis and unsupported, and ledger::errc::histories_conflict, if the journal is intact
 /// but does not fit the new store. The node's store and journal are then unchanged.
+/// `may_be_sound`: false if `has_sound_store` has just said no, which saves a second check.
 Result<ReplacedStore> replace_store(const Config& config, const chain::Genesis& genesis,
-                                    const std::filesystem::path& draft, Discard discard);
+                                    const std::filesystem::path& draft, Discard discard,
+                                    bool may_be_sound = true);
 
 }  // namespace holdfast::app
