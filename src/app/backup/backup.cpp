@@ -1,10 +1,13 @@
 // Writes a backup, in an order in which a crash leaves nothing that looks complete.
 #include "app/backup/backup.h"
 
+#include <atomic>
+#include <future>
+#include <thread>
+
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "app/backup/all_cores.h"
 #include "app/backup/old_blocks.h"
 #include "app/client/responses.h"
 #include "app/config/data_folder.h"
@@ -260,6 +263,24 @@ std::string size_text(uint64_t bytes) {
     if (bytes < kilobyte) return fmt::format("{} bytes", bytes);
     if (bytes < megabyte) return fmt::format("{} kB", bytes / kilobyte);
     return fmt::format("{:.1f} MB", static_cast<double>(bytes) / megabyte);
+}
+
+// Each thread takes the next job when it is free, so jobs may differ in length.
+void on_all_cores(size_t count, const std::function<void(size_t)>& job) {
+    std::atomic<size_t> next = 0;
+    const auto work = [&] {
+        for (size_t number = next++; number < count; number = next++) job(number);
+    };
+    const size_t threads = std::min<size_t>(count, std::thread::hardware_concurrency());
+    std::vector<std::future<void>> helpers;  // their destructors wait
+    try {
+        while (helpers.size() + 1 < threads)
+            helpers.push_back(std::async(std::launch::async, work));
+    } catch (const std::system_error&) {  // NOLINT(bugprone-empty-catch)
+        // No more threads are allowed: the others do all jobs.
+    }
+    work();
+    for (std::future<void>& helper : helpers) helper.get();
 }
 
 }  // namespace holdfast::app

@@ -68,4 +68,8 @@ bool is_unfinished(const std::filesystem::path& folder);
 /// "12.3 MB", "40 kB" or "999 bytes".
 std::string size_text(uint64_t bytes);
 
+/// Calls `job` for each number below `count`, the lowest first, and returns when all have ended.
+/// The caller's thread works too, so this also succeeds where no thread can be started.
+void on_all_cores(size_t count, const std::function<void(size_t)>& job);
+
 }  // namespace holdfast::app

@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "app/backup/all_cores.h"
+#include "app/backup/backup.h"
 #include "app/backup/backup_file.h"
 #include "app/backup/vault.h"
 #include "app/config/data_folder.h"

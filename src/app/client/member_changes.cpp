@@ -56,6 +56,11 @@ json::object json_of(const ledger::PendingChange& change) {
     return out;
 }
 
+std::string tolerance_phrase(size_t borne, size_t all, std::string_view what) {
+    return fmt::format("{} of {} {}{}", borne == 0 ? "none" : fmt::format("any {}", borne), all,
+                       what, all == 1 ? "" : "s");
+}
+
 template <class Parsed>
 Result<Parsed> understood(const RpcClient& client, std::optional<Parsed> response) {
     if (response) return std::move(*response);
@@ -242,6 +247,24 @@ Status check_remaining_quorum(const MemberChanges& changes, const ledger::Pendin
     return fail(errc::too_few_left,
                 fmt::format("{} of the {} remaining members are away: {}", absent.size(),
                             then.members.size(), fmt::join(absent, ", ")));
+}
+
+std::string losses_text(const chain::MemberSet& now, const chain::MemberSet& then,
+                        chain::EngineKind engine, const chain::Zones& zones) {
+    if (now.members == then.members) return {};
+    const auto borne = [engine](const chain::MemberSet& set) {
+        return chain::tolerance_of(set, engine).failing;
+    };
+    const auto set_text = [&](const chain::MemberSet& set) {
+        std::string text = tolerance_phrase(borne(set), set.members.size(), "member");
+        if (!zones.empty())
+            text += " or " + tolerance_phrase(chain::tolerance_of(set, engine, zones).failing,
+                                              chain::count_zones(set, zones), "zone");
+        return text;
+    };
+    return fmt::format(
+        "the ledger can lose {} now, and {} after this change{}", set_text(now), set_text(then),
+        borne(then) < borne(now) ? ": if one more is away, the ledger may stop" : "");
 }
 
 std::string losses_text(const MemberChanges& changes, const ledger::PendingChange& proposed,

@@ -3,8 +3,7 @@
 #pragma once
 
 #include "app/client/contract_client.h"
-#include "app/client/losses.h"
-#include "chain/members/member.h"
+#include "chain/members/tolerance.h"
 #include "ledger/contracts/members/member_notes.h"
 #include "ledger/contracts/view_results.h"
 
@@ -60,6 +59,10 @@ inline constexpr Errc too_few_sign{"member.too_few_sign"};
 Status check_remaining_quorum(const MemberChanges& changes, const ledger::PendingChange& proposed,
                               const std::set<NodeId>& away, chain::EngineKind engine);
 
+/// How many members the ledger can lose `now` and `then`; empty if the members are the same.
+/// Mentions zones if any member has one.
+std::string losses_text(const chain::MemberSet& now, const chain::MemberSet& then,
+                        chain::EngineKind engine, const chain::Zones& zones = {});
 /// How many members the ledger can lose now, and after the change; empty if that changes none.
 std::string losses_text(const MemberChanges& changes, const ledger::PendingChange& proposed,
                         chain::EngineKind engine);

@@ -11,13 +11,12 @@
 #include "app/config/development.h"
 #include "app/config/genesis_file.h"
 #include "app/config/keys.h"
+#include "app/config/node_keys.h"
 #include "app/config/store_notes.h"
 #include "app/node/api_settings.h"
 #include "app/node/monitor.h"
-#include "app/node/report_key.h"
 #include "app/node/restored.h"
 #include "app/node/service_manager.h"
-#include "app/node/unused_memory.h"
 #include "app/node/whole_views.h"
 #include "app/private/synced_store.h"
 #include "gateway/gateway.h"
@@ -27,11 +26,16 @@
 #include "node/engines/engines.h"
 #include "node/reader_engine.h"
 #include "node/shared/withheld_keys.h"
+#include "pkcs11/errors.h"
 #include "storage/buffered_store.h"
 #include "storage/disk_space.h"
 #include "storage/piece_folder.h"
 #include "storage/placed_folder.h"
 #include "storage/rocks_store.h"
+
+// Weak, since sanitizers, tests and users of the library have other allocators than jemalloc.
+extern "C" [[gnu::weak]] int mallctl(const char* name, void* old_value, size_t* old_size,
+                                     void* new_value, size_t new_size);
 
 namespace holdfast::app {
 namespace {
@@ -42,6 +46,43 @@ constexpr size_t strangers_max = 48;
 constexpr uint64_t follower_bytes_per_second_max = 8 << 20;
 /// As often as members report their journals to each other.
 constexpr Duration store_notes_interval = 5s;
+
+// jemalloc returns a thread's freed pages to the system only while that thread keeps allocating. So
+// a thread that rests after a large job would keep them. Its own background thread would count
+// towards the machine's limit of threads. In these commands of jemalloc(3), 4096 means all arenas.
+constexpr const char* return_unused_pages = "arena.4096.purge";
+/// Only those that no thread has needed for some seconds.
+constexpr const char* return_idle_pages = "arena.4096.decay";
+
+void call_allocator(const char* command) {
+    if (mallctl != nullptr) mallctl(command, nullptr, nullptr, nullptr, 0);
+}
+
+/// The key of the account that pays for this node's reports. Null if the file is missing, because
+/// operators are advised to keep this key elsewhere. `is_used`: the ledger takes reports.
+Result<std::optional<crypto::AccountKey>> read_report_key(const Config& config, bool is_used,
+                                                          const Logger& logger) {
+    if (config.report_key.empty()) return std::nullopt;
+    if (is_in_device(config.report_key)) {
+        auto key = read_account_key(config.report_key);
+        if (key || key.error().code == pkcs11::errc::bad_pin) return key;
+        logger.warn("app", "the node runs without report_key: {}", describe(key.error()));
+        return std::nullopt;
+    }
+    const auto file = config.path(config.report_key);
+    TRY(check_access(file));
+    const auto key = read_account_key(file.string());
+    if (key) return *key;
+    std::error_code error;
+    if (std::filesystem::exists(file, error) || error) return std::unexpected(key.error());
+    if (is_used)
+        logger.warn("app",
+                    "{} is missing: if a member is dishonest, this node logs the evidence, but "
+                    "does not report it to the ledger. To report it, set report_key to the key of "
+                    "an account that can pay for that; to only log it, set it to \"\"",
+                    file.string());
+    return std::nullopt;
+}
 
 Status check_id_of_miner(NodeId self, const NodeKeys& keys) {
     const NodeId number = net::number_of(crypto::NodeKey(keys.transport).public_key());
@@ -113,7 +154,7 @@ Result<std::unique_ptr<RunningNode>> RunningNode::start(Config config, Logger lo
     TRY(running->open_storage());
     TRY(running->open_network());
     TRY(running->open_node(maker));
-    return_unused_memory();  // the whole journal was in memory
+    call_allocator(return_unused_pages);  // the whole journal was in memory
     TRY(running->open_api());
     return running;
 }
@@ -493,7 +534,7 @@ std::optional<Error> RunningNode::run() {
                           .space =
                               [this](const auto&... found) {
                                   on_free_space(found...);
-                                  return_idle_memory();
+                                  call_allocator(return_idle_pages);
                               }});
     monitor_->start({.backend = *adapter_,
                      .transport = *network_,

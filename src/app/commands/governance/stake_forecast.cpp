@@ -7,7 +7,6 @@
 #include <fmt/ranges.h>
 
 #include "app/client/fetch_status.h"
-#include "app/client/losses.h"
 #include "app/client/member_changes.h"
 #include "app/commands/governance/can_stop.h"
 #include "app/commands/governance/stake_holdings.h"

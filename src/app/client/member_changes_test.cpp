@@ -1,5 +1,5 @@
 // The warning before a change of the members.
-#include "app/client/losses.h"
+#include "app/client/member_changes.h"
 
 #include <gtest/gtest.h>
 
