@@ -11,6 +11,7 @@ export const payer_account = "0xa0Ee7A142d267C1f36714E4a8F75612F20a79720";
  * @typedef {object} Shown
  * @property {string} id
  * @property {string} state
+ * @property {string} reason
  * @property {{operator: string, verdict: string}[]} answers
  */
 
