@@ -154,6 +154,18 @@ TEST_F(IssuedAssetsTest, ListsComeInPagesAndKeepUniqueAssetsApart) {
     EXPECT_TRUE(page(true, UINT64_MAX).assets.empty());
 }
 
+TEST(AssetPages, AMalformedPageOrAnEmptyDescriptionIsNull) {
+    AssetPage page{.count = asset_page_max + 1, .assets = std::vector<Hash32>(asset_page_max)};
+    Bytes bytes = encode_asset_page(page);
+    EXPECT_EQ(decode_asset_page(bytes), page);
+    bytes.push_back(0);
+    EXPECT_FALSE(decode_asset_page(bytes));
+    page.assets.emplace_back();
+    EXPECT_FALSE(decode_asset_page(encode_asset_page(page))) << "more than fits a page";
+    EXPECT_FALSE(decode_asset_page(encode_asset_page({.count = 1, .assets = {{}, {}}})));
+    EXPECT_FALSE(decode_description({}));
+}
+
 TEST_F(IssuedAssetsTest, MalformedArgumentsAreRefused) {
     for (Bytes data : all_calls()) {
         data.push_back(0);
