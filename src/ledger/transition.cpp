@@ -12,7 +12,7 @@
 #include "ledger/contracts/block_hashes.h"
 #include "ledger/contracts/governance/parameters.h"
 #include "ledger/contracts/links/homes.h"
-#include "ledger/contracts/links/links_standstill.h"
+#include "ledger/contracts/links/links_work.h"
 #include "ledger/contracts/members/seat_recovered_members.h"
 #include "ledger/contracts/members/validators.h"
 #include "ledger/contracts/proposals/proposals.h"

@@ -14,7 +14,7 @@ using chain::BundleStatus;
 /// differently.
 bool awaits_refund(const ledger::StatusRecord& at_coordinator, uint64_t receiver_bit) {
     return at_coordinator.status == BundleStatus::committed && !at_coordinator.is_kept &&
-           (at_coordinator.counting & ~at_coordinator.reporters & receiver_bit) != 0;
+           (at_coordinator.total_keepers & ~at_coordinator.reporters & receiver_bit) != 0;
 }
 
 /// Whether the receiver has yet to reserve the money. links_accounts.h says when it does: a
@@ -23,7 +23,7 @@ bool awaits_refund(const ledger::StatusRecord& at_coordinator, uint64_t receiver
 bool is_unreserved(const ledger::StatusRecord& at_receiver, const OpenPayment& it,
                    uint64_t payer_bit) {
     if (at_receiver.status == BundleStatus::unknown) return true;
-    if (!at_receiver.is_late || it.payer_decides) return false;
+    if (!at_receiver.defers_reservation || it.payer_decides) return false;
     if (at_receiver.status == BundleStatus::preparing) return true;
     if (it.receiver_decides)
         return at_receiver.status == BundleStatus::aborted &&
@@ -64,7 +64,7 @@ OpenPayment payment_of(const chain::Bundle& bundle, const chain::Move& move,
                    .is_cleared = end.status == BundleStatus::unknown &&
                                  receiver.certified.time >= bundle.deadline};
     it.is_counted =
-        ledger::is_counted(bundle, move, (it.is_held() ? receiver : payer).newest.counting);
+        ledger::is_counted(bundle, move, (it.is_held() ? receiver : payer).newest.total_keepers);
     if (!it.is_held() && (it.at_payer != BundleStatus::committed || it.has_arrived())) return it;
     it.is_unreserved =
         !receiver.has_just_forgotten() && is_unreserved(receiver.newest, it, payer_bit);

@@ -183,7 +183,7 @@ TEST_F(RestartsWithOldBank, ADishonestCoordinatorMakesNoMoneySeemMissing) {
     }
     ASSERT_TRUE(judge.call(ann, encode_begin(bundle)));
     const U256 record =
-        ledger::encode_status({.status = chain::BundleStatus::committed, .counting = 3});
+        ledger::encode_status({.status = chain::BundleStatus::committed, .total_keepers = 3});
     genesis.alloc[ledger::links_address()] = {
         .balance = 1,
         .nonce = 0,

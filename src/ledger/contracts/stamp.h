@@ -6,7 +6,7 @@
 // is found before the wallet signs. A salt after the data would disturb the contract that reads
 // them. Searching for the transaction's own hash would need a signature for each try, and no wallet
 // does that.
-// wallet gives.
+//
 // The work covers chain id, sender and nonce, so it is valid for one transaction. It grows with the
 // gas limit, so a larger one has no advantage.
 #pragma once

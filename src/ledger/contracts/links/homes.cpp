@@ -155,7 +155,7 @@ Hash32 parts_account() {
     return name;
 }
 
-// Not metered, because older rules do not charge for these reads.
+// This reader costs no gas, because older rules do not charge for these reads.
 ReadSlot HomesStore::free_reader() const {
     return
         [&host = storage_.host()](const Hash32& key) { return host.storage(links_address(), key); };
@@ -165,7 +165,6 @@ Reason HomesStore::put_spread(const PartitionMap& spread, std::span<const uint64
                               chain::RuleSet rules) {
     const PartitionMap before = read_spread(reader());
     if (spread.number <= before.number) return "another decision came before";
-    if (spread.parts.size() > parts_max) return "too many parts";
     std::vector<placement::Keeper> keepers;
     for (size_t i = 0; i < spread.parts.size(); ++i) {
         const Part& part = spread.parts[i];

@@ -51,8 +51,8 @@ PartitionMap read_spread(const ReadSlot& read);
 bool is_part(const ReadSlot& read, const Hash32& ledger);
 
 struct Home {
-    Hash32 ledger;  ///< zero: accounts are not spread
-    bool is_chosen = false;
+    Hash32 ledger;           ///< zero: accounts are not spread
+    bool is_chosen = false;  ///< the account chose this ledger, so no decision moves it
 };
 /// `state`: the account's state here. Before rules 6, an account without money that had sent from
 /// here counted as elsewhere, and as back once it was paid.
@@ -81,20 +81,22 @@ bool is_own_code(ByteView code);
 /// The name under which money on other parts is counted: they have one count together.
 Hash32 parts_account();
 
-/// The part that writes.
+/// Changes homes, and charges gas for that.
 class HomesStore {
   public:
     explicit HomesStore(Storage& storage) : storage_(storage) {}
 
-    /// Replaces the decision before. `numbers`: the numbers of the parts.
+    /// Replaces the previous decision. `spread` has at most `parts_max` parts, as each decoded one
+    /// has. `numbers` has the chain::Parameters::part of each of them.
     Reason put_spread(const PartitionMap& spread, std::span<const uint64_t> numbers,
                       chain::RuleSet rules);
 
     /// These return whether something has changed.
     bool choose(const Address& account, const Hash32& ledger);
-    /// For an account that the ring moves, not its own choice. One that never sent from here
-    /// follows the ring anyway.
+    /// Lets an account that has sent from here follow the ring again. An account that never sent
+    /// from here follows the ring anyway, and one that chose its home keeps it.
     bool move_away(const Address& account);
+    /// Lets an account that follows the ring stay here, because its money has arrived.
     bool come_back(const Address& account);
     /// The result is valid as long as the storage.
     [[nodiscard]] ReadSlot reader() const {

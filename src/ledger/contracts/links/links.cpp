@@ -1,30 +1,50 @@
-// The steps of a bundle. Each does its part or finds it done. A step that comes too early, or with
-// other data, reverts.
+// The steps of a bundle, and the consent of its payers. README.md has a table for each step. A step
+// does its part or finds it done. A step that comes too early, or with other data, reverts.
+//
+// This is the path of today's rules, under which each `rules_.set` condition is true. What only
+// older rules do is in links_older_rules.cpp.
 #include <algorithm>
 #include <set>
 
-#include "ledger/contracts/links/links_arrivals.h"
+#include "crypto/hash.h"
 #include "ledger/contracts/links/links_contract.h"
 #include "ledger/contracts/links/links_homes.h"
 #include "ledger/contracts/links/links_sources.h"
 
 namespace holdfast::ledger {
+
+using chain::Bundle;
+using chain::BundleStatus;
+using links::argument_bytes_max;
+using links::is_over;
+using links::malformed;
+using links::not_decided;
+using links::not_here;
+
 namespace {
 
-constexpr std::string_view not_here = "another ledger's part";
 constexpr std::string_view no_consent = "somebody does not agree";
+constexpr std::string_view deadline_passed = "the deadline has passed";
 constexpr uint64_t deadline_seconds_max = 30 * 86'400;
 
-bool is_settled(chain::BundleStatus status) {
-    return status == chain::BundleStatus::committed || status == chain::BundleStatus::aborted;
+bool is_open(BundleStatus status) {
+    return status == BundleStatus::preparing || status == BundleStatus::held;
 }
 
-bool has_failed(chain::BundleStatus status) {
-    return status == chain::BundleStatus::refused || status == chain::BundleStatus::aborted;
+bool is_settled(BundleStatus status) {
+    return status == BundleStatus::committed || status == BundleStatus::aborted;
+}
+
+bool has_failed(BundleStatus status) {
+    return status == BundleStatus::refused || status == BundleStatus::aborted;
+}
+
+uint64_t all_participant_bits(const Bundle& bundle) {
+    return (uint64_t{1} << bundle.participants().size()) - 1;
 }
 
 /// A link's slots contain only the start of its name, so a name with another end finds them too.
-/// Alone, such an alias can pay nothing: the real ledger never holds that bundle.
+/// Such an alias can pay nothing if it is alone, because the real ledger never holds that bundle.
 bool has_alias(const Hash32& coordinator, std::span<const Hash32> participants) {
     std::set<Hash32> slots{link_members_slot(coordinator)};
     for (const Hash32& ledger : participants) slots.insert(link_members_slot(ledger));
@@ -33,46 +53,38 @@ bool has_alias(const Hash32& coordinator, std::span<const Hash32> participants) 
 
 }  // namespace
 
-using chain::Bundle;
-using chain::BundleStatus;
-using links::argument_bytes_max;
-using links::malformed;
+Reason Links::read_step(abi::Decoder& in, StepArguments arguments, BundleStep& step) {
+    const bool has_proof = arguments != StepArguments::bundle;
+    const uint64_t head_bytes = static_cast<uint64_t>(arguments) * abi::word_bytes;
+    if (arguments == StepArguments::participant_bundle_proof) step.participant = in.hash();
+    in.expect(head_bytes);
+    const uint64_t proof_offset = has_proof ? in.number64() : 0;
+    const ByteView bundle = in.bytes(argument_bytes_max);
+    if (has_proof) {
+        step.proof = in.bytes(argument_bytes_max);
+        if (proof_offset != head_bytes + abi::size_of_bytes(bundle.size())) return malformed;
+    }
+    return in.done() ? look_up(bundle, step) : malformed;
+}
 
-Reason Links::look_up(ByteView bundle, BundleContext& found) {
+Reason Links::look_up(ByteView bundle, BundleStep& step) {
     auto decoded = chain::decode_bundle(bundle);
     if (!decoded) return "malformed bundle";
-    const auto participants = decoded->participants();
-    if (decoded->coordinator() != here_ &&
-        std::ranges::find(participants, here_) == participants.end())
+    step.bundle = std::move(*decoded);
+    const auto participants = step.bundle.participants();
+    if (!is_coordinator(step) && std::ranges::find(participants, here_) == participants.end())
         return "this ledger has no part in it";
-    const Hash32 name = decoded->name();
-    found = {.bundle = std::move(*decoded), .name = name, .record = store_.status(name)};
-    // One that older rules have held must still end.
-    if (rules_.set.refuses_ledger_aliases() && found.record.status == BundleStatus::unknown &&
-        has_alias(found.bundle.coordinator(), participants))
+    step.name = step.bundle.name();
+    step.record = store_.status(step.name);
+    // A bundle with an alias that older rules have held must still end.
+    if (rules_.set.refuses_ledger_aliases() && step.record.status == BundleStatus::unknown &&
+        has_alias(step.bundle.coordinator(), participants))
         return "it names one ledger in two ways";
     return std::nullopt;
 }
 
-Reason Links::read_case(abi::Decoder& in, BundleContext& found) {
-    in.expect(abi::word_bytes);
-    const ByteView bundle = in.bytes(argument_bytes_max);
-    return in.done() ? look_up(bundle, found) : malformed;
-}
-
-Reason Links::read_case(abi::Decoder& in, BundleContext& found, ByteView& proof,
-                        Hash32* participant) {
-    uint64_t heads = 2 * abi::word_bytes;
-    if (participant != nullptr) {
-        *participant = in.hash();
-        heads += abi::word_bytes;
-    }
-    in.expect(heads);
-    const uint64_t second = in.number64();
-    const ByteView bundle = in.bytes(argument_bytes_max);
-    proof = in.bytes(argument_bytes_max);
-    const bool is_in_order = second == heads + abi::size_of_bytes(bundle.size());
-    return in.done() && is_in_order ? look_up(bundle, found) : malformed;
+Reason Links::read_statement(const BundleStep& step, const Hash32& ledger, ForeignStatus& peer) {
+    return read_status(store_, rules_, ledger, step.name, step.proof, peer);
 }
 
 bool Links::takes_from_caller(const Bundle& bundle) const {
@@ -81,355 +93,395 @@ bool Links::takes_from_caller(const Bundle& bundle) const {
     });
 }
 
-Reason Links::hold(BundleContext& it) {
-    const auto does_not_agree = [&](const chain::Move& move) {
-        if (move.from_ledger != here_) return false;
-        if (rules_.set.moves_money_to_code())
-            if (const auto has_code = resolve_code_query(store_, rules_, move)) return !*has_code;
-        return !has_consent(it, move.from);
-    };
-    if (std::ranges::any_of(it.bundle.moves, does_not_agree) &&
-        !only_moves_home(store_, accounts_, rules_, it.bundle))
+// The steps, in the order in which a bundle takes them.
+
+Reason Links::begin(BundleStep& step) {
+    if (!is_coordinator(step)) return not_here;
+    if (step.record.status != BundleStatus::unknown) return std::nullopt;
+    if (is_past_deadline(step)) return deadline_passed;
+    if (step.bundle.deadline - now() > deadline_seconds_max) return "the deadline is too far away";
+    const auto participants = step.bundle.participants();
+    for (const Hash32& ledger : participants)
+        if (!store_.link(ledger)) return "a ledger of it is not known here";
+    // A move home needs no consent, so a stranger could otherwise use up the payer's key.
+    if (has_key(step.bundle) && !has_consent(step, step.bundle.moves.front().from))
         return no_consent;
-    for (const chain::Move& move : it.bundle.moves)
-        if (move.from_ledger == here_ && !has_nonces_for_move(store_, rules_, move))
-            return "this account has moved too often";
-    it.record.is_late = rules_.set.verifies_each_source();
-    if (const Reason why = accounts_.hold(it.bundle, it.record.is_late)) return why;
-    for (const chain::Move& move : it.bundle.moves)
-        if (move.from_ledger == here_ && move.asset == accounts_.money())
-            keep_storage_owner(store_.host(), rules_, move.from);
+    if (const Reason why = hold(step)) return why;
+    log_moves(step);
+    put_record(step, {.status = BundleStatus::preparing});
+    if (participants.empty()) decide(step, BundleStatus::committed);
     return std::nullopt;
 }
 
-void Links::put(BundleContext& it, StatusRecord next) {
-    next.is_late = it.record.is_late;  // until the bundle is forgotten
-    next.counting = it.record.counting;
-    store_.put_status(it.name, next);
-    if (next.status != it.record.status) {
-        store_.storage().emit(bundle_status_event, it.name,
-                              abi::word_of(static_cast<uint64_t>(next.status)), {});
-        if (rules_.set.counts_link_totals() && !is_coordinator(it))
-            record_arrival(store_.storage(), it.bundle, next.status);
+// No bundle is prepared after its deadline. That is what allows ledgers to forget it then.
+Reason Links::prepare(BundleStep& step) {
+    if (is_coordinator(step)) return not_here;
+    if (step.record.status != BundleStatus::unknown) return std::nullopt;
+    if (is_past_deadline(step)) return deadline_passed;
+    if (!knows_sources(step.bundle)) return "a ledger of it is not known here";
+    ForeignStatus peer;
+    if (const Reason why = read_statement(step, step.bundle.coordinator(), peer)) return why;
+    if (peer.status != BundleStatus::preparing) return "its coordinator does not wait for it";
+    if (const Hash32 owner = key_owner(step.bundle); !owner.is_zero()) {
+        // A refusal is final, and after a restart this bundle may be the one that was committed.
+        if (store_.status(owner).status == BundleStatus::held)
+            return "another bundle with its key is still held";
+        decide(step, BundleStatus::refused);
+        return std::nullopt;
     }
-    it.record = next;
-}
-
-// The log shows the moves behind the name.
-void Links::log_moves(const BundleContext& it) {
-    store_.storage().emit(
-        bundle_begun_event, it.name, abi::word_of(caller_),
-        abi::Encoder().word(abi::word_bytes).bytes(chain::encode(it.bundle)).take());
-}
-
-// About accounts that move between other ledgers, only parts are believed: they trust each other.
-bool Links::proves_new_home(const Bundle& bundle, const chain::Move& move) {
-    if (!rules_.set.verifies_each_source() || move.from_ledger == here_) return true;
-    return is_part(store_.reader(), bundle.coordinator());
-}
-
-// Ends what was held, and the consent of its accounts.
-void Links::decide(BundleContext& it, BundleStatus status) {
-    const bool is_committed = status == BundleStatus::committed;
-    const bool was_held =
-        it.record.status == BundleStatus::preparing || it.record.status == BundleStatus::held;
-    if (!is_committed) it.record.counting = 0;
-    const uint64_t counting = it.record.counting;
-    if (was_held)
-        is_committed ? accounts_.settle(it.bundle, counting)
-                     : accounts_.undo(it.bundle, it.record.is_late);
-    if (is_committed)
-        for (const chain::Move& move : it.bundle.moves)
-            if (!accounts_.has_own_source(it.bundle, move, counting) &&
-                proves_new_home(it.bundle, move))
-                record_move(store_, accounts_, rules_, move);
-    const StatusRecord next{.status = status,
-                            .awaited = rules_.set.verifies_each_source()
-                                           ? sources_of(it.bundle, here_, is_committed, counting)
-                                           : 0};
-    notify_consenting(it, next.visible_state());
-    if (it.record.status == BundleStatus::unknown) log_moves(it);
-    put(it, next);
-}
-
-void Links::notify_consenting(const BundleContext& it, BundleStatus status) {
-    for (const chain::Move& move : it.bundle.moves) {
-        if (move.from_ledger != here_) continue;
-        const Consent consent = store_.consent(it.name, move.from);
-        if (consent > Consent::given) continue;  // has its answer already, for another move
-        // Accounts that gave money need no answer: the money is gone, or returned. But a contract
-        // may keep something else locked until it learns that the bundle has failed.
-        const bool queries_code = std::ranges::any_of(it.bundle.moves, [&](const chain::Move& one) {
-            return one.from_ledger == here_ && one.from == move.from && one.amount.is_zero();
-        });
-        const bool waits = rules_.set.ends_consents() && has_failed(status) &&
-                           has_own_code(store_, rules_, move.from);
-        const bool is_notified = (queries_code || waits) && consent == Consent::given;
-        if (is_notified && status == BundleStatus::held)
-            continue;  // another ledger has not paid yet
-        store_.put_consent(it.name, move.from,
-                           is_notified ? static_cast<Consent>(status) : Consent::none);
-    }
-}
-
-Reason Links::on_begin(abi::Decoder& in) {
-    BundleContext it;
-    if (const Reason why = read_case(in, it)) return why;
-    if (!is_coordinator(it)) return not_here;
-    if (it.record.status != BundleStatus::unknown) return std::nullopt;
-    if (it.bundle.deadline <= now()) return "the deadline has passed";
-    if (it.bundle.deadline - now() > deadline_seconds_max) return "the deadline is too far away";
-    const auto participants = it.bundle.participants();
-    for (const Hash32& ledger : participants)
-        if (!store_.link(ledger)) return "a ledger of it is not known here";
-    const bool takes_key = rules_.set.counts_link_totals() && is_key_salt(it.bundle.salt);
-    if (takes_key && !has_consent(it, it.bundle.moves.front().from)) return no_consent;
-    if (const Reason why = hold(it)) return why;
-    log_moves(it);
-    put(it, {.status = BundleStatus::preparing});
-    if (participants.empty()) decide(it, BundleStatus::committed);
+    if (const Reason why = hold(step)) return why;
+    if (step.record.defers_reservation)
+        if (const Reason why = accounts_.check_participant_credits(step.bundle)) return why;
+    log_moves(step);
+    put_record(step, {.status = BundleStatus::held});
     return std::nullopt;
 }
 
 bool Links::knows_sources(const Bundle& bundle) {
-    if (!rules_.set.verifies_each_source()) return true;
-    const auto all = bundle.participants();
-    const uint64_t sources = sources_of(bundle, here_, true);
-    for (size_t i = 0; i < all.size(); ++i)
-        if ((sources >> i & 1) != 0 && !store_.link(all[i])) return false;
+    const auto participants = bundle.participants();
+    const uint64_t sources = accounts_.awaited_sources(bundle, true, 0);
+    for (size_t i = 0; i < participants.size(); ++i)
+        if ((sources >> i & 1) != 0 && !store_.link(participants[i])) return false;
     return true;
 }
 
-// Impossible after the deadline, so that both sides can forget the bundle.
-Reason Links::on_prepare(abi::Decoder& in) {
-    BundleContext it;
-    ByteView proof;
-    if (const Reason why = read_case(in, it, proof)) return why;
-    if (is_coordinator(it)) return not_here;
-    if (it.record.status != BundleStatus::unknown) return std::nullopt;
-    if (now() >= it.bundle.deadline) return "the deadline has passed";
-    if (!knows_sources(it.bundle)) return "a ledger of it is not known here";
-    ForeignStatus peer;
-    if (const Reason why =
-            read_status(store_, rules_, it.bundle.coordinator(), it.name, proof, peer))
-        return why;
-    if (peer.status != BundleStatus::preparing) return "its coordinator does not wait for it";
-    const Hash32 owner =
-        rules_.set.counts_link_totals() ? key_owner(store_.storage(), it.bundle) : Hash32{};
-    if (!owner.is_zero()) {
-        // A refusal is final, and after a restart this bundle may be the one that was committed.
-        if (store_.status(owner).status == BundleStatus::held)
-            return "another bundle with its key is still held";
-        decide(it, BundleStatus::refused);
-        return std::nullopt;
-    }
-    if (const Reason why = hold(it)) return why;
-    if (it.record.is_late)
-        if (const Reason why = accounts_.check_third_party_credits(it.bundle)) return why;
-    log_moves(it);
-    put(it, {.status = BundleStatus::held});
-    return std::nullopt;
-}
-
-Reason Links::on_vote(abi::Decoder& in) {
-    BundleContext it;
-    ByteView proof;
-    Hash32 participant;
-    if (const Reason why = read_case(in, it, proof, &participant)) return why;
-    if (!is_coordinator(it)) return not_here;
-    if (is_settled(it.record.status)) return std::nullopt;
-    if (it.record.status != BundleStatus::preparing) return "it was not begun";
-    const uint64_t bit = participant_bit(it.bundle, participant);
+Reason Links::vote(BundleStep& step) {
+    if (!is_coordinator(step)) return not_here;
+    if (is_settled(step.record.status)) return std::nullopt;
+    if (step.record.status != BundleStatus::preparing) return "it was not begun";
+    const uint64_t bit = participant_bit(step.bundle, step.participant);
     if (bit == 0) return "that ledger has no part in it";
     ForeignStatus peer;
-    if (const Reason why = read_status(store_, rules_, participant, it.name, proof, peer))
-        return why;
+    if (const Reason why = read_statement(step, step.participant, peer)) return why;
     if (has_failed(peer.status)) {
-        decide(it, BundleStatus::aborted);
+        decide(step, BundleStatus::aborted);
         return std::nullopt;
     }
-    // If it has committed, this ledger had decided so, in blocks that are lost.
+    // A participant can have committed only if this ledger had decided so, in blocks that are lost.
     const bool has_committed =
         peer.status == BundleStatus::committed && rules_.set.verifies_each_source();
     if (peer.status != BundleStatus::held && !has_committed)
         return "that ledger has not prepared it";
-    // That decision can be older than a vote for rules 8. Then the participant has not counted.
-    const bool counts =
-        has_committed ? (peer.counting & bit) != 0 : peer.rules.credits_only_commits();
-    if (rules_.set.credits_only_commits() && counts) it.record.counting |= bit;
-    const uint64_t reporters = it.record.reporters | bit;
-    if (reporters + 1 != uint64_t{1} << it.bundle.participants().size()) {
-        put(it, {.status = BundleStatus::preparing, .reporters = reporters});
+    // That lost decision can be older than rules 8. The participant's record shows whether it was.
+    if (has_committed ? (peer.total_keepers & bit) != 0 : peer.keeps_totals)
+        step.record.total_keepers |= bit;
+    const uint64_t reporters = step.record.reporters | bit;
+    if (reporters != all_participant_bits(step.bundle)) {
+        put_record(step, {.status = BundleStatus::preparing, .reporters = reporters});
         return std::nullopt;
     }
-    const Reason unpaid = it.record.is_late ? accounts_.reserve(it.bundle) : std::nullopt;
-    // Otherwise any account could abort the bundle, by voting before the description arrives.
-    if (unpaid == asset_not_described) return unpaid;
-    decide(it, unpaid ? BundleStatus::aborted : BundleStatus::committed);
+    const Reason unpayable = step.record.defers_reservation
+                                 ? accounts_.reserve_participant_credits(step.bundle)
+                                 : std::nullopt;
+    // An abort here would let any account end the bundle, by voting before the description arrives.
+    if (unpayable == asset_not_described) return unpayable;
+    decide(step, unpayable ? BundleStatus::aborted : BundleStatus::committed);
     return std::nullopt;
 }
 
-Reason Links::on_cancel(abi::Decoder& in) {
-    BundleContext it;
-    if (const Reason why = read_case(in, it)) return why;
-    if (!is_coordinator(it)) return not_here;
-    if (it.record.status == BundleStatus::aborted) return std::nullopt;
-    if (it.record.status != BundleStatus::preparing) return "it does not wait for anything";
-    if (now() < it.bundle.deadline && !takes_from_caller(it.bundle))
+Reason Links::cancel(BundleStep& step) {
+    if (!is_coordinator(step)) return not_here;
+    if (step.record.status == BundleStatus::aborted) return std::nullopt;
+    if (step.record.status != BundleStatus::preparing) return "it does not wait for anything";
+    if (!is_past_deadline(step) && !takes_from_caller(step.bundle))
         return "the deadline has not come, and it takes nothing from the caller";
-    decide(it, BundleStatus::aborted);
+    decide(step, BundleStatus::aborted);
     return std::nullopt;
 }
 
-// A dishonest coordinator could name a receiver under older rules. Only this ledger would count the
-// payment then, and the money would seem missing.
-uint64_t Links::believed(const Bundle& bundle, uint64_t counting) {
+Reason Links::finish(BundleStep& step) {
+    if (is_coordinator(step)) return not_here;
+    if (is_over(step.record.status)) return std::nullopt;
+    const bool is_unknown = step.record.status == BundleStatus::unknown;
+    const bool is_overdue = is_unknown && is_past_deadline(step);
+    if (is_overdue && may_be_over(step.bundle)) return std::nullopt;
+    ForeignStatus peer;
+    if (const Reason why = read_statement(step, step.bundle.coordinator(), peer)) return why;
+    if (store_.storage().out_of_gas()) return std::nullopt;
+    const bool has_coordinator_lost_it = peer.status == BundleStatus::unknown &&
+                                         peer.time >= step.bundle.deadline + loss_is_certain_after;
+    if (!is_settled(peer.status) && (is_unknown || !has_coordinator_lost_it)) return not_decided;
+    // `prepare` is impossible by now, so no record is needed to keep it out.
+    if (is_overdue && peer.status == BundleStatus::aborted) return std::nullopt;
+    const bool is_committed = peer.status == BundleStatus::committed;
+    if (is_unknown && is_committed)
+        if (const Reason why = hold_again(step)) return why;
+    if (rules_.set.counts_link_totals())
+        step.record.total_keepers = confirmed_keepers(step.bundle, peer.total_keepers);
+    decide(step, is_committed ? BundleStatus::committed : BundleStatus::aborted);
+    return std::nullopt;
+}
+
+Reason Links::hold_again(BundleStep& step) {
+    const bool is_source_here = std::ranges::any_of(
+        step.bundle.moves, [this](const chain::Move& move) { return move.from_ledger == here_; });
+    if (is_source_here && is_past_deadline(step)) return deadline_passed;
+    if (const Reason why = hold(step)) return why;
+    void_releases(step.bundle);
+    log_moves(step);
+    step.record.status = BundleStatus::held;
+    return std::nullopt;
+}
+
+uint64_t Links::confirmed_keepers(const Bundle& bundle, uint64_t total_keepers) {
     for (const Hash32& other : bundle.participants())
-        if (other != here_ && !store_.is_seen_counting(other))
-            counting &= ~participant_bit(bundle, other);
-    return counting;
+        if (other != here_ && !store_.is_known_total_keeper(other))
+            total_keepers &= ~participant_bit(bundle, other);
+    return total_keepers;
 }
 
 bool Links::may_be_over(const Bundle& bundle) {
     return store_.may_have_forgotten(bundle.deadline) || is_left_to_operators(bundle);
 }
 
-Reason Links::on_finish(abi::Decoder& in) {
-    BundleContext it;
-    ByteView proof;
-    if (const Reason why = read_case(in, it, proof)) return why;
-    if (is_coordinator(it)) return not_here;
-    if (is_settled(it.record.status) || it.record.status == BundleStatus::refused)
-        return std::nullopt;
-    const bool is_unknown = it.record.status == BundleStatus::unknown;
-    const bool is_late = now() >= it.bundle.deadline;
-    if (is_unknown && is_late && may_be_over(it.bundle)) return std::nullopt;
+Reason Links::acknowledge(BundleStep& step) {
+    if (!rules_.set.verifies_each_source()) return acknowledge_under_rules_5(step);
+    // A coordinator that does not know its bundle has either forgotten it or lost it in a restart.
+    const bool is_lost = is_coordinator(step) && step.record.status == BundleStatus::unknown &&
+                         is_past_deadline(step);
+    if (is_lost && may_be_over(step.bundle)) return std::nullopt;
+    if (!is_over(step.record.status) && !is_lost) return not_decided;
     ForeignStatus peer;
-    if (const Reason why =
-            read_status(store_, rules_, it.bundle.coordinator(), it.name, proof, peer))
-        return why;
-    if (store_.storage().out_of_gas()) return std::nullopt;
-    const bool is_lost = peer.status == BundleStatus::unknown &&
-                         peer.time >= it.bundle.deadline + loss_is_certain_after;
-    if (!is_settled(peer.status) && (is_unknown || !is_lost)) return "it is not decided";
-    if (is_unknown && is_late && peer.status == BundleStatus::aborted) return std::nullopt;
-    if (is_unknown && peer.status == BundleStatus::committed) {
-        // This ledger had held it, or the coordinator could not have committed: those blocks are
-        // lost. After the deadline, it takes no more money, even if the owner had agreed.
-        const bool takes = std::ranges::any_of(
-            it.bundle.moves, [this](const chain::Move& move) { return move.from_ledger == here_; });
-        if (takes && is_late) return "the deadline has passed";
-        if (const Reason why = hold(it)) return why;
-        void_releases(it.bundle);
-        log_moves(it);
-        it.record.status = BundleStatus::held;
+    if (const Reason why = read_final_statement(step, peer)) return why;
+    if (is_lost) {
+        // The restart has refunded the payers here, so the bundle counts as aborted. The money that
+        // the participant has taken must arrive all the same.
+        if (peer.status != BundleStatus::committed) return not_decided;
+        void_releases(step.bundle);
+        decide(step, BundleStatus::aborted);
     }
-    if (rules_.set.counts_link_totals()) it.record.counting = believed(it.bundle, peer.counting);
-    decide(it, peer.status == BundleStatus::committed ? BundleStatus::committed
-                                                      : BundleStatus::aborted);
+    if (is_unsettled_with_participant(step))
+        if (const Reason why = settle_with_participant(step, peer)) return why;
+    record_statement(step, peer);
     return std::nullopt;
 }
 
-Reason Links::on_acknowledge(abi::Decoder& in) {
-    BundleContext it;
-    ByteView proof;
-    Hash32 participant;
-    if (const Reason why = read_case(in, it, proof, &participant)) return why;
-    if (!is_coordinator(it) && !rules_.set.verifies_each_source()) return not_here;
-    const bool is_over = is_settled(it.record.status) || it.record.status == BundleStatus::refused;
-    // This ledger is the coordinator, but does not know the bundle: it has forgotten it, or lost
-    // it.
-    const bool is_lost = rules_.set.verifies_each_source() && is_coordinator(it) &&
-                         it.record.status == BundleStatus::unknown && now() >= it.bundle.deadline;
-    if (is_lost && may_be_over(it.bundle)) return std::nullopt;
-    if (!is_over && !is_lost) return "it is not decided";
-    const uint64_t bit = participant_bit(it.bundle, participant);
-    if (bit == 0) return "that ledger has no part in it";
-    ForeignStatus peer;
-    if (const Reason why = read_status(store_, rules_, participant, it.name, proof, peer))
-        return why;
-    const bool is_gone = peer.status == BundleStatus::unknown && peer.time >= it.bundle.deadline;
-    if (!is_gone && !is_settled(peer.status) && peer.status != BundleStatus::refused)
-        return "that ledger has not finished it";
-    if (is_lost && peer.status != BundleStatus::committed) return "it is not decided";
-    if (is_lost) void_releases(it.bundle);
-    if (is_lost) decide(it, BundleStatus::aborted);
-    return record_statement(it, participant, bit, peer);
+Reason Links::read_final_statement(const BundleStep& step, ForeignStatus& peer) {
+    if (participant_bit(step.bundle, step.participant) == 0) return "that ledger has no part in it";
+    if (const Reason why = read_statement(step, step.participant, peer)) return why;
+    // A participant that does not know the bundle at its deadline will never prepare it.
+    const bool is_gone = peer.status == BundleStatus::unknown && peer.time >= step.bundle.deadline;
+    if (!is_gone && !is_over(peer.status)) return "that ledger has not finished it";
+    return std::nullopt;
+}
+
+bool Links::is_unsettled_with_participant(const BundleStep& step) const {
+    const uint64_t bit = participant_bit(step.bundle, step.participant);
+    if (!is_coordinator(step)) return (step.record.awaited & bit) != 0;
+    // With a participant that keeps no totals, the commit has settled everything already.
+    const bool is_paid_out =
+        step.record.status == BundleStatus::committed && (step.record.total_keepers & bit) == 0;
+    return (step.record.reporters & bit) == 0 && !is_paid_out;
 }
 
 // If the coordinator and a participant have ended differently, one of them has lost blocks. Then
 // the participant's end counts: what it paid arrives, and what it never credits returns.
-Reason Links::record_statement(BundleContext& it, const Hash32& participant, uint64_t bit,
-                               const ForeignStatus& peer) {
-    const bool decides = is_coordinator(it),
-               is_committed = it.record.status == BundleStatus::committed;
-    const bool is_awaited = (it.record.awaited & bit) != 0;
-    const bool is_new = decides ? (it.record.reporters & bit) == 0 : is_awaited;
-    StatusRecord next = it.record;
-    if (decides) next.reporters |= bit;
-    next.awaited &= ~bit;
-    const bool is_paid_out = decides && is_committed && (it.record.counting & bit) == 0;
-    if (is_new && !is_paid_out && rules_.set.verifies_each_source()) {
-        if (const Reason why = receive_money(it, participant, peer)) return why;
-        if (decides && is_committed && has_failed(peer.status))
-            if (const Reason why = accounts_.take_back(it.bundle, participant)) return why;
-        store_.storage().emit(bundle_paid_event, it.name, participant,
-                              abi::Encoder().word(static_cast<uint64_t>(peer.status)).take());
-    }
-    if (is_awaited && is_committed && peer.status != BundleStatus::committed)
-        next.is_partial = true;
-    if (is_awaited) notify_consenting(it, next.visible_state());
-    put(it, next);
-    return std::nullopt;
-}
-
-Reason Links::receive_money(const BundleContext& it, const Hash32& participant,
-                            const ForeignStatus& peer) {
+Reason Links::settle_with_participant(const BundleStep& step, const ForeignStatus& peer) {
+    const bool is_committed = step.record.status == BundleStatus::committed;
     const bool is_reserved =
-        it.record.status == BundleStatus::committed && (is_coordinator(it) || !it.record.is_late);
-    if (peer.status != BundleStatus::committed) {
-        if (is_reserved) accounts_.release(it.bundle, participant);
-        return std::nullopt;
+        is_committed && (is_coordinator(step) || !step.record.defers_reservation);
+    if (peer.status == BundleStatus::committed) {
+        if (const Reason why =
+                accounts_.receive(step.bundle, step.participant, is_reserved, peer.total_keepers))
+            return why;
+        for (const chain::Move& move : step.bundle.moves)
+            if (move.from_ledger == step.participant && move.to_ledger == here_)
+                record_move(store_, accounts_, rules_, move);
+    } else if (is_reserved) {
+        accounts_.free_reservations(step.bundle, step.participant);
     }
-    // The payer's record shows whether it has counted the money.
-    const uint64_t counting = rules_.set.counts_link_totals() ? peer.counting : 0;
-    if (const Reason why = accounts_.receive(it.bundle, participant, is_reserved, counting))
-        return why;
-    for (const chain::Move& move : it.bundle.moves)
-        if (move.from_ledger == participant && move.to_ledger == here_)
-            record_move(store_, accounts_, rules_, move);
+    if (is_coordinator(step) && is_committed && has_failed(peer.status))
+        if (const Reason why = accounts_.take_back(step.bundle, step.participant)) return why;
+    store_.storage().emit(bundle_paid_event, step.name, step.participant,
+                          abi::Encoder().word(static_cast<uint64_t>(peer.status)).take());
     return std::nullopt;
 }
 
-Reason Links::on_forget(abi::Decoder& in) {
-    BundleContext it;
-    if (const Reason why = read_case(in, it)) return why;
-    if (it.record.status == BundleStatus::unknown) return std::nullopt;
-    if (it.record.is_kept) return std::nullopt;
-    if (!is_settled(it.record.status) && it.record.status != BundleStatus::refused)
-        return "it is not decided";
-    if (now() < it.bundle.deadline) return "the deadline has not come";
-    if (it.record.awaited != 0) return "another ledger has not finished what it pays";
-    const uint64_t everybody = (uint64_t{1} << it.bundle.participants().size()) - 1;
-    if (is_coordinator(it) && it.record.reporters != everybody)
+void Links::record_statement(BundleStep& step, const ForeignStatus& peer) {
+    const uint64_t bit = participant_bit(step.bundle, step.participant);
+    StatusRecord next = step.record;
+    if (is_coordinator(step)) next.reporters |= bit;
+    if ((next.awaited & bit) != 0) {
+        next.awaited &= ~bit;
+        if (next.status == BundleStatus::committed && peer.status != BundleStatus::committed)
+            next.is_partial = true;
+        notify_consenting(step, next.visible_state());
+    }
+    put_record(step, next);
+}
+
+Reason Links::forget(BundleStep& step) {
+    if (step.record.status == BundleStatus::unknown || step.record.is_kept) return std::nullopt;
+    if (!is_over(step.record.status)) return not_decided;
+    if (!is_past_deadline(step)) return "the deadline has not come";
+    if (step.record.awaited != 0) return "another ledger has not finished what it pays";
+    if (is_coordinator(step) && step.record.reporters != all_participant_bits(step.bundle))
         return "others have not finished it";
-    // A coordinator that did not wait for this payer can lose its decision, adopt rules 8, and
-    // wait.
-    const uint64_t counting = rules_.set.credits_only_commits() ? everybody : 0;
-    const bool has_paid = rules_.set.verifies_each_source() &&
-                          it.record.status == BundleStatus::committed &&
-                          is_source(it.bundle, here_, counting);
-    // After its restart, the coordinator can still commit with the old proof of `held`. Then it
-    // needs this statement to take its money back.
-    const bool has_released = rules_.set.credits_only_commits() &&
-                              it.record.status == BundleStatus::aborted && it.record.is_late &&
-                              !is_coordinator(it);
-    store_.forget(it.name, it.bundle.deadline, has_paid || has_released);
+    const bool is_kept = rules_.set.credits_only_commits() ? must_keep_statement(step)
+                                                           : keeps_statement_before_rules_8(step);
+    store_.forget(step.name, step.bundle.deadline, is_kept);
     return std::nullopt;
 }
 
-RunResult call_links(Host& host, const NativeCall& call, const Rules& rules) {
-    return run_contract<Links>(host, links_address(), call, rules);
+bool Links::must_keep_statement(const BundleStep& step) const {
+    // All participants count as keepers of totals here. A coordinator that did not wait for this
+    // source can lose its decision, adopt rules 8, and then wait for it.
+    if (step.record.status == BundleStatus::committed)
+        return is_source(step.bundle, here_, all_participant_bits(step.bundle));
+    // After its restart, the coordinator can still commit with the old proof of `held`. Then it
+    // needs this ledger's `aborted` to take its money back.
+    return step.record.status == BundleStatus::aborted && step.record.defers_reservation &&
+           !is_coordinator(step);
+}
+
+// What the steps share.
+
+Reason Links::hold(BundleStep& step) {
+    const auto lacks_consent = [&](const chain::Move& move) {
+        if (move.from_ledger != here_) return false;
+        if (const auto has_code = resolve_code_query(store_, rules_, move)) return !*has_code;
+        return !has_consent(step, move.from);
+    };
+    if (std::ranges::any_of(step.bundle.moves, lacks_consent) &&
+        !only_moves_home(store_, accounts_, rules_, step.bundle))
+        return no_consent;
+    for (const chain::Move& move : step.bundle.moves)
+        if (move.from_ledger == here_ && !has_nonces_for_move(store_, rules_, move))
+            return "this account has moved too often";
+    step.record.defers_reservation = rules_.set.verifies_each_source();
+    if (const Reason why = accounts_.hold(step.bundle, step.record.defers_reservation)) return why;
+    for (const chain::Move& move : step.bundle.moves)
+        if (move.from_ledger == here_ && move.asset == accounts_.money())
+            keep_storage_owner(store_.host(), rules_, move.from);
+    return std::nullopt;
+}
+
+void Links::decide(BundleStep& step, BundleStatus status) {
+    const bool is_committed = status == BundleStatus::committed;
+    if (!is_committed) step.record.total_keepers = 0;
+    const uint64_t keepers = step.record.total_keepers;
+    if (is_open(step.record.status))
+        is_committed ? accounts_.settle(step.bundle, keepers)
+                     : accounts_.undo(step.bundle, step.record.defers_reservation);
+    if (is_committed)
+        for (const chain::Move& move : step.bundle.moves)
+            if (!accounts_.has_own_source(step.bundle, move, keepers) &&
+                proves_new_home(step.bundle, move))
+                record_move(store_, accounts_, rules_, move);
+    const StatusRecord next{
+        .status = status, .awaited = accounts_.awaited_sources(step.bundle, is_committed, keepers)};
+    notify_consenting(step, next.visible_state());
+    if (step.record.status == BundleStatus::unknown) log_moves(step);
+    put_record(step, next);
+}
+
+bool Links::proves_new_home(const Bundle& bundle, const chain::Move& move) {
+    if (!rules_.set.verifies_each_source() || move.from_ledger == here_) return true;
+    return is_part(store_.reader(), bundle.coordinator());
+}
+
+void Links::put_record(BundleStep& step, StatusRecord next) {
+    next.defers_reservation = step.record.defers_reservation;
+    next.total_keepers = step.record.total_keepers;
+    store_.put_status(step.name, next);
+    if (next.status != step.record.status) {
+        store_.storage().emit(bundle_status_event, step.name,
+                              abi::word_of(static_cast<uint64_t>(next.status)), {});
+        if (!is_coordinator(step)) record_arrival(step, next.status);
+    }
+    step.record = next;
+}
+
+void Links::log_moves(const BundleStep& step) {
+    store_.storage().emit(
+        bundle_begun_event, step.name, abi::word_of(caller_),
+        abi::Encoder().word(abi::word_bytes).bytes(chain::encode(step.bundle)).take());
+}
+
+// How an account gives its consent, takes it back, and learns the result.
+
+bool Links::has_consent(const BundleStep& step, const Address& payer) {
+    const bool is_implied =
+        payer == caller_ && (is_coordinator(step) || !rules_.set.protects_relayers());
+    return (is_implied || store_.consent(step.name, payer) == Consent::given) && can_pay(payer);
+}
+
+void Links::notify_consenting(const BundleStep& step, BundleStatus status) {
+    for (const chain::Move& move : step.bundle.moves) {
+        if (move.from_ledger != here_) continue;
+        const Consent consent = store_.consent(step.name, move.from);
+        if (consent > Consent::given) continue;  // it has its result already, from another move
+        // An account that gave money needs no result, because the money is gone or refunded. But a
+        // contract may keep something else locked until it learns that the bundle has failed.
+        const bool has_move_of_zero =
+            std::ranges::any_of(step.bundle.moves, [&](const chain::Move& one) {
+                return one.from_ledger == here_ && one.from == move.from && one.amount.is_zero();
+            });
+        const bool must_learn_failure = rules_.set.ends_consents() && has_failed(status) &&
+                                        has_own_code(store_, rules_, move.from);
+        const bool is_notified =
+            (has_move_of_zero || must_learn_failure) && consent == Consent::given;
+        if (is_notified && status == BundleStatus::held) continue;  // a source has not paid yet
+        store_.put_consent(step.name, move.from,
+                           is_notified ? static_cast<Consent>(status) : Consent::none);
+    }
+}
+
+Reason Links::on_agree(abi::Decoder& in) {
+    const Hash32 bundle = in.hash();
+    if (!in.done()) return malformed;
+    const bool has_result = store_.consent(bundle, caller_) > Consent::given;
+    if (has_result || store_.status(bundle).status != BundleStatus::unknown) return "too late";
+    store_.put_consent(bundle, caller_, Consent::given);
+    return std::nullopt;
+}
+
+Reason Links::on_claim(abi::Decoder& in) {
+    const Hash32 bundle = in.hash();
+    if (!in.done()) return malformed;
+    const Consent consent = store_.consent(bundle, caller_);
+    const bool has_result = consent > Consent::given;
+    if (has_result) store_.put_consent(bundle, caller_, Consent::none);
+    return succeed_with(has_result ? static_cast<uint64_t>(consent) : 0);
+}
+
+Reason Links::on_retract(abi::Decoder& in) {
+    const Hash32 bundle = in.hash();
+    return in.done() ? retract(bundle) : malformed;
+}
+
+// The end of a bundle ends the consent of its payers. So a consent that is still open after that
+// belongs to an account without a move, which can retract it.
+Reason Links::retract(const Hash32& bundle) {
+    if (store_.consent(bundle, caller_) != Consent::given) return std::nullopt;
+    if (is_open(store_.status(bundle).visible_state())) return "too late";
+    store_.put_consent(bundle, caller_, Consent::refused);
+    return std::nullopt;
+}
+
+// `refuse` also retracts, because contracts from before rules 8 know no other way to do that.
+Reason Links::on_refuse(abi::Decoder& in) {
+    in.expect(abi::word_bytes);
+    const ByteView bundle = in.bytes(argument_bytes_max);
+    if (!in.done()) return malformed;
+    const Reason why = refuse(bundle);
+    if (!rules_.set.ends_consents()) return why;
+    const Hash32 name = crypto::sha256(bundle);
+    return store_.consent(name, caller_) == Consent::given ? retract(name) : why;
+}
+
+Reason Links::refuse(ByteView bundle) {
+    BundleStep step;
+    if (const Reason why = look_up(bundle, step)) return why;
+    if (step.record.status == BundleStatus::refused) return std::nullopt;
+    if (is_coordinator(step) || step.record.status != BundleStatus::unknown) return "too late";
+    if (!takes_from_caller(step.bundle)) return "it takes nothing from the caller";
+    // After the deadline, `prepare` is impossible anyway, and only the consent has to end.
+    if (!is_past_deadline(step))
+        decide(step, BundleStatus::refused);
+    else if (store_.consent(step.name, caller_) == Consent::given)
+        store_.put_consent(step.name, caller_, Consent::refused);
+    return std::nullopt;
 }
 
 }  // namespace holdfast::ledger

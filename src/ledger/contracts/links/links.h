@@ -1,5 +1,6 @@
 // The links contract: the other ledgers that this one knows, and bundles of moves between them. A
-// bundle happens on all of its ledgers or on none. From rules 5 on.
+// bundle happens on all of its ledgers or on none. It exists from rules 5 on. README.md explains
+// the protocol, and has a table of what each step does in each state.
 //
 // Another ledger is known by the hash of its genesis. From there on, its certified changes of
 // members are followed, or its proof of work (links_work.h). So a relayer needs no trust. Each

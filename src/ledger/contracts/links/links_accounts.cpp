@@ -9,13 +9,16 @@
 namespace holdfast::ledger {
 namespace {
 
-/// For the supply of a token, so that no sum of balances exceeds 256 bits.
+/// This limits the supply of a token, so that no sum of balances exceeds 256 bits.
 constexpr unsigned supply_bits_max = 255;
-/// Two cold accounts, and a payment that creates one of them. [EIP-2929], [YP §App. G]
+/// The price of two cold accounts, and of a payment that creates one of them. [EIP-2929], [YP §App.
+/// G]
 constexpr uint64_t money_send_gas = 2 * 2'600 + 9'000 + 25'000;
 
-bool is_reserved_early(const chain::Bundle& bundle, const chain::Move& move, bool is_late) {
-    return !is_late || move.from_ledger == bundle.coordinator();
+/// Whether incoming money is reserved as soon as the bundle is held.
+bool is_reserved_early(const chain::Bundle& bundle, const chain::Move& move,
+                       bool defers_reservation) {
+    return !defers_reservation || move.from_ledger == bundle.coordinator();
 }
 
 }  // namespace
@@ -26,7 +29,7 @@ LinkAccounts::LinkAccounts(LinksStore& store, const Rules& rules)
     money_ = family.is_zero() ? here_ : Hash32{family.to_big_endian()};
 }
 
-U256 LinkAccounts::reserve() {
+U256 LinkAccounts::family_reserve() {
     const U256 owed = store_.owed();
     // Without gas, `owed` reads as zero, and money with an owner would be paid out again.
     if (store_.storage().out_of_gas()) return {};
@@ -34,7 +37,8 @@ U256 LinkAccounts::reserve() {
     return checked_sub(balance, owed).value_or(U256{});
 }
 
-// Not metered, so that money costs the same as under older rules. Each caller pays for other slots.
+// These reads cost no gas, so that a payment of money costs the same as under older rules. Their
+// number is bounded, because each caller also pays for other slots.
 std::optional<IssuedAsset> LinkAccounts::description(const Hash32& asset) {
     if (!rules_.has_issued_assets() || asset == money_) return std::nullopt;
     return read_description(
@@ -85,21 +89,22 @@ Reason LinkAccounts::hold_debit(const chain::Move& move) {
         store_.put_owed(store_.owed() + move.amount);
         return std::nullopt;
     }
-    // The receiver would refuse it, but neither `repay` nor a dishonest coordinator asks there.
+    // An issued asset passes between two other ledgers only through its home. The destination would
+    // refuse it too, but neither `repay` nor a dishonest coordinator waits for the destination.
     if (const auto issued = description(move.asset); issued && !move.amount.is_zero())
         if (!is_here(move.to_ledger) && !is_here(issued->home) && issued->home != move.to_ledger)
             return "send the asset home first";
     return take_tokens(move.asset, move.from, move.amount);
 }
 
-Hash32 LinkAccounts::counting_name(const Hash32& other, const Hash32& asset) {
+Hash32 LinkAccounts::counterparty(const Hash32& other, const Hash32& asset) {
     if (asset != money_ || !is_part(store_.reader(), other)) return other;
     return is_here(money_) ? parts_account() : money_;
 }
 
 Reason LinkAccounts::reserve_credit(const chain::Move& move) {
     if (is_here(move.from_ledger)) return std::nullopt;  // what is held here is paid out here
-    const Hash32 other = counting_name(move.from_ledger, move.asset);
+    const Hash32 other = counterparty(move.from_ledger, move.asset);
     if (origin_of(move.asset) != other) {
         const auto left = checked_sub(store_.there(other, move.asset), move.amount);
         if (!left) return lacks_description(move.asset) ? asset_not_described : returns_too_much;
@@ -107,7 +112,7 @@ Reason LinkAccounts::reserve_credit(const chain::Move& move) {
         return std::nullopt;
     }
     if (move.asset == money_) {
-        if (reserve() < move.amount) return "more than the reserve";
+        if (family_reserve() < move.amount) return "more than the reserve";
         store_.put_owed(store_.owed() + move.amount);
         return std::nullopt;
     }
@@ -115,39 +120,40 @@ Reason LinkAccounts::reserve_credit(const chain::Move& move) {
     return add_supply(move.asset, move.amount);
 }
 
-Reason LinkAccounts::hold(const chain::Bundle& bundle, bool is_late) {
+Reason LinkAccounts::hold(const chain::Bundle& bundle, bool defers_reservation) {
     for (const chain::Move& move : bundle.moves) {
         if (is_here(move.from_ledger))
             if (const Reason why = hold_debit(move)) return why;
-        if (is_here(move.to_ledger) && is_reserved_early(bundle, move, is_late))
+        if (is_here(move.to_ledger) && is_reserved_early(bundle, move, defers_reservation))
             if (const Reason why = reserve_credit(move)) return why;
     }
     return std::nullopt;
 }
 
-std::vector<chain::Move> LinkAccounts::third_party_credits(const chain::Bundle& bundle) const {
-    std::vector<chain::Move> late;
-    std::ranges::copy_if(bundle.moves, std::back_inserter(late), [&](const chain::Move& move) {
+std::vector<chain::Move> LinkAccounts::participant_credits(const chain::Bundle& bundle) const {
+    std::vector<chain::Move> credits;
+    std::ranges::copy_if(bundle.moves, std::back_inserter(credits), [&](const chain::Move& move) {
         return is_here(move.to_ledger) && !is_here(move.from_ledger) &&
-               !is_reserved_early(bundle, move, true);
+               move.from_ledger != bundle.coordinator();
     });
-    return late;
+    return credits;
 }
 
-Reason LinkAccounts::check_third_party_credits(const chain::Bundle& bundle) {
-    const auto late = third_party_credits(bundle);
-    for (const chain::Move& move : late)
+Reason LinkAccounts::check_participant_credits(const chain::Bundle& bundle) {
+    const auto credits = participant_credits(bundle);
+    for (const chain::Move& move : credits)
         if (const Reason why = reserve_credit(move)) return why;
-    for (const chain::Move& move : late) leave_with(move.from_ledger, move);
+    for (const chain::Move& move : credits) book_outgoing(move.from_ledger, move);
     return std::nullopt;
 }
 
-Reason LinkAccounts::reserve(const chain::Bundle& bundle) {
-    const auto late = third_party_credits(bundle);
-    for (auto next = late.begin(); next != late.end(); ++next) {
+Reason LinkAccounts::reserve_participant_credits(const chain::Bundle& bundle) {
+    const auto credits = participant_credits(bundle);
+    for (auto next = credits.begin(); next != credits.end(); ++next) {
         const Reason why = reserve_credit(*next);
         if (!why) continue;
-        for (auto move = late.begin(); move != next; ++move) leave_with(move->from_ledger, *move);
+        for (auto move = credits.begin(); move != next; ++move)
+            book_outgoing(move->from_ledger, *move);
         return why;
     }
     return std::nullopt;
@@ -163,9 +169,8 @@ void LinkAccounts::pay(const Hash32& asset, const Address& to, const U256& amoun
     }
 }
 
-// Back where it began, money is no longer counted. On other ledgers it is, because it can return.
-void LinkAccounts::leave_with(const Hash32& ledger, const chain::Move& move) {
-    const Hash32 other = counting_name(ledger, move.asset);
+void LinkAccounts::book_outgoing(const Hash32& ledger, const chain::Move& move) {
+    const Hash32 other = counterparty(ledger, move.asset);
     list_exchange(other, move);
     if (origin_of(move.asset) != other)
         store_.put_there(other, move.asset, store_.there(other, move.asset) + move.amount);
@@ -175,7 +180,7 @@ void LinkAccounts::leave_with(const Hash32& ledger, const chain::Move& move) {
         store_.put_supply(move.asset, store_.supply(move.asset) - move.amount);
 }
 
-void LinkAccounts::count(const chain::Move& move) {
+void LinkAccounts::add_to_totals(const chain::Move& move) {
     if (move.amount.is_zero()) return;
     if (is_here(move.from_ledger))
         store_.add_total(move.to_ledger, move.asset, Total::sent, move.amount);
@@ -183,30 +188,37 @@ void LinkAccounts::count(const chain::Move& move) {
         store_.add_total(move.from_ledger, move.asset, Total::received, move.amount);
 }
 
-void LinkAccounts::settle(const chain::Bundle& bundle, uint64_t counting) {
+void LinkAccounts::settle(const chain::Bundle& bundle, uint64_t total_keepers) {
     for (const chain::Move& move : bundle.moves) {
-        if (has_own_source(bundle, move, counting)) continue;
-        if (is_counted(bundle, move, counting)) count(move);
+        if (has_own_source(bundle, move, total_keepers)) continue;
+        if (is_counted(bundle, move, total_keepers)) add_to_totals(move);
         if (is_here(move.to_ledger))
             pay(move.asset, move.to, move.amount);
         else if (is_here(move.from_ledger))
-            leave_with(move.to_ledger, move);
+            book_outgoing(move.to_ledger, move);
     }
 }
 
 bool LinkAccounts::has_own_source(const chain::Bundle& bundle, const chain::Move& move,
-                                  uint64_t counting) const {
-    return rules_.verifies_each_source() && ledger::has_own_source(bundle, move, here_, counting);
+                                  uint64_t total_keepers) const {
+    return rules_.verifies_each_source() &&
+           ledger::has_own_source(bundle, move, here_, total_keepers);
+}
+
+uint64_t LinkAccounts::awaited_sources(const chain::Bundle& bundle, bool is_committed,
+                                       uint64_t total_keepers) const {
+    if (!rules_.verifies_each_source()) return 0;
+    return sources_of(bundle, here_, is_committed, total_keepers);
 }
 
 Reason LinkAccounts::receive(const chain::Bundle& bundle, const Hash32& source, bool is_reserved,
-                             uint64_t counting) {
+                             uint64_t total_keepers) {
     for (const chain::Move& move : bundle.moves) {
         if (move.from_ledger != source || !is_here(move.to_ledger)) continue;
         if (!is_reserved)
             if (const Reason why = reserve_credit(move)) return why;
         pay(move.asset, move.to, move.amount);
-        if (is_counted(bundle, move, counting)) count(move);
+        if (is_counted(bundle, move, total_keepers)) add_to_totals(move);
     }
     return std::nullopt;
 }
@@ -225,34 +237,34 @@ Reason LinkAccounts::take_back(const chain::Bundle& bundle, const Hash32& receiv
 
 Reason LinkAccounts::repeat_debit(const chain::Move& move) {
     if (const Reason why = hold_debit(move)) return why;
-    leave_with(move.to_ledger, move);
-    count(move);
+    book_outgoing(move.to_ledger, move);
+    add_to_totals(move);
     return std::nullopt;
 }
 
 Reason LinkAccounts::repeat_credit(const chain::Move& move) {
     if (const Reason why = reserve_credit(move)) return why;
     pay(move.asset, move.to, move.amount);
-    count(move);
+    add_to_totals(move);
     return std::nullopt;
 }
 
-void LinkAccounts::release(const chain::Bundle& bundle, const Hash32& source) {
+void LinkAccounts::free_reservations(const chain::Bundle& bundle, const Hash32& source) {
     for (const chain::Move& move : bundle.moves)
-        if (move.from_ledger == source && is_here(move.to_ledger)) leave_with(source, move);
+        if (move.from_ledger == source && is_here(move.to_ledger)) book_outgoing(source, move);
 }
 
-void LinkAccounts::undo(const chain::Bundle& bundle, bool is_late) {
+void LinkAccounts::undo(const chain::Bundle& bundle, bool defers_reservation) {
     for (const chain::Move& move : bundle.moves) {
         if (is_here(move.from_ledger))
             pay(move.asset, move.from, move.amount);
-        else if (is_here(move.to_ledger) && is_reserved_early(bundle, move, is_late))
-            leave_with(move.from_ledger, move);
+        else if (is_here(move.to_ledger) && is_reserved_early(bundle, move, defers_reservation))
+            book_outgoing(move.from_ledger, move);
     }
 }
 
 Reason LinkAccounts::allow(const Hash32& ledger, const U256& amount) {
-    if (reserve() < amount) return "more than the reserve";
+    if (family_reserve() < amount) return "more than the reserve";
     store_.put_owed(store_.owed() + amount);
     store_.put_there(ledger, money_, store_.there(ledger, money_) + amount);
     return std::nullopt;

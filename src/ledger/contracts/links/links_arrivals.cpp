@@ -1,4 +1,4 @@
-// One slot for each key, with the name of its bundle.
+// Each key has one slot, which holds the name of its bundle.
 #include "ledger/contracts/links/links_arrivals.h"
 
 #include "crypto/hash.h"
@@ -14,9 +14,7 @@ Hash32 arrival_slot(const ArrivalKey& key) {
     return hashed_slot(area, crypto::sha256(all.take()));
 }
 
-/// Null: its salt is no key.
-std::optional<Hash32> arrival_slot(const chain::Bundle& bundle) {
-    if (!is_key_salt(bundle.salt)) return std::nullopt;
+Hash32 arrival_slot(const chain::Bundle& bundle) {
     const chain::Move& first = bundle.moves.front();
     return arrival_slot(
         {.ledger = first.from_ledger, .from = first.from, .to = first.to, .salt = bundle.salt});
@@ -29,30 +27,32 @@ Bytes encode_arrival_of(const ArrivalKey& key) {
     return out.hash(key.ledger).address(key.from).address(key.to).word(key.salt).take();
 }
 
-Hash32 key_owner(Storage& storage, const chain::Bundle& bundle) {
-    const auto slot = arrival_slot(bundle);
-    return slot ? Hash32{storage.read(*slot).to_big_endian()} : Hash32{};
+bool Links::has_key(const chain::Bundle& bundle) const {
+    return rules_.set.counts_link_totals() && is_key_salt(bundle.salt);
+}
+
+Hash32 Links::key_owner(const chain::Bundle& bundle) {
+    if (!has_key(bundle)) return {};
+    return {store_.storage().read(arrival_slot(bundle)).to_big_endian()};
 }
 
 // Two bundles can be here at once: this ledger's backup holds an aborted one, and the commit of the
 // next one arrives again. That commit must outlast the abort.
-void record_arrival(Storage& storage, const chain::Bundle& bundle, chain::BundleStatus status) {
-    const auto slot = arrival_slot(bundle);
-    if (!slot) return;
-    const U256 name = U256::from_big_endian(bundle.name().view()).value_or(U256{});
+void Links::record_arrival(const BundleStep& step, chain::BundleStatus status) {
+    if (!has_key(step.bundle)) return;
+    const Hash32 slot = arrival_slot(step.bundle);
+    const U256 name = abi::number_of(step.name);
     if (status == chain::BundleStatus::held || status == chain::BundleStatus::committed)
-        storage.write(*slot, name);
-    else if (storage.read(*slot) == name)
-        storage.write(*slot, {});
+        store_.storage().write(slot, name);
+    else if (store_.storage().read(slot) == name)
+        store_.storage().write(slot, {});
 }
 
 Reason Links::on_arrival_of(abi::Decoder& in) {
-    if (!rules_.set.counts_link_totals()) return unknown_function;
     const ArrivalKey key{
         .ledger = in.hash(), .from = in.address(), .to = in.address(), .salt = in.number64()};
     if (!in.done()) return links::malformed;
-    output = abi::Encoder().word(store_.storage().read(arrival_slot(key))).take();
-    return std::nullopt;
+    return succeed_with(store_.storage().read(arrival_slot(key)));
 }
 
 }  // namespace holdfast::ledger

@@ -6,8 +6,7 @@
 //                           the bundle that is held or committed here with that key; zero: none
 #pragma once
 
-#include "chain/bundle.h"
-#include "ledger/contracts/contract.h"
+#include "base/bytes.h"
 
 namespace holdfast::ledger {
 
@@ -30,10 +29,5 @@ struct ArrivalKey {
     uint64_t salt = 0;
 };
 Bytes encode_arrival_of(const ArrivalKey& key);
-
-/// The bundle with the same key that is held or committed here; zero: none.
-Hash32 key_owner(Storage& storage, const chain::Bundle& bundle);
-/// At a participant, when the bundle gets a new status. A failed bundle frees its key.
-void record_arrival(Storage& storage, const chain::Bundle& bundle, chain::BundleStatus status);
 
 }  // namespace holdfast::ledger

@@ -14,6 +14,10 @@ Bytes about(std::string_view signature, const Bundle& bundle) {
     return abi::call_to(signature).word(abi::word_bytes).bytes(chain::encode(bundle)).take();
 }
 
+Bytes about_link(std::string_view signature, const Hash32& ledger, ByteView steps) {
+    return abi::call_to(signature).hash(ledger).word(2 * abi::word_bytes).bytes(steps).take();
+}
+
 Bytes with_proof(abi::Encoder out, uint64_t heads, const Bundle& bundle,
                  const chain::StorageProof& proof) {
     const Bytes first = chain::encode(bundle);
@@ -34,21 +38,13 @@ Bytes encode_admit(ByteView genesis, const U256& allowance) {
         .take();
 }
 Bytes encode_follow(const Hash32& ledger, const chain::MemberStep& step) {
-    return abi::call_to(follow_signature)
-        .hash(ledger)
-        .word(2 * abi::word_bytes)
-        .bytes(chain::encode(step))
-        .take();
+    return about_link(follow_signature, ledger, chain::encode(step));
 }
 Bytes encode_follow_all(const Hash32& ledger, std::span<const chain::MemberStep> steps) {
     ByteWriter all;
     all.count(steps.size());
     for (const chain::MemberStep& step : steps) all.bytes(chain::encode(step));
-    return abi::call_to(follow_all_signature)
-        .hash(ledger)
-        .word(2 * abi::word_bytes)
-        .bytes(all.take())
-        .take();
+    return about_link(follow_all_signature, ledger, all.take());
 }
 Bytes encode_agree(const Hash32& bundle) {
     return abi::call_to(agree_signature).hash(bundle).take();

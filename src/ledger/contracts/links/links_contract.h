@@ -1,5 +1,5 @@
-// The links contract as a class, for the files that share its functions. Each step of a bundle does
-// its part or finds it done. A step that comes too early, or with other data, reverts.
+// The links contract as a class, for the files that share its functions. One object serves one
+// call. A function that returns a reason may have changed the state: the call then reverts.
 #pragma once
 
 #include "ledger/contracts/links/links.h"
@@ -13,65 +13,22 @@ namespace links {
 inline constexpr std::string_view malformed = "malformed arguments";
 inline constexpr std::string_view own_money = "send this ledger's own money as always";
 inline constexpr std::string_view native_payer = "a native contract cannot pay";
+inline constexpr std::string_view not_here = "another ledger's part";
+inline constexpr std::string_view not_decided = "it is not decided";
 /// No transaction is larger.
 inline constexpr size_t argument_bytes_max = chain::transaction_bytes_max;
+
+/// Whether the state is final: refused, committed or aborted.
+inline bool is_over(chain::BundleStatus status) {
+    using enum chain::BundleStatus;
+    return status == refused || status == committed || status == aborted;
+}
 }  // namespace links
 
 class Links {
   public:
-    Links(Host& host, Meter& meter, const NativeCall& call, const Rules& rules)
-        : store_(host, meter),
-          accounts_(store_, rules),
-          rules_(rules),
-          caller_(call.caller),
-          here_(rules.ledger) {
-        if (rules.set.charges_links_by_size())
-            meter.charge(call.data.size() / abi::word_bytes * contract_gas::input_word);
-    }
-
-    static std::span<const Method<Links>> methods() {
-        static constexpr Method<Links> all[] = {
-            {admit_signature, false, &Links::on_admit},
-            {follow_signature, false, &Links::on_follow},
-            {follow_all_signature, false, &Links::on_follow_all},
-            {agree_signature, false, &Links::on_agree},
-            {refuse_signature, false, &Links::on_refuse},
-            {retract_signature, false, &Links::on_retract},
-            {claim_signature, false, &Links::on_claim},
-            {begin_signature, false, &Links::on_begin},
-            {prepare_signature, false, &Links::on_prepare},
-            {vote_signature, false, &Links::on_vote},
-            {cancel_signature, false, &Links::on_cancel},
-            {finish_signature, false, &Links::on_finish},
-            {acknowledge_signature, false, &Links::on_acknowledge},
-            {forget_signature, false, &Links::on_forget},
-            {send_signature, false, &Links::on_send},
-            {status_of_signature, false, &Links::on_status_of},
-            {balance_of_signature, false, &Links::on_balance_of},
-            {supply_of_signature, false, &Links::on_supply_of},
-            {money_with_signature, false, &Links::on_money_with},
-            {link_of_signature, false, &Links::on_link_of},
-            {spread_signature, false, &Links::on_spread},
-            {home_of_signature, false, &Links::on_home_of},
-            {adopt_signature, false, &Links::on_adopt},
-            {repay_signature, false, &Links::on_repay},
-            {release_signature, false, &Links::on_release},
-            {reopen_signature, false, &Links::on_reopen},
-            {arrival_of_signature, false, &Links::on_arrival_of},
-            {issue_signature, false, &Links::with_assets<&Links::on_issue>},
-            {redeem_signature, false, &Links::with_assets<&Links::on_redeem>},
-            {describe_signature, false, &Links::with_assets<&Links::on_describe>},
-            {approve_asset_signature, false, &Links::with_assets<&Links::on_approve>},
-            {send_from_signature, false, &Links::with_assets<&Links::on_send_from>},
-            {allowance_signature, false, &Links::with_assets<&Links::on_allowance>},
-            {description_of_signature, false, &Links::with_assets<&Links::on_description_of>},
-            {this_ledger_signature, false, &Links::with_assets<&Links::on_this_ledger>},
-            {assets_of_signature, false, &Links::with_assets<&Links::on_assets_of>},
-            {assets_with_signature, false, &Links::with_assets<&Links::on_assets_with>},
-            {install_signature, false, &Links::with_assets<&Links::on_install>},
-        };
-        return all;
-    }
+    Links(Host& host, Meter& meter, const NativeCall& call, const Rules& rules);
+    static std::span<const Method<Links>> methods();
     Bytes output;
 
   private:
@@ -82,13 +39,6 @@ class Links {
     Reason on_refuse(abi::Decoder& in);
     Reason on_retract(abi::Decoder& in);
     Reason on_claim(abi::Decoder& in);
-    Reason on_begin(abi::Decoder& in);
-    Reason on_prepare(abi::Decoder& in);
-    Reason on_vote(abi::Decoder& in);
-    Reason on_cancel(abi::Decoder& in);
-    Reason on_finish(abi::Decoder& in);
-    Reason on_acknowledge(abi::Decoder& in);
-    Reason on_forget(abi::Decoder& in);
     Reason on_send(abi::Decoder& in);
     Reason on_status_of(abi::Decoder& in);
     Reason on_balance_of(abi::Decoder& in);
@@ -114,61 +64,121 @@ class Links {
     Reason on_assets_with(abi::Decoder& in);
     Reason on_install(abi::Decoder& in);
 
-    /// Older rules do not have the function.
-    template <Reason (Links::*Function)(abi::Decoder&)>
-    Reason with_assets(abi::Decoder& in) {
-        return rules_.set.has_issued_assets() ? (this->*Function)(in) : unknown_function;
+    /// Runs a function that only the rules with this feature have.
+    template <bool (chain::RuleSet::*Feature)() const, Reason (Links::*Function)(abi::Decoder&)>
+    Reason since(abi::Decoder& in) {
+        return (rules_.set.*Feature)() ? (this->*Function)(in) : unknown_function;
+    }
+    /// Lets the call succeed with this word as its output.
+    Reason succeed_with(const U256& word) {
+        output = abi::Encoder().word(word).take();
+        return std::nullopt;
     }
     Reason describe(const IssuedAsset& asset, const Hash32& name);
     Reason list_assets(abi::Decoder& in, const AssetList& list);
     Reason send(const Hash32& asset, const Address& from, const Address& to, const U256& amount);
 
-    /// The bundle of a call, and its state on this ledger.
-    struct BundleContext {
+    /// The arguments of a step. Each value is their number.
+    enum class StepArguments : uint8_t { bundle = 1, bundle_proof, participant_bundle_proof };
+    /// A call about one bundle: its arguments, and what this ledger knows about the bundle.
+    struct BundleStep {
         chain::Bundle bundle;
         Hash32 name;
+        /// The record on this ledger. A step changes it here first, and `put_record` stores it.
         StatusRecord record;
+        Hash32 participant;  ///< for `vote` and `acknowledge`: the ledger that the proof is from
+        ByteView proof;
     };
-    Reason look_up(ByteView bundle, BundleContext& found);
-    Reason read_case(abi::Decoder& in, BundleContext& found);
-    /// The same with a proof from another ledger after the bundle. If `participant` is set, that
-    /// ledger's name is before the bundle.
-    Reason read_case(abi::Decoder& in, BundleContext& found, ByteView& proof,
-                     Hash32* participant = nullptr);
-    [[nodiscard]] bool is_coordinator(const BundleContext& it) const {
-        return it.bundle.coordinator() == here_;
+    template <StepArguments Arguments, Reason (Links::*Step)(BundleStep&)>
+    Reason on_step(abi::Decoder& in) {
+        BundleStep step;
+        const Reason why = read_step(in, Arguments, step);
+        return why ? why : (this->*Step)(step);
     }
-    [[nodiscard]] bool takes_from_caller(const chain::Bundle& bundle) const;
+    Reason read_step(abi::Decoder& in, StepArguments arguments, BundleStep& step);
+    /// Decodes the bundle and reads its record. It refuses a bundle that is not for this ledger.
+    Reason look_up(ByteView bundle, BundleStep& step);
+
+    Reason begin(BundleStep& step);
+    Reason prepare(BundleStep& step);
+    Reason vote(BundleStep& step);
+    Reason cancel(BundleStep& step);
+    Reason finish(BundleStep& step);
+    Reason acknowledge(BundleStep& step);
+    Reason forget(BundleStep& step);
     Reason refuse(ByteView bundle);
     Reason retract(const Hash32& bundle);
-    /// The bits of the coordinator's StatusRecord::counting that this ledger can confirm.
-    [[nodiscard]] uint64_t believed(const chain::Bundle& bundle, uint64_t counting);
-    /// For an unknown bundle after its deadline. False: it has had no effect here, and may arrive.
-    [[nodiscard]] bool may_be_over(const chain::Bundle& bundle);
-    /// Only `release` may pay what this late bundle brings.
-    [[nodiscard]] bool is_left_to_operators(const chain::Bundle& bundle);
-    /// A lost payment arrives again. The operators may just be about to pay it out themselves.
-    void void_releases(const chain::Bundle& bundle);
-    bool has_consent(const BundleContext& it, const Address& payer);
+
+    /// Checks the consent of the payers here, takes their money, and reserves what can be reserved.
+    Reason hold(BundleStep& step);
+    /// For a commit that finds the bundle unknown. The coordinator could commit only because this
+    /// ledger had held the bundle, so those blocks are lost. After the deadline, no more money is
+    /// taken, even if its owner had agreed.
+    Reason hold_again(BundleStep& step);
+    /// Ends the bundle here, except for money that comes with another ledger's own statement.
+    void decide(BundleStep& step, chain::BundleStatus status);
+    /// Stores the record, and logs a change of its state. `defers_reservation` and `total_keepers`
+    /// are taken from `step`, because they outlast the changes of state.
+    void put_record(BundleStep& step, StatusRecord next);
+    /// The state has only a bundle's name, so relayers find its moves in this log.
+    void log_moves(const BundleStep& step);
+
+    Reason read_statement(const BundleStep& step, const Hash32& ledger, ForeignStatus& peer);
+    /// Reads the participant's statement, and refuses it if that ledger's state can still change.
+    Reason read_final_statement(const BundleStep& step, ForeignStatus& peer);
+    /// Whether the participant's statement can still move money here. This is true at most once.
+    [[nodiscard]] bool is_unsettled_with_participant(const BundleStep& step) const;
+    /// The participant's money arrives with this statement, or never will.
+    Reason settle_with_participant(const BundleStep& step, const ForeignStatus& peer);
+    /// Stops waiting for the participant.
+    void record_statement(BundleStep& step, const ForeignStatus& peer);
+    /// Whether another ledger can need this ledger's statement after the bundle is forgotten.
+    [[nodiscard]] bool must_keep_statement(const BundleStep& step) const;
+    /// Whether this ledger has a link to each ledger whose statement it will need.
+    [[nodiscard]] bool knows_sources(const chain::Bundle& bundle);
+    /// The coordinator's StatusRecord::total_keepers, without the ledgers that this one has never
+    /// seen under rules 8. A dishonest coordinator could name a destination with older rules. Only
+    /// this ledger would then count the payment, and the money would seem to be missing.
+    [[nodiscard]] uint64_t confirmed_keepers(const chain::Bundle& bundle, uint64_t total_keepers);
+    /// Whether the coordinator's decision proves where the account belongs now. About an account
+    /// that leaves another ledger, only a part is believed, because parts trust each other.
+    [[nodiscard]] bool proves_new_home(const chain::Bundle& bundle, const chain::Move& move);
+
+    bool has_consent(const BundleStep& step, const Address& payer);
+    /// Ends the consent of the payers here. For those that wait for the result, the consent becomes
+    /// `status`, which stays until they claim it.
+    void notify_consenting(const BundleStep& step, chain::BundleStatus status);
+    [[nodiscard]] bool takes_from_caller(const chain::Bundle& bundle) const;
     /// Native contracts rely on their balance. They never call, except in a simulation.
     [[nodiscard]] bool can_pay(const Address& account) const {
         return find_native(account, rules_) == nullptr;
     }
-    Reason hold(BundleContext& it);
-    /// Ends the bundle here, except for money that comes with another ledger's own statement.
-    void decide(BundleContext& it, chain::BundleStatus status);
-    /// Records what a participant has done. Its money arrives with this statement, or never will.
-    Reason record_statement(BundleContext& it, const Hash32& participant, uint64_t bit,
-                            const ForeignStatus& peer);
-    Reason receive_money(const BundleContext& it, const Hash32& participant,
-                         const ForeignStatus& peer);
-    /// Whether the coordinator's decision proves where the account belongs now.
-    [[nodiscard]] bool proves_new_home(const chain::Bundle& bundle, const chain::Move& move);
-    void notify_consenting(const BundleContext& it, chain::BundleStatus status);
-    void put(BundleContext& it, StatusRecord next);
-    void log_moves(const BundleContext& it);
-    /// Whether this ledger knows all ledgers whose statements it will need.
-    [[nodiscard]] bool knows_sources(const chain::Bundle& bundle);
+
+    /// For a bundle that is unknown here after its deadline: whether it was perhaps forgotten, or
+    /// replaced by a release. If not, it has had no effect here, and may still arrive.
+    [[nodiscard]] bool may_be_over(const chain::Bundle& bundle);
+    /// Whether only `release` may pay what this overdue bundle brings.
+    [[nodiscard]] bool is_left_to_operators(const chain::Bundle& bundle);
+    /// Call it when a lost payment arrives again. It uses up the number of the next release,
+    /// because the operators may be about to pay out the same money.
+    void void_releases(const chain::Bundle& bundle);
+
+    /// Whether the bundle's salt is an idempotency key: see links_arrivals.h.
+    [[nodiscard]] bool has_key(const chain::Bundle& bundle) const;
+    /// The bundle with the same key that is held or committed here, or zero.
+    Hash32 key_owner(const chain::Bundle& bundle);
+    /// Call it at a participant when the bundle gets a new state. A failed bundle frees its key.
+    void record_arrival(const BundleStep& step, chain::BundleStatus status);
+
+    Reason acknowledge_under_rules_5(BundleStep& step);
+    [[nodiscard]] bool keeps_statement_before_rules_8(const BundleStep& step) const;
+
+    [[nodiscard]] bool is_coordinator(const BundleStep& step) const {
+        return step.bundle.coordinator() == here_;
+    }
+    [[nodiscard]] bool is_past_deadline(const BundleStep& step) {
+        return now() >= step.bundle.deadline;
+    }
     [[nodiscard]] uint64_t now() { return store_.host().block().timestamp; }
 
     LinksStore store_;

@@ -62,10 +62,10 @@ bool is_for_debt(const Address& receiver) {
 
 /// A release and a repayment in one, so only totals change. A home that has lost an asset's issuer
 /// together with a round trip can do neither of them alone.
-void offset_debt(LinksStore& store, const Correction& it) {
-    store.add_total(it.ledger, it.asset, Total::received, it.amount);
-    store.add_total(it.ledger, it.asset, Total::sent, it.amount);
-    store.add_total(it.ledger, it.asset, Total::repayments, 1);
+void offset_debt(LinksStore& store, const Correction& correction) {
+    store.add_total(correction.ledger, correction.asset, Total::received, correction.amount);
+    store.add_total(correction.ledger, correction.asset, Total::sent, correction.amount);
+    store.add_total(correction.ledger, correction.asset, Total::repayments, 1);
 }
 
 Reason refuse_correction(LinksStore& store, const Rules& rules, ByteView approvals,
@@ -167,51 +167,48 @@ void Links::void_releases(const chain::Bundle& bundle) {
 }
 
 Reason Links::on_repay(abi::Decoder& in) {
-    if (!rules_.set.counts_link_totals()) return unknown_function;
-    Correction it = read_correction(in);
-    it.amount = in.number();
+    Correction correction = read_correction(in);
+    correction.amount = in.number();
     if (!in.done()) return links::malformed;
     if (!can_pay(caller_)) return links::native_payer;
-    if (const Reason why = use_number(store_, it, Total::repayments)) return why;
-    store_.storage().emit(repaid_event, it.ledger, it.asset,
-                          abi::Encoder().address(caller_).word(it.amount).take());
+    if (const Reason why = use_number(store_, correction, Total::repayments)) return why;
+    store_.storage().emit(repaid_event, correction.ledger, correction.asset,
+                          abi::Encoder().address(caller_).word(correction.amount).take());
     return accounts_.repeat_debit({.from_ledger = here_,
                                    .from = caller_,
-                                   .to_ledger = it.ledger,
+                                   .to_ledger = correction.ledger,
                                    .to = {},
-                                   .asset = it.asset,
-                                   .amount = it.amount});
+                                   .asset = correction.asset,
+                                   .amount = correction.amount});
 }
 
 Reason Links::on_release(abi::Decoder& in) {
-    if (!rules_.set.counts_link_totals()) return unknown_function;
-    Correction it = read_correction(in);
+    Correction correction = read_correction(in);
     const Address to = in.address();
-    it.amount = in.number();
+    correction.amount = in.number();
     in.expect(6 * abi::word_bytes);
     const ByteView approvals = in.bytes(links::argument_bytes_max);
     if (!in.done()) return links::malformed;
-    if (const Reason why = use_number(store_, it, Total::releases)) return why;
-    if (const Reason why =
-            refuse_correction(store_, rules_, approvals, release_text(rules_.genesis, it, to)))
+    if (const Reason why = use_number(store_, correction, Total::releases)) return why;
+    if (const Reason why = refuse_correction(store_, rules_, approvals,
+                                             release_text(rules_.genesis, correction, to)))
         return why;
     store_.put_released_at(now());
-    store_.storage().emit(released_event, it.ledger, it.asset,
-                          abi::Encoder().address(to).word(it.amount).take());
+    store_.storage().emit(released_event, correction.ledger, correction.asset,
+                          abi::Encoder().address(to).word(correction.amount).take());
     if (is_for_debt(to)) {
-        offset_debt(store_, it);
+        offset_debt(store_, correction);
         return std::nullopt;
     }
-    return accounts_.repeat_credit({.from_ledger = it.ledger,
+    return accounts_.repeat_credit({.from_ledger = correction.ledger,
                                     .from = {},
                                     .to_ledger = here_,
                                     .to = to,
-                                    .asset = it.asset,
-                                    .amount = it.amount});
+                                    .asset = correction.asset,
+                                    .amount = correction.amount});
 }
 
 Reason Links::on_reopen(abi::Decoder& in) {
-    if (!rules_.set.counts_link_totals()) return unknown_function;
     const Hash32 ledger = in.hash();
     const auto known = store_.link(ledger);
     Link next = known.value_or(Link{});

@@ -42,21 +42,21 @@ namespace holdfast::ledger {
 struct Correction {
     Hash32 ledger;  ///< the other one
     Hash32 asset;
-    uint64_t number = 0;
+    uint64_t number = 0;  ///< Total::repayments or Total::releases before this correction
     U256 amount;
 };
 
-/// The text that a wallet shows before an operator signs. `instance`: of the operator's ledger, so
-/// that the approvals are void after its next restart.
+/// The text that a wallet shows before an operator signs. `instance` is that of the operator's
+/// ledger, so that the approvals are void after its next restart.
 std::string release_text(const Hash32& instance, const Correction& correction, const Address& to);
 
 Bytes encode_repay(const Correction& correction);
 Bytes encode_release(const Correction& correction, const Address& to,
                      const std::vector<crypto::RecoverableSignature>& approvals);
 
-/// The link as `reopen` should set it, if `known` is closed; otherwise null. `recoveries`: all of
-/// the other ledger. `steps`: its steps from the known members or, if none, from their block on.
-/// `rules`: of the ledger that has the link.
+/// Returns the link as `reopen` should set it if `known` is closed, and otherwise null.
+/// `recoveries` are all those of the other ledger. `steps` are its steps from the known members on
+/// or, if there is none, from their block on. `rules` are those of the ledger that has the link.
 std::optional<Link> reopened_link(const Link& known, const chain::Recoveries& recoveries,
                                   std::span<const chain::MemberStep> steps, chain::RuleSet rules);
 /// It names the instance that is given up, so its approvals count only once.

@@ -30,18 +30,18 @@ Reason check_signers(LinksStore& store, const Link& link, const chain::StoragePr
     return std::nullopt;
 }
 
+/// Rules 5 do not know auditors, which are members with the weight 0.
 bool is_known_form(const std::vector<chain::Member>& members, const Rules& rules) {
     return rules.set.follows_auditors() ||
            std::ranges::none_of(members, [](const auto& member) { return member.weight == 0; });
 }
 
 bool is_known_form(const chain::MemberStep& step, const Rules& rules) {
-    const auto is_known_next = Overload{
-        [&](const chain::MemberChange& it) { return is_known_form(it.members.members, rules); },
-        [&](const chain::Recovery& it) {
-            return is_known_form(it.members.members, rules) && is_known_form(it.lost, rules);
-        }};
-    return is_known_form(step.members.members, rules) && std::visit(is_known_next, step.next);
+    if (!is_known_form(step.members.members, rules)) return false;
+    if (const auto* change = std::get_if<chain::MemberChange>(&step.next))
+        return is_known_form(change->members.members, rules);
+    const auto& recovery = std::get<chain::Recovery>(step.next);
+    return is_known_form(recovery.members.members, rules) && is_known_form(recovery.lost, rules);
 }
 
 }  // namespace
@@ -81,17 +81,18 @@ Reason follow_ledger(LinksStore& store, const Rules& rules, const Hash32& ledger
         next.members = change.members.hash();
         return std::nullopt;
     };
-    const auto follow_operators = [&](const chain::Recovery& one) -> Reason {
-        charge_signatures(store, one.approvals.size());
+    const auto follow_operators = [&](const chain::Recovery& recovery) -> Reason {
+        charge_signatures(store, recovery.approvals.size());
         if (store.storage().out_of_gas()) return std::nullopt;
-        if (last_followed_block(one, rules.set) < link->height) return "not above what is known";
-        if (chain::is_restart(one) && !rules.set.follows_restarts()) return "not approved";
-        if (!chain::check_recovery(one, link->instance, decoded->members,
+        if (last_followed_block(recovery, rules.set) < link->height)
+            return "not above what is known";
+        if (chain::is_restart(recovery) && !rules.set.follows_restarts()) return "not approved";
+        if (!chain::check_recovery(recovery, link->instance, decoded->members,
                                    chain::quorum_rule_of(link->engine)))
             return "not approved";
-        next.height = one.height;
-        next.members = one.members.hash();
-        next.instance = one.name();
+        next.height = recovery.height;
+        next.members = recovery.members.hash();
+        next.instance = recovery.name();
         return std::nullopt;
     };
     const Reason why = std::visit(Overload{follow_change, follow_operators}, decoded->next);
@@ -103,7 +104,7 @@ Reason follow_ledger(LinksStore& store, const Rules& rules, const Hash32& ledger
 Reason follow_steps(LinksStore& store, const Rules& rules, const Hash32& ledger, ByteView steps) {
     ByteReader in(steps);
     Reason why = other_members;
-    for (size_t left = in.count(steps.size()); left > 0 && !in.failed(); --left) {
+    for (size_t left = in.count(steps.size()); left > 0; --left) {
         const bool has_begun = !why;
         why = follow_ledger(store, rules, ledger, in.bytes(steps.size()));
         if (why && (has_begun || *why != other_members)) return why;
@@ -129,12 +130,12 @@ Reason read_status(LinksStore& store, const Rules& rules, const Hash32& ledger,
     if (!slot) return "does not lead to the block";
     const StatusRecord record = decode_status(slot->value);
     const auto extra = chain::extra_of(decoded->block.header);
+    const bool keeps_totals = rules.set.counts_link_totals();
     found = {.status = record.status,
              .time = decoded->block.header.timestamp,
-             .counting = record.counting,
-             .rules = extra ? extra->next_rules : chain::RuleSet{}};
-    if (rules.set.counts_link_totals() && found.rules.counts_link_totals())
-        store.put_seen_counting(ledger);
+             .total_keepers = keeps_totals ? record.total_keepers : 0,
+             .keeps_totals = keeps_totals && extra && extra->next_rules.counts_link_totals()};
+    if (found.keeps_totals) store.put_known_total_keeper(ledger);
     return std::nullopt;
 }
 

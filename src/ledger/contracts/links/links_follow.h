@@ -1,5 +1,5 @@
-// Follows other ledgers' members, and checks proofs that these signed. With proof of work:
-// links_work.h.
+// Follows the members of other ledgers, and checks the statements that they have signed.
+// links_work.h does the same for ledgers with proof of work.
 #pragma once
 
 #include "chain/proofs/storage_proof.h"
@@ -19,10 +19,14 @@ Height last_followed_block(const chain::Recovery& recovery, chain::RuleSet rules
 /// The state of a bundle on another ledger.
 struct ForeignStatus {
     chain::BundleStatus status = chain::BundleStatus::unknown;
-    uint64_t time = 0;      ///< of the proven block there, in seconds
-    uint64_t counting = 0;  ///< see StatusRecord
-    chain::RuleSet rules;   ///< of the block after the proven one
+    uint64_t time = 0;  ///< of the proven block there, in seconds
+    /// That ledger's StatusRecord::total_keepers. It is 0 if this ledger keeps no totals.
+    uint64_t total_keepers = 0;
+    /// Whether both ledgers have rules 8. That ledger has them from the block after the proven one.
+    bool keeps_totals = false;
 };
+/// Checks a statement of `ledger` about the bundle. If the gas runs out, there may be no reason,
+/// and `found` stays unknown.
 Reason read_status(LinksStore& store, const Rules& rules, const Hash32& ledger,
                    const Hash32& bundle, ByteView proof, ForeignStatus& found);
 

@@ -11,7 +11,6 @@
 #include "ledger/contracts/links/links_corrections.h"
 #include "ledger/contracts/links/links_homes.h"
 #include "ledger/contracts/links/links_install.h"
-#include "ledger/contracts/links/links_standstill.h"
 #include "ledger/contracts/links/links_work.h"
 #include "ledger/testing/bare_links.h"
 
@@ -178,7 +177,7 @@ class RandomEpisode {
         if (one_in(40)) return of.proof(any(bundles_));
         if (!one_in(5)) return of.proof(bundle);
         const StatusRecord claimed{.status = static_cast<BundleStatus>(random_.below(6)),
-                                   .counting = one_in(2) ? 0 : random_.below(4)};
+                                   .total_keepers = one_in(2) ? 0 : random_.below(4)};
         return of.statement(bundle, claimed, any_time(bundle));
     }
     uint64_t any_time(const Bundle& bundle) {

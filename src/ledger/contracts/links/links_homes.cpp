@@ -19,7 +19,7 @@ bool has_any_code(LinksStore& store, const Address& account) {
 
 /// The account's next nonce here after its home has changed. Call it before `move` is noted.
 uint64_t nonce_after(LinksStore& store, const Rules& rules, const chain::Move& move) {
-    const ReadSlot read = HomesStore(store.storage()).reader();
+    const ReadSlot read = store.reader();
     const chain::Account& account = store.host().account(move.from);
     const uint64_t next = next_nonce(read, move.from, account, rules.parameters);
     const bool stays =
@@ -37,12 +37,12 @@ Hash32 code_query_asset() {
 
 }  // namespace
 
-void fields(auto& codec, Like<Part> auto& it) {
-    codec(it.ledger, it.weight);
+void fields(auto& codec, Like<Part> auto& part) {
+    codec(part.ledger, part.weight);
 }
-void fields(auto& codec, Like<PartitionMap> auto& it) {
-    codec(it.number);
-    codec.list(it.parts, parts_max);
+void fields(auto& codec, Like<PartitionMap> auto& map) {
+    codec(map.number);
+    codec.list(map.parts, parts_max);
 }
 
 Bytes encode(const PartitionMap& spread) {
@@ -67,11 +67,10 @@ Reason decide_spread(LinksStore& store, LinkAccounts& accounts, const Rules& rul
             refuse_approvals(store.storage(), rules, approvals, spread_text(*spread)))
         return why;
 
-    HomesStore homes(store.storage());
     for (const Part& part : spread->parts)
-        if (part.ledger != rules.ledger && !is_part(homes.reader(), part.ledger))
+        if (part.ledger != rules.ledger && !is_part(store.reader(), part.ledger))
             accounts.join(part.ledger);
-    return homes.put_spread(*spread, numbers, rules.set);
+    return HomesStore(store.storage()).put_spread(*spread, numbers, rules.set);
 }
 
 chain::Move code_query(const Hash32& part, const Address& contract) {
@@ -85,7 +84,8 @@ chain::Move code_query(const Hash32& part, const Address& contract) {
 
 std::optional<bool> resolve_code_query(LinksStore& store, const Rules& rules,
                                        const chain::Move& move) {
-    if (move != code_query(move.to_ledger, move.from)) return std::nullopt;
+    if (!rules.set.moves_money_to_code() || move != code_query(move.to_ledger, move.from))
+        return std::nullopt;
     return has_own_code(store, rules, move.from);
 }
 
@@ -99,23 +99,24 @@ bool has_own_code(LinksStore& store, const Rules& rules, const Address& account)
 
 bool only_moves_home(LinksStore& store, const LinkAccounts& accounts, const Rules& rules,
                      const chain::Bundle& bundle) {
-    const ReadSlot read = HomesStore(store.storage()).reader();
-    const Hash32& decides = bundle.coordinator();
-    const bool is_for_code = decides != rules.ledger;
-    if (is_for_code && !(rules.set.moves_money_to_code() && is_part(read, decides))) return false;
+    const ReadSlot read = store.reader();
+    const Hash32& coordinator = bundle.coordinator();
+    const bool is_for_code = coordinator != rules.ledger;
+    if (is_for_code && !(rules.set.moves_money_to_code() && is_part(read, coordinator)))
+        return false;
     const chain::MemberSet payers =
         store.host().block().base_fee.is_zero()
             ? chain::MemberSet{}
             : members_for_call(store.storage(), rules.set.charges_links_by_size());
     const auto is_at_home = [&](const chain::Move& move) {
         if (!is_for_code) return belongs_to(read, move.from) == move.to_ledger;
-        return move.to_ledger == decides &&
-               std::ranges::find(bundle.moves, code_query(decides, move.from)) !=
+        return move.to_ledger == coordinator &&
+               std::ranges::find(bundle.moves, code_query(coordinator, move.from)) !=
                    bundle.moves.end();
     };
     return bundle.deadline <= store.host().block().timestamp + home_seconds_max &&
            std::ranges::all_of(bundle.moves, [&](const chain::Move& move) {
-               if (is_for_code && move == code_query(decides, move.from)) return true;
+               if (is_for_code && move == code_query(coordinator, move.from)) return true;
                return move.from_ledger == rules.ledger && move.to_ledger != rules.ledger &&
                       move.from == move.to && !move.amount.is_zero() &&
                       move.asset == accounts.money() && is_at_home(move) &&
@@ -144,7 +145,7 @@ void keep_storage_owner(Host& host, const Rules& rules, const Address& account) 
 void record_move(LinksStore& store, const LinkAccounts& accounts, const Rules& rules,
                  const chain::Move& move) {
     HomesStore homes(store.storage());
-    const ReadSlot read = homes.reader();
+    const ReadSlot read = store.reader();
     if (move.from != move.to || !is_part(read, move.from_ledger) || !is_part(read, move.to_ledger))
         return;
     // An account that sends only its tokens to another part stays where its money is.

@@ -9,7 +9,7 @@ namespace holdfast::ledger {
 
 Bytes encode(const PartitionMap& spread);
 
-/// `decision`: an encoded PartitionMap. `approvals`: those of its operators, joined.
+/// `decision` is an encoded PartitionMap, and `approvals` are the operators' joined signatures.
 Reason decide_spread(LinksStore& store, LinkAccounts& accounts, const Rules& rules,
                      ByteView decision, ByteView approvals);
 
@@ -27,7 +27,7 @@ bool only_moves_home(LinksStore& store, const LinkAccounts& accounts, const Rule
 /// A move of nothing that asks whether `contract` has code on `part`. The part accepts the bundle
 /// only if it has. Then all parts in the bundle know that the address belongs there.
 chain::Move code_query(const Hash32& part, const Address& contract);
-/// Null: the move is no such question. Otherwise whether the answer is yes here.
+/// Returns whether the address has code here, or null if the move is no such query.
 std::optional<bool> resolve_code_query(LinksStore& store, const Rules& rules,
                                        const chain::Move& move);
 /// Reads all of the account's code. From rules 8 on, each word of it costs one gas.

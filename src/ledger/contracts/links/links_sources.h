@@ -1,4 +1,4 @@
-// Which ledgers' statements a ledger waits for after the decision. From rules 6 on.
+// From rules 6 on, a ledger waits for the statements of its sources after the decision.
 //
 // The coordinator decides what each ledger takes. The ledger that money comes from decides what is
 // paid out: it reports its own `committed` once, after it has taken the money. The coordinator may
@@ -22,21 +22,21 @@ namespace holdfast::ledger {
 uint64_t participant_bit(const chain::Bundle& bundle, const Hash32& ledger);
 
 /// Whether the move is between two ledgers under rules 8: then both add it to their totals.
-/// `counting`, here and below: see StatusRecord.
-bool is_counted(const chain::Bundle& bundle, const chain::Move& move, uint64_t counting);
+/// Here and below, `total_keepers` is the field of StatusRecord.
+bool is_counted(const chain::Bundle& bundle, const chain::Move& move, uint64_t total_keepers);
 
 /// True if the move brings money or an account here, and needs the statement of the participant
 /// that it comes from.
 bool has_own_source(const chain::Bundle& bundle, const chain::Move& move, const Hash32& here,
-                    uint64_t counting);
+                    uint64_t total_keepers);
 
 /// The ledgers whose statements `here` needs after its own part, as bits by their position among
 /// the participants. An account that gave only its consent gets `committed` once all ledgers that
 /// pay anything have paid. If the bundle did not happen here, only money that can still arrive
 /// matters.
 uint64_t sources_of(const chain::Bundle& bundle, const Hash32& here, bool is_committed,
-                    uint64_t counting = 0);
+                    uint64_t total_keepers = 0);
 /// Whether another participant can need the statement of `source`.
-bool is_source(const chain::Bundle& bundle, const Hash32& source, uint64_t counting = 0);
+bool is_source(const chain::Bundle& bundle, const Hash32& source, uint64_t total_keepers = 0);
 
 }  // namespace holdfast::ledger

@@ -8,11 +8,11 @@ namespace holdfast::ledger {
 
 /// How much of the asset is on that ledger.
 Hash32 remote_balance_slot(const Hash32& ledger, const Hash32& asset);
-/// Of a token.
+/// How much of a token exists here, with what is reserved.
 Hash32 supply_slot(const Hash32& asset);
 Hash32 owed_slot();
 
-/// Of LinksStore::released_at and LinksStore::window_end.
+/// These hold LinksStore::released_at and LinksStore::window_end.
 Hash32 released_at_slot();
 Hash32 window_end_slot(const Hash32& instance, const Hash32& payer);
 

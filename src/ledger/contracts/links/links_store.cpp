@@ -13,7 +13,7 @@ constexpr uint8_t globals_area = 1, link_area = 2, link_list_area = 3, there_are
 constexpr uint16_t owed_field = 2, links_field = 3, open_field = 4, released_field = 6;
 
 /// Bits of a StatusRecord. Before rules 6, it has only a status and `reporters`.
-constexpr uint64_t status_mask = 0xff, partial_bit = 0x100, kept_bit = 0x200, late_bit = 0x400;
+constexpr uint64_t status_mask = 0xff, partial_bit = 0x100, kept_bit = 0x200, defers_bit = 0x400;
 constexpr unsigned places_bits = 32;
 constexpr uint64_t places_mask = (uint64_t{1} << places_bits) - 1;
 static_assert(2 * chain::bundle_moves_max <= places_bits, "a bit for each ledger of a bundle");
@@ -96,16 +96,16 @@ StatusRecord decode_status(const U256& slot) {
             .awaited = slot.limbs[1] >> places_bits,
             .is_partial = (slot.limbs[0] & partial_bit) != 0,
             .is_kept = (slot.limbs[0] & kept_bit) != 0,
-            .is_late = (slot.limbs[0] & late_bit) != 0,
-            .counting = slot.limbs[0] >> places_bits,
+            .defers_reservation = (slot.limbs[0] & defers_bit) != 0,
+            .total_keepers = slot.limbs[0] >> places_bits,
             .place = slot.limbs[2],
             .since = Height(slot.limbs[3])};
 }
 U256 encode_status(const StatusRecord& record) {
     return {record.since.value, record.place, record.awaited << places_bits | record.reporters,
             static_cast<uint64_t>(record.status) | (record.is_partial ? partial_bit : 0) |
-                (record.is_kept ? kept_bit : 0) | (record.is_late ? late_bit : 0) |
-                record.counting << places_bits};
+                (record.is_kept ? kept_bit : 0) | (record.defers_reservation ? defers_bit : 0) |
+                record.total_keepers << places_bits};
 }
 chain::BundleStatus StatusRecord::visible_state() const {
     if (is_partial) return chain::BundleStatus::aborted;
@@ -151,10 +151,10 @@ void LinksStore::put_link(const Hash32& ledger, const Link& link) {
     storage_.write(link_instance_slot(ledger), abi::number_of(link.instance));
 }
 
-bool LinksStore::is_seen_counting(const Hash32& ledger) {
+bool LinksStore::is_known_total_keeper(const Hash32& ledger) {
     return !storage_.read(hashed_slot(link_area, ledger, 3)).is_zero();
 }
-void LinksStore::put_seen_counting(const Hash32& ledger) {
+void LinksStore::put_known_total_keeper(const Hash32& ledger) {
     storage_.write(hashed_slot(link_area, ledger, 3), 1);
 }
 
@@ -192,7 +192,7 @@ void LinksStore::forget(const Hash32& bundle, uint64_t deadline, bool is_kept) {
     const StatusRecord statement{.status = old.status,
                                  .is_partial = old.is_partial,
                                  .is_kept = true,
-                                 .counting = old.counting};
+                                 .total_keepers = old.total_keepers};
     storage_.write(status_slot(bundle), is_kept ? encode_status(statement) : U256{});
 }
 

@@ -47,27 +47,48 @@ Hash32 total_slot(const Hash32& ledger, const Hash32& asset, Total total);
 
 /// The slot that all proofs between ledgers are about.
 Hash32 status_slot(const Hash32& bundle);
+
+/// What one ledger knows about one bundle. It fills one slot. In each set of participants, bit i
+/// stands for `Bundle::participants()[i]`, and the coordinator has no bit.
 struct StatusRecord {
     chain::BundleStatus status = chain::BundleStatus::unknown;
-    /// At the coordinator: the participants that sent a statement, as bits by their position.
+    /// Only at the coordinator: the participants whose statement has arrived. While the bundle is
+    /// `preparing`, these are the votes. The decision empties the set, and `acknowledge` fills it
+    /// again. The coordinator forgets the bundle only when it is full.
     uint64_t reporters = 0;
-    /// The participants whose statement is still missing, in the same form. See links_sources.h.
+    /// The sources whose final statement this ledger still needs, to credit their money or to
+    /// report the result to a consenting account (links_sources.h). The end of the bundle here sets
+    /// it, and each `acknowledge` clears one bit. The bundle cannot be forgotten until the set is
+    /// empty.
     uint64_t awaited = 0;
-    /// This ledger has done its part, but another one that should pay has not.
+    /// This ledger has committed, but an awaited source has proven that it did not pay. That
+    /// happens only if a ledger has lied or lost blocks. Contracts here then see the bundle as
+    /// aborted.
     bool is_partial = false;
-    /// All is done here. Only the status stays, for ledgers that need it.
+    /// The bundle is forgotten, but another ledger can still need this one's statement. So the
+    /// record stays permanently, with only `status`, `is_partial` and `total_keepers`.
     bool is_kept = false;
-    /// Money from other ledgers is reserved by rules 6: see links_accounts.h.
-    bool is_late = false;
-    /// The participants that count it, as bits by their position: those that held it under rules 8,
-    /// unless they have committed without counting. Only a coordinator under rules 8 sets any, and
-    /// participants copy them from its commit. See links_sources.h.
-    uint64_t counting = 0;
-    uint64_t place = 0;  ///< among the open bundles
-    Height since;        ///< the block that has the log with the moves
+    /// Money from participants was not reserved when the bundle was held here, but only later, with
+    /// their statements (links_accounts.h). It is false if the bundle was never held here, or under
+    /// rules 5, which reserved everything at once. It is stored because the rules can change while
+    /// a bundle is open, and the end must free exactly what was reserved.
+    bool defers_reservation = false;
+    /// The participants that add this bundle's moves to their totals (see Total). A move is counted
+    /// only if both of its ledgers do that, or their totals would differ without any loss.
+    ///
+    /// A coordinator under rules 8 sets the bit of each participant that votes under rules 8,
+    /// unless that one has committed without counting. Participants copy the set from its commit,
+    /// and an abort empties it. The coordinator also waits for the commit of these participants
+    /// before it credits their money, because only they keep that statement for it.
+    uint64_t total_keepers = 0;
+    /// The bundle's index in the list of open bundles, where relayers find their work. It changes
+    /// when another bundle is forgotten.
+    uint64_t place = 0;
+    /// The block in which the bundle became known here. Its BundleBegun log has the moves.
+    Height since;
     bool operator==(const StatusRecord&) const = default;
 
-    /// The answer to contracts here: committed only once all ledgers have paid.
+    /// The state that `fateOf` returns. It is `committed` only once all awaited sources have paid.
     [[nodiscard]] chain::BundleStatus visible_state() const;
 };
 StatusRecord decode_status(const U256& slot);
@@ -76,6 +97,7 @@ U256 encode_status(const StatusRecord& record);
 /// this many seconds after the deadline, it has lost its newest blocks, and no proof of a decision
 /// exists.
 inline constexpr uint64_t loss_is_certain_after = 86'400;
+/// These two hold the list of the bundles that are known here and not forgotten.
 Hash32 open_count_slot();
 Hash32 open_slot(uint64_t place);
 
@@ -93,8 +115,13 @@ Hash32 consent_slot(const Hash32& bundle, const Address& account);
 /// How far another ledger is followed.
 struct Link {
     chain::EngineKind engine = chain::EngineKind::raft;
+    /// The block after which `members` are in force. Only statements of later blocks are accepted.
+    /// With proof of work, it is the newest block that counts.
     Height height;
+    /// The hash of the members, or with proof of work the name of that block's checkpoint.
     Hash32 members;
+    /// What the members' signatures name: the ledger's genesis, or its newest followed recovery. So
+    /// signatures from before a restart are worthless once the link has followed it.
     Hash32 instance;
     uint64_t part = 0;  ///< see chain::Parameters
     bool operator==(const Link&) const = default;
@@ -126,29 +153,33 @@ class LinksStore {
 
     std::optional<Link> link(const Hash32& ledger) { return read_link(reader(), ledger); }
     void put_link(const Hash32& ledger, const Link& link);
-    bool is_seen_counting(const Hash32& ledger);
-    void put_seen_counting(const Hash32& ledger);
+    /// Whether a statement of that ledger has shown it under rules 8.
+    bool is_known_total_keeper(const Hash32& ledger);
+    void put_known_total_keeper(const Hash32& ledger);
 
     StatusRecord status(const Hash32& bundle) {
         return decode_status(storage_.read(status_slot(bundle)));
     }
     /// Keeps the place and `since` of a known bundle.
     void put_status(const Hash32& bundle, const StatusRecord& next);
-    /// `is_kept`: the status stays as a statement for other ledgers.
+    /// Takes the bundle off the open list, and marks its deadline. If `is_kept`, its state stays as
+    /// a statement for other ledgers.
     void forget(const Hash32& bundle, uint64_t deadline, bool is_kept);
     /// False: no bundle with this deadline was forgotten, so one that is unknown here is new. Or it
     /// was in lost blocks, and the coordinator's decision must still be carried out.
     bool may_have_forgotten(uint64_t deadline);
-    /// In seconds; 0: the operators have never released lost money.
+    /// The time of the last `release`, in seconds, or 0 if there was none.
     uint64_t released_at();
     void put_released_at(uint64_t time);
-    /// From then on, late lost payments of `payer` need a release. 0: none has arrived yet.
+    /// From this time on, lost payments of the ledger `payer` need a release if they are past their
+    /// deadline. It is 0 until the first lost payment of that ledger arrives in this instance.
     uint64_t window_end(const Hash32& instance, const Hash32& payer);
     void put_window_end(const Hash32& instance, const Hash32& payer, uint64_t time);
 
     Consent consent(const Hash32& bundle, const Address& account);
     void put_consent(const Hash32& bundle, const Address& account, Consent consent);
 
+    /// How much of the asset is on that ledger, and so can come back from it.
     U256 there(const Hash32& ledger, const Hash32& asset);
     void put_there(const Hash32& ledger, const Hash32& asset, const U256& amount);
     U256 supply(const Hash32& asset);

@@ -157,7 +157,9 @@ class StepTrial {
         } else if (result == "erased") {
             expected = {};
         } else if (result == "kept") {
-            expected = {.status = expected.status, .is_kept = true, .counting = expected.counting};
+            expected = {.status = expected.status,
+                        .is_kept = true,
+                        .total_keepers = expected.total_keepers};
         } else {
             EXPECT_EQ("becomes " + std::string(to_string(after.status)), result);
             const std::vector topics{abi::topic(bundle_status_event), bundle_.name(),
@@ -170,7 +172,8 @@ class StepTrial {
     [[nodiscard]] chain::StorageProof statement(const BareLedger& of, BundleStatus status,
                                                 uint64_t time = 0) const {
         const bool has_totals = case_.rules >= 8 && status == BundleStatus::committed;
-        return of.statement(bundle_, {.status = status, .counting = has_totals ? 3U : 0U}, time);
+        return of.statement(bundle_, {.status = status, .total_keepers = has_totals ? 3U : 0U},
+                            time);
     }
     void send(const Bytes& data) { EXPECT_EQ(here_.call(alice, data), ""); }
     void set_up_coordinator() {

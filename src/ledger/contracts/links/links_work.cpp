@@ -5,7 +5,6 @@
 
 #include "crypto/hash.h"
 #include "ledger/contracts/links/links_calls.h"
-#include "ledger/contracts/links/links_standstill.h"
 
 namespace holdfast::ledger {
 namespace {
@@ -49,8 +48,7 @@ void put_tracked_chain(LinksStore& store, const Hash32& ledger, const TrackedCha
     for (size_t i = 0; i < tracked.milestones.size(); ++i) {
         const TrackedBlock& one = tracked.milestones[i];
         put(milestone_field(i), {0, stood_s, one.height.value, one.since});
-        put(field_after(milestone_field(i), 1),
-            U256::from_big_endian(one.checkpoint.view()).value_or(U256{}));
+        put(field_after(milestone_field(i), 1), abi::number_of(one.checkpoint));
     }
     const TrackedBlock& counts = tracked.milestones[tracked.final];
     auto link = store.link(ledger).value_or(Link{});
@@ -196,7 +194,8 @@ Reason follow_work(LinksStore& store, chain::RuleSet rule_set, const Hash32& led
     const pow::Rules rules = tracked->rules(ledger);
     pow::HeaderVerifier header_verifier(rules, decoded->from);
     const Height end_at = header_verifier.checkpoint().header.height + decoded->headers.size();
-    // With the block that the end buries, so that a long run leaves one to become final.
+    // Besides its end, a run leaves milestones at the fixed heights, and at the block that its end
+    // buries. So a long run always leaves one that can become final.
     std::vector<TrackedBlock> inner;
     for (const pow::Sealed& next : decoded->headers) {
         if (!header_verifier.verify_next(next)) return "nobody worked for that block";
@@ -244,6 +243,29 @@ Reason check_work(LinksStore& store, const Hash32& ledger, const chain::StorageP
             consensus::payload_digest(chain::header_hash(block).view(), proof.next->payload))
         return "that work was done on top of another block";
     return std::nullopt;
+}
+
+Hash32 standstill_slot() {
+    constexpr uint8_t area = 1;
+    constexpr uint16_t field = 7;
+    return slot_key(area, 0, field);
+}
+
+uint64_t standstill_s(const ReadSlot& read) {
+    return read(standstill_slot()).limbs[1];
+}
+
+void count_standstill(Host& host, const Rules& rules) {
+    // A pause may be this much longer than that of an idle ledger, which is enough to replace a
+    // leader.
+    constexpr uint64_t grace_s = 20;
+    if (!rules.set.counts_link_totals()) return;
+    const U256 slot = host.storage(links_address(), standstill_slot());
+    const uint64_t before = slot.limbs[0], now = host.block().timestamp;
+    if (now <= before) return;
+    const uint64_t usual = grace_s + rules.parameters.empty_interval_ms / 1000;
+    const uint64_t stood = before != 0 && now - before > usual ? now - before - usual : 0;
+    host.set_storage(links_address(), standstill_slot(), {0, 0, slot.limbs[1] + stood, now});
 }
 
 }  // namespace holdfast::ledger

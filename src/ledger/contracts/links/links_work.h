@@ -29,6 +29,7 @@ namespace holdfast::ledger {
 inline constexpr uint64_t linked_depth_max = 128;
 inline constexpr size_t milestones_max = 10;
 
+/// A milestone: a block of the other ledger that this one remembers.
 struct TrackedBlock {
     Height height;
     uint64_t since = 0;  ///< when its waiting time starts, in seconds, plus each standstill since
@@ -36,8 +37,9 @@ struct TrackedBlock {
     bool operator==(const TrackedBlock&) const = default;
 };
 
+/// The heaviest known chain of another ledger.
 struct TrackedChain {
-    uint64_t timestamp = 0;
+    uint64_t timestamp = 0;  ///< of its genesis
     chain::PowParameters pow;
     std::vector<TrackedBlock> milestones;  ///< the lowest first, at least one
     size_t final = 0;                      ///< place of the newest that counts
@@ -55,7 +57,7 @@ Hash32 name_of_checkpoint(const pow::Checkpoint& checkpoint);
 /// Null: the ledger is not known, or its members sign.
 std::optional<TrackedChain> read_tracked_chain(const ReadSlot& read, const Hash32& ledger);
 
-/// `run`: an encoded pow::HeaderChain.
+/// `run` is an encoded pow::HeaderChain.
 Bytes encode_follow_work(const Hash32& ledger, ByteView run);
 
 Reason admit_work(LinksStore& store, const Hash32& ledger, const chain::TrustAnchor& founding);
@@ -64,5 +66,13 @@ void restart_work(LinksStore& store, const Hash32& ledger, Height height, const 
 Reason follow_work(LinksStore& store, chain::RuleSet rule_set, const Hash32& ledger, ByteView run);
 /// Whether the proven block counts.
 Reason check_work(LinksStore& store, const Hash32& ledger, const chain::StorageProof& proof);
+
+/// From rules 8 on, this ledger counts the time in which it made no blocks. Relayers cannot replace
+/// a false chain during an outage, or in blocks that a restart has discarded. So that time is no
+/// part of a chain's wait. The slot has {0, 0, seconds of standstill, time of the newest block}.
+Hash32 standstill_slot();
+uint64_t standstill_s(const ReadSlot& read);
+/// Call it before the first transaction of each block. It costs no gas.
+void count_standstill(Host& host, const Rules& rules);
 
 }  // namespace holdfast::ledger

@@ -6,7 +6,6 @@
 #include "base/random.h"
 #include "chain/members/operator_approval.h"
 #include "ledger/contracts/links/links_corrections.h"
-#include "ledger/contracts/links/links_standstill.h"
 #include "ledger/testing/mined_ledger.h"
 #include "ledger/validators_slots.h"
 
