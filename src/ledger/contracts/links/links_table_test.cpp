@@ -25,7 +25,7 @@ struct StepCase {
     BundleStatus status = BundleStatus::unknown, proven = BundleStatus::unknown;
     uint64_t proof_time = 0;
     bool is_after_deadline = false, is_exchange = false, is_forgotten = false;
-    bool is_sent_by_payer = false, lacks_statement = false;
+    bool is_sent_by_payer = false, lacks_statement = false, pays_third_ledger = false;
 
     [[nodiscard]] bool pays_here() const { return is_coordinator || is_exchange; }
     /// A participant waits for statements only in a bundle of three ledgers.
@@ -39,6 +39,7 @@ struct StepCase {
             {"deadline forgotten", is_forgotten},
             {"caller is no payer", !is_sent_by_payer || !pays_here()},
             {"participant is a source", is_exchange},
+            {"it pays another participant", pays_third_ledger},
             {"statement missing", lacks_statement},
             {"proof before the deadline", proof_time < table_deadline},
             {"proof a day after the deadline", proof_time >= table_deadline + 86'400}};
@@ -109,6 +110,7 @@ class StepTrial {
           bundle_{.deadline = table_deadline, .moves = {linked[0].pays(linked[1], 10)}} {
         if (one.is_exchange) bundle_.moves.push_back(linked[1].pays(linked[0], 7));
         if (one.has_third_ledger()) bundle_.moves.push_back(linked[2].pays(linked[1], 7));
+        if (one.pays_third_ledger) bundle_.moves.push_back(linked[1].pays(linked[2], 5));
         one.is_coordinator ? set_up_coordinator() : set_up_participant();
         if (one.is_forgotten) here_.put(forgotten_slot(table_deadline), U256{} - 1);
         here_.now = one.is_after_deadline ? table_deadline : table_deadline - 1;
@@ -249,6 +251,9 @@ std::vector<StepCase> all_step_cases(uint64_t rules) {
     vary(cases, &StepCase::is_sent_by_payer, both, std::not_fn(has_proof));
     vary(cases, &StepCase::lacks_statement, both,
          [](const auto& one) { return one.step == "forget"; });
+    vary(cases, &StepCase::pays_third_ledger, both, [](const StepCase& one) {
+        return one.step == "forget" && !one.is_coordinator && one.is_exchange;
+    });
     vary(cases, &StepCase::proven, statuses, has_proof);
     vary(cases, &StepCase::proof_time,
          {table_deadline - 1, table_deadline, table_deadline + 86'399, table_deadline + 86'400},
