@@ -160,11 +160,54 @@ TEST_P(ThreeLedgersFromRules6, ACommitLooksHeldUntilEachSourceHasPaid) {
     EXPECT_EQ(second.tokens(third.id, bob), U256(7));
 }
 
+TEST_P(ThreeLedgersFromRules6, AStatementCreditsOnlyWhatComesHereAndCanWaitForSpace) {
+    const Bundle bundle =
+        commit({first.pays(second, 10), third.pays(second, 7), third.pays(first, 2)});
+    EXPECT_EQ(second.finish(bundle, first), "");
+    EXPECT_EQ(third.finish(bundle, first), "");
+    const U256 supply_max = (U256(1) << 255) - 1;
+    second.put(supply_slot(third.id), supply_max - 6);
+    EXPECT_EQ(second.acknowledge(bundle, third), "more than can be counted");
+    second.put(supply_slot(third.id), supply_max - 7);
+    EXPECT_EQ(second.acknowledge(bundle, third), "");
+    EXPECT_EQ(second.tokens(third.id, bob), U256(7));
+}
+
+TEST_P(ThreeLedgers, ASupplyDoesNotWrapAround) {
+    hold(second, begin({first.pays(second, 1)}));
+    const Bundle bundle{.deadline = due, .moves = {first.pays(second, U256{} - 1)}};
+    const auto begun = first.statement(bundle, {.status = BundleStatus::preparing}, due);
+    EXPECT_EQ(second.call(relayer, encode_prepare(bundle, begun)), "more than can be counted");
+    EXPECT_EQ(second.slot(supply_slot(first.id)), U256(1));
+}
+
+TEST_P(ThreeLedgers, AnAccountThatOnlyConsentsClaimsTheResultOnce) {
+    const Bundle bundle = commit({first.pays(second, 10), second.pays(first, 0)});
+    const auto claim = [&] {
+        EXPECT_EQ(second.call(alice, encode_claim(bundle.name())), "");
+        return static_cast<BundleStatus>(second.result.output.back());
+    };
+    EXPECT_EQ(claim(), BundleStatus::unknown);
+    EXPECT_EQ(second.finish(bundle, first), "");
+    EXPECT_EQ(claim(), BundleStatus::committed);
+    EXPECT_EQ(claim(), BundleStatus::unknown);
+}
+
+TEST_P(ThreeLedgers, AStepWithMalformedArgumentsIsRefused) {
+    const Bundle bundle = begin({first.pays(second, 10)});
+    Bytes prepare = encode_prepare(bundle, first.proof(bundle));
+    prepare[4 + 2 * abi::word_bytes - 1] ^= 32;  // the offset of the proof
+    EXPECT_EQ(second.call(relayer, prepare), "malformed arguments");
+    EXPECT_EQ(second.call(relayer, encode_refuse({})), "malformed bundle");
+    EXPECT_EQ(third.prepare(bundle, first), "this ledger has no part in it");
+}
+
 TEST_P(ThreeLedgersFromRules6, AReservationOfRules5IsUsedOrFreedButNotRepeated) {
     for (const BundleStatus end : {BundleStatus::committed, BundleStatus::aborted}) {
         const U256 before = second.tokens(third.id, bob);
         second.rules.set = {5};
-        const Bundle bundle = commit({first.pays(second, 10), third.pays(second, 7)});
+        const Bundle bundle =
+            commit({first.pays(second, 10), third.pays(second, 7), third.pays(first, 2)});
         second.rules.set = {GetParam()};
         EXPECT_EQ(second.finish(bundle, first), "");
         EXPECT_EQ(second.slot(supply_slot(third.id)), before + 7);

@@ -117,7 +117,8 @@ class StepTrial {
         EXPECT_EQ(here_.record(bundle_).status, one.status);
     }
 
-    void expect(const StepRow& row) {
+    /// Adds the step's gas, logs and state to `trace`.
+    void expect(const StepRow& row, ByteWriter& trace) {
         const StatusRecord before = here_.record(bundle_);
         U256 payer = here_.money(alice), receiver = here_.tokens(peer_.id, bob);
         const U256 paid = case_.is_coordinator ? 10 : case_.is_exchange ? 7 : 0;
@@ -139,6 +140,11 @@ class StepTrial {
         expect_record(reverts ? "nothing" : row.result, before);
 
         const Hash32 state = here_.state_hash();
+        trace(here_.result.gas_used, state);
+        for (const chain::Log& log : here_.logs) {
+            for (const Hash32& topic : log.topics) trace(topic);
+            trace.bytes(log.data);
+        }
         here_.call(caller, data);
         EXPECT_EQ(here_.state_hash(), state) << "a repeated step has no effect";
         EXPECT_TRUE(here_.logs.empty());
@@ -264,6 +270,7 @@ std::vector<StepCase> all_step_cases(uint64_t rules) {
 TEST(LinksTable, EachStepInEachStateDoesWhatTheReadmeStates) {
     const std::vector<StepRow> rows = read_step_rows();
     std::set<const StepRow*> used;
+    ByteWriter trace;
     for (uint64_t rules = 5; rules <= chain::newest_rules.number; ++rules) {
         std::vector<BareLedger> linked{{0, {rules}}, {1, {rules}}, {2, {rules}}};
         for (BareLedger& at : linked)
@@ -274,9 +281,13 @@ TEST(LinksTable, EachStepInEachStateDoesWhatTheReadmeStates) {
                 std::ranges::find_if(rows, [&](const StepRow& next) { return next.fits(one); });
             ASSERT_NE(row, rows.end()) << "the table lacks this case";
             used.insert(&*row);
-            StepTrial(one, linked).expect(*row);
+            StepTrial(one, linked).expect(*row, trace);
             ASSERT_FALSE(HasFailure()) << row->line;
         }
+        if (rules != 8) continue;
+        // The released rules, which end with 8, never change, not even in their gas.
+        EXPECT_EQ(to_hex0x(crypto::sha256(trace.take()).view()),
+                  "0xb86da718e46e6d9c145dc794b199c06608db69d0d4cece259fe33c62e5256b53");
     }
     for (const StepRow& row : rows) EXPECT_TRUE(used.contains(&row)) << "never fits: " << row.line;
 }
