@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <iterator>
 #include <sstream>
+#include <thread>
 
 #include <fmt/format.h>
 
@@ -321,6 +322,27 @@ RpcResponse request_own_status(std::unique_ptr<RpcClient>& client,
     return status;
 }
 
+/// A node counts each member as missing until it has a connection to it. If no attempt to connect
+/// has ended yet, it is not known whether that member runs.
+bool is_still_connecting(RpcClient& client, const json::value& status) {
+    if (text_at(status, "/phase") == "starting") return true;
+    const json::value peers = client.call("holdfast_peers").value_or(json::value{});
+    return std::ranges::any_of(list_at(status, "/missing"), [&](const json::value& member) {
+        return !is_true_at(member, "/connected") &&
+               last_error(peers, signed_number_at(member, "/id")).empty();
+    });
+}
+
+RpcResponse request_settled_status(std::unique_ptr<RpcClient>& client,
+                                   const std::filesystem::path& config_file) {
+    const auto deadline = std::chrono::steady_clock::now() + 10s;
+    for (;; std::this_thread::sleep_for(100ms)) {
+        auto status = request_own_status(client, config_file);
+        if (!status || !is_still_connecting(*client, *status)) return status;
+        if (std::chrono::steady_clock::now() >= deadline) return status;
+    }
+}
+
 }  // namespace
 
 std::string own_endpoint(const Config& config) {
@@ -339,7 +361,7 @@ std::vector<Diagnosis> examine_running(const Config& config,
                  .repair = "resume it",
                  .command = fmt::format("kill -CONT {}", process.pid)}};
     auto client = std::make_unique<RpcClient>(own_endpoint(config), status_ms_max);
-    const auto status = request_own_status(client, config_file);
+    const auto status = request_settled_status(client, config_file);
     if (!status && status.error().code == errc::rpc_tls) {
         // The node may be well: the files here are no longer, or not yet, those that it uses.
         Diagnosis found = examine_certificate(config);
