@@ -51,6 +51,10 @@ struct JournalRecord {
     Buffer bytes;
 };
 
+/// The note of an engine whose journal has records that it cannot read, or of another incarnation.
+inline constexpr std::string_view promises_lost_note =
+    "promises in this journal are lost: stop the node and run `holdfast init --rejoin --discard`";
+
 /// What an operator sees.
 struct EngineStatus {
     std::string role;              ///< such as "leader", "follower", "learner" or "abstaining"

@@ -104,7 +104,7 @@ describe("the operator's documents", { skip: Machines.lacking ?? false }, () => 
         await follow(of(2), page.take("init --rejoin --config"));
         await to_run(of(1), founders);
         const doctor = page.take("doctor --config node2/config.toml --rpc");
-        // It serves before the others have told it how far it may have spoken.
+        // It serves before the others have told it how far it may have voted.
         await until(
             "nothing to be wrong",
             async () => /^good +node +serving/m.test(await follow(of(2), doctor)),

@@ -30,7 +30,7 @@ Status check_member_signatures(ByteView message, std::span<const MemberSignature
         const Member* member = members.find(member_signature.signer);
         if (member == nullptr || member_signature.signer <= previous ||
             member_signature.signer == but)
-            return fail(errc::no_quorum, "the voices are not of distinct members");
+            return fail(errc::no_quorum, "the signatures are not of distinct members");
         previous = member_signature.signer;
         weight += member->weight;
     }
@@ -38,7 +38,7 @@ Status check_member_signatures(ByteView message, std::span<const MemberSignature
         return fail(errc::no_quorum, "too few say so");
     for (const MemberSignature& member_signature : signatures)
         if (!verify(message, member_signature, members))
-            return fail(errc::no_quorum, "a voice is not signed by its member");
+            return fail(errc::no_quorum, "a signature is not that of its member");
     return {};
 }
 

@@ -25,9 +25,6 @@ std::unique_ptr<consensus::Engine> restore(const Config& config, const consensus
                                            const std::vector<consensus::JournalRecord>& records,
                                            JournalHealth health, Instant now,
                                            consensus::Effects& out) {
-    constexpr std::string_view rejoin =
-        "promises in this journal are lost: stop the node and run `holdfast init --rejoin "
-        "--discard`";
     std::string note;
     RestoredState restored;
     for (const auto& record : records) restored.last = std::max(restored.last, record.token);
@@ -35,7 +32,7 @@ std::unique_ptr<consensus::Engine> restore(const Config& config, const consensus
         // The journal has set it aside and begun another, which must remember that.
         restored.forgetful = true;
     } else if (auto read = restore_state(records); !read) {
-        note = rejoin;
+        note = consensus::promises_lost_note;
     } else {
         restored = std::move(*read);
         // Records of another incarnation are not ours.
@@ -43,14 +40,14 @@ std::unique_ptr<consensus::Engine> restore(const Config& config, const consensus
             const consensus::Token last = restored.last;
             restored = {};
             restored.last = last;
-            note = rejoin;
+            note = consensus::promises_lost_note;
         }
     }
     // A lost journal counts as lost until the others have answered.
     if (note.empty() && health == JournalHealth::lost && !restored.incarnation)
         restored.forgetful = true;
     if (note.empty() && restored.forgetful)
-        note = "the journal was lost: asking the others how far this node may have spoken";
+        note = "the journal was lost: asking the others how far this node may have voted";
     auto core = std::make_unique<Core>(config, base, std::move(restored), std::move(note), now);
     core->begin(out);
     return core;

@@ -36,10 +36,7 @@ void ThisNode::resume(const SenderId& before) {
 
 void ThisNode::start(uint64_t seed, Duration timeout, Instant at) {
     // Without an incarnation, the others can never list a new journal as a new voter.
-    if (identity.rejoined && identity.incarnation == 0)
-        note =
-            "promises in this journal are lost: stop the node and run `holdfast init --rejoin "
-            "--discard`";
+    if (identity.rejoined && identity.incarnation == 0) note = promises_lost_note;
     set_usual_timeout(timeout);
     now = at;
     // Another seed after each restart: nodes with equal timeouts would collide again and again.
