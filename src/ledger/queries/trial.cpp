@@ -69,6 +69,10 @@ Trial try_change(const LedgerView& reader, const chain::Genesis& genesis,
 
     Trial trial;
     trial.after = trial.before = scratch_effects(scratch, rules, from);
+    if (parameters != nullptr)
+        for (const chain::NamedValue& present : chain::values_of(terms, rules.engine))
+            for (const auto& [name, value] : parameters->values)
+                if (name == present.name) trial.parameters.push_back({name, present.value, value});
     trial.refusal = executor.refuse(change).value_or("");
     const auto* adopted = std::get_if<chain::AdoptRules>(&change);
     if (trial.refusal.empty() && adopted != nullptr && adopted->rules > chain::newest_rules)

@@ -13,6 +13,12 @@ struct Trial {
     /// Both include the changes of members that are decided, but not in force yet.
     chain::LedgerEffects before, after;
     std::vector<std::string> warnings;
+    /// The parameters that the change sets.
+    struct Parameter {
+        std::string name;
+        U256 before, after;
+    };
+    std::vector<Parameter> parameters;
 };
 /// Under all rules. For parameters, it also tries the decision that would take them back.
 Trial try_change(const LedgerView& reader, const chain::Genesis& genesis,
