@@ -1,5 +1,5 @@
 find_package(Boost 1.81 REQUIRED COMPONENTS json)
-holdfast_module(console DEPS base crypto chain ledger ledger_queries node_shared LIBRARIES
+holdfast_module(console DEPS base crypto chain ledger ledger_queries node_shared diagnosis LIBRARIES
                 Boost::json EXCEPTIONS COLD)
 
 # Texts, styles and scripts are served as they stand in the repository.

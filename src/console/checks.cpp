@@ -12,7 +12,7 @@ std::optional<Check> clocks_check(const Overview& overview, const Texts& texts) 
     uint64_t apart_ms = 0, known = 0;
     std::vector<NodeId> wrong;
     for (const MemberView& member : overview.members) {
-        if (member.away_since != 0 || !member.machine_report) continue;
+        if (member.absence || !member.machine_report) continue;
         ++known;
         apart_ms = std::max(apart_ms,
                             static_cast<uint64_t>(std::abs(member.machine_report->clock_ahead_ms)));

@@ -4,7 +4,6 @@
 
 #include "console/checks.h"
 #include "console/page.h"
-#include "console/steps.h"
 #include "console/verdict.h"
 
 namespace holdfast::console {
@@ -42,11 +41,19 @@ class Console : public ::testing::Test {
     std::string verdict_text() { return verdict_of(overview(), status, texts).text; }
     std::vector<std::string> commands(const std::string& config = "node1/config.toml") {
         std::vector<std::string> all;
-        for (const Step& step : steps_of(overview(), status.self, config))
+        for (const diagnosis::Step& step :
+             diagnosis::steps_of(overview(config).problems, status.self))
             all.push_back(step.command);
         return all;
     }
-    Overview overview() { return overview_of(status, genesis.engine, contacts); }
+    Overview overview(const std::string& config = "") {
+        status.engine = chain::to_string(genesis.engine);
+        return overview_of(status, genesis.engine, contacts, config);
+    }
+    void lose_quorum() {
+        status.has_quorum = status.is_ready = false;
+        status.problems = {{.kind = ProblemKind::no_quorum}};
+    }
     std::string page() { return whole_page().html; }
     HealthPage whole_page() {
         return health_page({.status = status,
@@ -83,10 +90,10 @@ TEST_F(Console, SaysThatAllIsWell) {
 TEST_F(Console, SaysWhichMemberToStart) {
     members(5);
     lose(4);
-    contacts = {{.id = NodeId(4), .has_failed = true, .has_no_listener = true}};
+    contacts = {{.id = NodeId(4), .last_error = "refused", .has_no_listener = true}};
     EXPECT_EQ(title(), "The ledger keeps working without member 4.");
     EXPECT_TRUE(verdict_text().contains("can lose 1 more"));
-    EXPECT_EQ(overview().members[3].cause, Cause::no_program);
+    EXPECT_EQ(overview().members[3].absence->kind, ProblemKind::member_no_program);
     EXPECT_EQ(commands()[0], "holdfast node --config node4/config.toml");
     EXPECT_EQ(commands("/etc/holdfast/config.toml")[0], "systemctl start holdfast");
     EXPECT_EQ(commands("/etc/holdfast/bank/config.toml")[0], "systemctl start holdfast@bank");
@@ -107,17 +114,18 @@ TEST_F(Console, SaysWhichMemberToStart) {
 TEST_F(Console, SaysHowManyHaveToComeBack) {
     members(5);
     for (const uint64_t id : {2U, 3U, 4U, 5U}) lose(id);
-    status.has_quorum = status.is_ready = false;
+    lose_quorum();
     EXPECT_EQ(title(), "Node 1 cannot accept transactions.");
     EXPECT_TRUE(verdict_text().contains("as soon as 2 of them are back"));
     EXPECT_EQ(commands().back(), "holdfast recover plan --config node1/config.toml --lost 2,3,4,5");
-    EXPECT_EQ(steps_of(overview(), status.self, "").back().place, status.self);
+    EXPECT_EQ(diagnosis::steps_of(overview().problems, status.self).back().place, status.self);
     EXPECT_EQ(overview().level, Level::stopped);
     EXPECT_EQ(commands().front(), "");  // this node may be the one that is cut off
     for (const uint64_t id : {2U, 3U, 4U})
-        contacts.push_back({.id = NodeId(id), .has_failed = true, .has_no_listener = true});
+        contacts.push_back({.id = NodeId(id), .last_error = "refused", .has_no_listener = true});
     EXPECT_EQ(title(), "The ledger has stopped.");
     status.has_quorum = status.is_ready = true;  // the node still waits for its leader
+    status.problems.clear();
     EXPECT_EQ(title(), "The ledger has stopped.");
     EXPECT_EQ(commands().front(), "holdfast node --config node2/config.toml");
 }
@@ -139,8 +147,47 @@ TEST_F(Console, TellsAFullDiskOfAnotherMemberApart) {
     EXPECT_EQ(commands(), Commands{"holdfast doctor --config /srv/bank/node.toml"});
     contacts.back().received_ms -=
         3'600'000;  // it has run since, with a program that reports nothing
-    EXPECT_EQ(overview().members[2].cause, Cause::unknown);
+    EXPECT_EQ(overview().members[2].absence->kind, ProblemKind::member_away);
     EXPECT_EQ(commands()[0], "holdfast node --config node3/config.toml");
+}
+
+TEST_F(Console, DoesNotCallALargeDiskAlmostFull) {
+    node::MachineReport& report = report_of(3);
+    report.is_disk_low = true;
+    report.disk_free_bytes = 243'000'000'000;
+    EXPECT_EQ(title(), "The disk of member 3 may be full within a day.");
+    EXPECT_FALSE(page().contains("almost full"));
+}
+
+TEST_F(Console, SaysThatNoMemberMayFail) {
+    members(2);
+    EXPECT_EQ(verdict_of(overview(), status, texts).label, "No member may fail");
+}
+
+TEST_F(Console, NamesNoTimeBeforeTheFirstBlock) {
+    lose_quorum();
+    EXPECT_FALSE(page().contains("1970"));
+}
+
+TEST_F(Console, ShowsWhichRulesEachMemberKnows) {
+    status.peers_know = {{NodeId(2), {7}}};
+    lose(3);
+    status.missing[0].known_rules = chain::RuleSet{6};
+    const auto all = overview().members;
+    EXPECT_EQ(all[1].known_rules, chain::RuleSet{7});
+    EXPECT_EQ(all[2].known_rules, chain::RuleSet{6});
+    EXPECT_TRUE(page().contains(R"(<td class="number wide">7<tr)"));
+}
+
+TEST(Events, HaveEachRecoveryThatThisNodeHasLivedThroughOnce) {
+    chain::Recovery recovery;
+    recovery.height = Height(50);
+    std::vector<Event> kept{{.what = EventType::node_started, .args = {51}}};
+    EXPECT_FALSE(event_of(recovery, kept)) << "it would get the wrong time";
+    kept[0].args = {50};
+    kept.push_back(event_of(recovery, kept).value());
+    EXPECT_TRUE(sentence_of(kept.back(), Texts::in("en")).contains("after block 50"));
+    EXPECT_FALSE(event_of(recovery, kept));
 }
 
 TEST_F(Console, PutsNoTextOfAMemberIntoACommandOrThePolicy) {
@@ -259,7 +306,7 @@ TEST_F(Console, FindsEachChangeOnce) {
 }
 
 TEST(Events, HaveWordsAndSurviveAFile) {
-    for (uint8_t what = 0; what <= static_cast<uint8_t>(EventType::recurring); ++what) {
+    for (uint8_t what = 0; what <= static_cast<uint8_t>(EventType::restarted); ++what) {
         const Event event{.number = 9, .time_ms = 8, .what = EventType{what}, .args = {1, 2, 3}};
         EXPECT_EQ(decoded<Event>(encoded(event)).value(), event);
         for (const std::string_view language : {"en", "zh"})
@@ -274,9 +321,10 @@ TEST_F(Console, SaysWhatIsWrongWithThisNode) {
     EXPECT_TRUE(verdict_text().contains("90 s behind"));
     status.clock_ahead_ms = 0;
     status.space = {.free_bytes = 12'300'000'000, .full_in_seconds = 7'300};
-    EXPECT_EQ(title(), "The disk of this node is full in 2 h.");
+    EXPECT_EQ(title(), "The disk of this node may be full in 2 h.");
     EXPECT_TRUE(verdict_text().contains("12 GB"));
     status.state = node::NodeState::syncing;
+    status.problems = {{.kind = ProblemKind::catching_up}};
     status.sync_target = Height(9'000);
     EXPECT_TRUE(verdict_text().contains("9000 blocks"));
     status.state = node::NodeState::stopped;
@@ -294,7 +342,7 @@ TEST_F(Console, NamesMembersThatDoNotVoteAndDoesNotCountThem) {
     EXPECT_EQ(overview().may_lose, 0);
     EXPECT_EQ(commands(), Commands{"holdfast doctor --config node3/config.toml"});
     status.not_voting.push_back({.id = NodeId(4), .cause = node::Participation::cannot_sign});
-    status.has_quorum = status.is_ready = false;
+    lose_quorum();
     EXPECT_EQ(title(), "The ledger has stopped.");
     EXPECT_TRUE(verdict_text().starts_with("Members 3 and 4 are connected, but do not vote."));
     EXPECT_EQ(overview().wanted, 1U);
@@ -382,7 +430,7 @@ TEST(HealthQuery, HasOnlyWhatChangesThePage) {
     EXPECT_EQ(all.pass() + all.drawn() + all.range() + all.language(), "1.27dayzh");
 }
 
-TEST_F(Console, CountsThisNodeAsLostIfItHasNoVoice) {
+TEST_F(Console, CountsThisNodeAsLostIfItHasNoVote) {
     EXPECT_EQ(overview().may_lose, 1);
     status.state = node::NodeState::stopped;
     EXPECT_EQ(overview().may_lose, 0);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "chain/members/recovery_restart.h"
 #include "console/format.h"
 
 namespace holdfast::console {
@@ -37,8 +38,10 @@ const EventTypeName& name_of(EventType what) {
         {"archive.at_risk", {}, Level::attention},
         {"archive.safe", {}},
         {"events.recurring", {}, Level::attention},
+        {"ledger.recovered", {"block", "members"}, Level::attention},
+        {"ledger.restarted", {"block", "members"}, Level::attention},
     });
-    static_assert(names.size() == static_cast<size_t>(EventType::recurring) + 1);
+    static_assert(names.size() == static_cast<size_t>(EventType::restarted) + 1);
     return names[static_cast<size_t>(what)];
 }
 
@@ -49,6 +52,19 @@ std::string sentence_of(const Event& event, const Texts& texts) {
         values[i] =
             name.args[i] == "member" ? std::to_string(event.args[i]) : grouped(event.args[i]);
     return texts.translate("event." + std::string(name.code), values);
+}
+
+std::optional<Event> event_of(const chain::Recovery& recovery, std::span<const Event> kept) {
+    const Event event{
+        .what = chain::is_restart(recovery) ? EventType::restarted : EventType::recovered,
+        .args = {recovery.height.value, recovery.members.members.size()}};
+    bool has_run_before = false;
+    for (const Event& one : kept) {
+        if (one.what == event.what && one.args == event.args) return std::nullopt;
+        if (one.what == EventType::node_started && one.args[0] <= event.args[0])
+            has_run_before = true;
+    }
+    return has_run_before ? std::optional(event) : std::nullopt;
 }
 
 void EventFinder::follow(const Key& key, uint64_t value, Event event) {
@@ -92,11 +108,12 @@ void EventFinder::look_at_members(const node::NodeStatus& status,
         const auto missing = std::ranges::find(status.missing, id, &node::MissingMember::id);
         const bool is_away = missing != status.missing.end();
         if (is_away) {
-            const Cause cause = cause_of(*missing, contacts);
+            const ProblemKind cause =
+                diagnosis::cause_of(*missing, status, diagnosis::contact_of(id, contacts));
             event.time_ms = missing->since_ms;
-            event.what = cause == Cause::disk_full ? EventType::member_disk_full
-                         : cause == Cause::stopped ? EventType::member_stopped
-                                                   : EventType::member_away;
+            event.what = cause == ProblemKind::member_disk_full ? EventType::member_disk_full
+                         : cause == ProblemKind::member_stopped ? EventType::member_stopped
+                                                                : EventType::member_away;
         }
         follow({EventType::member_away, id}, is_away ? 1 : 0, event);
     }

@@ -6,6 +6,7 @@
 #include <map>
 
 #include "base/codec.h"
+#include "chain/members/recovery.h"
 #include "console/overview.h"
 #include "console/texts.h"
 
@@ -40,6 +41,8 @@ enum class EventType : uint8_t {
     archive_at_risk,
     archive_safe,
     recurring,
+    recovered,
+    restarted,
 };
 
 struct Event {
@@ -51,7 +54,7 @@ struct Event {
 };
 void fields(auto& codec, Like<Event> auto& it) {
     codec(it.number, it.time_ms, it.args[0], it.args[1], it.args[2]);
-    codec.one_of(it.what, EventType::node_started, EventType::recurring);
+    codec.one_of(it.what, EventType::node_started, EventType::restarted);
 }
 
 struct EventTypeName {
@@ -61,6 +64,9 @@ struct EventTypeName {
 };
 const EventTypeName& name_of(EventType what);
 std::string sentence_of(const Event& event, const Texts& texts);
+/// A node starts again for each recovery. Null if `kept` has this event already, or begins after
+/// the recovery. The event has no time yet.
+std::optional<Event> event_of(const chain::Recovery& recovery, std::span<const Event> kept);
 
 /// Finds events by comparing each status of a node with the one before. One subject, such as a
 /// member's presence, gets a few events at once, and then one for each interval. Otherwise a

@@ -1,5 +1,4 @@
-// Everything follows from the node's own judgement (node/members/readiness.h): the page has the
-// opinion of /health. It is only some seconds earlier if too many members are known not to run.
+// Arranges the problems that diagnosis/problems.h finds by member, and counts who may still fail.
 #include "console/overview.h"
 
 #include <algorithm>
@@ -11,76 +10,39 @@
 
 #include "chain/members/tolerance.h"
 #include "console/api_url.h"
-#include "node/shared/context.h"
 
 namespace holdfast::console {
 namespace {
 
-constexpr uint64_t disk_full_soon_s = 86'400;
-/// A node reports why it ends just before it does. An older report is about another run.
-constexpr uint64_t last_report_ms = 30'000;
-/// Each start begins with a moment without a vote, which needs no operator.
-constexpr uint64_t not_voting_after_ms = 1'500;
 /// So that the policy of the page stays short.
 constexpr size_t other_nodes_max = 16;
 
-Finding find(const node::NodeStatus& status, const Overview& all,
-             std::span<const Contact> contacts) {
-    if (status.state == node::NodeState::stopped || status.phase == node::Phase::stopping)
-        return Finding::halted;
-    if (status.phase == node::Phase::starting) return Finding::starting;
-    if (status.state == node::NodeState::syncing) return Finding::behind;
-    if (!status.has_quorum || all.is_stopped_everywhere) return Finding::standstill;
-    if (!status.sheds.empty()) return Finding::overloaded;
-    if (!status.is_ready) return Finding::outsider;
-    if (!status.missing.empty()) return Finding::weakened;
-    if (!all.not_voting.empty()) return Finding::not_voting;
-    if (is_clock_wrong(status.clock_ahead_ms)) return Finding::clock;
-    const auto here = std::ranges::find(contacts, status.self, &Contact::id);
-    const bool is_disk_low =
-        here != contacts.end() && here->machine_report && here->machine_report->is_disk_low;
-    if (status.space &&
-        (is_disk_low || status.space->full_in_seconds.value_or(UINT64_MAX) < disk_full_soon_s))
-        return Finding::disk;
-    if (!all.disks_low.empty()) return Finding::member_disk;
-    if (!all.reason.empty()) return Finding::noted;
-    return status.is_observer ? Finding::observing : Finding::well;
-}
-
-/// An operator pastes it into a shell, so it may not be more than the name of a file.
-bool is_plain_path(std::string_view path) {
-    return path.starts_with('/') && path.find_first_not_of(
-                                        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
-                                        "0123456789/._@+- ") == std::string_view::npos;
-}
-
 MemberView member_view(const chain::Member& member, const node::NodeStatus& status,
-                       std::span<const Contact> contacts) {
+                       std::span<const Problem> problems, const Contact& contact) {
     MemberView view{
         .id = member.id, .endpoint = member.endpoint, .is_here = member.id == status.self};
-    const auto missing = std::ranges::find(status.missing, member.id, &node::MissingMember::id);
-    if (missing != status.missing.end()) {
-        view.away_since = std::max<WallMillis>(missing->since_ms, 1);
-        view.cause = cause_of(*missing, contacts);
-        view.is_announced = missing->away_until * 1000 > status.clock_ms;
+    for (const Problem& one : problems) {
+        const Finding finding = diagnosis::finding_of(one);
+        if (one.member != member.id || finding == Finding::member_disk) continue;
+        (finding == Finding::not_voting ? view.non_voter : view.absence) = one;
     }
-    const auto non_voter = std::ranges::find(status.not_voting, member.id, &node::NonVoter::id);
-    if (non_voter != status.not_voting.end()) view.non_voter = *non_voter;
-    const auto contact = std::ranges::find(contacts, member.id, &Contact::id);
-    const WallMillis last_seen = view.away_since == 0 ? status.clock_ms : view.away_since;
-    if (contact != contacts.end() && contact->received_ms + last_report_ms >= last_seen)
-        view.machine_report = contact->machine_report;
+    for (const auto& [id, rules] : status.peers_know)
+        if (id == member.id) view.known_rules = rules;
+    for (const node::MissingMember& one : status.missing)
+        if (one.id == member.id) view.known_rules = one.known_rules;
+    if (const auto* report =
+            contact.report_at(view.absence ? view.absence->since_ms : status.clock_ms))
+        view.machine_report = *report;
     if (view.is_here) {
         if (!view.machine_report) view.machine_report.emplace();
         view.machine_report->head = status.head;
         view.machine_report->is_catching_up = status.state == node::NodeState::syncing;
         view.machine_report->clock_ahead_ms = status.clock_ahead_ms;
         if (status.space) view.machine_report->disk_free_bytes = status.space->free_bytes;
+        view.known_rules = status.newest_rules;
     }
-    if (!view.machine_report) return view;
-    if (!host_of_url(view.machine_report->api)) view.machine_report->api.clear();
-    for (std::string* path : {&view.machine_report->config, &view.machine_report->data})
-        if (!view.is_here && !is_plain_path(*path)) path->clear();
+    if (view.machine_report && !host_of_url(view.machine_report->api))
+        view.machine_report->api.clear();
     return view;
 }
 
@@ -131,16 +93,12 @@ std::string url_of(const MemberView& member, const std::optional<HostAndPort>& t
 }  // namespace
 
 Finding finding_of(node::Availability availability) {
-    using enum Finding;
-    constexpr std::array findings{ready,      starting, behind,  standstill,
-                                  overloaded, halted,   outsider};
-    static_assert(findings.size() == static_cast<size_t>(node::Availability::not_ready) + 1);
-    return findings[static_cast<size_t>(availability)];
+    const auto kind = diagnosis::problem_of(availability);
+    return kind ? diagnosis::row_of(*kind).finding : Finding::ready;
 }
 
 Level level_of(Finding finding) {
-    if (finding == Finding::well || finding == Finding::ready || finding == Finding::observing)
-        return Level::well;
+    if (finding >= Finding::well) return Level::well;
     const bool is_stopped = finding == Finding::standstill || finding == Finding::halted;
     return is_stopped ? Level::stopped : Level::attention;
 }
@@ -152,58 +110,10 @@ std::string_view name_of(Level level) {
 
 std::string_view name_of(Finding finding) {
     constexpr auto names = std::to_array<std::string_view>(
-        {"well", "ready", "observing", "not_voting", "weakened", "standstill", "halted", "starting",
-         "behind", "outsider", "clock", "disk", "member_disk", "overloaded", "noted"});
-    static_assert(names.size() == static_cast<size_t>(Finding::noted) + 1);
+        {"halted", "starting", "behind", "standstill", "overloaded", "outsider", "weakened",
+         "not_voting", "clock", "disk", "member_disk", "noted", "well", "observing", "ready"});
+    static_assert(names.size() == static_cast<size_t>(Finding::ready) + 1);
     return names[static_cast<size_t>(finding)];
-}
-
-std::string_view name_of(Cause cause) {
-    constexpr auto names = std::to_array<std::string_view>(
-        {"unknown", "no_program", "silent", "no_answer", "stopped", "disk_full", "failed"});
-    static_assert(names.size() == static_cast<size_t>(Cause::failed) + 1);
-    return names[static_cast<size_t>(cause)];
-}
-
-Cause cause_of(const node::MissingMember& member, std::span<const Contact> contacts) {
-    const auto contact = std::ranges::find(contacts, member.id, &Contact::id);
-    const bool is_known = contact != contacts.end();
-    if (is_known && contact->machine_report &&
-        contact->received_ms + last_report_ms >= member.since_ms) {
-        const node::StopReason leaving = contact->machine_report->leaving;
-        if (leaving == node::StopReason::disk_full) return Cause::disk_full;
-        if (leaving == node::StopReason::failed) return Cause::failed;
-        if (leaving == node::StopReason::requested) return Cause::stopped;
-    }
-    if (member.is_connected) return Cause::silent;
-    if (!is_known || !contact->has_failed) return Cause::unknown;
-    return contact->has_no_listener ? Cause::no_program : Cause::no_response;
-}
-
-void Contact::take(node::MachineReport report, WallMillis now_ms) {
-    if (report.participation == node::Participation::votes)
-        not_voting_since = 0;
-    else if (not_voting_since == 0 || now_ms < received_ms || now_ms > received_ms + last_report_ms)
-        not_voting_since = now_ms;
-    machine_report = std::move(report);
-    received_ms = now_ms;
-}
-
-std::optional<node::NonVoter> as_non_voter(const Contact& contact, const node::NodeStatus& status) {
-    const bool is_lasting = contact.not_voting_since != 0 &&
-                            contact.received_ms >= contact.not_voting_since + not_voting_after_ms &&
-                            contact.received_ms + last_report_ms >= status.clock_ms;
-    if (!is_lasting || !contact.machine_report || !status.is_member) return std::nullopt;
-    const auto engine = chain::engine_kind_from(status.engine);
-    if (!engine || !chain::traits_of(*engine).members_vote ||
-        status.members.find(contact.id) == nullptr ||
-        std::ranges::count(status.missing, contact.id, &node::MissingMember::id) != 0)
-        return std::nullopt;
-    const node::Participation cause = contact.id == status.self
-                                          ? node::participation_of(status)
-                                          : contact.machine_report->participation;
-    if (cause == node::Participation::votes) return std::nullopt;
-    return node::NonVoter{.id = contact.id, .cause = cause, .since_ms = contact.not_voting_since};
 }
 
 std::vector<ObserverView> observers_of(const node::NodeStatus& status,
@@ -211,47 +121,39 @@ std::vector<ObserverView> observers_of(const node::NodeStatus& status,
     std::vector<ObserverView> all;
     for (const chain::Member& one : status.observers) {
         ObserverView view{.id = one.id, .endpoint = one.endpoint, .is_here = one.id == status.self};
-        const auto contact = std::ranges::find(contacts, one.id, &Contact::id);
-        view.is_connected = contact != contacts.end() && contact->is_connected;
+        const Contact& contact = diagnosis::contact_of(one.id, contacts);
+        const node::MachineReport* report = contact.report_at(status.clock_ms);
+        view.is_connected = contact.is_connected;
         if (view.is_here)
             view.head = status.head;
-        else if (view.is_connected && contact->machine_report &&
-                 contact->received_ms + last_report_ms >= status.clock_ms)
-            view.head = contact->machine_report->head;
+        else if (view.is_connected && report != nullptr)
+            view.head = report->head;
         all.push_back(std::move(view));
     }
     return all;
 }
 
-bool is_clock_wrong(int64_t ahead_ms) {
-    return std::abs(ahead_ms) > node::Context::clock_apart_max_ms;
-}
-
 Overview overview_of(const node::NodeStatus& status, chain::EngineKind engine,
-                     std::span<const Contact> contacts) {
-    Overview all{.observers = observers_of(status, contacts),
+                     std::span<const Contact> contacts, const std::string& config) {
+    Overview all{.problems = diagnosis::problems_of(status, contacts, config),
+                 .observers = observers_of(status, contacts),
                  .reason = status.problem.empty() ? status.agreement.note : status.problem};
-    std::set<NodeId> down;
     for (const chain::Member& member : status.members.members) {
-        const MemberView& view = all.members.emplace_back(member_view(member, status, contacts));
-        if (view.away_since != 0)
-            all.away.push_back(view.id);
-        else if (!view.is_here && view.is_disk_low())
-            all.disks_low.push_back(view.id);
-        if (view.cause == Cause::no_program || view.cause >= Cause::stopped) down.insert(view.id);
+        const MemberView& view = all.members.emplace_back(
+            member_view(member, status, all.problems, diagnosis::contact_of(member.id, contacts)));
+        if (view.absence) all.away.push_back(view.id);
         if (view.non_voter) all.not_voting.push_back(view.id);
-        // New blocks prove more than a report does.
-        if (view.non_voter && !status.has_quorum) down.insert(view.id);
     }
     all.is_watching =
         status.is_member && chain::traits_of(engine).members_vote && !all.members.empty();
-    all.is_stopped_everywhere =
-        all.is_watching && !chain::is_live_without(down, status.members, engine);
-    all.finding = find(status, all, contacts);
+    all.is_stopped_everywhere = diagnosis::has(all.problems, ProblemKind::too_few_run);
+    if (!all.problems.empty()) all.finding = diagnosis::finding_of(all.problems.front());
+    if (all.finding == Finding::well && status.is_observer) all.finding = Finding::observing;
     all.level = level_of(all.finding);
     if (!all.is_watching) return all;
-    std::set<NodeId> gone(all.away.begin(), all.away.end());
-    gone.insert(all.not_voting.begin(), all.not_voting.end());
+    std::set<NodeId> gone;
+    for (const node::MissingMember& one : status.missing) gone.insert(one.id);
+    for (const node::NonVoter& one : status.not_voting) gone.insert(one.id);
     const bool can_vote = status.state == node::NodeState::running &&
                           status.phase != node::Phase::starting &&
                           node::participation_of(status) == node::Participation::votes;

@@ -1,16 +1,16 @@
 // What an operator needs to know first: whether the ledger is well, and how each member is.
 #pragma once
 
-#include <optional>
-#include <span>
-#include <string>
-#include <vector>
-
-#include "chain/genesis/genesis.h"
-#include "node/shared/machine_report.h"
-#include "node/shared/public_status.h"
+#include "diagnosis/diagnosis.h"
 
 namespace holdfast::console {
+
+using diagnosis::as_non_voter;
+using diagnosis::Contact;
+using diagnosis::Finding;
+using diagnosis::is_clock_wrong;
+using diagnosis::Problem;
+using diagnosis::ProblemKind;
 
 enum class Level : uint8_t {
     well,
@@ -18,73 +18,26 @@ enum class Level : uint8_t {
     stopped,    ///< here or anywhere, nothing new is accepted
 };
 
-enum class Finding : uint8_t {
-    well,
-    ready,       ///< for a client that may know no more than this
-    observing,   ///< this node is an observer, and all that it sees is well
-    not_voting,  ///< members are connected but do not vote, and the others keep working
-    weakened,    ///< members are away, and the others keep working
-    standstill,  ///< the members decide nothing
-    halted,      ///< this node has stopped by itself
-    starting,
-    behind,
-    outsider,     ///< this node has no vote
-    clock,        ///< this machine's clock differs from those of the members
-    disk,         ///< the disk is full soon
-    member_disk,  ///< that of another member
-    overloaded,
-    noted,  ///< anything else that the node reports
-};
 Finding finding_of(node::Availability availability);
 Level level_of(Finding finding);
-
-/// Why a member is away, as far as this node can tell.
-enum class Cause : uint8_t {
-    unknown,
-    no_program,   ///< its machine answers, but nothing listens there
-    silent,       ///< it is connected, and sends nothing
-    no_response,  ///< its machine, or the network
-    // By its own last report.
-    stopped,  ///< by its operator
-    disk_full,
-    failed,
-};
 
 /// Codes for programs, and for the keys of texts.
 std::string_view name_of(Level level);
 std::string_view name_of(Finding finding);
-std::string_view name_of(Cause cause);
-
-/// What this node knows of a peer, or of itself.
-struct Contact {
-    NodeId id;
-    bool has_failed = false;       ///< the last attempt to connect
-    bool has_no_listener = false;  ///< its machine refused that attempt
-    std::optional<node::MachineReport> machine_report = {};
-    WallMillis received_ms = 0;       ///< when these came
-    WallMillis not_voting_since = 0;  ///< the first of its reports without a vote; 0: it votes
-    bool is_connected = false;
-
-    void take(node::MachineReport report, WallMillis now_ms);
-};
-/// Null unless it is a member in touch whose newest reports agree that it does not vote.
-std::optional<node::NonVoter> as_non_voter(const Contact& contact, const node::NodeStatus& status);
-Cause cause_of(const node::MissingMember& member, std::span<const Contact> contacts);
-/// By the node's own rule: from here on, it no longer uses its clock for blocks.
-bool is_clock_wrong(int64_t ahead_ms);
 
 struct MemberView {
     NodeId id;
     std::string endpoint;
-    bool is_here = false;       ///< this node
-    WallMillis away_since = 0;  ///< 0: in touch
-    Cause cause = Cause::unknown;
-    bool is_announced = false;  ///< its operator has said that it would be away
-    /// Its last report, without texts that are unfit for a link or a command. Null: none.
+    bool is_here = false;  ///< this node
+    /// Its last report, without an address that is unfit for a link. Null: none.
     std::optional<node::MachineReport> machine_report = {};
-    std::optional<node::NonVoter> non_voter = {};
+    std::optional<Problem> absence = {};             ///< null: it is in touch
+    std::optional<Problem> non_voter = {};           ///< null: it votes, or is away
+    std::optional<chain::RuleSet> known_rules = {};  ///< the newest of its program; null: not known
 
-    [[nodiscard]] bool is_disk_low() const { return machine_report && machine_report->is_disk_low; }
+    [[nodiscard]] bool is_unreached() const {
+        return absence && absence->kind == ProblemKind::member_unreached;
+    }
 };
 
 /// An observer may follow any node, so it is no fault if it is not connected to this one.
@@ -101,10 +54,10 @@ std::vector<ObserverView> observers_of(const node::NodeStatus& status,
 struct Overview {
     Finding finding = Finding::well;
     Level level = Level::well;
+    std::vector<Problem> problems;
     std::vector<MemberView> members;
     std::vector<ObserverView> observers;
     std::vector<NodeId> away, not_voting;
-    std::vector<NodeId> disks_low;  ///< of the other members in touch
     /// This node watches the others. Without this, none of them is away, and none is in touch.
     bool is_watching = false;
     /// So many more members may be lost, whichever they are. Null: not known, or none are needed.
@@ -118,8 +71,9 @@ struct Overview {
     /// What the node itself reports, in English; empty: nothing.
     std::string reason;
 };
+/// `config`: the settings of this node, as in commands; empty: not known.
 Overview overview_of(const node::NodeStatus& status, chain::EngineKind engine,
-                     std::span<const Contact> contacts);
+                     std::span<const Contact> contacts, const std::string& config);
 
 /// Where a browser can probably reach another node.
 struct OtherNode {

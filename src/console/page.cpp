@@ -10,7 +10,6 @@
 #include "console/format.h"
 #include "console/picture.h"
 #include "console/plots.h"
-#include "console/steps.h"
 #include "console/verdict.h"
 
 namespace holdfast::console {
@@ -47,7 +46,7 @@ class Page {
           status_(facts.status),
           texts_(texts),
           links_(links),
-          overview_(overview_of(facts.status, facts.genesis.engine, facts.contacts)),
+          overview_(overview_of(facts.status, facts.genesis.engine, facts.contacts, facts.config)),
           verdict_(verdict_of(overview_, facts.status, texts)),
           self_(fmt::format("{}", facts.status.self)),
           others_(other_nodes(overview_, facts.api)) {}
@@ -69,6 +68,7 @@ class Page {
         lost();
         head();
         steps();
+        causes();
         duties();
         if (const auto& past = facts_.past)
             html_ += plots_of(past->steps, past->until_ms, texts_, links_);
@@ -135,13 +135,13 @@ class Page {
     }
 
     void steps() {
-        const auto all = steps_of(overview_, status_.self, facts_.config);
+        const auto all = diagnosis::steps_of(overview_.problems, status_.self);
         // Always there, so that live.js changes nothing else when it appears.
         add(R"(<section id="steps"{}><h2>{}</h2>)", all.empty() ? " hidden" : "",
             translate("steps"));
         add(" <small>{}</small>", overview_.away.size() == 1 ? absence() : "");
         add(R"(<ol class="card steps">)");
-        for (const Step& step : all) {
+        for (const diagnosis::Step& step : all) {
             const std::string key = fmt::format("step.{}", step.code);
             const std::string members = texts_.list(step.members);
             add(R"(<li data-step="{}"><span><b>{}</b>{}{}</span>{}</li>)", step.code,
@@ -153,7 +153,7 @@ class Page {
         add("</ol></section>");
     }
     /// Empty: the step has no command, or the host is not known.
-    [[nodiscard]] std::string machine_of(const Step& step) const {
+    [[nodiscard]] std::string machine_of(const diagnosis::Step& step) const {
         const auto member = std::ranges::find(overview_.members, step.place, &MemberView::id);
         if (step.command.empty() || member == overview_.members.end()) return {};
         const auto place = host_and_port(member->endpoint);
@@ -164,13 +164,28 @@ class Page {
     [[nodiscard]] std::string absence() const {
         const MemberView& member =
             *std::ranges::find(overview_.members, overview_.away.front(), &MemberView::id);
-        const uint64_t ms = status_.clock_ms - std::min(member.away_since, status_.clock_ms);
-        return translate("away.for",
-                         {fmt::format("{}", member.id), texts_.duration(ms / 1000), why(member)});
+        if (member.is_unreached()) return {};
+        const uint64_t ms = status_.clock_ms - std::min(member.absence->since_ms, status_.clock_ms);
+        return translate("away.for", {fmt::format("{}", member.id), texts_.duration(ms / 1000),
+                                      cause(*member.absence)});
     }
-    [[nodiscard]] std::string why(const MemberView& member) const {
-        if (member.cause == Cause::unknown) return {};
-        return translate(fmt::format("cause.{}", name_of(member.cause)));
+    [[nodiscard]] std::string cause(const Problem& problem) const {
+        return translate(fmt::format("cause.{}", diagnosis::row_of(problem.kind).name));
+    }
+
+    void causes() {
+        constexpr size_t shown_max = 12;
+        add(R"(<section id="causes"{}><h2>{}</h2><ul class="card sentences">)",
+            overview_.problems.empty() ? " hidden" : "", translate("causes"));
+        for (const Problem& one : overview_.problems | std::views::take(shown_max)) {
+            const std::string_view name = diagnosis::row_of(one.kind).name;
+            add(R"(<li data-problem="{}">{}<span><b>{}{}</b> <small>{}</small></span>)", name,
+                icon(Level::attention),
+                one.member == NodeId{} ? ""
+                                       : translate("causes.member", {texts_.list({one.member})}),
+                cause(one), one.until_ms == 0 ? translate(fmt::format("repair.{}", name)) : "");
+        }
+        add("</ul></section>");
     }
 
     void duties() {
@@ -194,11 +209,11 @@ class Page {
     void members() {
         add(R"(<section id="members"><h2>{}</h2> <small>{}</small><table class="card"><thead><tr>)"
             R"(<th>{}<th>{}<th class="number">{}<th class="number wide">{}<th class="number wide">{})"
-            "<tbody>",
+            R"(<th class="number wide">{}<tbody>)",
             translate("members"),
             translate("members.seen", {self_, texts_.duration(status_.head_age_ms / 1000)}),
             translate("member"), translate("state"), translate("member.block"),
-            translate("member.disk"), translate("member.clock"));
+            translate("member.disk"), translate("member.clock"), translate("member.rules"));
         for (const MemberView& member : overview_.members) {
             const auto [level, state] = state_of(member);
             add(R"(<tr class="{}"><td><b>{}</b> <bdi class="wide">{}</bdi>{}<td>{})",
@@ -208,7 +223,7 @@ class Page {
                     : "",
                 state);
             const auto& machine_report = member.machine_report;
-            const bool is_new = machine_report && member.away_since == 0;
+            const bool is_new = machine_report && !member.absence;
             const bool has_disk = machine_report && machine_report->disk_free_bytes &&
                                   (is_new || machine_report->is_disk_low);
             add(R"(<td class="number">{}<td class="number wide">{}<td class="number wide">{})",
@@ -217,6 +232,8 @@ class Page {
                 is_new && overview_.is_watching
                     ? fmt::format("{} ms", machine_report->clock_ahead_ms)
                     : "–");
+            add(R"(<td class="number wide">{})",
+                member.known_rules ? std::to_string(member.known_rules->number) : "–");
         }
         add("</table></section>");
     }
@@ -224,22 +241,24 @@ class Page {
         const auto state = [](Level level, const std::string& html) {
             return std::pair(level, icon(level) + html);
         };
-        if (member.away_since != 0)
-            return state(
-                std::max(overview_.level, Level::attention),
-                fmt::format("{}<small>{}</small>",
-                            translate("away.since", {time(member.away_since)}), why(member)));
-        if (member.is_here && overview_.finding == Finding::halted)
-            return state(Level::stopped, translate("here.down"));
-        if (!overview_.is_watching && !member.is_here)
-            return {Level::well,
-                    translate(member.id == status_.follows ? "followed" : "not.watched")};
-        if (const auto& it = member.non_voter; it && it->cause != node::Participation::catching_up)
+        const auto since = [&](std::string_view key, const Problem& problem) {
             return state(std::max(overview_.level, Level::attention),
                          fmt::format("{}<small>{}</small>",
-                                     translate("not_voting.since", {time(it->since_ms)}),
-                                     translate(fmt::format("cause.{}", to_string(it->cause)))));
-        if (member.is_disk_low()) return state(Level::attention, translate("disk.low"));
+                                     translate(key, {time(problem.since_ms)}), cause(problem)));
+        };
+        if (member.is_unreached()) return {Level::well, translate("not.reached")};
+        if (member.absence) return since("away.since", *member.absence);
+        if (member.is_here && overview_.finding == Finding::halted)
+            return state(Level::stopped, translate("here.down"));
+        if (!member.is_here && (!overview_.is_watching || overview_.finding == Finding::halted))
+            return {Level::well,
+                    translate(member.id == status_.follows ? "followed" : "not.watched")};
+        if (member.non_voter && member.non_voter->kind != ProblemKind::member_catching_up)
+            return since("not_voting.since", *member.non_voter);
+        for (const Problem& one : overview_.problems)
+            if (one.member == (member.is_here ? NodeId{} : member.id) &&
+                diagnosis::row_of(one.kind).finding == Finding::disk)
+                return state(Level::attention, translate(diagnosis::row_of(one.kind).name));
         if (member.machine_report && member.machine_report->is_catching_up)
             return state(Level::attention, translate("catching.up"));
         return state(Level::well, translate(member.is_here ? "here.up" : "in.touch"));

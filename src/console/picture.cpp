@@ -25,7 +25,7 @@ std::string picture_of(const Overview& overview, const Texts& texts) {
     size_t in_touch = 0;
     for (const bool is_away : {false, true})  // those that vote stand together
         for (const MemberView& member : overview.members) {
-            if ((member.away_since != 0 || member.non_voter) != is_away) continue;
+            if ((member.absence || member.non_voter) != is_away) continue;
             const size_t x = in_touch++ * step + step / 2;
             svg += fmt::format(
                 R"(<circle class="{}" cx="{}" cy="{}" r="{}"/><text x="{}" y="{}">{}</text>)",

@@ -1,15 +1,28 @@
-// The texts are in words/AREA.LANGUAGE.json, with the same keys in each language.
+// The texts are in words/AREA.LANGUAGE.json, with the same keys in each language. Only the English
+// causes and repairs come from the table of diagnosis/diagnosis.h, which commands print too.
 #include "console/texts.h"
 
 #include <array>
+#include <cctype>
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
 #include "base/check.h"
 #include "console/resources.h"
+#include "diagnosis/diagnosis.h"
 
 namespace holdfast::console {
+namespace {
+
+std::string as_sentence(std::string_view words) {
+    std::string sentence = std::string(words) + ".";
+    sentence.front() = static_cast<char>(std::toupper(sentence.front()));
+    std::erase(sentence, '`');
+    return sentence;
+}
+
+}  // namespace
 
 Texts::Texts(std::string_view code) {
     const std::string end = fmt::format(".{}.json", code);
@@ -18,6 +31,11 @@ Texts::Texts(std::string_view code) {
         const boost::json::value all = boost::json::parse(file.text);
         for (const auto& [key, value] : all.as_object())
             CHECK(texts_.emplace(key, value.as_string()).second, "a key is in one file only");
+    }
+    if (code != "en") return;
+    for (const diagnosis::ProblemRow& row : diagnosis::problem_rows()) {
+        texts_.emplace(fmt::format("cause.{}", row.name), as_sentence(row.cause));
+        texts_.emplace(fmt::format("repair.{}", row.name), as_sentence(row.repair));
     }
 }
 

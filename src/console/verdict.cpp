@@ -24,9 +24,11 @@ Verdict fixed_verdict(Finding finding, const Texts& texts) {
 
 Verdict well(const Overview& it, const Texts& texts) {
     const size_t members = it.members.size(), spare = it.may_lose.value_or(0);
+    if (it.may_lose && members > 1 && spare == 0)
+        return {texts.translate("label.well.tight"), texts.translate("title.well.tight"),
+                texts.translate("text.well.tight", {count(members)})};
     std::string text = !it.may_lose   ? texts.translate("text.well.open")
                        : members == 1 ? texts.translate("text.well.alone")
-                       : spare == 0   ? texts.translate("text.well.tight", {count(members)})
                        : spare == 1
                            ? texts.translate("text.well.one", {count(members)})
                            : texts.translate("text.well.spare", {count(members), count(spare)});
@@ -64,14 +66,20 @@ Verdict not_voting(const Overview& it, const Texts& texts) {
 
 Verdict weakened(const Overview& it, const Texts& texts) {
     const bool is_one = it.away.size() == 1;
-    const bool is_disk =
-        is_one && std::ranges::count(it.members, Cause::disk_full, &MemberView::cause) != 0;
+    const bool is_disk = is_one && diagnosis::has(it.problems, ProblemKind::member_disk_full);
     return {is_disk  ? texts.translate("label.weakened.disk", {texts.list(it.away)})
             : is_one ? texts.translate("label.weakened.one")
                      : texts.translate("label.weakened.many", {count(it.away.size())}),
             texts.translate(is_one ? "title.weakened.one" : "title.weakened.many",
                             {texts.list(it.away)}),
             non_voters_text(it, texts) + spare_text(it, texts)};
+}
+
+/// Genesis may have any time, also none.
+std::string standstill_label(Height head, WallMillis head_ms, WallMillis now_ms,
+                             const Texts& texts) {
+    return head == Height{} ? texts.translate("label.standstill.first")
+                            : texts.translate("label.standstill", {moment(head_ms, now_ms)});
 }
 
 Verdict standstill(const Overview& it, const node::NodeStatus& status, const Texts& texts) {
@@ -81,7 +89,7 @@ Verdict standstill(const Overview& it, const node::NodeStatus& status, const Tex
                                  : it.wanted == 1      ? "text.standstill.any"
                                                        : "text.standstill.some";
     return {
-        texts.translate("label.standstill", {moment(status.head_time_ms, status.clock_ms)}),
+        standstill_label(status.head, status.head_time_ms, status.clock_ms, texts),
         it.is_stopped_everywhere
             ? texts.translate("title.standstill.all")
             : texts.translate("title.standstill", {fmt::format("{}", status.self)}),
@@ -95,21 +103,28 @@ Verdict behind(Height head, Height target, const Texts& texts) {
                      : texts.translate("text.behind.unknown")};
 }
 
-Verdict own_disk(const node::FreeSpace& space, const Texts& texts) {
-    constexpr uint64_t soon_s = 86'400;
-    const uint64_t seconds = space.full_in_seconds.value_or(UINT64_MAX);
-    return {texts.translate("label.disk"),
-            seconds < soon_s ? texts.translate("title.disk", {texts.duration(seconds)})
-                             : texts.translate("title.disk.low"),
+/// "disk.low" or "disk.filling", as the most urgent problem is called.
+std::string disk_name(const Overview& it) {
+    return std::string(diagnosis::row_of(it.problems.front().kind).name);
+}
+
+Verdict own_disk(const Overview& it, const node::FreeSpace& space, const Texts& texts) {
+    return {texts.translate("label." + disk_name(it)),
+            space.full_in_seconds && it.problems.front().kind == ProblemKind::disk_filling
+                ? texts.translate("title.disk.in", {texts.duration(*space.full_in_seconds)})
+                : texts.translate("title." + disk_name(it)),
             texts.translate("text.disk", {size_text(space.free_bytes)})};
 }
 
 Verdict member_disk(const Overview& it, const Texts& texts) {
-    const bool is_one = it.disks_low.size() == 1;
-    return {texts.translate("label.member_disk"),
-            texts.translate(is_one ? "title.member_disk.one" : "title.member_disk.many",
-                            {texts.list(it.disks_low)}),
-            texts.translate("text.member_disk")};
+    std::vector<NodeId> ids;
+    for (const Problem& one : it.problems)
+        if (one.kind == it.problems.front().kind) ids.push_back(one.member);
+    return {
+        texts.translate("label." + disk_name(it)),
+        texts.translate(fmt::format("title.{}.{}", disk_name(it), ids.size() == 1 ? "one" : "many"),
+                        {texts.list(ids)}),
+        texts.translate("text.member_disk")};
 }
 
 Verdict clock(const node::NodeStatus& status, const Texts& texts) {
@@ -146,7 +161,7 @@ Verdict verdict_of(const Overview& overview, const node::NodeStatus& status, con
         case Finding::clock:
             return clock(status, texts);
         case Finding::disk:
-            return own_disk(*status.space, texts);
+            return own_disk(overview, *status.space, texts);
         case Finding::member_disk:
             return member_disk(overview, texts);
         case Finding::noted:
@@ -160,7 +175,7 @@ Verdict verdict_of(const node::PublicStatus& status, const Texts& texts) {
     const auto& facts = status.facts;
     if (facts && finding == Finding::behind) return behind(facts->head, facts->sync_target, texts);
     if (!facts || finding != Finding::standstill) return fixed_verdict(finding, texts);
-    return {texts.translate("label.standstill", {moment(facts->head_time_ms, facts->clock_ms)}),
+    return {standstill_label(facts->head, facts->head_time_ms, facts->clock_ms, texts),
             texts.translate("title.standstill", {fmt::format("{}", facts->self)}),
             texts.translate("text.standstill.other")};
 }

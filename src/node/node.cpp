@@ -493,6 +493,9 @@ NodeStatus Node::status() const {
     finality_->describe(status);
     status.queues.emplace_back("reads", reads_.waiting());
     readiness_.describe(status);
+    if (const auto& conflict = missed_recovery_.conflict()) status.problems.push_back(*conflict);
+    for (MissingMember& member : status.missing)
+        member.known_rules = known_rules_.last_announced_by(member.id);
     status.archive = archive_.status();
     return status;
 }

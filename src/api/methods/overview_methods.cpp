@@ -4,7 +4,6 @@
 #include "api/methods/status_replies.h"
 #include "api/service/telemetry.h"
 #include "api/wire/json.h"
-#include "console/steps.h"
 #include "console/verdict.h"
 
 namespace holdfast::api {
@@ -22,19 +21,21 @@ void write_in_each_language(JsonOut& out,
 void write_member_view(JsonOut& out, const console::MemberView& member, bool is_watching) {
     const auto& machine_report = member.machine_report;
     out.object().key("id").number(member.id.value).key("state");
-    out.text(member.away_since != 0                             ? "away"
-             : !is_watching && !member.is_here                  ? "unknown"
+    const bool is_unknown =
+        member.is_unreached() || (!is_watching && !member.is_here && !member.absence);
+    out.text(is_unknown                                         ? "unknown"
+             : member.absence                                   ? "away"
              : machine_report && machine_report->is_catching_up ? "catching_up"
              : member.non_voter                                 ? "not_voting"
                                                                 : "in_touch");
-    if (member.non_voter) {
-        out.key("sinceMs").number(member.non_voter->since_ms);
-        out.key("cause").text(to_string(member.non_voter->cause));
-    }
-    if (member.away_since != 0) {
-        out.key("sinceMs").number(member.away_since);
-        out.key("cause").text(name_of(member.cause));
-        out.key("announced").boolean(member.is_announced);
+    if (const auto& problem = member.absence ? member.absence : member.non_voter;
+        problem && !is_unknown) {
+        const std::string_view name = diagnosis::row_of(problem->kind).name;
+        out.key("sinceMs")
+            .number(problem->since_ms)
+            .key("cause")
+            .text(name.substr(name.find('.') + 1));
+        if (member.absence) out.key("announced").boolean(problem->until_ms != 0);
     }
     if (!member.endpoint.empty()) out.key("endpoint").text(member.endpoint);
     if (machine_report) {
@@ -50,11 +51,13 @@ void write_member_view(JsonOut& out, const console::MemberView& member, bool is_
     out.end_object();
 }
 
-std::string overview_json(const console::Overview& overview, const node::NodeStatus& status,
-                          const std::string& config) {
+std::string overview_json(const console::Overview& overview, const node::NodeStatus& status) {
     JsonOut out;
     out.object().key("self").number(status.self.value).key("timeMs").number(status.clock_ms);
-    out.key("verdict").text(name_of(overview.finding)).key("level").text(name_of(overview.level));
+    out.key("verdict")
+        .text(console::name_of(overview.finding))
+        .key("level")
+        .text(name_of(overview.level));
     write_in_each_language(out.key("text"), [&](const console::Texts& texts) {
         return console::verdict_of(overview, status, texts).title;
     });
@@ -65,10 +68,11 @@ std::string overview_json(const console::Overview& overview, const node::NodeSta
     }
     out.key("members").array();
     for (const console::MemberView& member : overview.members)
-        write_member_view(out, member, overview.is_watching);
+        write_member_view(out, member,
+                          overview.is_watching && overview.finding != console::Finding::halted);
     write_observers(out.end_array().key("observers"), overview.observers);
     out.key("advice").array();
-    for (const console::Step& step : console::steps_of(overview, status.self, config)) {
+    for (const diagnosis::Step& step : diagnosis::steps_of(overview.problems, status.self)) {
         out.object().key("code").text(step.code).key("args").object().key("members").array();
         for (const NodeId id : step.members) out.number(id.value);
         out.end_array().end_object().key("command");
@@ -96,8 +100,9 @@ std::string recent_overview(Service& service, const node::NodeStatus& status) {
     if (telemetry)
         if (auto kept = telemetry->overviews().find({})) return std::move(*kept);
     const console::Overview overview =
-        console::overview_of(status, service.backend().genesis().engine, contacts_of(service));
-    std::string text = overview_json(overview, status, service.config().config_file);
+        console::overview_of(status, service.backend().genesis().engine, contacts_of(service),
+                             service.config().config_file);
+    std::string text = overview_json(overview, status);
     if (telemetry) telemetry->overviews().keep({}, text);
     return text;
 }
@@ -108,7 +113,10 @@ std::string public_overview(const StatusView& view) {
     out.object();
     if (const auto& facts = view.open.facts)
         out.key("self").number(facts->self.value).key("timeMs").number(facts->clock_ms);
-    out.key("verdict").text(name_of(finding)).key("level").text(name_of(level_of(finding)));
+    out.key("verdict")
+        .text(console::name_of(finding))
+        .key("level")
+        .text(name_of(console::level_of(finding)));
     write_in_each_language(out.key("text"), [&](const console::Texts& texts) {
         return console::verdict_of(view.open, texts).title;
     });
@@ -125,11 +133,19 @@ std::vector<console::Contact> contacts_of(Service& service) {
     for (const PeerStatus& peer : service.backend().peers()) {
         auto known = std::ranges::find(contacts, peer.id, &console::Contact::id);
         if (known == contacts.end()) known = contacts.insert(known, {.id = peer.id});
-        known->has_failed = !peer.last_error.empty();
+        known->last_error = peer.last_error;
         known->has_no_listener = peer.has_no_listener;
         known->is_connected = peer.connected;
     }
     return contacts;
+}
+
+// Probes ask for the status often, and a question about the peers waits for the network's threads.
+std::vector<node::Problem> problems_of(Service& service, const node::NodeStatus& status) {
+    const auto& telemetry = service.config().telemetry;
+    const auto contacts =
+        status.missing.empty() && telemetry ? telemetry->contacts() : contacts_of(service);
+    return diagnosis::problems_of(status, contacts, service.config().config_file);
 }
 
 std::vector<console::ObserverView> observers_of(Service& service, const node::NodeStatus& status) {

@@ -9,6 +9,7 @@ namespace holdfast::api {
 
 /// What this node knows of its peers and of itself.
 std::vector<console::Contact> contacts_of(Service& service);
+std::vector<node::Problem> problems_of(Service& service, const node::NodeStatus& status);
 std::vector<console::ObserverView> observers_of(Service& service, const node::NodeStatus& status);
 void write_observers(JsonOut& out, std::span<const console::ObserverView> observers);
 /// For each present member, how often it was proven dishonest.

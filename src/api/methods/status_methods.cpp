@@ -141,6 +141,28 @@ void write_position(JsonOut& out, const PublicFacts& facts, const node::NodeStat
     out.key("syncTarget").number(facts.sync_target.value);
 }
 
+void write_problem(JsonOut& out, const node::Problem& problem) {
+    out.object().key("name").text(diagnosis::row_of(problem.kind).name);
+    for (const auto& [key, text] : {std::pair("details", &problem.details),
+                                    {"error", &problem.error},
+                                    {"config", &problem.config},
+                                    {"data", &problem.data}})
+        if (!text->empty()) out.key(key).text(*text);
+    for (const auto& [key, number] : {std::pair("member", problem.member.value),
+                                      {"sinceMs", problem.since_ms},
+                                      {"untilMs", problem.until_ms},
+                                      {"bytes", problem.bytes}})
+        if (number != 0) out.key(key).number(number);
+    for (const auto& [key, ids] :
+         {std::pair("lost", &problem.lost), {"withoutJournal", &problem.without_journal}}) {
+        if (ids->empty()) continue;
+        out.key(key).array();
+        for (const NodeId id : *ids) out.number(id.value);
+        out.end_array();
+    }
+    out.end_object();
+}
+
 std::string_view kind_of(const chain::Recovery& recovery) {
     return chain::is_restart(recovery) ? "restart" : "recovery";
 }
@@ -188,7 +210,12 @@ std::string status_json(Service& service, const StatusView& view) {
     out.key("trouble").text(view.reason());
     write_condition(out, view);
     out.key("instance").data(service.backend().instance());
-    if (view.whole != nullptr) write_server_details(out, service);
+    if (view.whole != nullptr) {
+        write_server_details(out, service);
+        out.key("problems").array();
+        for (const node::Problem& one : problems_of(service, *view.whole)) write_problem(out, one);
+        out.end_array();
+    }
     if (const node::NodeStatus* details = view.details())
         write_node_details(out, service, *details);
     return out.end_object().take();

@@ -55,6 +55,13 @@ void Telemetry::add_non_voters(node::NodeStatus& status) const {
             status.not_voting.push_back(*found);
     if (!status.not_voting.empty() && status.phase == node::Phase::serving)
         status.phase = node::Phase::degraded;
+    if (own_problem_ && status.state != node::NodeState::stopped)
+        status.problems.push_back({.kind = *own_problem_});
+}
+
+void Telemetry::set_own_problem(std::optional<node::ProblemKind> kind) {
+    const MutexLock lock(mutex_);
+    own_problem_ = kind;
 }
 
 void Telemetry::forget_peers(const std::function<bool(NodeId)>& is_gone) {

@@ -1,10 +1,19 @@
 // A blank status has no engine: see node/shared/public_status.h.
 #include "app/client/fetch_status.h"
 
-#include "app/client/json_at.h"
-
 namespace holdfast::app {
 namespace {
+
+/// Enough to know whether a status is whole. Callers that pass it on need no more of it.
+struct StatusExtent {
+    bool needs_pass = false;
+    std::string engine, problem;
+    void read(Fields& json) {
+        json.if_present("passNeeded", needs_pass)
+            .if_present("engine", engine)
+            .if_present("trouble", problem);
+    }
+};
 
 /// A client signs a pass when a call is refused, and holdfast_status never is.
 RpcResponse status_with_pass(RpcClient& client) {
@@ -16,7 +25,8 @@ RpcResponse status_with_pass(RpcClient& client) {
 }  // namespace
 
 bool lacks_pass(const boost::json::value& status) {
-    return is_true_at(status, "/passNeeded");
+    const auto extent = decode<StatusExtent>(status, "the status");
+    return extent && extent->needs_pass;
 }
 
 RpcResponse request_status(RpcClient& client) {
@@ -30,9 +40,9 @@ RpcResponse request_status(RpcClient& client) {
 Result<boost::json::value> fetch_status(RpcClient& client) {
     auto status = TRY(client.call("holdfast_status"));
     if (lacks_pass(status)) status = TRY(status_with_pass(client));
-    const std::string problem = text_at(status, "/trouble");
-    if (text_at(status, "/engine").empty() && !problem.empty())
-        return fail(errc::rpc_refused, problem + "; try again, or ask another node");
+    const auto extent = TRY(decode_response<StatusExtent>("holdfast_status", status));
+    if (extent.engine.empty() && !extent.problem.empty())
+        return fail(errc::rpc_refused, extent.problem + "; try again, or ask another node");
     return status;
 }
 

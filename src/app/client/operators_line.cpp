@@ -8,7 +8,6 @@
 
 #include "app/config/data_folder.h"
 #include "app/config/print.h"
-#include "node/shared/service_unit.h"
 #include "storage/placed_folder.h"
 
 namespace holdfast::app {
@@ -51,9 +50,8 @@ void give_content_to(const struct stat& owner, const fs::path& folder, bool is_l
 std::string start_command(const fs::path& config_file) {
     std::error_code error;
     const fs::path file = fs::weakly_canonical(fs::absolute(config_file), error);
-    if (const std::string unit = node::service_unit_of(file.native()); !unit.empty())
-        return "systemctl start " + unit;
-    return fmt::format("holdfast node --config {}", config_file.string());
+    const bool is_service = !diagnosis::service_unit_of(file.native()).empty();
+    return diagnosis::Installation{.config = is_service ? file : config_file}.start();
 }
 
 void restore_owner(const Config& config) {
@@ -76,22 +74,25 @@ void restore_owner(const Config& config) {
     }
 }
 
-std::string as_owner(const Config& config, const std::string& command) {
+diagnosis::Installation installation_of(const Config& config, const fs::path& config_file,
+                                        int pid) {
     const uid_t owner = ::geteuid() == 0 ? owner_of(config).st_uid : 0;
     const passwd* user = owner == 0 ? nullptr : ::getpwuid(owner);
-    return user == nullptr ? command : fmt::format("runuser -u {} -- {}", user->pw_name, command);
+    return {.config = config_file,
+            .data = config.path(config.data),
+            .user = user == nullptr ? "" : user->pw_name,
+            .pid = pid};
 }
 
 std::string with_config_file(const Config& config, const fs::path& config_file,
                              std::string advice) {
-    constexpr std::string_view program = "holdfast ", file = "--config FILE";
+    constexpr std::string_view program = "holdfast ", file = " --config FILE";
     for (size_t end = advice.find(file); end != std::string::npos; end = advice.find(file, end)) {
         const size_t begin = advice.rfind(program, end);
         if (begin == std::string::npos) break;
+        const size_t verb = begin + program.size();
         const std::string command =
-            as_owner(config, fmt::format("{}--config {}",
-                                         std::string_view(advice).substr(begin, end - begin),
-                                         config_file.string()));
+            command_for(config, advice.substr(verb, end - verb), config_file);
         advice.replace(begin, end + file.size() - begin, command);
         end = begin + command.size();
     }
@@ -104,7 +105,7 @@ ExitCode report_for(const Config& config, const fs::path& config_file, const Err
 }
 
 std::string command_for(const Config& config, std::string_view what, const fs::path& config_file) {
-    return as_owner(config, fmt::format("holdfast {} --config {}", what, config_file.string()));
+    return installation_of(config, config_file).run(what);
 }
 
 }  // namespace holdfast::app

@@ -7,8 +7,14 @@
 
 #include "app/client/exit_code.h"
 #include "app/config/config.h"
+#include "diagnosis/installation.h"
 
 namespace holdfast::app {
+
+/// The node of these settings, as the user of this command can repair it. `pid`: of the running
+/// node; 0: not known.
+diagnosis::Installation installation_of(const Config& config,
+                                        const std::filesystem::path& config_file, int pid = 0);
 
 /// Starts the node: as a service, if this is the configuration of one.
 std::string start_command(const std::filesystem::path& config_file);
@@ -21,9 +27,6 @@ std::string command_for(const Config& config, std::string_view what,
 /// If root created or moved files in the data folder, gives them to the node's own user, who could
 /// not open them otherwise.
 void restore_owner(const Config& config);
-
-/// The command, run as the owner of the node's data.
-std::string as_owner(const Config& config, const std::string& command);
 
 /// Replaces "--config FILE" in the advice by this node's file, so that its commands can be copied.
 std::string with_config_file(const Config& config, const std::filesystem::path& config_file,

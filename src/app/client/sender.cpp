@@ -6,10 +6,13 @@
 #include <fmt/format.h>
 
 #include "app/client/decimal.h"
+#include "app/client/json_at.h"
+#include "app/client/node_problems.h"
 #include "app/config/keys.h"
 #include "base/retry.h"
 #include "crypto/hash.h"
 #include "mempool/mempool.h"
+#include "node/shared/config.h"
 
 namespace holdfast::app {
 namespace {
@@ -78,7 +81,8 @@ bool is_used_up(RpcClient& client, const Signed& transaction) {
 Status wait_while_outdated(RpcClient& client, uint64_t wait_ms) {
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(wait_ms);
     while (client.is_outdated()) {
-        if (std::chrono::steady_clock::now() >= deadline) return fail(errc::not_sent, client.url());
+        if (std::chrono::steady_clock::now() >= deadline)
+            return fail(errc::not_sent, client.url() + why_not_ready(client));
         std::this_thread::sleep_for(poll_interval);
     }
     return {};
@@ -103,7 +107,11 @@ CallResult<ReceiptResponse> send_and_wait(RpcClient& client, const Signed& trans
     };
     std::optional<CallError> problem;  // why the node may lack it
     if (const auto sent = send(); !sent) problem = sent.error();
-    if (problem && is_refusal(*problem)) return std::unexpected(*problem);
+    if (problem && is_refusal(*problem)) {
+        if (problem->is(node::errc::stopped) || problem->is(node::errc::no_leader))
+            problem->detail += why_not_ready(client);
+        return std::unexpected(*problem);
+    }
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(wait_ms);
     Retry retry({.first = 50ms, .cap = 1s}, transaction.hash.bytes[0]);
     int polls = 0;
@@ -135,8 +143,8 @@ CallResult<ReceiptResponse> send_and_wait(RpcClient& client, const Signed& trans
                     fmt::format("{} may still be executed, so do not pay again yet: {}", hash,
                                 describe(*problem)));
     return fail(errc::no_receipt, fmt::format("{} was accepted, but not acknowledged within {} ms; "
-                                              "`holdfast status` shows whether the ledger works",
-                                              hash, wait_ms));
+                                              "`holdfast status` shows whether the ledger works{}",
+                                              hash, wait_ms, why_not_ready(client)));
 }
 
 Signed signed_by(const chain::Transaction& transaction, const Address& from) {

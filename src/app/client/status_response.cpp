@@ -1,6 +1,8 @@
 // The names are those that api/methods/status_methods.cpp writes.
 #include "app/client/status_response.h"
 
+#include "diagnosis/diagnosis.h"
+
 namespace holdfast::app {
 
 void StatusResponse::Facts::Agreement::read(Fields& json) {
@@ -67,11 +69,25 @@ void StatusResponse::Certificate::read(Fields& json) {
     json.if_present("trouble", problem);
 }
 
+void StatusResponse::NamedProblem::read(Fields& json) {
+    std::string name;
+    json("name", name).if_present("details", details).if_present("member", member);
+    json.if_present("sinceMs", since_ms).if_present("untilMs", until_ms).if_present("bytes", bytes);
+    json.if_present("error", error).if_present("config", config).if_present("data", data);
+    json.if_present("lost", lost).if_present("withoutJournal", without_journal);
+    const auto rows = diagnosis::problem_rows();
+    if (const auto row = std::ranges::find(rows, name, &diagnosis::ProblemRow::name);
+        row != rows.end())
+        kind = row->kind;
+    else
+        details = details.empty() ? name : name + ": " + details;
+}
+
 void StatusResponse::read(Fields& json) {
     json("trouble", problem).if_present("passNeeded", needs_pass)("ready", is_ready);
     json("phase", phase).if_present("overloaded", overloaded)("instance", instance);
     json.group_if("engine", facts).group_if("inTouch", contact).group_if("pool", details);
-    json("recoveries", recoveries)("certificate", certificate);
+    json("recoveries", recoveries)("certificate", certificate)("problems", problems);
     // An overloaded node of an older release writes zeros and an empty engine.
     if (!facts || !facts->engine.empty()) return;
     facts.reset();

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "app/client/responses.h"
+#include "node/shared/problem.h"
 
 namespace holdfast::app {
 
@@ -110,8 +111,14 @@ struct StatusResponse {
         std::string ending_issuer, refusal, problem;
         void read(Fields& json);
     };
+    /// A name that this program does not know becomes `noted`.
+    struct NamedProblem : node::Problem {
+        void read(Fields& json);
+    };
 
     std::string problem;  ///< for people; empty if there is none
+    /// Null for an older node, and without a pass. See node_problems.h.
+    std::optional<std::vector<NamedProblem>> problems;
     bool needs_pass = false;
     std::optional<bool> is_ready;
     std::optional<std::string> phase;

@@ -3,6 +3,8 @@
 
 #include "api/methods/overview_methods.h"
 #include "app/config/data_folder.h"
+#include "app/private/restart_files.h"
+#include "ledger/recovery/recoveries.h"
 
 namespace holdfast::app {
 namespace {
@@ -45,6 +47,8 @@ Monitor::Monitor(const Config& config, api::Telemetry& telemetry, const env::Clo
     for (const Bytes& record : events_file_.read())
         if (const auto event = decoded<console::Event>(record)) telemetry_.add(*event);
     close_sample(clock_.wall_millis());
+    awaits_resend_ = has_lost_transactions(config);
+    if (awaits_resend_) telemetry_.set_own_problem(node::ProblemKind::awaits_resend);
 }
 
 bool Monitor::take_message(NodeId from, ByteView message) {
@@ -61,6 +65,11 @@ void Monitor::start(Parts parts) {
     note({.time_ms = clock_.wall_millis(),
           .what = console::EventType::node_started,
           .args = {parts_->backend.reader().head().value}});
+    for (const chain::Recovery& one : ledger::recoveries(parts_->backend.reader().view()))
+        if (auto event = console::event_of(one, telemetry_.events_after(0))) {
+            event->time_ms = clock_.wall_millis();
+            note(*event);
+        }
     parts_->backend.subscribe([this](const std::shared_ptr<const ledger::Executed>& executed) {
         if (ledger::may_change_proposals(executed->receipts)) have_decisions_changed_ = true;
     });
@@ -71,6 +80,10 @@ void Monitor::on_tick() {
     if (clock_.now() < look_at_) return;
     look_at_ = clock_.now() + look_interval;
     const node::NodeStatus status = parts_->status();
+    if (awaits_resend_ && !has_lost_transactions(config_)) {
+        awaits_resend_ = false;
+        telemetry_.set_own_problem(node::ProblemKind::awaits_restart);
+    }
     const bool is_halted = status.state == node::NodeState::stopped;
     if (is_halted && !std::exchange(has_failed_, true))
         note({.time_ms = status.clock_ms,

@@ -69,6 +69,7 @@ class Monitor {
     std::set<NodeId> greeted_;
     console::EventFinder finder_;
     bool has_failed_ = false;
+    bool awaits_resend_ = false;  ///< see has_lost_transactions
     console::Sample sample_;
     uint64_t executed_ = 0;
     Unwritten unwritten_;

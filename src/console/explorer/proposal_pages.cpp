@@ -28,6 +28,10 @@ std::string note_text(std::string_view raw, size_t bytes_max) {
     return fmt::format(R"(<span class="chosen">{}</span>)", user_text(raw, bytes_max));
 }
 
+std::string value_text(const U256& value) {
+    return value.fits_u64() ? grouped(value.low64()) : value.to_decimal();
+}
+
 class ProposalPages : private Names {
   public:
     ProposalPages(const Context& context, const OwnOperator& own)
@@ -198,10 +202,16 @@ class ProposalPages : private Names {
                 0)
                 responses += response_item(account, "silent");
         // The whole id: a proposer can make two that begin alike.
+        const std::string id = to_hex0x(record.id.view());
+        const auto add_command = [&](const std::string& rest) {
+            commands += command_box("holdfast proposals " + rest, words_);
+        };
         for (const std::string_view verb : {"show", "approve", "reject"})
-            commands += command_box(fmt::format("holdfast proposals {} {} --key operator.key", verb,
-                                                to_hex0x(record.id.view())),
-                                    words_);
+            add_command(fmt::format("{} {} --key operator.key", verb, id));
+        commands += paragraph(translate("proposal.respond.offline"));
+        add_command(fmt::format("show {} --out p.json --key payer.key", id));
+        add_command("approve p.json --key operator.key");
+        add_command("send p.json --key payer.key");
         return page(summary_of(record), facts, responses, commands);
     }
 
@@ -235,6 +245,11 @@ class ProposalPages : private Names {
                      is_open || it.state == ProposalState::suspended);
     }
 
+    [[nodiscard]] std::string comparison(const std::string& now, const std::string& then) const {
+        return now == then ? now + " " + soft(translate("trial.same"))
+                           : fmt::format("{} → <b>{}</b>", now, then);
+    }
+
     [[nodiscard]] std::string trial_panel(const chain::ProposedChange& change) const {
         const ledger::Trial trial = ledger::try_change(reader_, genesis_, change);
         if (!trial.refusal.empty())
@@ -245,9 +260,10 @@ class ProposalPages : private Names {
         for (const std::string& warning : trial.warnings) warnings += notice(in_english(warning));
         const auto compare = [&](std::string_view key, const std::string& now,
                                  const std::string& then) {
-            lines += row(key, now == then ? now + " " + soft(translate("trial.same"))
-                                          : fmt::format("{} → <b>{}</b>", now, then));
+            lines += row(key, comparison(now, then));
         };
+        for (const auto& [name, now, then] : trial.parameters)
+            lines += row_of(in_english(name), comparison(value_text(now), value_text(then)));
         const chain::LedgerEffects &before = trial.before, &after = trial.after;
         compare("trial.price", ether(before.transfer_price), ether(after.transfer_price));
         compare("members", grouped(before.members), grouped(after.members));

@@ -17,17 +17,25 @@ void KnownRules::on_tick() {
     if (!context_.observes)
         context_.broadcast(env::Priority::bulk, RulesKnown{context_.config.newest_rules});
     const bool is_private_ledger = context_.genesis.traits().is_private;
+    const Duration recent = is_private_ledger ? private_silent_after : silent_after;
+    for (auto& [id, announced] : announced_)
+        announced.is_recent = announced.at + recent >= context_.now();
     std::erase_if(announced_, [&](const auto& one) {
-        return one.second.at + (is_private_ledger ? private_silent_after : silent_after) <
-               context_.now();
+        return !one.second.is_recent && context_.members.find(one.first) == nullptr;
     });
 }
 
 std::vector<std::pair<NodeId, chain::RuleSet>> KnownRules::all() const {
     std::vector<std::pair<NodeId, chain::RuleSet>> result;
     result.reserve(announced_.size());
-    for (const auto& [id, announced] : announced_) result.emplace_back(id, announced.newest);
+    for (const auto& [id, announced] : announced_)
+        if (announced.is_recent) result.emplace_back(id, announced.newest);
     return result;
+}
+
+std::optional<chain::RuleSet> KnownRules::last_announced_by(NodeId member) const {
+    const auto found = announced_.find(member);
+    return found == announced_.end() ? std::nullopt : std::optional(found->second.newest);
 }
 
 }  // namespace holdfast::node

@@ -19,13 +19,16 @@ class KnownRules {
     /// long.
     void on_tick();
     [[nodiscard]] std::optional<Instant> deadline() const { return next_; }
-    /// The newest rules that each peer has announced recently, by ascending id.
+    /// By peers that have announced them recently, by ascending id.
     [[nodiscard]] std::vector<std::pair<NodeId, chain::RuleSet>> all() const;
+    /// However long ago that was. A member announces nothing after it has stopped on newer rules.
+    [[nodiscard]] std::optional<chain::RuleSet> last_announced_by(NodeId member) const;
 
   private:
     struct Announcement {
         chain::RuleSet newest;
         Instant at;
+        bool is_recent = true;
     };
     const Context& context_;
     std::map<NodeId, Announcement> announced_;

@@ -28,6 +28,16 @@ Status check_rival(const Context& context, const chain::Recoveries& known, size_
     return by(reader.members(other.certified));
 }
 
+/// A restart from a backup has given up no members, so no plan can be derived from it.
+std::optional<Problem> conflict_with(const chain::Recovery& other) {
+    if (chain::is_restart(other)) return std::nullopt;
+    Problem conflict{.kind = ProblemKind::two_ledgers};
+    for (const chain::Member& member : other.lost) conflict.lost.push_back(member.id);
+    for (const chain::Member& member : other.members.members)
+        conflict.without_journal.push_back(member.id);
+    return conflict;
+}
+
 }  // namespace
 
 Status MissedRecovery::check(NodeId from, const chain::Recoveries& all, size_t next) {
@@ -109,7 +119,10 @@ void MissedRecovery::on_announced(NodeId from, ByteView recoveries) {
             return;
         }
     }
-    if (auto way = ledger::check_way(reader, *all); !way) return hooks_.stop(way.error());
+    if (auto way = ledger::check_way(reader, *all); !way) {
+        if (ledger::follows(*all, known)) conflict_ = conflict_with((*all)[known.size()]);
+        return hooks_.stop(way.error());
+    }
     HF_SOMETIMES("node.heard_how_the_ledger_went_on");
     context_.log().warn(
         "node", "the operators let the ledger go on after block {} {}; this node follows",

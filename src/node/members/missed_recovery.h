@@ -30,6 +30,8 @@ class MissedRecovery {
     /// encoding of chain::encode_recoveries. If they contradict the approved recoveries or the
     /// blocks that are here, the node stops.
     void on_announced(NodeId from, ByteView recoveries);
+    /// Null unless this node has stopped on blocks that another recovery can keep.
+    [[nodiscard]] const std::optional<Problem>& conflict() const { return conflict_; }
 
   private:
     /// Whether this node may follow `all[next]`. All recoveries before that one are accepted
@@ -45,6 +47,7 @@ class MissedRecovery {
     /// names.
     std::map<Hash32, std::set<NodeId>> reporters_;
     LogGate gate_{60s, 3};
+    std::optional<Problem> conflict_;
 };
 
 }  // namespace holdfast::node

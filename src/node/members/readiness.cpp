@@ -2,8 +2,11 @@
 // works, whatever the connections are. The other signs only count if there is none.
 #include "node/members/readiness.h"
 
+#include <array>
+
 #include "base/utc.h"
 #include "chain/members/epochs.h"
+#include "consensus/proof_of_work.h"
 #include "ledger/queries/followers.h"
 #include "ledger/recovery/recoveries.h"
 #include "node/members/observing.h"
@@ -29,6 +32,13 @@ constexpr std::string_view height_unknown =
 
 WallMillis time_of(const chain::Header& header) {
     return chain::extra_of(header).value_or(chain::Extra{}).time_ms;
+}
+
+/// Engines have one note for each case that a command repairs.
+ProblemKind kind_of_note(std::string_view note) {
+    const bool must_rejoin =
+        note == consensus::promises_lost_note || note == consensus::outweighed_note;
+    return must_rejoin ? ProblemKind::must_rejoin : ProblemKind::noted;
 }
 
 }  // namespace
@@ -203,6 +213,14 @@ void Readiness::look_at_verdict() {
 
 // ----------------------------------------------------------------------------------- the judgement
 
+ProblemKind Readiness::Verdict::kind() const {
+    using enum ProblemKind;
+    constexpr std::array kinds{noted,       noted,       starting, catching_up, no_quorum,
+                               no_progress, no_progress, no_seat,  removed};
+    static_assert(kinds.size() == static_cast<size_t>(NotReadyReason::removed) + 1);
+    return special.value_or(kinds[static_cast<size_t>(reason)]);
+}
+
 Readiness::Verdict Readiness::judge() const {
     const Facts facts = facts_();
     if (context_.genesis.traits().is_open) return judge_open(facts);
@@ -255,13 +273,15 @@ Readiness::Verdict Readiness::judge_open(const Facts& facts) const {
         return {.reason = NotReadyReason::standstill,
                 .why = fmt::format("no block since {}: no node mines, or with far less power than "
                                    "before; `holdfast mine on` lets a node work",
-                                   utc_text(progress_.wall_ms))};
+                                   utc_text(progress_.wall_ms)),
+                .special = ProblemKind::no_miner};
     if (!lacks_ || !lacks_company() || context_.now() < lacking_.at + problem_after) return {};
     if (facts.role != "miner")
         return {.reason = NotReadyReason::standstill,
                 .why = fmt::format("no block can come: no peer in touch since {}, and this node "
                                    "does not mine; `holdfast mine on` lets it",
-                                   utc_text(lacking_.wall_ms))};
+                                   utc_text(lacking_.wall_ms)),
+                .special = ProblemKind::no_miner};
     if (!contact_.knows_others()) return {};
     return {.reason = NotReadyReason::alone,
             .why = fmt::format("alone: no peer in touch since {}; what is decided here may be "
@@ -273,9 +293,11 @@ Readiness::Verdict Readiness::judge_open(const Facts& facts) const {
 Readiness::Verdict Readiness::judge_private(const Facts& facts) const {
     if (auto verdict = judge_distance(facts)) return *verdict;
     if (facts.leader != NodeId{}) return judge_replay(facts);
-    const bool is_reading = facts.role == "catching up";
-    return {.reason = is_reading ? NotReadyReason::catching_up : NotReadyReason::no_leader,
-            .why = facts.note};
+    if (facts.role == "catching up")
+        return {.reason = NotReadyReason::catching_up, .why = facts.note};
+    return {.reason = NotReadyReason::no_leader,
+            .why = facts.note,
+            .special = ProblemKind::no_shared_ledger};
 }
 
 // An approval would not help: this node has no vote, even if it was a member.
@@ -290,7 +312,8 @@ Readiness::Verdict Readiness::judge_restored(const Facts& facts) const {
     return {.reason = NotReadyReason::not_a_member,
             .why = fmt::format("restored from a backup, as far as block {}: it takes part after "
                                "`holdfast init --rejoin`",
-                               context_.head.number)};
+                               context_.head.number),
+            .special = ProblemKind::restored};
 }
 
 // New blocks prove little here: their source may have held them back. So their time counts too.
@@ -346,21 +369,25 @@ Readiness::Verdict Readiness::judge_outsider(const Facts& facts) const {
         return {
             .reason = NotReadyReason::removed,
             .why = fmt::format("given up when the ledger recovered after block {}: it follows, and "
-                               "has no voice; for a new seat: `holdfast init --join`",
-                               *removed_at_)};
+                               "has no vote; for a new seat: `holdfast init --join`",
+                               *removed_at_),
+            .special = ProblemKind::no_seat};
     // The certificate of the removal needs a quorum of the former members, perhaps with this one.
     if (removed_at_ && context_.genesis.traits().members_vote &&
         context_.reader().certified() < *removed_at_)
         return {.reason = NotReadyReason::removed,
                 .why = fmt::format("removed at block {}: keep this node running until `holdfast "
                                    "status` shows that block as certified on the remaining members",
-                                   *removed_at_)};
+                                   *removed_at_),
+                .special = ProblemKind::leaving};
     if (removed_at_)
         return {.reason = NotReadyReason::removed,
                 .why = fmt::format("removed at block {}: {}", *removed_at_, ledger::stop_advice)};
     if (auto verdict = judge_distance(facts)) return *verdict;
     if (context_.is_let_in())
-        return {.reason = NotReadyReason::not_a_member, .why = why_it_waits_for_its_seat()};
+        return {.reason = NotReadyReason::not_a_member,
+                .why = why_it_waits_for_its_seat(),
+                .special = ProblemKind::awaits_seat};
     return {.reason = NotReadyReason::not_a_member,
             .why = fmt::format("not a member yet, as far as block {}: it takes part when more than "
                                "half of the operators approved it with `holdfast member add`",
@@ -388,7 +415,8 @@ std::optional<Readiness::Verdict> Readiness::judge_company(const Facts& facts) c
 std::optional<Readiness::Verdict> Readiness::judge_distance(const Facts& facts) const {
     if (!facts.left_behind.empty())
         return Verdict{.reason = NotReadyReason::catching_up,
-                       .why = std::string(facts.left_behind)};
+                       .why = std::string(facts.left_behind),
+                       .special = ProblemKind::blocks_unavailable};
     const Height head = context_.head.number;
     const uint64_t behind = newest(facts) - head;
     const bool trails = head < target_ && context_.now() > target_set_at_ + trail_time_max;
@@ -411,14 +439,17 @@ std::optional<Readiness::Verdict> Readiness::judge_progress(const Facts& facts) 
                     "again from one store: `holdfast init --refound --discard`"
                   : "; if this ledger has never run, every founder sets its data "
                     "folder aside and gives `holdfast init --found`";
+    const auto kind = beginning.empty() ? ProblemKind::no_progress : ProblemKind::journals_lost;
     if (quiet >= problem_after && lacks_leader)
         return Verdict{.reason = NotReadyReason::no_leader,
                        .why = fmt::format("no leader since {}, with {}{}", utc_text(led_.wall_ms),
-                                          contact_.count_text(), beginning)};
+                                          contact_.count_text(), beginning),
+                       .special = kind};
     if (quiet < standstill_after()) return std::nullopt;
     return Verdict{.reason = NotReadyReason::standstill,
                    .why = fmt::format("no block since {}, with {}{}", utc_text(progress_.wall_ms),
-                                      contact_.count_text(), beginning)};
+                                      contact_.count_text(), beginning),
+                   .special = kind};
 }
 
 // An idle ledger has a block each empty interval, and some silent leaders may be skipped before it.
@@ -453,6 +484,7 @@ bool Readiness::may_be_outdated() const {
 void Readiness::describe(NodeStatus& status) const {
     const WallMillis now = context_.ports.clock.wall_millis();
     status.clock_ms = now;
+    status.uptime = context_.now() - started_.at;
     status.head_age_ms = now > status.head_time_ms ? now - status.head_time_ms : 0;
     if (context_.genesis.traits().members_vote) {
         status.members_in_touch = contact_.count().members_here;
@@ -465,12 +497,16 @@ void Readiness::describe(NodeStatus& status) const {
     if (context_.stopped()) return;
     const Verdict verdict = judge();
     status.phase = phase_of(verdict, status);
-    if (verdict.reason == NotReadyReason::none) return;
-    if (verdict.reason == NotReadyReason::alone) {
-        if (status.agreement.note.empty()) status.agreement.note = verdict.why;
-        return;
-    }
-    status.is_ready = false;
+    const bool is_alone = verdict.reason == NotReadyReason::alone;
+    if (is_alone && status.agreement.note.empty()) status.agreement.note = verdict.why;
+    status.is_ready = is_alone || verdict.reason == NotReadyReason::none;
+    if (!status.is_ready)
+        status.problems.push_back({.kind = verdict.kind(), .details = verdict.why});
+    if (!status.problem.empty()) status.problems.push_back({.details = status.problem});
+    if (const std::string& note = status.agreement.note;
+        !note.empty() && (is_alone || note != verdict.why))
+        status.problems.push_back({.kind = kind_of_note(note), .details = note});
+    if (status.is_ready) return;
     status.has_quorum = verdict.has_quorum();
     if (verdict.reason == NotReadyReason::catching_up) {
         status.state = NodeState::syncing;

@@ -57,6 +57,9 @@ class Readiness {
     struct Verdict {
         NotReadyReason reason = NotReadyReason::none;
         std::string why;
+        /// Only if it says more than `reason`, because the repair differs.
+        std::optional<ProblemKind> special = {};
+        [[nodiscard]] ProblemKind kind() const;
         [[nodiscard]] bool has_quorum() const {
             return reason != NotReadyReason::no_quorum && reason != NotReadyReason::no_leader &&
                    reason != NotReadyReason::standstill;

@@ -44,6 +44,18 @@ class ReadinessTest : public NodeTest {
     std::vector<std::pair<LogLevel, std::string>> lines_;
 };
 
+TEST_F(ReadinessTest, NamesTheProblemThatItsTextDescribes) {
+    make(4, {});
+    start_all();
+    const NodeStatus first = machine(2).status();
+    ASSERT_EQ(first.problems.size(), 1U);
+    EXPECT_EQ(first.problems[0].kind, ProblemKind::starting);
+    EXPECT_EQ(first.problems[0].details, first.problem);
+    pass(5s);
+    EXPECT_TRUE(machine(2).status().problems.empty());
+    EXPECT_EQ(machine(2).status().uptime - first.uptime, 5s);
+}
+
 TEST_F(ReadinessTest, WithoutAQuorumItSaysSoAndWhoIsMissing) {
     begin(4);
     EXPECT_TRUE(machine(2).status().is_ready) << machine(2).status().problem;

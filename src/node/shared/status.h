@@ -7,6 +7,7 @@
 #include "chain/members/member.h"
 #include "chain/rule_set.h"
 #include "consensus/engine.h"
+#include "node/shared/problem.h"
 
 namespace holdfast::node {
 
@@ -59,6 +60,8 @@ struct MissingMember {
     WallMillis since_ms = 0;
     bool is_connected = false;  ///< but silent
     uint64_t away_until = 0;    ///< in seconds, as its operator announced; 0: not announced
+    /// The newest that its program knew when it last announced them; null: not known.
+    std::optional<chain::RuleSet> known_rules = {};
 };
 
 /// Whether a member's node adds to a quorum, and if not, why. Machine reports send these numbers.
@@ -107,6 +110,10 @@ struct NodeStatus {
     NodeState state = NodeState::running;
     Phase phase = Phase::stopping;
     std::string problem;  ///< empty if none
+    /// What `problem` and the note of `agreement` say, by name. diagnosis/problems.h adds those
+    /// that follow from the other fields.
+    std::vector<Problem> problems;
+    Duration uptime = Duration::max();  ///< the maximum: not known
     /// This node would acknowledge a transaction now; if not, `problem` has the reason.
     bool is_ready = true;
     bool has_quorum = true;         ///< as far as this node knows

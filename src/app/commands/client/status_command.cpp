@@ -1,18 +1,16 @@
 // holdfast status: shows the state of running nodes in a table.
 #include <map>
 #include <memory>
+#include <set>
 #include <thread>
 
 #include <fmt/format.h>
 
 #include "app/client/connection.h"
-#include "app/client/fetch_status.h"
-#include "app/client/json_at.h"
 #include "app/client/parameters_client.h"
-#include "app/commands/doctor/status_texts.h"
+#include "app/commands/doctor/doctor.h"
 #include "app/commands/governance/can_stop.h"
 #include "app/commands/verbs.h"
-#include "base/utc.h"
 
 namespace holdfast::app {
 namespace {
@@ -20,121 +18,65 @@ namespace {
 namespace json = boost::json;
 constexpr uint64_t status_timeout_ms = 3'000;
 
-/// A field by its path, as text: numbers may be JSON numbers or hexadecimal quantities.
-std::string field(const json::value& value, std::string_view path) {
-    const json::value* at = field_at(value, path);
-    if (at == nullptr || at->is_null()) return "-";
-    if (const json::string* text = at->if_string()) {
-        const auto number =
-            text->starts_with("0x") && text->size() <= 18 ? U256::parse(*text) : std::nullopt;
-        return number ? number->to_decimal() : std::string(*text);
-    }
-    return json::serialize(*at);
-}
-
 struct PolledNode {
     std::string endpoint;
-    Result<json::value> status;
-    std::string parameters;      ///< that votes have changed, or will change; a line for each
-    json::value proposals = {};  ///< null: not known
+    Result<StatusResponse> status;
+    json::value whole_status = {};  ///< only to be printed
+    std::vector<Diagnosis> diagnoses = {};
+    std::string parameters = {};  ///< that votes have changed, or will change; a line for each
+    OpenDecisions decisions = {};
 };
 
-/// Prints only problems of the archive.
-void print_archive(const std::string& endpoint, const json::value& status) {
-    const auto number = [&status](const std::string& name) {
-        return U256::parse(field(status, "/archive/" + name)).value_or(U256{}).low64();
-    };
-    if (number("outOfReach") != 0)
-        print_out("{} cannot read {} ranges of old blocks: too many of their pieces are missing\n",
-                  endpoint, number("outOfReach"));
-    if (number("atRisk") != 0)
-        print_out("{}: one more lost node could destroy {} ranges of old blocks\n", endpoint,
-                  number("atRisk"));
-    if (number("heldUpBy") != 0)
-        print_out("{} keeps more blocks than configured, until member {} has its pieces of them\n",
-                  endpoint, number("heldUpBy"));
+template <class Number>
+std::string cell(const std::optional<Number>& number) {
+    return number ? fmt::format("{}", *number) : "-";
 }
 
-/// Prints only problems of the API's certificate.
-void print_certificate(const std::string& endpoint, const json::value& status) {
-    const std::string problem = field(status, "/certificate/trouble");
-    if (problem != "-") print_out("{} keeps its old certificate: {}\n", endpoint, problem);
-    if (field(status, "/certificate/expiresSoon") == "true")
-        print_out("{}: the API's certificate expires in {} seconds\n", endpoint,
-                  field(status, "/certificate/secondsLeft"));
-}
-
-/// Prints overload and missing members, one a line. Nodes of earlier versions do not report them.
-void print_missing(const std::string& endpoint, const json::value& status) {
-    if (const json::value* work = field_at(status, "/overloaded");
-        work != nullptr && work->is_array()) {
-        std::string refused;
-        for (const json::value& one : work->get_array())
-            refused += (refused.empty() ? "" : ", ") + field(one, "");
-        print_out("{} is overloaded, and rejects {}\n", endpoint, refused);
+void print_findings(const PolledNode& polled) {
+    const StatusResponse& status = *polled.status;
+    for (const Diagnosis& one : polled.diagnoses) {
+        print_out("{}: {}: ", polled.endpoint, one.subject);
+        print_diagnosis(one);
     }
-    print_archive(endpoint, status);
-    print_certificate(endpoint, status);
-    for (const json::value& one : list_at(status, "/missing")) {
-        const auto since = U256::parse(field(one, "/sinceMs"));
-        const auto until = U256::parse(field(one, "/awayUntil"));
-        print_out("{} misses member {} at {}: {} since {}{}\n", endpoint, field(one, "/id"),
-                  field(one, "/endpoint"),
-                  field(one, "/connected") == "true" ? "connected but silent" : "away",
-                  since ? utc_text(since->low64()) : "-",
-                  until ? ", announced until " + utc_text(until->low64() * 1000) : "");
-    }
-}
-
-void print_non_voters(const std::string& endpoint, const json::value& status) {
-    for (const json::value& one : list_at(status, "/notVoting"))
-        print_out("{}: member {} is {}\n", endpoint, field(one, "/id"), non_voter_text(one));
-    if (const std::string source = field(status, "/follows"); source != "-")
-        print_out("{} is an observer, and follows node {}\n", endpoint, source);
+    if (status.details && status.details->follows)
+        print_out("{} is an observer, and follows node {}\n", polled.endpoint,
+                  *status.details->follows);
     if (const std::string observers = observers_text(status); !observers.empty())
-        print_out("{}: observer {}\n", endpoint, observers);
-}
-
-void print_duties(const PolledNode& polled) {
-    if (lacks_pass(*polled.status))
-        return print_out(
-            "{} shows members and proposals only to readers: add --key, or use --config\n",
-            polled.endpoint);
-    for (const ListedDecision& one : listed_decisions(polled.proposals))
+        print_out("{}: observer {}\n", polled.endpoint, observers);
+    if (status.needs_pass)
+        print_out("{} shows members and proposals only to readers: add --key, or use --config\n",
+                  polled.endpoint);
+    for (const OpenDecisions::Entry& one : polled.decisions.all)
         print_out("{}: {} waits for {} until {}: {}\n", polled.endpoint, one.name,
-                  one.is_waiting ? "the operator of member " + field(*polled.status, "/self")
-                                 : "other operators",
+                  one.is_waiting && status.facts
+                      ? fmt::format("the operator of member {}", status.facts->self)
+                      : "other operators",
                   one.until, one.summary);
 }
 
 void print_table(const std::vector<PolledNode>& all) {
-    print_out("{:<22} {:<5} {:<9} {:<10} {:>6} {:>7} {:>9} {:>9} {:>9} {:>8}  {}\n", "endpoint",
-              "node", "state", "role", "view", "leader", "head", "final", "certified", "pending",
-              "trouble");
-    std::map<std::string, std::map<std::string, std::string>> hash_at;  // head -> hash -> endpoints
+    constexpr std::string_view row =
+        "{:<22} {:<5} {:<9} {:<10} {:>6} {:>7} {:>9} {:>9} {:>9} {:>8}  {}\n";
+    print_out(row, "endpoint", "node", "state", "role", "view", "leader", "head", "final",
+              "certified", "pending", "trouble");
+    std::map<Height, std::set<Hash32>> hash_at;
     for (const PolledNode& polled : all) {
-        if (!polled.status) {
-            print_out("{:<22} {}\n", polled.endpoint, explain(polled.status.error()));
+        if (!polled.status || !polled.status->facts) {
+            print_out("{:<22} {}\n", polled.endpoint,
+                      polled.status ? polled.status->problem : explain(polled.status.error()));
             continue;
         }
-        const json::value& status = *polled.status;
-        const std::string problem = field(status, "/trouble");
-        const std::string note = field(status, "/agreement/note");
-        const std::string head = field(status, "/head/number");
-        print_out("{:<22} {:<5} {:<9} {:<10} {:>6} {:>7} {:>9} {:>9} {:>9} {:>8}  {}\n",
-                  polled.endpoint, field(status, "/self"), field(status, "/state"),
-                  field(status, "/agreement/role"), field(status, "/agreement/view"),
-                  field(status, "/agreement/leader"), head, field(status, "/agreement/final"),
-                  field(status, "/certified"), field(status, "/pool/transactions"),
-                  problem != "-" && !problem.empty() ? problem : (note == "-" ? "" : note));
-        hash_at[head][field(status, "/head/hash")] += " " + polled.endpoint;
+        const StatusResponse& status = *polled.status;
+        const StatusResponse::Facts& facts = *status.facts;
+        print_out(row, polled.endpoint, facts.self.value, facts.state, facts.agreement.role,
+                  facts.agreement.view, cell(facts.agreement.leader), facts.head.number.value,
+                  facts.agreement.final, facts.certified.value,
+                  status.details ? std::to_string(status.details->pool.transactions) : "-",
+                  status.problem.empty() ? facts.agreement.note : status.problem);
+        hash_at[facts.head.number].insert(facts.head.hash);
     }
-    for (const PolledNode& polled : all) {
-        if (!polled.status) continue;
-        print_missing(polled.endpoint, *polled.status);
-        print_non_voters(polled.endpoint, *polled.status);
-        print_duties(polled);
-    }
+    for (const PolledNode& polled : all)
+        if (polled.status) print_findings(polled);
     // All nodes have the same. One that is behind may not know the newest yet.
     const auto newest = std::ranges::max_element(
         all, {}, [](const PolledNode& polled) { return polled.parameters.size(); });
@@ -146,15 +88,15 @@ void print_table(const std::vector<PolledNode>& all) {
 }
 
 bool is_serving(const PolledNode& polled) {
-    return polled.status && is_true_at(*polled.status, "/ready");
+    return polled.status && polled.status->is_ready.value_or(false);
 }
 
 /// A node that abstains or learns can be ready too, but it adds nothing to the quorum.
 bool is_voting(const PolledNode& polled) {
-    if (!is_serving(polled)) return false;
+    if (!is_serving(polled) || !polled.status->facts) return false;
     constexpr auto voters =
         std::to_array<std::string_view>({"leader", "follower", "validator", "member", "miner"});
-    return std::ranges::find(voters, field(*polled.status, "/agreement/role")) != voters.end();
+    return std::ranges::find(voters, polled.status->facts->agreement.role) != voters.end();
 }
 
 struct StatusArguments {
@@ -164,11 +106,20 @@ struct StatusArguments {
 };
 
 PolledNode poll_node(RpcClient& client, const StatusArguments& options) {
-    PolledNode polled{.endpoint = client.url(), .status = request_status(client), .parameters = {}};
-    if (!polled.status || lacks_pass(*polled.status)) return polled;
+    const RpcResponse whole = request_status(client);
+    PolledNode polled{.endpoint = client.url(),
+                      .status = decode_response<StatusResponse>("holdfast_status", whole)};
+    if (!polled.status) return polled;
+    polled.whole_status = *whole;
+    polled.diagnoses = diagnose_node(fetch_problems(client, *polled.status, options.config));
+    if (polled.status->certificate)
+        if (Diagnosis found = examine_certificate(*polled.status); found.health != Health::good)
+            polled.diagnoses.push_back(std::move(found));
+    if (polled.status->needs_pass) return polled;
     // Older nodes do not have these methods. A probe must not wait for the node's long reads.
     if (!options.voting && !options.ready && !options.can_stop)
-        polled.proposals = client.call("holdfast_proposals").value_or(json::value{});
+        polled.decisions =
+            client.fetch<OpenDecisions>("holdfast_proposals").value_or(OpenDecisions{});
     if (options.json || options.can_stop) return polled;
     if (const auto parameters = client.call("holdfast_parameters"))
         polled.parameters = parameters_text(*parameters, false);
@@ -178,13 +129,14 @@ PolledNode poll_node(RpcClient& client, const StatusArguments& options) {
 json::object polled_json(const PolledNode& polled) {
     json::object entry;
     entry["endpoint"] = polled.endpoint;
-    if (polled.status)
-        entry["status"] = *polled.status;
-    else
+    if (!polled.status) {
         entry["error"] = describe(polled.status.error());
-    for (const std::string_view list : {"/proposals", "/olderVotes"})
-        if (const json::value* found = field_at(polled.proposals, list))
-            entry[list.substr(1)] = *found;
+        return entry;
+    }
+    entry["status"] = polled.whole_status;
+    json::array& diagnoses = entry["diagnoses"].emplace_array();
+    for (const Diagnosis& one : polled.diagnoses) diagnoses.push_back(diagnosis_json(one));
+    for (const auto& list : polled.decisions.lists) entry.insert(list);
     return entry;
 }
 
@@ -194,27 +146,28 @@ using StatusClients = std::vector<std::unique_ptr<RpcClient>>;
 std::vector<StopVerdict> judge_stops(const StatusClients& clients,
                                      const std::vector<PolledNode>& all,
                                      const StatusArguments& options) {
-    std::map<std::string, std::set<NodeId>> stopping;  // by ledger
+    // An overloaded node does not report which node it is. `judge_stop` then allows no stop.
+    const auto self_of = [](const StatusResponse& status) {
+        return status.facts ? status.facts->self : NodeId{};
+    };
+    std::map<std::optional<Hash32>, std::set<NodeId>> stopping;  // by ledger
     for (const PolledNode& polled : all)
-        if (polled.status)
-            stopping[text_at(*polled.status, "/instance")].emplace(
-                number_at(*polled.status, "/self"));
+        if (polled.status) stopping[polled.status->instance].insert(self_of(*polled.status));
     std::vector<StopVerdict> verdicts;
     for (size_t i = 0; i < all.size(); ++i) {
         if (!all[i].status) {
             verdicts.push_back({.why = describe(all[i].status.error())});
             continue;
         }
-        const json::value& status = *all[i].status;
-        const std::set<NodeId>& nodes = stopping[text_at(status, "/instance")];
+        const StatusResponse& status = *all[i].status;
+        const std::set<NodeId>& nodes = stopping[status.instance];
         StopVerdict verdict = judge_stop_patiently(*clients[i], nodes);
         if (verdict.allows_stop()) {
             // A node needs about two seconds to notice that a member is gone, or that it is cut
             // off.
             std::this_thread::sleep_for(std::chrono::seconds(3));
-            const NodeId self(number_at(status, "/self"));
             const StopVerdict hosted = options.config.empty()
-                                           ? judge_hosted_ledgers(*clients[i], self)
+                                           ? judge_hosted_ledgers(*clients[i], self_of(status))
                                            : judge_hosted_ledgers(options.config);
             verdict = worse_of(judge_stop_patiently(*clients[i], nodes), hosted);
         }

@@ -6,6 +6,7 @@
 #include <optional>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <linux/magic.h>
 #include <sys/vfs.h>
 #include <unistd.h>
@@ -14,7 +15,6 @@
 #include "app/client/bootstrap.h"
 #include "app/client/connection.h"
 #include "app/client/exit_code.h"
-#include "app/client/json_at.h"
 #include "app/client/member_changes.h"
 #include "app/client/operators_line.h"
 #include "app/client/own_endpoint.h"
@@ -25,7 +25,10 @@
 #include "app/config/encrypted_key.h"
 #include "app/config/genesis_file.h"
 #include "app/config/keys.h"
+#include "app/config/node_keys.h"
+#include "app/config/oidc_settings.h"
 #include "app/node/restored.h"
+#include "app/private/own_keys.h"
 #include "app/setup/founder.h"
 #include "ledger/ledger.h"
 #include "ledger/ledger_view.h"
@@ -42,6 +45,51 @@ namespace fs = std::filesystem;
 constexpr double sync_ms_good = 20;  ///< a hard disk takes ten
 constexpr int64_t clock_ms_good = 1000;
 constexpr uint64_t response_ms_max = 5000;
+
+/// Key files that are less protected than the other keys of this member. It needs no passphrase.
+std::optional<Diagnosis> examine_key_forms(const Config& config) {
+    const auto of_private_ledgers = PrivateKeys(config).files();
+    std::vector<std::filesystem::path> files = node_key_files(config);
+    for (const std::string* key : {&config.report_key, &config.shared.key})
+        if (!key->empty() && !is_in_device(*key)) files.push_back(config.path(*key));
+    files.insert(files.end(), of_private_ledgers.begin(), of_private_ledgers.end());
+
+    const bool has_encrypted = std::ranges::any_of(
+        files, [](const auto& file) { return form_of(file) == KeyForm::encrypted; });
+    if (!has_encrypted && !is_in_device(config.voting_key)) return std::nullopt;
+    // A node with a device may well run without a passphrase. Its own files open no stored secrets.
+    std::vector<std::string> plain;
+    for (const auto& file : has_encrypted ? files : of_private_ledgers)
+        if (form_of(file) == KeyForm::plain)
+            plain.push_back(diagnosis::shell_quoted(file.native()));
+    if (plain.empty()) return std::nullopt;
+    return Diagnosis{.subject = "key protection",
+                     .health = Health::warning,
+                     .found = fmt::format("{}, but these are plain text: {}",
+                                          has_encrypted ? "some keys are encrypted"
+                                                        : "the voting key is in a device",
+                                          fmt::join(plain, ", ")),
+                     .repair = "encrypt them, and give the passphrase to each node that uses them",
+                     .command = fmt::format("holdfast key encrypt {}", fmt::join(plain, " "))};
+}
+
+/// Fetches the keys as the node does. A node starts without them, so a failure is a warning.
+Diagnosis examine_issuer(const Config& config) {
+    const auto keys = fetch_issuer_keys(config);
+    if (!keys)
+        return {.subject = "issuer",
+                .health = Health::warning,
+                .found = "cannot get the keys of the OIDC issuer: " + keys.error().detail,
+                .repair = "check the issuer and [oidc]; a running node keeps old keys for a day"};
+    if (keys->empty())
+        return {.subject = "issuer",
+                .health = Health::warning,
+                .found = "the OIDC issuer has no usable key, so all its tokens are refused",
+                .repair = "let it sign with ECDSA, or with RSA of 2048 to 8192 bits"};
+    return {.subject = "issuer",
+            .health = Health::good,
+            .found = fmt::format("usable keys of the OIDC issuer: {}", keys->size())};
+}
 
 class Examination {
   public:
@@ -81,7 +129,7 @@ class Examination {
         for (const std::string* file : files)
             if (!is_in_device(*file))
                 for (const fs::path& one : key_files_at(config_.path(*file)))
-                    command += ' ' + one.string();
+                    command += ' ' + diagnosis::shell_quoted(one.native());
         bad(subject, error, std::move(command));
     }
     [[nodiscard]] std::string init(std::string_view how) const {
@@ -114,12 +162,13 @@ class Examination {
     void check_process();
     void check_system_limits();
     void compare_with(const std::string& rpc);
-    void compare_clocks(const boost::json::value& status, int64_t requested_ms);
+    void compare_clocks(int64_t there_ms, int64_t requested_ms);
 
     fs::path file_;
     Config config_;
     std::optional<chain::Genesis> genesis_;
     std::optional<NodeKeys> keys_;
+    std::optional<Address> reporter_;      ///< the account of report_key
     std::optional<OtherProcess> running_;  ///< the process in the data folder
     chain::MemberSet members_;             ///< as in the node's own ledger, or in genesis
     uint64_t ledger_height_ = 0;           ///< height of the other node
@@ -135,7 +184,7 @@ void Examination::look_at_genesis() {
         return add("genesis", Health::bad, place.string() + " does not exist",
                    fmt::format("a founder creates it with `holdfast init --found --config {} "
                                "--genesis FILE`; otherwise copy it from another node of the ledger",
-                               file_.string()));
+                               diagnosis::shell_quoted(file_.native())));
     auto genesis = read_genesis(place);
     if (!genesis) return bad("genesis", genesis.error());
     if (auto ok = check_no_well_known(*genesis); !ok) return bad("genesis", ok.error());
@@ -173,12 +222,17 @@ void Examination::look_at_report_key() {
     std::error_code error;
     const std::string file = config_.key_source(config_.report_key);
     if (!is_in_device(file) && !fs::exists(file, error) && !error)
-        return good("report key",
-                    "not on this machine: the node logs silent and dishonest members, but does not "
-                    "report them");
+        return add("report key", Health::warning,
+                   file +
+                       " does not exist, so the node only logs silent and dishonest members, and "
+                       "does not report them",
+                   "set report_key to the key of any account with some money, or to \"\" if this "
+                   "node is not to report");
     const auto key = read_account_key(file);
     if (!key) return bad_key("report key", key.error(), {&config_.report_key});
-    good("report key", config_.report_key + " pays for this node's reports about members");
+    reporter_ = account_of(*key);
+    good("report key",
+         config_.report_key + " can be read; whether its account has money is not known");
 }
 
 /// A running node locks its store, and genesis may be out of date. So the members come from the
@@ -406,11 +460,8 @@ void Examination::check_system_limits() {
         "raise the limits of the machine, or configure less");
 }
 
-void Examination::compare_clocks(const boost::json::value& status, int64_t requested_ms) {
-    const boost::json::value* clock = field_at(status, "/clockMs");
-    if (clock == nullptr || !clock->is_int64()) return;  // the other node has an earlier version
-    const int64_t responded_ms = static_cast<int64_t>(unix_time_ms()),
-                  there_ms = clock->get_int64();
+void Examination::compare_clocks(int64_t there_ms, int64_t requested_ms) {
+    const auto responded_ms = static_cast<int64_t>(unix_time_ms());
     const int64_t apart = there_ms < requested_ms   ? requested_ms - there_ms
                           : there_ms > responded_ms ? there_ms - responded_ms
                                                     : 0;
@@ -427,14 +478,14 @@ void Examination::compare_clocks(const boost::json::value& status, int64_t reque
 void Examination::compare_with(const std::string& rpc) {
     RpcClient client(rpc, response_ms_max);
     const auto requested_ms = static_cast<int64_t>(unix_time_ms());
-    const auto status = client.call("holdfast_status");
+    const auto status = client.fetch<StatusResponse>("holdfast_status");
     if (!status)
         return add("other node", Health::warning, status.error().detail,
                    "start that node, or name another one with --rpc");
-    compare_clocks(*status, requested_ms);
-    boost::system::error_code error;
-    if (const auto* head = field_at(*status, "/head/number"))
-        ledger_height_ = head->to_number<uint64_t>(error);
+    if (const auto& facts = status->facts) {
+        ledger_height_ = facts->head.number.value;
+        if (facts->clock_ms) compare_clocks(static_cast<int64_t>(*facts->clock_ms), requested_ms);
+    }
     if (!genesis_) return;
     const auto members = fetch_bootstrap(client, chain::genesis_hash(*genesis_));
     if (!members) return bad("other node", members.error());
@@ -474,7 +525,7 @@ std::vector<Diagnosis> Examination::run(const std::string& rpc) {
     check_system_limits();
     if (is_private_ledger()) look_at_shared_ledger();
     if (running_)
-        std::ranges::move(examine_running(config_, file_, *running_), std::back_inserter(all_));
+        examine_running({config_, file_, *running_, reporter_}, all_);
     else
         check_process();
     if (!running_ && !config_.tls.certificate.empty()) all_.push_back(examine_certificate(config_));
@@ -483,18 +534,6 @@ std::vector<Diagnosis> Examination::run(const std::string& rpc) {
 }
 
 }  // namespace
-
-std::string_view to_string(Health health) {
-    switch (health) {
-        case Health::good:
-            return "good";
-        case Health::warning:
-            return "look";
-        case Health::bad:
-            return "bad";
-    }
-    return "";
-}
 
 std::vector<Diagnosis> examine(const fs::path& config_file, const std::string& rpc) {
     return Examination(config_file).run(rpc);

@@ -7,45 +7,43 @@
 #include <string>
 #include <vector>
 
-#include <boost/json/value.hpp>
-
-#include "app/client/rpc_client.h"
+#include "app/client/node_problems.h"
 #include "app/commands/other_process.h"
 #include "app/config/config.h"
 #include "chain/genesis/genesis.h"
 
 namespace holdfast::app {
 
-enum class Health : uint8_t {
-    good,
-    warning,  ///< it starts, but the operator should look at it
-    bad,      ///< it does not start, or does not take part
-};
-std::string_view to_string(Health health);
-
-struct Diagnosis {
-    std::string subject;
-    Health health = Health::good;
-    std::string found;
-    std::string repair;   ///< in words; empty if the health is good
-    std::string command;  ///< the complete command for it; empty: the operator must do it
-};
-
 /// One result for each check, the configuration first. `rpc`: "host:port" of another running node,
 /// to compare ledger and clock with; empty: none.
 std::vector<Diagnosis> examine(const std::filesystem::path& config_file, const std::string& rpc);
 
-/// Asks the node of this configuration, which runs as `process`.
-std::vector<Diagnosis> examine_running(const Config& config,
-                                       const std::filesystem::path& config_file,
-                                       const OtherProcess& process);
+struct RunningExamination {
+    const Config& config;
+    const std::filesystem::path& file;
+    const OtherProcess& process;
+    std::optional<Address> reporter;  ///< the account of `report_key`, if that could be read
+};
+/// Asks the running node, and adds its lines. It also completes the line about the report key.
+void examine_running(const RunningExamination& node, std::vector<Diagnosis>& all);
 
-/// A warning for each value beyond its limit (chain/genesis/term_limits.h), now or by a decision
-/// for later. `status` is the node's answer to holdfast_status.
-std::vector<Diagnosis> examine_parameters(RpcClient& client, const boost::json::value& status);
+/// holdfast_proposals, in the words that `status` and `doctor` share. Notes are left out.
+struct OpenDecisions {
+    /// An open proposal, or a vote on a member that began before rules 8.
+    struct Entry {
+        std::string name;  ///< "proposal 0x12345678"
+        std::string summary, until;
+        std::string command;      ///< shows it
+        bool is_waiting = false;  ///< for the operator of the node
+        void read(Fields& json);
+    };
+    std::vector<Entry> all;
+    boost::json::object lists;  ///< as the node wrote them, only to be printed
+    void read(Fields& json);
+};
 
-/// Debts between this ledger and linked ones. `links`: the answer of holdfast_linkedLedgers.
-std::vector<Diagnosis> examine_links(const boost::json::value& links);
+/// Empty if the ledger has no other observers.
+std::string observers_text(const StatusResponse& status);
 
 /// Where a command on this machine asks the node with these settings.
 std::string own_endpoint(const Config& config);
@@ -58,15 +56,9 @@ Result<std::string> examine_shared(const Config& config, const chain::Genesis& g
 /// there is none.
 std::optional<Diagnosis> examine_unsigned_change(const Config& config);
 
-/// Key files that are less protected than the other keys of this member. Null: there are none.
-std::optional<Diagnosis> examine_key_forms(const Config& config);
-
-/// Whether this machine gets the keys of oidc.issuer.
-Diagnosis examine_issuer(const Config& config);
-
 /// The certificate in the files of a node that does not run.
 Diagnosis examine_certificate(const Config& config);
 /// The same, as a running node reports it in its status.
-Diagnosis examine_certificate(const boost::json::value& status);
+Diagnosis examine_certificate(const StatusResponse& status);
 
 }  // namespace holdfast::app

@@ -6,7 +6,6 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "app/client/json_at.h"
 #include "chain/block.h"
 #include "chain/block_gas.h"
 
@@ -84,20 +83,30 @@ std::string how_to_enlarge(const BlockFacts& facts) {
         facts.endpoint);
 }
 
+struct SizedBlock {
+    struct Transaction {
+        uint64_t gas = 0;
+        void read(Fields& json) { json.quantity("gas", gas); }
+    };
+    uint64_t gas_used = 0, bytes = 0;
+    std::vector<Transaction> transactions;
+    void read(Fields& json) {
+        json.quantity("gasUsed", gas_used).quantity("size", bytes)("transactions", transactions);
+    }
+};
+
 /// Null if the node does not have so many blocks.
 std::optional<BlockUse> fetch_block_use(RpcClient& client, uint64_t head) {
     if (head < blocks_examined) return std::nullopt;
     BlockUse use;
     for (; use.blocks < blocks_examined; ++use.blocks) {
-        const auto block =
-            client.call("eth_getBlockByNumber", {fmt::format("{:#x}", head - use.blocks), true});
-        if (!block || !block->is_object()) return std::nullopt;
-        use.gas_used += quantity_at(*block, "/gasUsed");
-        use.bytes += quantity_at(*block, "/size");
-        for (const boost::json::value& one : list_at(*block, "/transactions")) {
-            ++use.transactions;
-            use.gas_declared += quantity_at(one, "/gas");
-        }
+        const auto block = client.fetch<SizedBlock>(
+            "eth_getBlockByNumber", {fmt::format("{:#x}", head - use.blocks), true});
+        if (!block) return std::nullopt;
+        use.gas_used += block->gas_used;
+        use.bytes += block->bytes;
+        use.transactions += block->transactions.size();
+        for (const auto& one : block->transactions) use.gas_declared += one.gas;
     }
     return use;
 }
@@ -135,22 +144,11 @@ Diagnosis diagnose_full_blocks(const BlockFacts& facts, std::optional<uint64_t> 
     return result;
 }
 
-std::optional<Diagnosis> examine_blocks(RpcClient& client, const Config& config,
-                                        const boost::json::value& status, int pid) {
-    const auto engine = chain::engine_kind_from(text_at(status, "/engine"));
-    if (!engine || !is_true_at(status, "/ready")) return std::nullopt;
-    const auto use = fetch_block_use(client, number_at(status, "/head/number"));
-    const auto parameters = client.call("holdfast_parameters");
-    const auto rules = client.call("holdfast_rules");
-    if (!use || !parameters || !rules) return std::nullopt;
-    const auto terms = read_ledger_terms(*parameters, *engine);
-    if (!terms || !are_blocks_full(*use, terms->now)) return std::nullopt;
-    return diagnose_full_blocks({.use = *use,
-                                 .terms = *terms,
-                                 .engine = *engine,
-                                 .rules = {number_at(*rules, "/rules")},
-                                 .endpoint = own_endpoint(config)},
-                                busiest_thread_percent(pid));
+std::optional<Diagnosis> examine_blocks(RpcClient& client, BlockFacts facts, Height head, int pid) {
+    const auto use = fetch_block_use(client, head.value);
+    if (!use || !are_blocks_full(*use, facts.terms.now)) return std::nullopt;
+    facts.use = *use;
+    return diagnose_full_blocks(facts, busiest_thread_percent(pid));
 }
 
 }  // namespace holdfast::app

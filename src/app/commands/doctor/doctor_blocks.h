@@ -27,8 +27,7 @@ bool are_blocks_full(const BlockUse& use, const chain::ChainParams& terms);
 /// `busy_percent`: see busiest_thread_percent.
 Diagnosis diagnose_full_blocks(const BlockFacts& facts, std::optional<uint64_t> busy_percent);
 
-/// Null if blocks have room. Otherwise it watches the process for a second.
-std::optional<Diagnosis> examine_blocks(RpcClient& client, const Config& config,
-                                        const boost::json::value& status, int pid);
+/// Fills in `facts.use`. Null if blocks have space. Otherwise it watches the process for a second.
+std::optional<Diagnosis> examine_blocks(RpcClient& client, BlockFacts facts, Height head, int pid);
 
 }  // namespace holdfast::app

@@ -1,7 +1,6 @@
 // The certificate of the API: what the running node reports, otherwise what the files have.
 #include <fmt/format.h>
 
-#include "app/client/json_at.h"
 #include "app/commands/doctor/doctor.h"
 #include "app/node/api_certificate.h"
 
@@ -49,28 +48,27 @@ Diagnosis examine_certificate(const Config& config) {
                          (*certificate)->issuer_that_ends());
 }
 
-Diagnosis examine_certificate(const boost::json::value& status) {
-    const auto* served = field_at(status, "/certificate");
-    if (served == nullptr)
+Diagnosis examine_certificate(const StatusResponse& status) {
+    const auto& served = status.certificate;
+    if (!served)
         return {.subject = certificate_subject,
                 .health = Health::warning,
                 .found = "the node runs without TLS: it started before tls.certificate was set",
                 .repair = "restart it, once `holdfast status --can-stop` succeeds"};
-    if (const std::string problem = text_at(*served, "/trouble"); !problem.empty())
+    if (!served->problem.empty())
         return {.subject = certificate_subject,
                 .health = Health::warning,
                 .found = fmt::format("the node keeps its old certificate for another {}, because "
                                      "the new one cannot be used: {}",
-                                     days_text(number_at(*served, "/secondsLeft")), problem),
+                                     days_text(served->seconds_left), served->problem),
                 .repair = "correct the file: the node reads it again by itself"};
-    const uint64_t left = number_at(*served, "/secondsLeft");
-    if (const std::string why = text_at(*served, "/refusal"); left > 0 && !why.empty())
+    if (served->seconds_left > 0 && !served->refusal.empty())
         return {.subject = certificate_subject,
                 .health = Health::bad,
-                .found = "the API's certificate " + why,
+                .found = "the API's certificate " + served->refusal,
                 .repair = renewal};
-    const std::string issuer = text_at(*served, "/endsWithIssuer");
-    return diagnose_time(left, is_true_at(*served, "/expiresSoon"),
+    const std::string& issuer = served->ending_issuer;
+    return diagnose_time(served->seconds_left, served->expires_soon,
                          issuer.empty() ? std::nullopt : std::optional(issuer));
 }
 

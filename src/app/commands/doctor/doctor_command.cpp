@@ -18,29 +18,19 @@ struct DoctorArguments {
     bool json = false;
 };
 
-void print_diagnoses(const std::vector<Diagnosis>& all, bool is_well) {
-    boost::json::array checks;
-    for (const Diagnosis& one : all)
-        checks.push_back(boost::json::object{{"subject", one.subject},
-                                             {"health", to_string(one.health)},
-                                             {"found", one.found},
-                                             {"repair", one.repair},
-                                             {"command", one.command}});
-    print_json(boost::json::object{{"ok", is_well}, {"checks", std::move(checks)}});
-}
-
 Result<ExitCode> run_doctor(const DoctorArguments& options) {
     std::string rpc;
     if (!options.rpc.empty()) rpc = TRY(typed_endpoint("--rpc", options.rpc));
     const auto all = examine(options.config, rpc);
     const bool is_well = std::ranges::find(all, Health::bad, &Diagnosis::health) == all.end();
     if (options.json) {
-        print_diagnoses(all, is_well);
+        boost::json::array checks;
+        for (const Diagnosis& one : all) checks.push_back(diagnosis_json(one));
+        print_json(boost::json::object{{"ok", is_well}, {"checks", std::move(checks)}});
     } else {
         for (const Diagnosis& one : all) {
-            print_out("{:<4}  {:<16}  {}{}{}\n", to_string(one.health), one.subject, one.found,
-                      one.repair.empty() ? "" : ". Repair: ", one.repair);
-            if (!one.command.empty()) print_out("{:<24}$ {}\n", "", one.command);
+            print_out("{:<4}  {:<16}  ", to_string(one.health), one.subject);
+            print_diagnosis(one);
         }
     }
     return is_well ? ExitCode::ok : ExitCode::failed;

@@ -83,6 +83,16 @@ TEST_F(Doctor, LetsTheOwnerOfTheDataGiveTheCommand) {
     EXPECT_EQ(about("journal").command, plain);
 }
 
+TEST_F(Doctor, QuotesAPathWithASpace) {
+    fs::remove_all(home() / "data/journal");
+    fs::rename(folder / "ledger", folder / "my ledger");
+    const fs::path moved = folder / "my ledger/node1/config.toml";
+    const auto all = examine(moved, "");
+    for (const char* subject : {"journal", "node"})
+        EXPECT_TRUE(std::ranges::find(all, subject, &Diagnosis::subject)
+                        ->command.ends_with(" --config '" + moved.string() + "'"));
+}
+
 TEST_F(Doctor, ChangesNothing) {
     const auto count = [&] {
         const fs::recursive_directory_iterator all(folder / "ledger");
@@ -112,9 +122,9 @@ TEST_F(Doctor, SeesKeysThatOthersCanReadOrThatAreAnotherNodes) {
     EXPECT_EQ(about("seat").health, Health::bad);
 }
 
-TEST_F(Doctor, TakesAnOperatorsKeyKeptElsewhereForGood) {
+TEST_F(Doctor, WarnsOfAReportKeyThatIsMissing) {
     fs::remove(home() / "keys/operator.key");
-    EXPECT_EQ(about("report key").health, Health::good);
+    EXPECT_EQ(about("report key").health, Health::warning);
     std::ofstream(home() / "keys/operator.key") << "nonsense";
     EXPECT_EQ(about("report key").health, Health::bad);
 }

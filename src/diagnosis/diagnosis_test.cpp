@@ -1,0 +1,173 @@
+// From a status to its problems, and from these to causes and commands.
+#include "diagnosis/diagnosis.h"
+
+#include <set>
+
+#include <gtest/gtest.h>
+
+namespace holdfast::diagnosis {
+namespace {
+
+using Kinds = std::vector<ProblemKind>;
+
+class Diagnose : public ::testing::Test {
+  protected:
+    Diagnose() {
+        for (uint64_t id = 1; id <= 4; ++id) status.members.members.push_back({.id = NodeId(id)});
+    }
+    /// Members 3 and 4 are missing, so node 1 has no quorum.
+    void lose_quorum(const std::string& last_error, bool has_no_listener = false) {
+        status.is_ready = status.has_quorum = false;
+        status.problems = {{.kind = ProblemKind::no_quorum, .details = "no quorum"}};
+        for (const uint64_t id : {3U, 4U}) {
+            status.missing.push_back({.id = NodeId(id), .since_ms = status.clock_ms});
+            contacts.push_back({NodeId(id), last_error, has_no_listener});
+        }
+    }
+    void stop(std::string problem) {
+        status.state = node::NodeState::stopped;
+        status.problem = std::move(problem);
+    }
+    std::vector<Problem> problems() { return problems_of(status, contacts, "/a b/node1/c.toml"); }
+    Kinds kinds() {
+        Kinds all;
+        for (const Problem& one : problems()) all.push_back(one.kind);
+        return all;
+    }
+    bool is_any_bad() {
+        return std::ranges::count(diagnose(problems()), Health::bad, &Diagnosis::health) != 0;
+    }
+    bool offers(std::string_view code) {
+        return std::ranges::count(steps_of(problems(), status.self), code, &Step::code) != 0;
+    }
+
+    node::NodeStatus status{.self = NodeId(1), .engine = "bft", .clock_ms = 1'798'761'600'000};
+    std::vector<Contact> contacts;
+};
+
+TEST_F(Diagnose, FindsNothingInAHealthyNode) {
+    EXPECT_EQ(kinds(), Kinds{});
+}
+
+TEST_F(Diagnose, CallsNoMemberAwayBeforeAnAttemptToReachItHasEnded) {
+    using enum ProblemKind;
+    lose_quorum("");
+    status.uptime = 9s;
+    EXPECT_EQ(kinds(), (Kinds{starting, member_unreached, member_unreached}));
+    EXPECT_FALSE(is_any_bad());
+    EXPECT_FALSE(offers("start"));
+    status.uptime = 10s;
+    EXPECT_EQ(kinds(), (Kinds{no_quorum, member_away, member_away}));
+    EXPECT_TRUE(is_any_bad());
+}
+
+TEST_F(Diagnose, GivesMembersThatStartTogetherTimeToMeet) {
+    using enum ProblemKind;
+    lose_quorum("refused", true);
+    status.uptime = 2s;
+    EXPECT_FALSE(is_any_bad());
+    status.uptime = 3s;
+    EXPECT_EQ(kinds(), (Kinds{too_few_run, member_no_program, member_no_program}));
+    EXPECT_EQ(diagnose(problems())[1].command_there, "holdfast node --config '/a b/node3/c.toml'");
+    EXPECT_EQ(diagnose(problems())[1].command, "") << "it must not run on this machine";
+    EXPECT_TRUE(offers("recover"));
+}
+
+TEST_F(Diagnose, OffersNoRecoveryWithoutMembersThatHaveAnotherGenesis) {
+    lose_quorum("session.wrong_genesis: the peer keeps 0x01");
+    EXPECT_EQ(kinds().back(), ProblemKind::member_other_ledger);
+    EXPECT_TRUE(steps_of(problems(), status.self).empty());
+}
+
+TEST_F(Diagnose, NamesAProgramThatIsTooOldForTheRules) {
+    status.rules = {8};
+    status.missing = {{.id = NodeId(4), .is_connected = true, .known_rules = chain::RuleSet{7}}};
+    EXPECT_EQ(kinds(), Kinds{ProblemKind::member_old_program});
+    status.missing[0].known_rules = chain::RuleSet{8};
+    EXPECT_EQ(kinds(), Kinds{ProblemKind::member_silent});
+}
+
+TEST_F(Diagnose, AcceptsAnAnnouncedAbsenceOnlyWhileTheLedgerWorks) {
+    status.missing = {{.id = NodeId(2), .away_until = status.clock_ms / 1000 + 60}};
+    EXPECT_EQ(diagnose(problems()).at(0).health, Health::good);
+    lose_quorum("timeout");
+    EXPECT_EQ(diagnose(problems()).at(1).health, Health::bad);
+}
+
+TEST_F(Diagnose, StopsTheNodeFirstIfItKnowsHow) {
+    stop("node.diverged: block 9");
+    const std::string repair = "holdfast init --rejoin --discard-store --config ";
+    EXPECT_EQ(diagnose(problems()).at(0).command, repair + "'/a b/node1/c.toml'");
+    EXPECT_EQ(diagnose(problems(), {.config = "c.toml", .pid = 7}).at(0).command,
+              "kill 7 && tail --pid=7 -f /dev/null && " + repair + "c.toml");
+    EXPECT_EQ(
+        diagnose(problems(), Installation::at("/etc/holdfast/c.toml", "")).at(0).command,
+        "systemctl stop holdfast && runuser -u holdfast -- " + repair + "/etc/holdfast/c.toml");
+}
+
+TEST_F(Diagnose, NeverDiscardsBlocksThatOnlyThisNodeHas) {
+    stop(
+        "ledger.went_both_ways: To keep this node's blocks, stop the other nodes and begin with "
+        "`holdfast recover plan --lost 3,4 --without-journal 1,2`, which changes nothing");
+    EXPECT_EQ(diagnose(problems()).at(0).command, "") << "the words of this release mean nothing";
+    status.problems = problems_in_text(status);
+    const auto plan = [&] { return diagnose(problems(), {.config = "c"}).at(0).command; };
+    EXPECT_EQ(plan(), "holdfast recover plan --lost 3,4 --without-journal 1,2 --config c");
+    status.engine = "raft";
+    EXPECT_EQ(plan(), "holdfast recover plan --lost 3,4,2 --config c");
+}
+
+TEST_F(Diagnose, ReadsTheWordsOfOlderNodes) {
+    using enum ProblemKind;
+    const auto kind_in = [&](std::string text) {
+        status.problem = std::move(text);
+        return problems_in_text(status).at(0).kind;
+    };
+    status.is_ready = false;
+    EXPECT_EQ(kind_in("removed at block 64: stop this node"), removed);
+    EXPECT_EQ(kind_in("removed at block 64: keep this node running until"), leaving);
+    EXPECT_EQ(kind_in("given up when the ledger recovered: it follows, and has no voice"), no_seat);
+    EXPECT_EQ(kind_in("restored from a backup, as far as block 64"), restored);
+    status.has_quorum = false;
+    EXPECT_EQ(kind_in("no quorum: 1 of 4 members in touch"), no_quorum);
+    EXPECT_EQ(kind_in("no block since then: no node mines; `holdfast mine on` lets"), no_miner);
+    status.state = node::NodeState::syncing;
+    EXPECT_EQ(kind_in("catching up: 9 blocks behind"), catching_up);
+    EXPECT_EQ(kind_in("take a backup, set store.old_states = false"), blocks_unavailable);
+    status.is_ready = true;
+    status.agreement.note = "stop the node and run `holdfast init --rejoin --discard`";
+    EXPECT_EQ(kind_in(""), must_rejoin);
+}
+
+TEST(ProblemRows, HaveDistinctNamesAndWordsThatAPageCanShow) {
+    std::set<std::string_view> names;
+    for (const ProblemRow& row : problem_rows()) {
+        EXPECT_TRUE(names.insert(row.name).second) << row.name;
+        EXPECT_EQ(&row_of(row.kind), &row) << row.name;
+        for (const std::string_view words : {row.cause, row.repair})
+            EXPECT_EQ(words.find_first_of("<&{("), std::string_view::npos) << row.name;
+    }
+}
+
+TEST(Shell, GetsEachTextAsOneWord) {
+    EXPECT_EQ(shell_quoted("/srv/node1/config.toml"), "/srv/node1/config.toml");
+    EXPECT_EQ(shell_quoted(""), "''");
+    EXPECT_EQ(shell_quoted("$(a) b;*"), "'$(a) b;*'");
+    EXPECT_EQ(shell_quoted("it's"), R"('it'\''s')");
+    EXPECT_EQ(Installation::at("--discard", "").run("init"), "holdfast init --config ./--discard");
+}
+
+TEST(Shell, GetsTheCommandThatSendsLostTransactions) {
+    const auto command = [](std::string config) {
+        return Installation{.config = std::move(config)}.send_lost_transactions();
+    };
+    EXPECT_EQ(command("/my bank/private/deal/config.toml"),
+              "holdfast private again deal --send --config '/my bank/config.toml'");
+    EXPECT_EQ(command("private/deal/config.toml"),
+              "holdfast private again deal --send --config ./config.toml");
+    for (const char* elsewhere : {"/etc/holdfast/deal/config.toml", "/private/a/b/c", "/private/c"})
+        EXPECT_EQ(command(elsewhere), "") << elsewhere;
+}
+
+}  // namespace
+}  // namespace holdfast::diagnosis
