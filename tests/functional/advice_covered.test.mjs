@@ -1,7 +1,7 @@
 // A test follows each repair that names a command: those of src/app/client/refusals.cpp, and those
 // of docs/reference/errors.md. The list below has the exceptions.
 // @engines none
-// @covers src/app/client/refusals
+// @covers src/app/client/refusals src/diagnosis
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { it } from "node:test";
@@ -119,4 +119,32 @@ it("each refusal of the manual that names a command is followed", () => {
         const text = read(`tests/functional/${file}`).replaceAll("\\.", ".");
         assert.ok(text.includes(words), `${file} has no ${name}`);
     }
+});
+
+const problems = [
+    ...read("src/diagnosis/diagnosis.cpp").matchAll(
+        /\{\w+,\s+"([\w.]+)",\s+Finding::\w+,\s+\w+,\s+Remedy::(\w+),/g,
+    ),
+].map(([, name, remedy]) => ({ name, remedy }));
+
+it("each problem that a command repairs is provoked on real nodes", () => {
+    assert.equal(problems.length, read("src/node/shared/problem.h").match(/^ {4}\w+,$/gm).length);
+    const [, reasons] = /Why no command can repair([^]*)The commands that repair/.exec(
+        read("src/diagnosis/diagnosis.h"),
+    );
+    const provoked = readdirSync(new URL(".", import.meta.url))
+        .filter((file) => file.endsWith(".test.mjs"))
+        .flatMap((file) => [
+            ...read(`tests/functional/${file}`).matchAll(/\bdiagnosed\(\w+, [^,]+, "([\w.]+)"/g),
+        ])
+        .map(([, name]) => name);
+    const untested = problems.filter(
+        ({ name, remedy }) => !reasons.includes(`    ${remedy},`) && !provoked.includes(name),
+    );
+    assert.deepEqual(untested, [], "call `diagnosed` for these, and run the command");
+});
+
+it("the manual has each problem", () => {
+    const page = read("docs/reference/alerts.md");
+    assert.deepEqual(problems.filter(({ name }) => !page.includes(`\`${name}\``)), []);
 });

@@ -18,6 +18,7 @@ import path from "node:path";
 import { describe, it } from "node:test";
 import { holdfast, holdfast_ok, type } from "./lib/binary.mjs";
 import { Cluster, few, has_stakes, is_bft, is_pow, voter_again } from "./lib/cluster.mjs";
+import { diagnosed, with_space } from "./lib/diagnosis.mjs";
 import { ask_doctor, examine, mend } from "./lib/doctor.mjs";
 import { NodeProcess } from "./lib/node_process.mjs";
 import { free_port_block } from "./lib/ports.mjs";
@@ -51,6 +52,21 @@ const exposed_key = (section, setting) =>
 const situations = {
     "its report key can be read by others": exposed_key("", "report_key"),
     "its operator's token can be read by others": exposed_key("listen", "operator_token"),
+
+    async "its report key is missing, and then has no money"({ cluster }) {
+        const [first, node] = cluster.nodes;
+        const key = path.join(node.folder, "keys/reports.key");
+        const report_key = () => about(cluster, node, "report key");
+        node.set_config("", "report_key", "keys/reports.key");
+        assert.equal((await report_key()).health, "look");
+        await holdfast_ok(["key", "new", "--kind", "account", key]);
+        const { health, repair } = await report_key();
+        assert.equal(health, "look");
+        const [, pay, account] = /`(holdfast transfer --to (\w+) .*)KEY`/.exec(repair);
+        cluster.also_watch([account]);
+        await type(pay + key_of(first), { rpc: node });
+        assert.equal((await report_key()).health, "good");
+    },
 
     async "it has another member's number"({ cluster }) {
         const node = cluster.node(2);
@@ -154,30 +170,28 @@ describe("holdfast doctor, and founders", { skip: is_pow && "nobody has to found
     });
 
     it("of whom one has another genesis", async (t) => {
-        const cluster = await Cluster.create(t, { nodes: few, start: false });
+        const cluster = await Cluster.create(t, { nodes: few, start: false, ...with_space });
         const [first, other] = cluster.nodes;
         const own = path.join(other.folder, "genesis.json");
         const genesis = JSON.parse(readFileSync(cluster.genesis_file, "utf8"));
         writeFileSync(own, JSON.stringify({ ...genesis, timestamp: "0x1" }));
         other.set_config("", "genesis", "genesis.json");
         rmSync(other.data, { recursive: true });
-        await type(`holdfast init --found --config ${other.config}`);
+        await holdfast_ok(["init", "--found", "--config", other.config]);
         await Promise.all(cluster.nodes.map((node) => node.start()));
-        const { repair } = await until("the others to say so", async () => {
-            const said = await about(cluster, first, `member ${other.id}`);
-            return /has another ledger/.test(said?.found) && said;
-        });
+        const { repair } = await diagnosed(cluster, first, "member.other_ledger");
+        await diagnosed(cluster, other, "member.other_ledger");
+        const { advice } = await other.rpc.call("holdfast_overview");
+        assert.ok(!advice.some(({ code }) => code === "recover"), "the others are not lost");
         const [compare, rejoin] = [...repair.matchAll(/`(holdfast .*?)`/g)].map(([, line]) => line);
-        const hash_in = (folder) => type(`cd ${folder} && ${compare}`);
+        const hash_in = (folder) => type(`cd '${folder}' && ${compare}`);
         assert.notEqual(await hash_in(other.folder), await hash_in(cluster.home));
         await other.stop();
         rmSync(other.data, { recursive: true });
         writeFileSync(own, readFileSync(cluster.genesis_file));
-        await type(`${rejoin} --config ${other.config}`);
+        await type(`${rejoin} --config '${other.config}'`);
         await other.start();
         await voter_again(other);
-        // The others dial it only after a pause.
-        await until("it to miss no member", async () => !(await other.status()).missing.length);
         assert.deepEqual(await ask_doctor(cluster, other), []);
     });
 
@@ -211,16 +225,14 @@ describe("holdfast doctor, and founders", { skip: is_pow && "nobody has to found
 
 const skip = (is_pow && "no clocks are compared") || (!existsSync(wrong_clock) && "not built");
 it("holdfast doctor, and a wrong clock", { skip }, async (t) => {
-    const cluster = await Cluster.create(t, { nodes: few });
+    const cluster = await Cluster.create(t, { nodes: few, ...with_space });
     const node = cluster.node(2);
     await restart_ahead(node, 3600);
-    const ill = await until("the doctor to see it", async () =>
-        (await ask_doctor(cluster, node)).find(({ command }) => command.includes("timedatectl")),
-    );
+    const ill = await diagnosed(cluster, node, "clock.wrong");
     const programs = path.join(cluster.folder, "machine");
     mkdirSync(programs);
     const stand_in = path.join(programs, "timedatectl");
-    const zero = `head -c 8 /dev/zero | dd of=${clock_file(node)} conv=notrunc status=none`;
+    const zero = `head -c 8 /dev/zero | dd of='${clock_file(node)}' conv=notrunc status=none`;
     writeFileSync(stand_in, `#!/bin/sh\n[ "$*" = "set-ntp true" ] && ${zero}\n`, { mode: 0o755 });
     await type(ill.command, { programs });
     await until("nothing to be wrong", async () =>

@@ -9,6 +9,7 @@ import { fileURLToPath } from "node:url";
 import { type } from "./lib/binary.mjs";
 import { check_everything } from "./lib/check.mjs";
 import { Cluster, few, has_stakes, is_pow, voter_again } from "./lib/cluster.mjs";
+import { diagnosed, with_space } from "./lib/diagnosis.mjs";
 import { ask_doctor, examine } from "./lib/doctor.mjs";
 import { all_recipients, Load, load_alloc } from "./lib/load.mjs";
 import { is_missing, program_of } from "./lib/released.mjs";
@@ -33,7 +34,7 @@ async function vote(cluster, witness, old) {
     const shown = await type(command);
     const [, wanted] = /vote for rules (\d+)/.exec(shown);
     assert.match(found, /^under rules \d+/);
-    const here = `cd ${cluster.home} && `;
+    const here = `cd '${cluster.home}' && `;
     const approvals = [];
     for (const node of cluster.nodes.filter((one) => one !== witness)) {
         const word = await type(here + line_of("approve", node), { rpc: witness });
@@ -57,7 +58,13 @@ async function vote(cluster, witness, old) {
 async function bring_back(cluster, old, name) {
     old.program = null; // from its next start on
     await until("it to stop", async () => (await old.status()).state === "stopped");
-    const [ill] = await ask_doctor(cluster, old);
+    const older = { console_port: null };
+    const has_diverged = name === "node.diverged";
+    const ill = has_diverged
+        ? await diagnosed(cluster, old, "node.wrong_state", older)
+        : await diagnosed(cluster, old, "node.unknown_rules", older);
+    // The first release does not announce which rules it knows.
+    if (!has_diverged) await diagnosed(cluster, cluster.node(1), "member.old_program");
     assert.ok(ill.found.includes(name), ill.found);
     assert.equal(ill.command.includes("--discard"), !ill.repair.includes("the data stays"));
     if (ill.command) await type(ill.command);
@@ -74,7 +81,8 @@ describe("the doctor asks for a vote, and knows who cannot follow it", { skip },
     for (const [release, name] of Object.entries(releases))
         it(name, { skip: is_missing(release) }, async (t) => {
             const program = program_of(t, release);
-            const cluster = await Cluster.create(t, { alloc: load_alloc(senders), program });
+            const options = { alloc: load_alloc(senders), program, ...with_space };
+            const cluster = await Cluster.create(t, options);
             cluster.also_watch(all_recipients);
             const [witness, ...others] = cluster.nodes;
             const old = others.pop();

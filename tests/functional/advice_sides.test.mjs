@@ -7,7 +7,8 @@ import { it } from "node:test";
 import { type } from "./lib/binary.mjs";
 import { check_same_blocks } from "./lib/check.mjs";
 import { Cluster, is_pow } from "./lib/cluster.mjs";
-import { ask_doctor, examine } from "./lib/doctor.mjs";
+import { diagnosed, with_space } from "./lib/diagnosis.mjs";
+import { ask_doctor } from "./lib/doctor.mjs";
 import { until } from "./lib/wait.mjs";
 
 const final_depth = 4;
@@ -17,7 +18,8 @@ const to_be_final = (node, height) =>
     });
 
 it("two sides become one", { skip: !is_pow && "members decide" }, async (t) => {
-    const cluster = await Cluster.create(t, { nodes: 2, all_mine: true, final_depth });
+    const options = { nodes: 2, all_mine: true, final_depth, ...with_space };
+    const cluster = await Cluster.create(t, options);
     const [lighter, heavier] = cluster.nodes;
     await Promise.all(cluster.nodes.map((node) => to_be_final(node, 2)));
     await cluster.stop();
@@ -35,7 +37,7 @@ it("two sides become one", { skip: !is_pow && "members decide" }, async (t) => {
     const said = await until("the lighter side to say so", async () =>
         /final here.*`(holdfast init .*)`/.exec((await lighter.status()).agreement.note),
     );
-    const { command } = (await examine(cluster, lighter)).find(({ subject }) => subject === "node");
+    const { command } = await diagnosed(cluster, lighter, "node.must_rejoin");
     assert.ok(command.includes(said[1]), command);
     await type(command);
     await lighter.exit;

@@ -3,14 +3,16 @@
 // The ledger is healthy afterwards, and every payment that was acknowledged is there.
 // @engines voting pow
 // @covers src/app/commands/client/status src/app/commands/client/query_commands
+// @covers src/diagnosis
 // @long
 import assert from "node:assert/strict";
 import { cpSync, existsSync, rmSync } from "node:fs";
 import path from "node:path";
 import { it } from "node:test";
 import { fileURLToPath } from "node:url";
-import { holdfast_ok, type } from "./lib/binary.mjs";
+import { holdfast, holdfast_ok, type } from "./lib/binary.mjs";
 import { few, has_stakes, is_bft, is_pow, voter_again, well_again } from "./lib/cluster.mjs";
+import { diagnosed, start_by, with_space } from "./lib/diagnosis.mjs";
 import { ask_doctor, mend } from "./lib/doctor.mjs";
 import { let_in, line_in } from "./lib/printed.mjs";
 import { newest_of, operator_key } from "./lib/recovery.mjs";
@@ -57,32 +59,8 @@ const appointed = {
         await voter_again(newcomer);
         assert.deepEqual(await ask_doctor(cluster, newcomer), []);
     },
-    async "removed at block 64: stop"({ cluster, newcomer }) {
-        for (const one of cluster.nodes.slice(0, Math.floor((few + 1) / 2) + 1))
-            await type(
-                `holdfast member remove --id ${newcomer.id} --key ${operator_key(one)}`,
-                { rpc: one },
-            );
-        await to_say(newcomer, "removed at block 64: stop");
-        const [ill] = await ask_doctor(cluster, newcomer);
-        await type(ill.command);
-        assert.equal((await newcomer.exit).code, 0);
-        assert.deepEqual(await ask_doctor(cluster, newcomer), [], "nobody misses it");
-    },
-    async "restored from a backup"({ cluster }) {
-        const [first, second] = cluster.nodes;
-        const backup = path.join(cluster.folder, "backup");
-        await holdfast_ok(["backup", backup, "--config", first.config]);
-        await second.stop();
-        rmSync(second.data, { recursive: true });
-        cpSync(path.join(backup, "data"), second.data, { recursive: true });
-        await second.start();
-        const said = await to_say(second, "restored from a backup");
-        const [heard] = await mend(cluster, second);
-        assert.ok(heard.command.includes(/`(holdfast .*)`/.exec(said)[1]), heard.command);
-    },
     async "no block since ..., with"({ cluster }) {
-        const members = cluster.nodes.slice(0, few);
+        const members = cluster.nodes;
         await Promise.all(members.map((node) => node.stop()));
         for (const node of members) {
             rmSync(path.join(node.data, "journal"), { recursive: true });
@@ -104,6 +82,71 @@ const appointed = {
     },
 };
 
+/** A member ends in this way. Another one names the cause, and the command that brings it back. */
+const brought_back = (end, diagnose) =>
+    async ({ cluster }) => {
+        const [first, second] = cluster.nodes;
+        await until("member 2 to have reported its files", async () =>
+            (await first.rpc.call("holdfast_overview")).members.every(({ api }) => api),
+        );
+        await end(second);
+        await start_by((await diagnose(cluster, first)).commandThere, second);
+        assert.deepEqual(await ask_doctor(cluster, second), [], "it has just started");
+        await voter_again(second);
+        await well_again(first);
+    };
+
+const absences = {
+    "a member is killed": brought_back(
+        (node) => node.kill(),
+        (cluster, node) => diagnosed(cluster, node, "member.no_program"),
+    ),
+    "a member is stopped": brought_back(
+        (node) => node.stop(),
+        (cluster, node) => diagnosed(cluster, node, "member.stopped"),
+    ),
+    async "a command is refused with the cause"({ cluster }) {
+        const [first, ...others] = cluster.nodes;
+        await Promise.all(others.map((node) => node.stop()));
+        await to_say(first, "no quorum");
+        const { found } = await diagnosed(cluster, first, "node.too_few_run");
+        const { error_out } = await holdfast([
+            ...["transfer", "--to", `0x${"aa".repeat(20)}`, "--value", "1", "--wait-ms", "100"],
+            ...["--key", operator_key(first), "--rpc", `127.0.0.1:${first.rpc_port}`],
+        ]);
+        assert.ok(error_out.includes(found.split(" (")[0]), error_out);
+        await Promise.all(others.map((node) => node.start()));
+        await well_again(first);
+    },
+};
+
+const own_repairs = {
+    async "restored from a backup"({ cluster }) {
+        const [first, second] = cluster.nodes;
+        const backup = path.join(cluster.folder, "backup");
+        await holdfast_ok(["backup", backup, "--config", first.config]);
+        await second.stop();
+        rmSync(second.data, { recursive: true });
+        cpSync(path.join(backup, "data"), second.data, { recursive: true });
+        await second.start();
+        const said = await to_say(second, "restored from a backup");
+        await diagnosed(cluster, second, "node.restored");
+        const [heard] = await mend(cluster, second);
+        assert.ok(heard.command.includes(/`(holdfast .*)`/.exec(said)[1]), heard.command);
+    },
+    async "removed at block 64: stop"({ cluster }) {
+        const leaving = cluster.node(few);
+        await well_again(cluster.node(1));
+        const remove = `holdfast member remove --id ${leaving.id}`;
+        for (const one of cluster.nodes.slice(0, Math.floor(few / 2) + 1))
+            await type(`${remove} --key '${operator_key(one)}'`, { rpc: one });
+        await to_say(leaving, "removed at block 64: stop");
+        await type((await diagnosed(cluster, leaving, "node.removed")).command);
+        assert.equal((await leaving.exit).code, 0);
+        assert.deepEqual(await ask_doctor(cluster, leaving), [], "nobody misses it");
+    },
+};
+
 /** `holdfast mine` of this node's operator. */
 const mine = (node, command) => type(`${command} --operator 127.0.0.1:${node.operator_port}`);
 const by_work = {
@@ -111,7 +154,9 @@ const by_work = {
         const [miner, other] = cluster.nodes;
         await miner.kill();
         await to_say(other, "no block can come");
-        await mend(cluster, other);
+        const before = await other.height();
+        await type((await diagnosed(cluster, other, "node.no_miner")).command);
+        await until("a block", async () => (await other.height()) > before);
         await miner.start();
     },
     async "no block since ...: no node mines"({ cluster }) {
@@ -157,7 +202,13 @@ live_through("what a member's status advises", appointed, {
     init: short_epochs,
     configure: none_pays,
 });
+live_through("one diagnosis of a member", { ...absences, ...own_repairs }, {
+    skip: nobody_appointed,
+    init: short_epochs,
+    ...with_space,
+});
 live_through("what a miner's status advises", by_work, {
+    ...with_space,
     skip: !is_pow && "it needs pow",
     nodes: 2,
 });
@@ -167,7 +218,9 @@ live_through("what a candidate's status advises", by_stake, {
 });
 
 it("each row that names a command is followed", () => {
-    const here = Object.keys({ ...appointed, ...by_work, ...by_stake, ...elsewhere });
+    const here = Object.keys({
+        ...appointed, ...own_repairs, ...by_work, ...by_stake, ...elsewhere,
+    });
     const known = here.map(row_of);
     for (const row of rows)
         if (/`holdfast |`report_key`|\]\(/.test(row.advice))

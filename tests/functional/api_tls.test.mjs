@@ -224,7 +224,7 @@ describe("HTTPS at the API", () => {
         assert.equal(await failed(), 1);
         assert.match(await doctor(), /look +certificate .*does not belong to the key/);
         const status = await holdfast_ok(["status", "--rpc", `127.0.0.1:${node.rpc_port}`]);
-        assert.match(status, /keeps its old certificate: .*does not belong to the key/);
+        assert.match(status, /keeps its old certificate .*does not belong to the key/);
 
         install(authority.issue("localhost", names));
         await until("the next one", async () => (await served()) !== second);

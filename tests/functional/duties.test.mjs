@@ -63,7 +63,7 @@ it("an operator sees what waits, and which members do not vote", async (t) => {
         await lose_journals(cluster, victims);
         for (const { id: member } of victims) {
             await metrics_with(`member_not_voting{member="${member}"} 1`);
-            assert.ok((await status()).includes(`member ${member} is connected, but`));
+            assert.match(await status(), new RegExp(`member ${member}: .*connected, but`));
             assert.match((await doctor(`member ${member}`)).found, /has not voted/);
         }
         assert.equal((await own.operator_rpc.call("holdfast_overview")).mayLose, 0);

@@ -6,7 +6,7 @@ import { existsSync, rmSync } from "node:fs";
 import path from "node:path";
 import { describe, it } from "node:test";
 import { filter_api, refusal } from "./lib/api_filter.mjs";
-import { holdfast } from "./lib/binary.mjs";
+import { holdfast, type } from "./lib/binary.mjs";
 import { carrier, LinkedLedgers, payer } from "./lib/linked.mjs";
 import { all_certified } from "./lib/private_restart.mjs";
 import { until } from "./lib/wait.mjs";
@@ -78,6 +78,8 @@ describe("a linked ledger that restarts from a backup", () => {
         await until("the node to compare", async () => (await debts()) === 1);
         const doctor = await holdfast(["doctor", "--config", node.config]);
         assert.match(doctor.out, /this ledger owes 5 ether/);
+        const [, list] = /\$ (holdfast link list .*)/.exec(doctor.out);
+        assert.match(await type(list), /holdfast link repay here shop /);
 
         const without_archive = await filter_api(t, shop.nodes[0], (method, [, only_names]) =>
             method === "holdfast_openBundles" &&

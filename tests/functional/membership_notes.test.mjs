@@ -46,7 +46,7 @@ it("zones and absences", { skip: is_pow && "pow has no members" }, async (t) => 
         assert.match(removal.error_out, /1 of the \d .* are away: 3 \(member\.too_few_left\)/);
     }
     const table = await holdfast_ok(["status", ...rpc]);
-    assert.match(table, /misses member 3 at .*: away since .*, announced until/);
+    assert.match(table, /member 3: .*away since .*; away until .* as its operator announced/);
     assert.match(
         (await holdfast(["doctor", "--config", first.config])).out,
         /member 3.*away until .* at the latest, as its operator announced/,

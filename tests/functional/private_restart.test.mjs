@@ -11,8 +11,9 @@ import {
 import net from "node:net";
 import path from "node:path";
 import { it } from "node:test";
-import { holdfast, holdfast_ok } from "./lib/binary.mjs";
+import { holdfast, holdfast_ok, type } from "./lib/binary.mjs";
 import { Cluster } from "./lib/cluster.mjs";
+import { diagnosed, with_space } from "./lib/diagnosis.mjs";
 import { carrier, payer } from "./lib/linked.mjs";
 import { NodeProcess } from "./lib/node_process.mjs";
 import { PrivateGroup } from "./lib/private_group.mjs";
@@ -120,7 +121,7 @@ it("two members restart their ledger, and keep payments but no discarded deposit
 });
 
 it("a ledger that the backup lacks is created again, and signs after its restart", async (t) => {
-    const cluster = await Cluster.create(t, { nodes: 1, init: ["--dev"] });
+    const cluster = await Cluster.create(t, { nodes: 1, init: ["--dev"], ...with_space });
     const [host] = cluster.nodes;
     const backup = await back_up(cluster);
     const group = await PrivateGroup.create(t, [host]);
@@ -163,7 +164,9 @@ it("a ledger that the backup lacks is created again, and signs after its restart
     await expect_stop(node);
     assert.match(await group.command(host, "again", group.name), /other members may have/);
     await start(node);
-    await group.command(host, "again", group.name, "--send");
+    const [alone, closed] = [{ running: [] }, { console_port: node.operator_port }];
+    await type((await diagnosed(alone, node, "node.awaits_resend", closed)).command);
+    await diagnosed(alone, node, "node.awaits_restart", closed);
     await node.stop();
     await start(node);
     await pay(node);

@@ -57,10 +57,14 @@ async function check_it_says_so(witness, gone, nodes) {
         health.missing.map(({ id }) => id),
         ids,
     );
-    const table = await status_text(witness);
+    // For some seconds after its start, a node does not call a member away that it has not met.
+    const table = await until("the causes to be known", async () => {
+        const text = await status_text(witness);
+        return !text.includes("has just started") && text;
+    });
     assert.match(table, /no quorum: /);
     const how = gone[0].is_paused ? "connected but silent" : "away";
-    for (const id of ids) assert.match(table, new RegExp(`misses member ${id} at .* ${how} since`));
+    for (const id of ids) assert.match(table, new RegExp(`: member ${id}: .*\\(${how} since`));
     await witness.logged(/ warning .*no quorum: /, { within: told_within - (Date.now() - began) });
     const metrics = await witness.metrics();
     assert.equal(metrics.get("holdfast_ready"), 0);

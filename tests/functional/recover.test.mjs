@@ -5,9 +5,10 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, it } from "node:test";
-import { holdfast, holdfast_ok } from "./lib/binary.mjs";
+import { holdfast, holdfast_ok, type } from "./lib/binary.mjs";
 import { check_acknowledged, check_same_blocks, wait_for_height } from "./lib/check.mjs";
 import { Cluster, has_stakes, is_bft, is_pow, more, spare } from "./lib/cluster.mjs";
+import { diagnosed, with_space } from "./lib/diagnosis.mjs";
 import { all_recipients, Load, load_alloc } from "./lib/load.mjs";
 import {
     in_touch_without,
@@ -97,7 +98,8 @@ describe("a quorum that is gone for ever", { skip }, () => {
     });
 
     it("blocks that one member has are never given up by accident", async (t) => {
-        const cluster = await Cluster.create(t, { nodes: is_bft ? 4 : 5, alloc: load_alloc(4) });
+        const options = { nodes: is_bft ? 4 : 5, alloc: load_alloc(4), ...with_space };
+        const cluster = await Cluster.create(t, options);
         const [behind, ahead, ...lost] = cluster.nodes;
         await behind.kill();
         const load = new Load({ cluster, senders: 4, nodes: () => [ahead] }).start();
@@ -124,11 +126,11 @@ describe("a quorum that is gone for ever", { skip }, () => {
         );
 
         // As the doctor prints it, but for the file, which is made where the command is given.
-        const { out } = await holdfast(["doctor", "--config", ahead.config]);
-        assert.doesNotMatch(out, /\$ .*--discard/);
-        const [, advice] = /&& holdfast (recover plan .*)/.exec(out);
-        await Promise.all([behind.stop(), ahead.stop()]);
-        await holdfast_ok([...advice.split(" "), "--out", file]);
+        const { command } = await diagnosed(cluster, ahead, "node.two_ledgers");
+        assert.doesNotMatch(command, /--discard/);
+        await behind.stop();
+        await type(`${command} --out '${file}'`);
+        await ahead.exit;
         await let_go_on(cluster, file, ahead);
         await holdfast_ok(["init", "--rejoin", "--discard", "--config", behind.config]);
         await ahead.start();

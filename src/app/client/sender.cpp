@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 
 #include "app/client/decimal.h"
-#include "app/client/json_at.h"
 #include "app/client/node_problems.h"
 #include "app/config/keys.h"
 #include "base/retry.h"

@@ -19,7 +19,7 @@ class KnownRules {
     /// long.
     void on_tick();
     [[nodiscard]] std::optional<Instant> deadline() const { return next_; }
-    /// By peers that have announced them recently, by ascending id.
+    /// The newest rules that each peer has announced recently, by ascending id.
     [[nodiscard]] std::vector<std::pair<NodeId, chain::RuleSet>> all() const;
     /// However long ago that was. A member announces nothing after it has stopped on newer rules.
     [[nodiscard]] std::optional<chain::RuleSet> last_announced_by(NodeId member) const;

@@ -62,7 +62,8 @@ export class Cluster {
      */
     static async create(t, options = {}) {
         const cluster = new Cluster();
-        cluster.folder = options.folder ?? mkdtempSync(path.join(tmpdir(), "holdfast-"));
+        const prefix = options.prefix ?? "holdfast-";
+        cluster.folder = options.folder ?? mkdtempSync(path.join(tmpdir(), prefix));
         cluster.clean_up_after(t);
         try {
             await cluster.begin(options);

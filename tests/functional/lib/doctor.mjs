@@ -7,8 +7,6 @@ import { is_voter, voter_again } from "./cluster.mjs";
 import { until } from "./wait.mjs";
 
 const rounds_max = 5;
-/** Rounds that only wait for a member to be reached come on top. */
-const waits_max = 10;
 /** It would set the clock of the machine that runs the tests. */
 const is_for_the_machine = (command) => command.startsWith("timedatectl ");
 
@@ -30,28 +28,19 @@ export async function ask_doctor(cluster, patient) {
  */
 export async function mend(cluster, patient, by_hand = {}) {
     const heard = [];
-    let waits = 0;
     // A node that catches up does not yet say what else it needs.
     const verdict = async () => {
         const ill = await ask_doctor(cluster, patient);
         return (ill.length > 0 || (await is_voter(patient))) && ill;
     };
-    for (let round = 0; round < rounds_max + waits; round++) {
+    for (let round = 0; round < rounds_max; round++) {
         const [first] = await until("a finding or a vote", verdict, { within: 60_000, every: 200 });
         if (!first) break;
         if (first.found === "not running") {
-            assert.equal(first.command, `holdfast node --config ${patient.config}`);
+            const unquoted = first.command.replaceAll("'", "");
+            assert.equal(unquoted, `holdfast node --config ${patient.config}`);
             await patient.exit;
             await patient.start();
-            continue;
-        }
-        // A node that has just started may not have reached the running members yet.
-        const runs = cluster.running.some(({ id }) => first.subject === `member ${id}`);
-        if (runs && first.found.startsWith("away since") && !by_hand.member) {
-            assert.ok(++waits <= waits_max, `${first.subject} is away again and again`);
-            await until(`${first.subject} to be reached`, async () =>
-                (await ask_doctor(cluster, patient)).every((it) => it.subject !== first.subject),
-            );
             continue;
         }
         heard.push(first);
