@@ -16,9 +16,9 @@ LEVELS = {
     1: "crypto pairing placement mnemonic age solidity",
     2: "consensus consensus/pow/headers env chain ethereum private/sealing",
     3: "consensus/raft consensus/paxos consensus/bft consensus/pow private ledger evm mempool "
-       "session journal health links archive ethereum/chain",
-    4: "node diagnosis console",
-    5: "api rpc_client net sockets storage pkcs11 sim dev log_index ethereum/explore "
+       "session journal health links archive imported",
+    4: "node console",
+    5: "api rpc_client net sockets storage pkcs11 sim dev log_index imported/explore "
        "solidity/folder oidc stages",
     6: "app gateway",
 }
@@ -138,6 +138,18 @@ def check_arrows(modules):
     return problems
 
 
+def check_top_folders(modules: dict[str, tuple[str, list[str], list[str]]]) -> list[str]:
+    """Two top folders can need each other, although none of their modules are in a circle."""
+    top = {name: folder.split(os.sep)[0] for name, (folder, _, _) in modules.items()}
+    folders: dict[str, tuple[str, list[str], list[str]]] = {
+        folder: (folder, [], []) for folder in top.values()}
+    for name, (_, deps, _) in sorted(modules.items()):
+        folders[top[name]][1].extend(top[dep] for dep in deps
+                                     if dep in top and top[dep] != top[name])
+    return [f"src/{folder}: {' -> '.join(path)}: top folders form a circle"
+            for folder in sorted(folders) if (path := paths_from(folder, folders).get(folder))]
+
+
 def is_for_tests(path):
     """Test files, and what they share, which is in a folder `testing` of its room."""
     return path.endswith("_test.cpp") or "/testing/" in path
@@ -184,7 +196,7 @@ def check_file(path, text, modules, unordered):
 
 def check(root):
     modules = modules_of(root)
-    problems = check_arrows(modules)
+    problems = check_arrows(modules) + check_top_folders(modules)
     sources, unordered = {}, {}
     for folder, _, files in os.walk(os.path.join(root, "src")):
         for file in sorted(files):
@@ -245,6 +257,9 @@ def self_test():
     bad = {
         "upward": {"env/CMakeLists.txt": "holdfast_module(env DEPS net)"},
         "circle": {"net/CMakeLists.txt": "holdfast_module(net DEPS base net)"},
+        "circle of top folders": {"env/CMakeLists.txt": "holdfast_module(env DEPS consensus)",
+                                  "consensus/raft/CMakeLists.txt":
+                                      "holdfast_module(raft DEPS base consensus env)"},
         "unknown module": {"cellar/CMakeLists.txt": "holdfast_module(cellar)"},
         "undeclared": {"consensus/engine.h": '// E.\n#include "net/net.h"\n'},
         "fixture": {"net/net.cpp": '// N.\n#include "net/testing/proxy.h"\n'},

@@ -15,7 +15,7 @@ LONG_SIMULATIONS = (r"^sim_run\.(Mining|Misled|Speed\.(WhoIsDead|ThreeSilent)|Di
 # `./test` leaves these out too. Do not add one that tests/mutants/kills.tsv names.
 LONG_TESTS = "|".join(f"^{re.escape(start)}" for start in (
     "app.InterruptedCommands", "app.InterruptedOn", "bft.Chaos.ManySeedsWithALiar",
-    "crypto.InLanes.RandomSignatures", "ethereum_chain.StateSuite.General",
+    "crypto.InLanes.RandomSignatures", "imported.StateSuite.General",
     "ledger_contracts.Each/Policies.BearRandomCalls", "ledger_contracts.LinksAtRandom.Who",
     "ledger_contracts.LinksWorkAtRandom", "links.RandomRestarts", "sim_campaign.Smoke.No",
     "sim_combined.Seeds/", "sim_combined.Vaults.AreExactAfterARestart",

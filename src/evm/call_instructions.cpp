@@ -119,7 +119,7 @@ Exit run_create(CallKind kind, Registers& r, Frame& frame, Execution& execution)
 
 Exit run_selfdestruct(Registers& r, Frame& frame, Execution& execution) {
     if (frame.message.is_static) return Exit::is_static;
-    ledger::Host& host = execution.host();
+    Host& host = execution.host();
     const Address& self = frame.message.recipient;
     const Address heir = to_address(*r.top--);
     const U256 balance = host.account(self).balance;

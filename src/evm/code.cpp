@@ -28,7 +28,7 @@ Code::Code(Bytes code)
     }
 }
 
-CodePointer CodeCache::of(ledger::Host& host, const Address& address) {
+CodePointer CodeCache::of(Host& host, const Address& address) {
     const Hash32 hash = host.account(address).code_hash;
     if (const auto found = codes_.find(hash); found != codes_.end()) return found->second;
     const auto code = std::make_shared<const Code>(host.code(address));

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/bytes.h"
-#include "ledger/state/host.h"
+#include "evm/host.h"
 
 namespace holdfast::evm {
 
@@ -34,7 +34,7 @@ using CodePointer = std::shared_ptr<const Code>;
 /// much more is kept during a transaction than after it. [EIP-2929]
 class CodeCache {
   public:
-    CodePointer of(ledger::Host& host, const Address& address);
+    CodePointer of(Host& host, const Address& address);
     void begin_transaction();
 
   private:

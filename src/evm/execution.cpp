@@ -36,7 +36,7 @@ Result ended(Exit exit, const Message& message) {
     return {.exit = exit, .gas_left = message.gas, .output = {}, .created = {}};
 }
 
-void move_value(ledger::Host& host, const Message& message, const Address& to) {
+void move_value(Host& host, const Message& message, const Address& to) {
     host.take_balance(message.caller, message.value);
     host.add_balance(to, message.value);
 }

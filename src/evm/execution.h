@@ -23,7 +23,7 @@ struct TransactionContext {
     /// The hash of one of the last 256 blocks.
     std::function<Hash32(uint64_t number)> block_hash;
     /// Runs a call of a native contract of the ledger; null if there is none at its address.
-    std::function<std::optional<Result>(ledger::Host& host, const Message& message)> run_native;
+    std::function<std::optional<Result>(Host& host, const Message& message)> run_native;
     const MovedPrecompiles* moved = nullptr;  ///< in a simulation that asks for it
     Tracer* tracer = nullptr;
     Frames* frames = nullptr;  ///< of earlier transactions, to be used again
@@ -31,7 +31,7 @@ struct TransactionContext {
 
 class Execution {
   public:
-    Execution(ledger::Host& host, CodeCache& codes, TransactionContext context)
+    Execution(Host& host, CodeCache& codes, TransactionContext context)
         : host_(host), codes_(codes), context_(std::move(context)) {
         codes_.begin_transaction();
     }
@@ -44,7 +44,7 @@ class Execution {
     U256 remove_destroyed();
 
     // For instructions:
-    [[nodiscard]] ledger::Host& host() { return host_; }
+    [[nodiscard]] Host& host() { return host_; }
     [[nodiscard]] CodeCache& codes() { return codes_; }
     [[nodiscard]] const TransactionContext& context() const { return context_; }
     [[nodiscard]] Revision revision() const { return context_.revision; }
@@ -66,7 +66,7 @@ class Execution {
     void deliver(Frame& to, const Result& result);
     Frames& frames() { return context_.frames != nullptr ? *context_.frames : own_frames_; }
 
-    ledger::Host& host_;
+    Host& host_;
     CodeCache& codes_;
     TransactionContext context_;
     Frames own_frames_;

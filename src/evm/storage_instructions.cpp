@@ -78,7 +78,7 @@ Exit run_sstore(Registers& r, Frame& frame, Execution& execution) {
     const Hash32 key = to_hash(r.top[0]);
     const U256 next = r.top[-1];
     r.top -= 2;
-    ledger::Host& host = execution.host();
+    Host& host = execution.host();
     r.gas -= first_access(execution, address, key);
     const Cost cost =
         cost_of_write(prices_of(execution.revision()), host.original_storage(address, key),

@@ -10,7 +10,7 @@ class Tracer {
   public:
     virtual ~Tracer() = default;
     /// `host` has the state at every moment until the transaction ends.
-    virtual void begin_transaction(ledger::Host& /*host*/) {}
+    virtual void begin_transaction(Host& /*host*/) {}
     /// Calls nest: each one that begins also ends, whatever the result.
     virtual void begin_call(const Message& message) = 0;
     virtual void end_call(const Result& result) = 0;

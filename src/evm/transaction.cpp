@@ -12,7 +12,7 @@ constexpr uint64_t existing_authority_refund = 12'500;  // [EIP-7702]
 
 /// Points accounts at code, as their owners signed. Invalid authorizations are skipped. [EIP-7702]
 void set_delegates(Execution& execution, const chain::Transaction& transaction) {
-    ledger::Host& host = execution.host();
+    Host& host = execution.host();
     for (const chain::Authorization& it : transaction.authorizations) {
         const bool is_ours = it.chain_id.is_zero() || it.chain_id == host.block().chain_id;
         if (!is_ours || it.nonce == std::numeric_limits<uint64_t>::max()) continue;
@@ -35,7 +35,7 @@ void warm_up(Execution& execution, const Address& sender, const chain::Transacti
              Beneficiary beneficiary) {
     const Revision revision = execution.revision();
     if (revision < Revision::berlin) return;
-    ledger::Host& host = execution.host();
+    Host& host = execution.host();
     host.access(sender);
     if (transaction.to) {
         host.access(*transaction.to);
@@ -56,7 +56,7 @@ void warm_up(Execution& execution, const Address& sender, const chain::Transacti
 TxResult run_transaction(Execution& execution, const Address& sender,
                          const chain::Transaction& transaction, const PayFees& pay_fees,
                          Beneficiary beneficiary) {
-    ledger::Host& host = execution.host();
+    Host& host = execution.host();
     const Revision revision = execution.revision();
     // For a new contract, its creation raises the nonce.
     if (transaction.to) host.set_nonce(sender, transaction.nonce + 1);

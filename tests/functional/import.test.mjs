@@ -1,7 +1,7 @@
 // A chain that was made by Ethereum's own rules, as somebody takes it along: imported from a file,
 // also one that is damaged or cut, and explored. What is answered on it, `suite_test.cpp` holds
 // against others. HOLDFAST_VECTORS names the folder that has the chain.
-// @covers src/ethereum src/app/commands/develop/import
+// @covers src/ethereum src/imported src/app/commands/develop/import
 import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -6,11 +6,11 @@
 
 namespace holdfast::evm {
 
-class ForwardingHost : public ledger::Host {
+class ForwardingHost : public Host {
   public:
     explicit ForwardingHost(ledger::JournaledState& state) : state_(state) {}
 
-    [[nodiscard]] const ledger::BlockContext& block() const override { return state_.block(); }
+    [[nodiscard]] const BlockContext& block() const override { return state_.block(); }
     const chain::Account& account(const Address& address) override {
         return state_.account(address);
     }

@@ -82,7 +82,7 @@ const std::set<std::string> block_queries{
     "contract-calls-itself",
     "add-more-non-defined-BlockStateCalls-than-fit-but-now-with-fit"};
 /// Cases that need an earlier block of that chain, or pay its beneficiary. Only the imported chain
-/// can answer them: ethereum/explore/suite_test.cpp. And no ledger of ours takes blobs.
+/// can answer them: imported/explore/suite_test.cpp. And no ledger of ours takes blobs.
 const std::set<std::string> only_for_that_chain{
     "blobs", "empty-with-block-num-set-firstblock", "empty-with-block-num-set-minusone",
     "self-destructing-state-override", "self-destructive-contract-produces-logs"};

@@ -7,8 +7,8 @@
 #include "app/config/data_folder.h"
 #include "app/dev/serving_options.h"
 #include "ethereum/errors.h"
-#include "ethereum/explore/explorer.h"
-#include "ethereum/explore/methods.h"
+#include "imported/explore/explorer.h"
+#include "imported/explore/methods.h"
 #include "log_index/follower.h"
 #include "sockets/endpoint.h"
 #include "storage/rocks_store.h"
@@ -31,8 +31,8 @@ Result<ExitCode> run_explore(const ExploreArguments& options) {
                                 options.folder));
     const auto store =
         TRY(storage::open_rocks_store(store_folder(options.folder), {.read_only = true}));
-    const auto explorer = TRY(ethereum::Explorer::open(*store));
-    const api::OwnMethods methods = ethereum::explorer_methods();
+    const auto explorer = TRY(imported::Explorer::open(*store));
+    const api::OwnMethods methods = imported::explorer_methods();
     // Without it, or in a folder that cannot be written, eth_getLogs takes fewer blocks.
     log_index::LogIndex log_locator(std::filesystem::path(options.folder) / "log_index");
     const log_index::Follower follower(log_locator, [&] { return explorer->reader(); }, {});

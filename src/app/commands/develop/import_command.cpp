@@ -7,8 +7,7 @@
 #include "app/commands/verbs.h"
 #include "app/config/data_folder.h"
 #include "app/config/genesis_file.h"
-#include "ethereum/chain/import.h"
-#include "storage/files.h"
+#include "imported/import.h"
 #include "storage/rocks_store.h"
 
 namespace holdfast::app {
@@ -65,7 +64,7 @@ class BlockFile {
     std::ifstream file_;
 };
 
-Status add_all(ethereum::Import& import, const std::string& path) {
+Status add_all(imported::Import& import, const std::string& path) {
     constexpr uint64_t progress_interval = 10'000;
     BlockFile file(path);
     while (true) {
@@ -90,7 +89,7 @@ Result<ExitCode> run_import(const ImportArguments& options) {
     fs::create_directories(folder, error);
     if (error) return storage::fail_at(storage::errc::cannot_write, folder, error);
     const auto store = TRY(storage::open_rocks_store(folder, {.create = is_new}));
-    const auto import = TRY(ethereum::Import::open(*store, genesis));
+    const auto import = TRY(imported::Import::open(*store, genesis));
     const Status added = add_all(*import, options.blocks);
     store->flush();
     if (!added) {

@@ -3,9 +3,9 @@
 
 #include "api/methods/rpc.h"
 
-namespace holdfast::ethereum {
+namespace holdfast::imported {
 
 api::RpcResult get_config(api::Service& service, const api::Call& call,
                           const ledger::LedgerView& reader);
 
-}  // namespace holdfast::ethereum
+}  // namespace holdfast::imported

@@ -1,13 +1,13 @@
 // The names are those of the execution APIs.
-#include "ethereum/explore/withdrawals.h"
+#include "imported/explore/withdrawals.h"
 
 #include "api/wire/params_scalar.h"
 
-namespace holdfast::ethereum {
+namespace holdfast::imported {
 
-void write_withdrawals(api::JsonOut& out, const std::vector<Withdrawal>& withdrawals) {
+void write_withdrawals(api::JsonOut& out, const std::vector<ethereum::Withdrawal>& withdrawals) {
     out.key("withdrawals").array();
-    for (const Withdrawal& it : withdrawals) {
+    for (const ethereum::Withdrawal& it : withdrawals) {
         out.object().key("index").quantity(it.index);
         out.key("validatorIndex").quantity(it.validator);
         out.key("address").data(it.address);
@@ -16,14 +16,15 @@ void write_withdrawals(api::JsonOut& out, const std::vector<Withdrawal>& withdra
     out.end_array();
 }
 
-std::string read_withdrawals(const boost::json::value& value, std::vector<Withdrawal>& into) {
+std::string read_withdrawals(const boost::json::value& value,
+                             std::vector<ethereum::Withdrawal>& into) {
     namespace scalar = api::scalar;
     if (!value.is_array()) return "withdrawals: expected an array";
-    if (value.get_array().size() > withdrawals_max)
-        return fmt::format("withdrawals: more than {}", withdrawals_max);
+    if (value.get_array().size() > ethereum::withdrawals_max)
+        return fmt::format("withdrawals: more than {}", ethereum::withdrawals_max);
     for (const boost::json::value& item : value.get_array()) {
         if (!item.is_object()) return "withdrawals: expected objects";
-        Withdrawal& it = into.emplace_back();
+        ethereum::Withdrawal& it = into.emplace_back();
         std::string problem;
         const auto read = [&](std::string_view name, auto reader, auto& target) {
             if (problem.empty() && scalar::field(item.get_object(), name) == nullptr)
@@ -40,4 +41,4 @@ std::string read_withdrawals(const boost::json::value& value, std::vector<Withdr
     return {};
 }
 
-}  // namespace holdfast::ethereum
+}  // namespace holdfast::imported

@@ -1,19 +1,19 @@
 // The newest block shows which rules are in force.
-#include "ethereum/explore/fork_config.h"
+#include "imported/explore/fork_config.h"
 
 #include "api/methods/methods.h"
 #include "api/wire/json.h"
 #include "ledger/simulate/ethereum_rules.h"
 
-namespace holdfast::ethereum {
+namespace holdfast::imported {
 namespace {
 
 using api::JsonOut;
 using chain::Revision;
 
-void write_fork(JsonOut& out, const Forks& forks, const ledger::LedgerView& reader,
+void write_fork(JsonOut& out, const ethereum::Forks& forks, const ledger::LedgerView& reader,
                 const chain::Header& at) {
-    const Fork fork = forks.at(at);
+    const ethereum::Fork fork = forks.at(at);
     const uint64_t genesis_time = reader.header(Height{}).value_or(chain::Header{}).timestamp;
     out.object().key("activationTime").number(fork.revision > Revision::paris ? fork.since : 0);
     if (fork.revision >= Revision::cancun) {
@@ -37,10 +37,10 @@ void write_fork(JsonOut& out, const Forks& forks, const ledger::LedgerView& read
 
 api::RpcResult get_config(api::Service& /*service*/, const api::Call& /*call*/,
                           const ledger::LedgerView& reader) {
-    const Forks forks = ledger::forks_in(reader.view()).value_or(Forks{});
+    const ethereum::Forks forks = ledger::forks_in(reader.view()).value_or(ethereum::Forks{});
     const chain::Header head = reader.header(reader.head()).value_or(chain::Header{});
     std::vector<uint64_t> to_come;
-    for (const Fork& fork : forks.by_time)
+    for (const ethereum::Fork& fork : forks.by_time)
         if (fork.since > head.timestamp) to_come.push_back(fork.since);
     JsonOut out;
     write_fork(out.object().key("current"), forks, reader, head);
@@ -55,4 +55,4 @@ api::RpcResult get_config(api::Service& /*service*/, const api::Call& /*call*/,
     return out.end_object().take();
 }
 
-}  // namespace holdfast::ethereum
+}  // namespace holdfast::imported

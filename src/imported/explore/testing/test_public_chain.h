@@ -5,11 +5,11 @@
 #include "api/testing/test_client.h"
 #include "chain/testing/test_vectors.h"
 #include "env/memory_store.h"
-#include "ethereum/chain/import.h"
-#include "ethereum/explore/explorer.h"
-#include "ethereum/explore/methods.h"
+#include "imported/explore/explorer.h"
+#include "imported/explore/methods.h"
+#include "imported/import.h"
 
-namespace holdfast::ethereum {
+namespace holdfast::imported {
 
 namespace json = boost::json;
 
@@ -19,13 +19,13 @@ class PublicChain : public ::testing::Test {
         const auto file = [&](const std::string& name) {
             return chain::test::output_of("cat '" + folder + "/" + name + "'");
         };
-        const auto genesis = read_genesis(file("genesis.json"));
+        const auto genesis = ethereum::read_genesis(file("genesis.json"));
         ASSERT_TRUE(genesis) << describe(genesis.error());
         const auto import = Import::open(store_, *genesis);
         ASSERT_TRUE(import) << describe(import.error());
         const std::string blocks = file("chain.rlp");
         for (ByteView rest = view_of(blocks); !rest.empty();) {
-            const ByteView block = rest.first(list_bytes(rest).value());
+            const ByteView block = rest.first(ethereum::list_bytes(rest).value());
             const Status added = (*import)->add(block);
             ASSERT_TRUE(added) << describe(added.error());
             rest = rest.subspan(block.size());
@@ -56,4 +56,4 @@ class PublicChain : public ::testing::Test {
     std::unique_ptr<api::testing::Socket> client_;
 };
 
-}  // namespace holdfast::ethereum
+}  // namespace holdfast::imported

@@ -1,12 +1,12 @@
 // Stores what a ledger stores of a block, and in addition what only such blocks have.
-#include "ethereum/chain/import.h"
+#include "imported/import.h"
 
 #include <algorithm>
 
 #include "env/memory_store.h"
-#include "ethereum/chain/check.h"
-#include "ethereum/chain/execution.h"
 #include "ethereum/receipts.h"
+#include "imported/check.h"
+#include "imported/execution.h"
 #include "ledger/history/block_records.h"
 #include "ledger/simulate/commit_state.h"
 #include "ledger/simulate/ethereum_rules.h"
@@ -14,14 +14,14 @@
 #include "ledger/state/meta.h"
 #include "ledger/state/store_layout.h"
 
-namespace holdfast::ethereum {
+namespace holdfast::imported {
 namespace {
 
 using chain::Revision;
 using env::Column;
 using ledger::keys::BlockPart;
 
-void put_block(env::Batch& batch, const Block& block,
+void put_block(env::Batch& batch, const ethereum::Block& block,
                const std::vector<TransactionPtr>& transactions, const Executed& executed) {
     const Height height = block.header.number;
     const ledger::BlockRecords records{
@@ -34,7 +34,7 @@ void put_block(env::Batch& batch, const Block& block,
     };
     put(BlockPart::body, records.body);
     put(BlockPart::receipts, records.receipts);
-    put(BlockPart::checkpoint, encode_rest(block.rest));
+    put(BlockPart::checkpoint, ethereum::encode_rest(block.rest));
     batch.push_back(
         {Column::meta, to_bytes(ledger::keys::head), ledger::encode_head({height, block.hash})});
 }
@@ -50,7 +50,7 @@ std::string difference(const chain::Header& header, const Executed& executed,
         return fmt::format("{} is {}, and its header says {}", what, to_hex0x(ours.view()),
                            to_hex0x(its.view()));
     };
-    const Hash32 receipts = receipts_root(executed.receipts, executed.roots);
+    const Hash32 receipts = ethereum::receipts_root(executed.receipts, executed.roots);
     if (receipts != header.receipts_root)
         return hashes("the receipts root", receipts, header.receipts_root);
     chain::Bloom bloom;
@@ -70,7 +70,7 @@ bool is_bare(const std::pair<const Address, chain::GenesisAccount>& given) {
 }
 
 /// Writes the accounts of the genesis over a state without any.
-void apply_alloc(const Genesis& genesis, ledger::OverriddenState& state) {
+void apply_alloc(const ethereum::Genesis& genesis, ledger::OverriddenState& state) {
     std::vector<ledger::AccountOverride> accounts;
     for (const auto& [address, given] : genesis.alloc) {
         ledger::AccountOverride& account = accounts.emplace_back();
@@ -87,13 +87,13 @@ void apply_alloc(const Genesis& genesis, ledger::OverriddenState& state) {
 }
 
 /// Block 0. Adds its records to `batch`.
-Block first_block(const Genesis& genesis, env::Batch& batch) {
+ethereum::Block first_block(const ethereum::Genesis& genesis, env::Batch& batch) {
     const env::MemoryStore nothing;
     ledger::PastState no_state(nothing, Height{}, Height{});
     ledger::OverriddenState state(no_state);
     apply_alloc(genesis, state);
     ledger::UndoRecorder undo;
-    Block block{.header = genesis.header, .hash = {}, .transactions = {}, .rest = {}};
+    ethereum::Block block{.header = genesis.header, .hash = {}, .transactions = {}, .rest = {}};
     chain::Header& header = block.header;
     header.state_root = ledger::commit_state(nothing, state, undo, batch);
     header.ommers_hash = chain::empty_list_hash();
@@ -105,25 +105,26 @@ Block first_block(const Genesis& genesis, env::Batch& batch) {
         block.rest.withdrawals.emplace();
     }
     if (revision >= Revision::prague) header.requests_hash = chain::empty_requests_hash();
-    block.rest.header_fields = header_fields(revision);
-    block.hash = header_hash(header, block.rest.header_fields);
+    block.rest.header_fields = ethereum::header_fields(revision);
+    block.hash = ethereum::header_hash(header, block.rest.header_fields);
     put_block(batch, block, {}, {});
     return block;
 }
 
 }  // namespace
 
-Import::Import(env::StateStore& store, const Genesis& genesis)
+Import::Import(env::StateStore& store, const ethereum::Genesis& genesis)
     : store_(store),
       forks_(genesis.forks),
       work_(genesis.work),
       has_empty_accounts_(forks_.at(genesis.header).revision < Revision::spurious_dragon ||
                           std::ranges::any_of(genesis.alloc, is_bare)) {}
 
-Result<std::unique_ptr<Import>> Import::open(env::StateStore& store, const Genesis& genesis) {
+Result<std::unique_ptr<Import>> Import::open(env::StateStore& store,
+                                             const ethereum::Genesis& genesis) {
     std::unique_ptr<Import> import(new Import(store, genesis));
     env::Batch batch;
-    const Block first = first_block(genesis, batch);
+    const ethereum::Block first = first_block(genesis, batch);
     if (store.get(Column::meta, view_of(ledger::keys::genesis))) {
         TRY(import->resume(first.hash));
         return import;
@@ -149,14 +150,14 @@ Status Import::resume(const Hash32& genesis) {
     const auto hash = reader.block_hash(reader.head());
     const auto known = ledger::forks_in(store_);
     if (!known || !head || !hash)
-        return fail(errc::other_chain, "what is in the folder is no chain of Ethereum's");
+        return fail(ethereum::errc::other_chain, "what is in the folder is no chain of Ethereum's");
     if (reader.genesis() != genesis)
-        return fail(errc::other_chain,
+        return fail(ethereum::errc::other_chain,
                     fmt::format("block 0 is {} there, and {} by this genesis file",
                                 to_hex0x(reader.genesis().view()), to_hex0x(genesis.view())));
     const uint64_t begin = reader.header(Height{}).value_or(chain::Header{}).timestamp;
     if (known->id(genesis, begin, *head) != forks_.id(genesis, begin, *head))
-        return fail(errc::other_chain, "the blocks there were executed by other forks");
+        return fail(ethereum::errc::other_chain, "the blocks there were executed by other forks");
     head_ = *head;
     head_hash_ = *hash;
     if (*known != forks_) store_.write({ledger::record_of(forks_)});
@@ -164,12 +165,12 @@ Status Import::resume(const Hash32& genesis) {
 }
 
 Status Import::add(ByteView bytes) {
-    auto block = decode_block(bytes);
-    if (!block && block.error().code == errc::unsupported)
-        return refuse(errc::unsupported, head().next(), block.error().detail);
+    auto block = ethereum::decode_block(bytes);
+    if (!block && block.error().code == ethereum::errc::unsupported)
+        return refuse(ethereum::errc::unsupported, head().next(), block.error().detail);
     if (!block)
-        return fail(errc::malformed, fmt::format("what should be block {}: {}", head().next(),
-                                                 describe(block.error())));
+        return fail(ethereum::errc::malformed, fmt::format("what should be block {}: {}",
+                                                           head().next(), describe(block.error())));
     const chain::Header& header = block->header;
     const ledger::LedgerView reader = ledger::reader_at_head(store_);
     if (header.number <= head() && reader.block_hash(header.number) == block->hash) return {};
@@ -184,7 +185,7 @@ Status Import::add(ByteView bytes) {
     ledger::UndoRecorder undo(ledger::past_from(store_).has_value());
     const Hash32 root = ledger::commit_state(store_, state, undo, batch);
     if (const std::string wrong = difference(header, executed, root); !wrong.empty())
-        return refuse(errc::wrong_result, header.number, wrong);
+        return refuse(ethereum::errc::wrong_result, header.number, wrong);
     block->rest.roots = executed.roots;
     put_block(batch, *block, transactions, executed);
     undo.finish(header.number, batch);
@@ -194,4 +195,4 @@ Status Import::add(ByteView bytes) {
     return {};
 }
 
-}  // namespace holdfast::ethereum
+}  // namespace holdfast::imported

@@ -1,8 +1,8 @@
 // Blocks that are built on request: existing ones are built again, and impossible ones are refused.
-#include "ethereum/explore/block_builder.h"
-#include "ethereum/explore/testing/test_public_chain.h"
+#include "imported/explore/block_builder.h"
+#include "imported/explore/testing/test_public_chain.h"
 
-namespace holdfast::ethereum {
+namespace holdfast::imported {
 namespace {
 
 class BuiltBlocks : public PublicChain {
@@ -10,25 +10,26 @@ class BuiltBlocks : public PublicChain {
     static std::string hex(const auto& bytes) { return to_hex0x(ByteView(bytes)); }
     static std::string quantity(uint64_t number) { return fmt::format("\"0x{:x}\"", number); }
 
-    Block block_at(uint64_t number) {
+    ethereum::Block block_at(uint64_t number) {
         const json::value raw = result("debug_getRawBlock", fmt::format("[{}]", quantity(number)));
-        return decode_block(from_hex(std::string_view(raw.as_string()).substr(2)).value()).value();
+        return ethereum::decode_block(from_hex(std::string_view(raw.as_string()).substr(2)).value())
+            .value();
     }
     /// The decisions of its proposer, as parameters.
-    static json::array attributes_of(const Block& block) {
+    static json::array attributes_of(const ethereum::Block& block) {
         const chain::Header& header = block.header;
         json::object attributes{{"timestamp", fmt::format("0x{:x}", header.timestamp)},
                                 {"prevRandao", hex(header.prev_randao.view())},
                                 {"suggestedFeeRecipient", hex(header.beneficiary.view())}};
         if (block.rest.withdrawals) {
             json::array& list = attributes["withdrawals"].emplace_array();
-            for (const Withdrawal& it : *block.rest.withdrawals)
+            for (const ethereum::Withdrawal& it : *block.rest.withdrawals)
                 list.push_back({{"index", fmt::format("0x{:x}", it.index)},
                                 {"validatorIndex", fmt::format("0x{:x}", it.validator)},
                                 {"address", hex(it.address.view())},
                                 {"amount", fmt::format("0x{:x}", it.gwei)}});
         }
-        if (block.rest.header_fields >= header_fields(chain::Revision::cancun))
+        if (block.rest.header_fields >= ethereum::header_fields(chain::Revision::cancun))
             attributes["parentBeaconBlockRoot"] = hex(header.parent_beacon_block_root.view());
         json::array transactions;
         for (const Bytes& raw : block.transactions) transactions.push_back(hex(raw).c_str());
@@ -52,7 +53,7 @@ TEST_F(BuiltBlocks, AreThoseThatWereBuiltFromTheSame) {
     ASSERT_NO_FATAL_FAILURE(begin(*folder));
     size_t built = 0, blobs = 0, requests = 0;
     for (uint64_t number = 1; number <= 54; ++number) {
-        const Block block = block_at(number);
+        const ethereum::Block block = block_at(number);
         const chain::Header& header = block.header;
         if (!header.difficulty.is_zero()) continue;
         SCOPED_TRACE(number);
@@ -64,7 +65,7 @@ TEST_F(BuiltBlocks, AreThoseThatWereBuiltFromTheSame) {
         EXPECT_EQ(payload.at("logsBloom"), json::value(hex(header.logs_bloom.view())));
         EXPECT_EQ(payload.at("gasUsed"), json::value(fmt::format("0x{:x}", header.gas_used)));
         EXPECT_EQ(payload.at("transactions").as_array().size(), block.transactions.size());
-        blobs += header.blob_gas_used / gas_per_blob;
+        blobs += header.blob_gas_used / ethereum::gas_per_blob;
         requests += response.at("result").at("executionRequests").as_array().size();
         ++built;
     }
@@ -108,4 +109,4 @@ TEST_F(BuiltBlocks, BreakNoRule) {
 }
 
 }  // namespace
-}  // namespace holdfast::ethereum
+}  // namespace holdfast::imported

@@ -3,9 +3,9 @@
 
 #include "chain/testing/test_vectors.h"
 #include "env/memory_store.h"
-#include "ethereum/chain/import.h"
+#include "imported/import.h"
 
-namespace holdfast::ethereum {
+namespace holdfast::imported {
 namespace {
 
 using chain::Json;
@@ -16,14 +16,14 @@ const std::map<std::string_view, std::string_view> not_checked{
     {"powToPosBlockRejection", "the total difficulty at which the merge comes"},
 };
 
-BlobRules blobs_of(Revision revision) {
+ethereum::BlobRules blobs_of(Revision revision) {
     if (revision < Revision::cancun) return {};
     if (revision < Revision::prague) return {.target = 3, .max = 6, .fee_fraction = 3'338'477};
     return {.target = 6, .max = 9, .fee_fraction = 5'007'716};
 }
 
-void add_fork(Forks& forks, Revision revision, uint64_t since) {
-    const Fork fork{.since = since, .revision = revision, .blobs = blobs_of(revision)};
+void add_fork(ethereum::Forks& forks, Revision revision, uint64_t since) {
+    const ethereum::Fork fork{.since = since, .revision = revision, .blobs = blobs_of(revision)};
     // Paris is London without work.
     if (revision > Revision::paris)
         forks.by_time.push_back(fork);
@@ -40,8 +40,8 @@ std::optional<Revision> revision_of(std::string_view name) {
 }
 
 /// "Berlin", "BerlinToLondonAt5", "ParisToShanghaiAtTime15k". Null: unknown.
-std::optional<Forks> forks_of(std::string_view network) {
-    Forks forks;
+std::optional<ethereum::Forks> forks_of(std::string_view network) {
+    ethereum::Forks forks;
     forks.chain_id = 1;
     // The tests assume the main network's. From Prague on, its logs are requests. [EIP-6110]
     forks.deposit_contract =
@@ -73,9 +73,9 @@ U256 amount_in(const Json& json, std::string_view name) {
     return found == nullptr ? U256{} : U256::parse(found->text).value_or(U256{});
 }
 
-Genesis genesis_of(const Json& test, const Forks& forks) {
-    Genesis genesis{.forks = forks, .work = {}, .header = {}, .alloc = {}};
-    genesis.header = decode_block(bytes_in(test, "genesisRLP")).value().header;
+ethereum::Genesis genesis_of(const Json& test, const ethereum::Forks& forks) {
+    ethereum::Genesis genesis{.forks = forks, .work = {}, .header = {}, .alloc = {}};
+    genesis.header = ethereum::decode_block(bytes_in(test, "genesisRLP")).value().header;
     for (const auto& [name, account] : test.find("pre")->fields) {
         chain::GenesisAccount& given = genesis.alloc[fixed_from_hex<Address>(name).value()];
         given.balance = amount_in(account, "balance");
@@ -94,7 +94,7 @@ bool is_bad(const Json& block) {
 }
 
 /// Empty: all is as it should be.
-std::string problem_of(const Json& test, const Forks& forks) {
+std::string problem_of(const Json& test, const ethereum::Forks& forks) {
     env::MemoryStore store;
     const auto import = Import::open(store, genesis_of(test, forks));
     if (!import) return describe(import.error());
@@ -102,7 +102,7 @@ std::string problem_of(const Json& test, const Forks& forks) {
     if (!equal((*import)->head_hash().view(), genesis)) return "block 0 has another hash";
     for (const Json& one : test.find("blocks")->items) {
         const Bytes rlp = bytes_in(one, "rlp");
-        const auto block = decode_block(rlp);
+        const auto block = ethereum::decode_block(rlp);
         // An import has no side chains.
         if (!is_bad(one) && block && block->header.parent_hash != (*import)->head_hash()) return {};
         const Status added = (*import)->add(rlp);
@@ -133,4 +133,4 @@ TEST(ChainSuite, BlockchainTests) {
 }
 
 }  // namespace
-}  // namespace holdfast::ethereum
+}  // namespace holdfast::imported

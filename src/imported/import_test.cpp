@@ -1,5 +1,5 @@
 // The chain of the public suite of execution-apis: 54 blocks, through every fork.
-#include "ethereum/chain/import.h"
+#include "imported/import.h"
 
 #include <gtest/gtest.h>
 
@@ -8,13 +8,13 @@
 #include "chain/trie/trie.h"
 #include "crypto/hash.h"
 #include "env/memory_store.h"
-#include "ethereum/chain/execution.h"
+#include "imported/execution.h"
 #include "ledger/ledger_view.h"
 #include "ledger/state/live_state.h"
 #include "ledger/testing/test_chain.h"
 #include "ledger/testing/test_store.h"
 
-namespace holdfast::ethereum {
+namespace holdfast::imported {
 namespace {
 
 struct SuiteChain {
@@ -22,7 +22,7 @@ struct SuiteChain {
     [[nodiscard]] std::vector<ByteView> each() const {
         std::vector<ByteView> all;
         for (ByteView rest = view_of(blocks); !rest.empty();) {
-            all.push_back(rest.first(list_bytes(rest).value()));
+            all.push_back(rest.first(ethereum::list_bytes(rest).value()));
             rest = rest.subspan(all.back().size());
         }
         return all;
@@ -41,7 +41,7 @@ std::string problem_of(const Status& status) {
 TEST(Import, ExecutesAChainThroughEveryFork) {
     HOLDFAST_VECTORS_OR_SKIP(folder, "execution-apis-tests", "rpc-tests");
     const SuiteChain given = read_chain(*folder);
-    const auto genesis = read_genesis(given.genesis);
+    const auto genesis = ethereum::read_genesis(given.genesis);
     ASSERT_TRUE(genesis) << describe(genesis.error());
     env::MemoryStore store;
     const auto import = Import::open(store, *genesis);
@@ -55,7 +55,7 @@ TEST(Import, ExecutesAChainThroughEveryFork) {
 }
 
 std::string first_hash(const std::string& genesis_file) {
-    const auto genesis = read_genesis(genesis_file);
+    const auto genesis = ethereum::read_genesis(genesis_file);
     if (!genesis) return describe(genesis.error());
     env::MemoryStore store;
     return to_hex((*Import::open(store, *genesis))->head_hash().view());
@@ -82,17 +82,17 @@ struct Begun {
     std::unique_ptr<Import> import;
 
     Begun(const SuiteChain& given, size_t blocks) {
-        import = std::move(*Import::open(store, *read_genesis(given.genesis)));
+        import = std::move(*Import::open(store, *ethereum::read_genesis(given.genesis)));
         for (size_t i = 0; i < blocks; ++i)
             EXPECT_EQ(problem_of(import->add(given.each().at(i))), "");
     }
 };
 
 /// The block with a change, encoded again.
-Bytes changed(ByteView bytes, const std::function<void(Block& block)>& change) {
-    Block block = decode_block(bytes).value();
+Bytes changed(ByteView bytes, const std::function<void(ethereum::Block& block)>& change) {
+    ethereum::Block block = ethereum::decode_block(bytes).value();
     change(block);
-    return encode_block(block);
+    return ethereum::encode_block(block);
 }
 
 TEST(Import, RefusesADamagedBlockByNumberAndCause) {
@@ -104,49 +104,49 @@ TEST(Import, RefusesADamagedBlockByNumberAndCause) {
     const ByteView good = given.each().at(before);
     struct Damage {
         std::string_view problem;
-        std::function<void(Block& block)> make;
+        std::function<void(ethereum::Block& block)> make;
     };
     const std::vector<Damage> damages{
         {"import.wrong_header: block 46: follows on",
-         [](Block& block) { block.header.parent_hash.bytes[0] ^= 1; }},
+         [](ethereum::Block& block) { block.header.parent_hash.bytes[0] ^= 1; }},
         {"import.wrong_header: block 47: stands where block 46 belongs",
-         [](Block& block) { block.header.number = Height(47); }},
+         [](ethereum::Block& block) { block.header.number = Height(47); }},
         {"import.wrong_header: block 46: is not later",
-         [](Block& block) { block.header.timestamp = 450; }},
+         [](ethereum::Block& block) { block.header.timestamp = 450; }},
         {"import.wrong_header: block 46: a base fee of 1, not",
-         [](Block& block) { block.header.base_fee_per_gas = 1; }},
+         [](ethereum::Block& block) { block.header.base_fee_per_gas = 1; }},
         {"import.wrong_header: block 46: a gas limit of",
-         [](Block& block) { block.header.gas_limit *= 2; }},
+         [](ethereum::Block& block) { block.header.gas_limit *= 2; }},
         {"import.wrong_header: block 46: excess blob gas",
-         [](Block& block) { block.header.excess_blob_gas = 1; }},
+         [](ethereum::Block& block) { block.header.excess_blob_gas = 1; }},
         {"import.wrong_header: block 46: a header of 20 fields",
-         [](Block& block) { block.rest.header_fields = 20; }},
+         [](ethereum::Block& block) { block.rest.header_fields = 20; }},
         {"import.wrong_header: block 46: has no withdrawals",
-         [](Block& block) { block.rest.withdrawals.reset(); }},
+         [](ethereum::Block& block) { block.rest.withdrawals.reset(); }},
         {"import.wrong_header: block 46: its withdrawals are not",
-         [](Block& block) { block.rest.withdrawals->push_back({}); }},
+         [](ethereum::Block& block) { block.rest.withdrawals->push_back({}); }},
         {"import.wrong_header: block 46: its transactions are not",
-         [](Block& block) { block.transactions.pop_back(); }},
+         [](ethereum::Block& block) { block.transactions.pop_back(); }},
         {"import.wrong_header: block 46: transaction 0: rlp.truncated",
-         [](Block& block) {
+         [](ethereum::Block& block) {
              block.transactions[0] = {0x03, 0xc0};
              block.header.transactions_root = chain::ordered_root(block.transactions);
          }},
         {"import.wrong_result: block 46: transaction 0: transaction.nonce_too_high",
-         [](Block& block) {
+         [](ethereum::Block& block) {
              std::swap(block.transactions[0], block.transactions[1]);
              block.header.transactions_root = chain::ordered_root(block.transactions);
          }},
         {"import.wrong_result: block 46: gas used is",
-         [](Block& block) { block.header.gas_used += 1; }},
+         [](ethereum::Block& block) { block.header.gas_used += 1; }},
         {"import.wrong_result: block 46: the receipts root is",
-         [](Block& block) { block.header.receipts_root.bytes[0] ^= 1; }},
+         [](ethereum::Block& block) { block.header.receipts_root.bytes[0] ^= 1; }},
         {"import.wrong_result: block 46: the logs bloom",
-         [](Block& block) { block.header.logs_bloom.bytes[0] ^= 1; }},
+         [](ethereum::Block& block) { block.header.logs_bloom.bytes[0] ^= 1; }},
         {"import.wrong_result: block 46: the requests hash is",
-         [](Block& block) { block.header.requests_hash.bytes[0] ^= 1; }},
+         [](ethereum::Block& block) { block.header.requests_hash.bytes[0] ^= 1; }},
         {"import.wrong_result: block 46: the state root is",
-         [](Block& block) { block.header.state_root.bytes[0] ^= 1; }},
+         [](ethereum::Block& block) { block.header.state_root.bytes[0] ^= 1; }},
     };
     for (const Damage& damage : damages)
         EXPECT_EQ(problem_of(begun.import->add(changed(good, damage.make)))
@@ -164,7 +164,7 @@ TEST(Import, GoesOnWhereItEndedWithTheSameChainOnly) {
     HOLDFAST_VECTORS_OR_SKIP(folder, "execution-apis-tests", "rpc-tests");
     const SuiteChain given = read_chain(*folder);
     Begun begun(given, 10);
-    Genesis genesis = read_genesis(given.genesis).value();
+    ethereum::Genesis genesis = ethereum::read_genesis(given.genesis).value();
     // Future forks may be added later.
     genesis.forks.by_time.push_back({.since = 9'999, .revision = chain::Revision::osaka});
     const auto again = Import::open(begun.store, genesis);
@@ -172,11 +172,11 @@ TEST(Import, GoesOnWhereItEndedWithTheSameChainOnly) {
     for (const ByteView block : given.each()) ASSERT_EQ(problem_of((*again)->add(block)), "");
     EXPECT_EQ((*again)->head(), Height(54));
 
-    const auto refusal = [&](const Genesis& other) {
+    const auto refusal = [&](const ethereum::Genesis& other) {
         const auto opened = Import::open(begun.store, other);
         return opened ? "" : describe(opened.error());
     };
-    Genesis other = genesis;
+    ethereum::Genesis other = genesis;
     other.forks.by_time.front().since += 1;
     EXPECT_TRUE(refusal(other).starts_with("import.other_chain: the blocks there"));
     other = genesis;
@@ -207,7 +207,7 @@ TEST(Execution, AFeeGoesWithABeneficiaryThatDestroysItself) {
     const Address sender = ledger::testing::account_address(1);
     const Address heir = ledger::testing::plain_address(1),
                   gone = ledger::testing::plain_address(2);
-    Genesis genesis;
+    ethereum::Genesis genesis;
     genesis.forks.chain_id = 7;
     genesis.forks.by_number = {{.since = 0, .revision = chain::Revision::london}};
     genesis.forks.by_time = {{.since = 0, .revision = chain::Revision::shanghai}};
@@ -227,7 +227,7 @@ TEST(Execution, AFeeGoesWithABeneficiaryThatDestroysItself) {
     call.max_fee_per_gas = call.max_priority_fee_per_gas = 10;
     call.to = gone;
     ASSERT_TRUE(chain::sign_transaction(call, key));
-    Block block{.header = {}, .hash = {}, .transactions = {}, .rest = {}};
+    ethereum::Block block{.header = {}, .hash = {}, .transactions = {}, .rest = {}};
     block.header.number = Height(1);
     block.header.timestamp = 12;
     block.header.gas_limit = genesis.header.gas_limit;
@@ -249,4 +249,4 @@ TEST(Execution, AFeeGoesWithABeneficiaryThatDestroysItself) {
 }
 
 }  // namespace
-}  // namespace holdfast::ethereum
+}  // namespace holdfast::imported

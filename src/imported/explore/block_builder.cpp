@@ -1,16 +1,16 @@
 // Builds the header first, as far as it does not depend on execution, and checks it by the rules
 // for imported blocks.
-#include "ethereum/explore/block_builder.h"
+#include "imported/explore/block_builder.h"
 
 #include "chain/receipt.h"
-#include "ethereum/chain/check.h"
-#include "ethereum/chain/execution.h"
 #include "ethereum/receipts.h"
+#include "imported/check.h"
+#include "imported/execution.h"
 #include "ledger/ledger.h"
 #include "ledger/simulate/commit_state.h"
 #include "ledger/state/live_state.h"
 
-namespace holdfast::ethereum {
+namespace holdfast::imported {
 namespace {
 
 using chain::Revision;
@@ -33,13 +33,13 @@ uint64_t blob_gas_in(const std::vector<Bytes>& transactions) {
     for (const Bytes& raw : transactions)
         if (const auto decoded = chain::decode_transaction(raw))
             blobs += decoded->blob_hashes.size();
-    return blobs * gas_per_blob;
+    return blobs * ethereum::gas_per_blob;
 }
 
 /// The part that is known before execution.
-Result<Block> begin_block(const chain::Header& parent, const Forks& forks,
-                          PayloadAttributes attributes) {
-    Block block;
+Result<ethereum::Block> begin_block(const chain::Header& parent, const ethereum::Forks& forks,
+                                    PayloadAttributes attributes) {
+    ethereum::Block block;
     chain::Header& header = block.header;
     header.parent_hash = attributes.parent;
     header.ommers_hash = chain::empty_list_hash();
@@ -49,8 +49,8 @@ Result<Block> begin_block(const chain::Header& parent, const Forks& forks,
     header.timestamp = attributes.timestamp;
     header.extra_data = std::move(attributes.extra_data);
     header.prev_randao = attributes.prev_randao;
-    header.base_fee_per_gas = next_base_fee(parent, forks.at(parent));
-    const Fork fork = forks.at(header);
+    header.base_fee_per_gas = ethereum::next_base_fee(parent, forks.at(parent));
+    const ethereum::Fork fork = forks.at(header);
     if (fork.revision < Revision::paris)
         return refuse(errc::block_refused, header.number,
                       "comes before the merge, and would need proof of work");
@@ -60,17 +60,18 @@ Result<Block> begin_block(const chain::Header& parent, const Forks& forks,
                           ? "names a parentBeaconBlockRoot before Cancun"
                           : "names no parentBeaconBlockRoot");
     header.parent_beacon_block_root = attributes.parent_beacon_block_root.value_or(Hash32{});
-    header.excess_blob_gas = next_excess_blob_gas(parent, fork);
+    header.excess_blob_gas = ethereum::next_excess_blob_gas(parent, fork);
     header.blob_gas_used = blob_gas_in(attributes.transactions);
     header.transactions_root = chain::ordered_root(attributes.transactions);
-    if (attributes.withdrawals) header.withdrawals_root = withdrawals_root(*attributes.withdrawals);
+    if (attributes.withdrawals)
+        header.withdrawals_root = ethereum::withdrawals_root(*attributes.withdrawals);
     block.transactions = std::move(attributes.transactions);
-    block.rest.header_fields = header_fields(fork.revision);
+    block.rest.header_fields = ethereum::header_fields(fork.revision);
     block.rest.withdrawals = std::move(attributes.withdrawals);
     return block;
 }
 
-U256 value_of(const Block& block, const std::vector<TransactionPtr>& transactions,
+U256 value_of(const ethereum::Block& block, const std::vector<TransactionPtr>& transactions,
               const std::vector<chain::Receipt>& receipts) {
     U256 value;
     const U256& base_fee = block.header.base_fee_per_gas;
@@ -86,7 +87,7 @@ U256 value_of(const Block& block, const std::vector<TransactionPtr>& transaction
 
 }  // namespace
 
-Result<BuiltBlock> build_block(const ledger::LedgerView& reader, const Forks& forks,
+Result<BuiltBlock> build_block(const ledger::LedgerView& reader, const ethereum::Forks& forks,
                                PayloadAttributes attributes) {
     const auto height = reader.height_of(attributes.parent);
     const auto parent = height ? reader.header(*height) : std::nullopt;
@@ -108,16 +109,16 @@ Result<BuiltBlock> build_block(const ledger::LedgerView& reader, const Forks& fo
     if (!executed) return refuse_block(executed.error());
     chain::Header& header = block.header;
     header.state_root = ledger::root_with(reader.view(), *height, reader.head(), state);
-    header.receipts_root = receipts_root(executed->receipts, executed->roots);
+    header.receipts_root = ethereum::receipts_root(executed->receipts, executed->roots);
     header.requests_hash = executed->requests_hash;
     for (const chain::Receipt& receipt : executed->receipts) {
         header.gas_used = receipt.cumulative_gas_used;
         chain::add_to(header.logs_bloom, receipt.logs_bloom);
     }
-    block.hash = header_hash(header, block.rest.header_fields);
+    block.hash = ethereum::header_hash(header, block.rest.header_fields);
     const U256 value = value_of(block, *transactions, executed->receipts);
     return BuiltBlock{
         .block = std::move(block), .requests = std::move(executed->requests), .value = value};
 }
 
-}  // namespace holdfast::ethereum
+}  // namespace holdfast::imported

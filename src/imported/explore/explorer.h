@@ -4,7 +4,7 @@
 #include "api/service/backend.h"
 #include "ethereum/forks.h"
 
-namespace holdfast::ethereum {
+namespace holdfast::imported {
 
 namespace errc {
 inline constexpr Errc read_only{"explore.read_only"};
@@ -15,7 +15,7 @@ class Explorer final : public api::Backend {
     /// The store must outlive it, and must not change. Errors: errc::no_chain.
     static Result<std::unique_ptr<Explorer>> open(const env::StateStore& store);
 
-    [[nodiscard]] const Forks& forks() const { return forks_; }
+    [[nodiscard]] const ethereum::Forks& forks() const { return forks_; }
 
     // api::Backend
     [[nodiscard]] const chain::Genesis& genesis() const override { return genesis_; }
@@ -28,14 +28,14 @@ class Explorer final : public api::Backend {
     void status(std::function<void(node::NodeStatus)> done) override;
 
   private:
-    Explorer(ledger::LedgerView reader, Forks forks);
+    Explorer(ledger::LedgerView reader, ethereum::Forks forks);
 
     ledger::LedgerView reader_;
-    Forks forks_;
+    ethereum::Forks forks_;
     chain::Header head_;
     Hash32 head_hash_;
     chain::Genesis genesis_;
     ledger::BlockOverride next_block_;
 };
 
-}  // namespace holdfast::ethereum
+}  // namespace holdfast::imported

@@ -1,13 +1,13 @@
 // Request and answer have the form that proposers use with a node. [execution-apis engine]
-#include "ethereum/explore/build_method.h"
+#include "imported/explore/build_method.h"
 
 #include "api/wire/json.h"
 #include "api/wire/params_scalar.h"
-#include "ethereum/explore/block_builder.h"
-#include "ethereum/explore/withdrawals.h"
+#include "imported/explore/block_builder.h"
+#include "imported/explore/withdrawals.h"
 #include "ledger/simulate/ethereum_rules.h"
 
-namespace holdfast::ethereum {
+namespace holdfast::imported {
 namespace {
 
 namespace json = boost::json;
@@ -62,7 +62,7 @@ std::expected<PayloadAttributes, api::RpcError> read_payload_attributes(const ap
     return parsed;
 }
 
-void write_payload(JsonOut& out, const Block& block) {
+void write_payload(JsonOut& out, const ethereum::Block& block) {
     const chain::Header& header = block.header;
     out.key("executionPayload").object();
     out.key("parentHash").data(header.parent_hash).key("feeRecipient").data(header.beneficiary);
@@ -76,7 +76,7 @@ void write_payload(JsonOut& out, const Block& block) {
     for (const Bytes& raw : block.transactions) out.data(raw);
     out.end_array();
     if (block.rest.withdrawals) write_withdrawals(out, *block.rest.withdrawals);
-    if (block.rest.header_fields >= header_fields(chain::Revision::cancun)) {
+    if (block.rest.header_fields >= ethereum::header_fields(chain::Revision::cancun)) {
         out.key("blobGasUsed").quantity(header.blob_gas_used);
         out.key("excessBlobGas").quantity(header.excess_blob_gas);
     }
@@ -88,7 +88,7 @@ void write_payload(JsonOut& out, const Block& block) {
 api::RpcResult build_next_block(api::Service& /*service*/, const api::Call& call,
                                 const ledger::LedgerView& reader) {
     auto parsed = TRY(read_payload_attributes(call.params()));
-    const Forks forks = ledger::forks_in(reader.view()).value_or(Forks{});
+    const ethereum::Forks forks = ledger::forks_in(reader.view()).value_or(ethereum::Forks{});
     const auto built = build_block(reader, forks, std::move(parsed));
     if (!built) return api::rpc_fail(built.error());
     JsonOut out;
@@ -105,4 +105,4 @@ api::RpcResult build_next_block(api::Service& /*service*/, const api::Call& call
     return out.end_object().take();
 }
 
-}  // namespace holdfast::ethereum
+}  // namespace holdfast::imported

@@ -6,12 +6,13 @@
 #include "ledger/ledger_view.h"
 #include "ledger/simulate/overridden_state.h"
 
-namespace holdfast::ethereum {
+namespace holdfast::imported {
 
 using TransactionPtr = std::shared_ptr<const chain::RecoveredTransaction>;
 
 /// The transactions with their senders. Errors: errc::wrong_header.
-Result<std::vector<TransactionPtr>> recover_transactions(const Block& block, const Forks& forks);
+Result<std::vector<TransactionPtr>> recover_transactions(const ethereum::Block& block,
+                                                         const ethereum::Forks& forks);
 
 struct Executed {
     std::vector<chain::Receipt> receipts;
@@ -22,8 +23,9 @@ struct Executed {
 
 /// Writes the block's results over `state`, the state after the block before it.
 /// `has_empty_accounts`: that state may have empty accounts. Errors: errc::wrong_result.
-Result<Executed> execute(const Block& block, const std::vector<TransactionPtr>& transactions,
-                         const Forks& forks, const ledger::LedgerView& reader,
+Result<Executed> execute(const ethereum::Block& block,
+                         const std::vector<TransactionPtr>& transactions,
+                         const ethereum::Forks& forks, const ledger::LedgerView& reader,
                          bool has_empty_accounts, ledger::OverriddenState& state);
 
-}  // namespace holdfast::ethereum
+}  // namespace holdfast::imported

@@ -1,17 +1,17 @@
 // Returns the same fields as geth for the same blocks.
-#include "ethereum/explore/methods.h"
+#include "imported/explore/methods.h"
 
 #include "api/methods/methods.h"
 #include "api/wire/eth_values.h"
 #include "crypto/hash.h"
 #include "ethereum/block.h"
-#include "ethereum/explore/build_method.h"
-#include "ethereum/explore/fork_config.h"
-#include "ethereum/explore/withdrawals.h"
 #include "ethereum/receipts.h"
+#include "imported/explore/build_method.h"
+#include "imported/explore/fork_config.h"
+#include "imported/explore/withdrawals.h"
 #include "ledger/simulate/ethereum_rules.h"
 
-namespace holdfast::ethereum {
+namespace holdfast::imported {
 namespace {
 
 using api::Call;
@@ -24,11 +24,11 @@ constexpr std::string_view null_json = "null";
 /// A block with the parts that ours lack.
 struct ImportedBlock {
     api::BlockPtr executed;
-    BlockExtras rest;
+    ethereum::BlockExtras rest;
 
     [[nodiscard]] const chain::Header& header() const { return executed->block.header; }
-    [[nodiscard]] Block block() const {
-        Block block{
+    [[nodiscard]] ethereum::Block block() const {
+        ethereum::Block block{
             .header = header(), .hash = executed->block.hash, .transactions = {}, .rest = rest};
         for (const auto& transaction : executed->block.transactions)
             block.transactions.push_back(transaction->raw);
@@ -40,7 +40,7 @@ std::optional<ImportedBlock> load(Service& service, const ledger::LedgerView& re
                                   Height height) {
     auto executed = service.blocks().load(reader, height);
     const auto stored_rest = reader.checkpoint(height);
-    auto rest = stored_rest ? decode_rest(*stored_rest) : std::nullopt;
+    auto rest = stored_rest ? ethereum::decode_rest(*stored_rest) : std::nullopt;
     if (executed == nullptr || !rest) return std::nullopt;
     return ImportedBlock{.executed = std::move(executed), .rest = std::move(*rest)};
 }
@@ -69,7 +69,7 @@ RpcResult get_block(Service& service, const Call& call, const ledger::LedgerView
     out.object();
     api::write_header_fields(out, block.header, block.hash, api::Logs::whole,
                              shown.rest.header_fields);
-    out.key("size").quantity(encode_block(shown.block()).size());
+    out.key("size").quantity(ethereum::encode_block(shown.block()).size());
     out.key("uncles").array();
     for (const Bytes& ommer : shown.rest.ommers) out.data(crypto::keccak256(ommer));
     out.end_array();
@@ -95,39 +95,40 @@ RpcResult get_uncle(Service& service, const Call& call, const ledger::LedgerView
     const auto index = TRY(call.params().quantity(1));
     if (!found || index >= found->rest.ommers.size()) return std::string(null_json);
     const Bytes& bytes = found->rest.ommers[index];
-    const auto ommer = decode_header(bytes);
+    const auto ommer = ethereum::decode_header(bytes);
     if (!ommer) return std::string(null_json);
-    const Block alone{.header = ommer->header,
-                      .hash = {},
-                      .transactions = {},
-                      .rest = {.header_fields = ommer->fields, .withdrawals = std::nullopt}};
+    const ethereum::Block alone{
+        .header = ommer->header,
+        .hash = {},
+        .transactions = {},
+        .rest = {.header_fields = ommer->fields, .withdrawals = std::nullopt}};
     JsonOut out;
     out.object();
     api::write_header_fields(out, ommer->header, crypto::keccak256(bytes), api::Logs::whole,
                              ommer->fields);
-    out.key("size").quantity(encode_block(alone).size());
+    out.key("size").quantity(ethereum::encode_block(alone).size());
     return out.key("uncles").array().end_array().end_object().take();
 }
 
 RpcResult get_raw_header(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto found = TRY(named_block(service, call, reader));
     if (!found) return not_found();
-    return api::json_data(encode_header(found->header(), found->rest.header_fields));
+    return api::json_data(ethereum::encode_header(found->header(), found->rest.header_fields));
 }
 
 RpcResult get_raw_block(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto found = TRY(named_block(service, call, reader));
     if (!found) return not_found();
-    return api::json_data(encode_block(found->block()));
+    return api::json_data(ethereum::encode_block(found->block()));
 }
 
 // ------------------------------------------------------------------------------------ receipts
 
-api::ReceiptExtras rest_of(const ImportedBlock& shown, const Forks& forks, size_t index) {
+api::ReceiptExtras rest_of(const ImportedBlock& shown, const ethereum::Forks& forks, size_t index) {
     api::ReceiptExtras rest;
     if (index < shown.rest.roots.size()) rest.root = shown.rest.roots[index];
     rest.blob_gas_price =
-        blob_base_fee(shown.header().excess_blob_gas, forks.at(shown.header()).blobs);
+        ethereum::blob_base_fee(shown.header().excess_blob_gas, forks.at(shown.header()).blobs);
     return rest;
 }
 
@@ -139,14 +140,14 @@ RpcResult get_raw_receipts(Service& service, const Call& call, const ledger::Led
     JsonOut out;
     out.array();
     for (size_t i = 0; i < receipts.size(); ++i)
-        out.data(encode_receipt(receipts[i], i < roots.size() ? &roots[i] : nullptr));
+        out.data(ethereum::encode_receipt(receipts[i], i < roots.size() ? &roots[i] : nullptr));
     return out.end_array().take();
 }
 
 RpcResult get_block_receipts(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto found = TRY(named_block(service, call, reader));
     if (!found) return std::string(null_json);
-    const Forks forks = ledger::forks_in(reader.view()).value_or(Forks{});
+    const ethereum::Forks forks = ledger::forks_in(reader.view()).value_or(ethereum::Forks{});
     const ledger::Executed& executed = *found->executed;
     JsonOut out;
     out.array();
@@ -162,7 +163,7 @@ RpcResult get_receipt(Service& service, const Call& call, const ledger::LedgerVi
     const auto place = reader.place_of(hash);
     const auto shown = place ? load(service, reader, place->height) : std::nullopt;
     if (!shown) return std::string(null_json);
-    const Forks forks = ledger::forks_in(reader.view()).value_or(Forks{});
+    const ethereum::Forks forks = ledger::forks_in(reader.view()).value_or(ethereum::Forks{});
     JsonOut out;
     api::write_receipt(out, *shown->executed, place->index,
                        api::logs_before(*shown->executed, place->index), api::Logs::whole,
@@ -198,4 +199,4 @@ api::OwnMethods explorer_methods() {
     return own;
 }
 
-}  // namespace holdfast::ethereum
+}  // namespace holdfast::imported

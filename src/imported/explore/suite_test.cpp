@@ -1,9 +1,9 @@
 // Every request of the public suite of execution-apis, on the chain that it was made for, with the
 // answers compared.
 #include "api/testing/test_suite.h"
-#include "ethereum/explore/testing/test_public_chain.h"
+#include "imported/explore/testing/test_public_chain.h"
 
-namespace holdfast::ethereum {
+namespace holdfast::imported {
 namespace {
 
 using api::testing::Exchange;
@@ -136,4 +136,4 @@ TEST_F(PublicChain, ShowsSimulatedBlocksInTheFormOfTheirFork) {
 }
 
 }  // namespace
-}  // namespace holdfast::ethereum
+}  // namespace holdfast::imported

@@ -8,13 +8,14 @@
 #include "ethereum/errors.h"
 #include "ethereum/genesis_file.h"
 
-namespace holdfast::ethereum {
+namespace holdfast::imported {
 
 class Import {
   public:
     /// Starts a chain in an empty store, or continues the one that is there. The store must outlive
     /// it. Errors: errc::other_chain.
-    static Result<std::unique_ptr<Import>> open(env::StateStore& store, const Genesis& genesis);
+    static Result<std::unique_ptr<Import>> open(env::StateStore& store,
+                                                const ethereum::Genesis& genesis);
 
     /// Skips a block that is here already. An error changes nothing. Errors: errc::malformed,
     /// unsupported, wrong_header, wrong_result.
@@ -23,15 +24,15 @@ class Import {
     [[nodiscard]] const Hash32& head_hash() const { return head_hash_; }
 
   private:
-    Import(env::StateStore& store, const Genesis& genesis);
+    Import(env::StateStore& store, const ethereum::Genesis& genesis);
     Status resume(const Hash32& genesis);
 
     env::StateStore& store_;
-    Forks forks_;
-    WorkRules work_;
+    ethereum::Forks forks_;
+    ethereum::WorkRules work_;
     bool has_empty_accounts_;  ///< there may be accounts without anything
     chain::Header head_;
     Hash32 head_hash_;
 };
 
-}  // namespace holdfast::ethereum
+}  // namespace holdfast::imported

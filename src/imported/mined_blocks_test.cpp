@@ -6,9 +6,9 @@
 #include "chain/rlp.h"
 #include "crypto/hash.h"
 #include "env/memory_store.h"
-#include "ethereum/chain/execution.h"
-#include "ethereum/chain/import.h"
 #include "ethereum/receipts.h"
+#include "imported/execution.h"
+#include "imported/import.h"
 #include "ledger/ledger_view.h"
 #include "ledger/simulate/commit_state.h"
 #include "ledger/simulate/dao_accounts.h"
@@ -17,7 +17,7 @@
 #include "ledger/state/live_state.h"
 #include "ledger/testing/test_chain.h"
 
-namespace holdfast::ethereum {
+namespace holdfast::imported {
 namespace {
 
 using chain::Revision;
@@ -28,8 +28,8 @@ Address address_at(uint8_t last) {
     return address;
 }
 
-Genesis genesis_since(Revision revision) {
-    Genesis genesis;
+ethereum::Genesis genesis_since(Revision revision) {
+    ethereum::Genesis genesis;
     genesis.forks.chain_id = 7;
     genesis.forks.by_number = {{.since = 0, .revision = revision, .blobs = {}}};
     genesis.header.gas_limit = 30'000'000;
@@ -42,33 +42,34 @@ Genesis genesis_since(Revision revision) {
 /// A chain, and the blocks that could come next.
 class Mine {
   public:
-    explicit Mine(const Genesis& genesis)
+    explicit Mine(const ethereum::Genesis& genesis)
         : genesis_(genesis), import_(std::move(*Import::open(store_, genesis))) {}
 
     struct Mined {
-        Block block;
+        ethereum::Block block;
         std::vector<chain::Receipt> receipts;
     };
-    using Change = std::function<void(Block& block)>;
+    using Change = std::function<void(ethereum::Block& block)>;
     /// The next block, after a change that its results take into account.
     Mined next(const Change& change = {}, const std::vector<chain::Transaction>& calls = {}) {
         const ledger::LedgerView reader = ledger::reader_at_head(store_);
         const chain::Header parent = reader.header(reader.head()).value();
         Mined mined{.block = {.header = {}, .hash = {}, .transactions = {}, .rest = {}},
                     .receipts = {}};
-        Block& block = mined.block;
+        ethereum::Block& block = mined.block;
         chain::Header& header = block.header;
         header.parent_hash = import_->head_hash();
         header.number = parent.number.next();
         header.timestamp = parent.timestamp + 10;
         header.gas_limit = parent.gas_limit;
         const Revision revision = genesis_.forks.at(header).revision;
-        header.difficulty = next_difficulty(parent, header.timestamp, revision, genesis_.work);
-        block.rest.header_fields = header_fields(revision);
+        header.difficulty =
+            ethereum::next_difficulty(parent, header.timestamp, revision, genesis_.work);
+        block.rest.header_fields = ethereum::header_fields(revision);
         for (const chain::Transaction& call : calls)
             block.transactions.push_back(chain::encode_transaction(call));
         if (change) change(block);
-        header.ommers_hash = ommers_hash(block.rest.ommers);
+        header.ommers_hash = ethereum::ommers_hash(block.rest.ommers);
         header.transactions_root = chain::ordered_root(block.transactions);
 
         ledger::PastState before(store_, reader.head(), reader.head());
@@ -78,13 +79,13 @@ class Mine {
         Executed executed =
             execute(block, transactions, genesis_.forks, reader, true, state).value();
         header.state_root = ledger::root_with(store_, reader.head(), reader.head(), state);
-        header.receipts_root = receipts_root(executed.receipts, executed.roots);
+        header.receipts_root = ethereum::receipts_root(executed.receipts, executed.roots);
         if (!executed.receipts.empty())
             header.gas_used = executed.receipts.back().cumulative_gas_used;
         mined.receipts = std::move(executed.receipts);
         return mined;
     }
-    std::string add(const Block& block) { return add(encode_block(block)); }
+    std::string add(const ethereum::Block& block) { return add(ethereum::encode_block(block)); }
     std::string add(const Bytes& block) {
         const Status added = import_->add(block);
         return added ? "" : describe(added.error());
@@ -95,7 +96,7 @@ class Mine {
         chain::Header header = reader.header(reader.head()).value();
         header.extra_data = to_bytes("late");
         if (change) change(header);
-        return encode_header(header, 15);
+        return ethereum::encode_header(header, 15);
     }
     ledger::LedgerView reader() { return ledger::reader_at_head(store_); }
     bool exists(const Address& address) {
@@ -104,25 +105,26 @@ class Mine {
     }
 
   private:
-    Genesis genesis_;
+    ethereum::Genesis genesis_;
     env::MemoryStore store_;
     std::unique_ptr<Import> import_;
 };
 
 Mine::Change with_ommer(const Bytes& ommer) {
-    return [ommer](Block& block) { block.rest.ommers = {ommer}; };
+    return [ommer](ethereum::Block& block) { block.rest.ommers = {ommer}; };
 }
 
 TEST(MinedBlocks, HaveTheDifficultyThatFollowsFromTheBlockBefore) {
     Mine mine(genesis_since(Revision::homestead));
-    const Block easy = mine.next([](Block& block) { block.header.difficulty -= 1; }).block;
+    const ethereum::Block easy =
+        mine.next([](ethereum::Block& block) { block.header.difficulty -= 1; }).block;
     EXPECT_EQ(mine.add(easy), "import.wrong_header: block 1: a difficulty of 2047999, not 2048000");
     EXPECT_EQ(mine.add(mine.next().block), "");
 }
 
 TEST(MinedBlocks, HaveOmmersThatFollowOnTheChainAndAreNotInItYet) {
     Mine mine(genesis_since(Revision::homestead));
-    const Block first = mine.next().block;
+    const ethereum::Block first = mine.next().block;
     ASSERT_EQ(mine.add(first), "");
     const Bytes late = mine.late_block();
     const Bytes orphan =
@@ -133,7 +135,7 @@ TEST(MinedBlocks, HaveOmmersThatFollowOnTheChainAndAreNotInItYet) {
                                   to_hex0x(crypto::keccak256(ommer).view()) + " ";
         return problem.starts_with(start) ? problem.substr(start.size()) : problem;
     };
-    EXPECT_EQ(refusal(encode_header(first.header, 15)), "is a block of the chain");
+    EXPECT_EQ(refusal(ethereum::encode_header(first.header, 15)), "is a block of the chain");
     EXPECT_EQ(refusal(orphan), "follows on none of the last blocks before its nephew's parent");
     const auto changed = [&](const std::function<void(chain::Header & header)>& change) {
         return refusal(mine.late_block(change));
@@ -150,7 +152,7 @@ TEST(MinedBlocks, HaveOmmersThatFollowOnTheChainAndAreNotInItYet) {
     const Bytes brother = [&] {
         chain::Header header = mine.next().block.header;
         header.extra_data = to_bytes("late");
-        return encode_header(header, 15);
+        return ethereum::encode_header(header, 15);
     }();
     EXPECT_EQ(refusal(brother), "follows on none of the last blocks before its nephew's parent");
     ASSERT_EQ(mine.add(mine.next(with_ommer(late)).block), "");
@@ -158,7 +160,7 @@ TEST(MinedBlocks, HaveOmmersThatFollowOnTheChainAndAreNotInItYet) {
 }
 
 TEST(MinedBlocks, MoveTheMoneyOfTheDaoInOneBlock) {
-    Genesis genesis = genesis_since(Revision::homestead);
+    ethereum::Genesis genesis = genesis_since(Revision::homestead);
     genesis.forks.dao_fork = 1;
     const std::vector<Address> accounts = ledger::dao_accounts();
     ASSERT_EQ(accounts.size(), 116U);
@@ -167,7 +169,7 @@ TEST(MinedBlocks, MoveTheMoneyOfTheDaoInOneBlock) {
     Mine mine(genesis);
     EXPECT_EQ(mine.add(mine.next().block),
               "import.wrong_header: block 1: lacks the mark of the fork for The DAO");
-    const Mine::Change add_marker = [](Block& block) {
+    const Mine::Change add_marker = [](ethereum::Block& block) {
         block.header.extra_data = to_bytes("dao-hard-fork");
     };
     ASSERT_EQ(mine.add(mine.next(add_marker).block), "");
@@ -203,7 +205,7 @@ chain::Transaction call_to(const Address& to, uint64_t nonce) {
 
 // Before Spurious Dragon, a call created the account. [EIP-161]
 TEST(MinedBlocks, PayForANewAccountOnceAlsoIfItHasNothing) {
-    Genesis genesis = genesis_since(Revision::homestead);
+    ethereum::Genesis genesis = genesis_since(Revision::homestead);
     const Address caller = address_at(0xcc), callee = address_at(0xaa);
     genesis.alloc[caller] = caller_of(callee, 0);
     Mine mine(genesis);
@@ -228,7 +230,7 @@ TEST(MinedBlocks, PayForANewAccountOnceAlsoIfItHasNothing) {
 }
 
 TEST(MinedBlocks, DeleteAnEmptyRipemdEvenIfTheCallToItFails) {
-    Genesis genesis = genesis_since(Revision::spurious_dragon);
+    ethereum::Genesis genesis = genesis_since(Revision::spurious_dragon);
     const Address sha256 = address_at(2), ripemd = address_at(3);
     const Address to_sha256 = address_at(0xc2), to_ripemd = address_at(0xc3);
     genesis.alloc[sha256] = genesis.alloc[ripemd] = {};
@@ -262,13 +264,14 @@ TEST(MinedBlocks, AreWhatASimulationShows) {
         const auto simulated = simulate(reader, same, {.validates = true, .gas_max = 1'000'000});
         ASSERT_TRUE(simulated) << describe(simulated.error());
         EXPECT_EQ(simulated->at(0).block.header.state_root, header.state_root);
-        EXPECT_EQ(simulated->at(0).header_fields, header_fields(revision));
-        EXPECT_EQ(simulated->at(0).block.hash, header_hash(header, header_fields(revision)));
+        EXPECT_EQ(simulated->at(0).header_fields, ethereum::header_fields(revision));
+        EXPECT_EQ(simulated->at(0).block.hash,
+                  ethereum::header_hash(header, ethereum::header_fields(revision)));
     }
 }
 
 TEST(MinedBlocks, HaveTheStateAfterEachSimulatedCallInItsReceiptBeforeByzantium) {
-    Genesis genesis = genesis_since(Revision::homestead);
+    ethereum::Genesis genesis = genesis_since(Revision::homestead);
     const Address caller = address_at(0xcc);
     genesis.alloc[caller] = caller_of(address_at(0xaa), 0);
     Mine mine(genesis);
@@ -302,7 +305,7 @@ TEST(MinedBlocks, HaveNoTransactionWithTheLastNonceAlsoNotInASimulation) {
 
 // Such accounts are from before Spurious Dragon: their constructors stored something, but no code.
 TEST(MinedBlocks, DeleteAnAccountWithoutAnythingTogetherWithItsStorage) {
-    Genesis genesis = genesis_since(Revision::spurious_dragon);
+    ethereum::Genesis genesis = genesis_since(Revision::spurious_dragon);
     const Address caller = address_at(0xcc), callee = address_at(0xaa);
     genesis.alloc[caller] = caller_of(callee, 0);
     genesis.alloc[callee] = {.balance = {}, .code = {}, .storage = {{Hash32{}, Hash32{{1}}}}};
@@ -315,7 +318,7 @@ TEST(MinedBlocks, DeleteAnAccountWithoutAnythingTogetherWithItsStorage) {
 
 // As on Hoodi, and on many networks for development.
 TEST(MinedBlocks, MayBeginWithADifficultyAfterTheMerge) {
-    Genesis genesis = genesis_since(Revision::london);
+    ethereum::Genesis genesis = genesis_since(Revision::london);
     genesis.header.difficulty = 1;
     genesis.forks.by_time = {
         {.since = 0, .revision = Revision::cancun, .blobs = {3, 6, 3'338'477}}};
@@ -324,14 +327,14 @@ TEST(MinedBlocks, MayBeginWithADifficultyAfterTheMerge) {
     const ledger::LedgerView reader = ledger::reader_at_head(store);
     const chain::Header header = reader.header(Height{}).value();
     constexpr size_t fields_of_cancun = 20;
-    EXPECT_EQ(import->head_hash(), header_hash(header, fields_of_cancun));
+    EXPECT_EQ(import->head_hash(), ethereum::header_hash(header, fields_of_cancun));
     EXPECT_EQ(header.withdrawals_root, chain::empty_trie_root());
 }
 
 // Amsterdam adds fields to the header.
 TEST(MinedBlocks, OfAForkAfterOsakaAreNotSupported) {
     Mine mine(genesis_since(Revision::homestead));
-    const Bytes header = encode_header(mine.next().block.header, 21);
+    const Bytes header = ethereum::encode_header(mine.next().block.header, 21);
     chain::rlp::Decoder in(header);
     chain::rlp::Decoder fields = in.list();
     chain::rlp::Encoder longer;
@@ -351,31 +354,32 @@ TEST(MinedBlocks, OfAForkAfterOsakaAreNotSupported) {
 
 // [EIP-7934]
 TEST(MinedBlocks, AreNotLargerThan8MiBSinceOsaka) {
-    Genesis genesis = genesis_since(Revision::london);
+    ethereum::Genesis genesis = genesis_since(Revision::london);
     genesis.header.difficulty = {};
     genesis.forks.by_time = {{.since = 0, .revision = Revision::osaka, .blobs = {6, 9, 5'007'716}}};
     env::MemoryStore store;
     const auto import = std::move(*Import::open(store, genesis));
-    Block block{.header = {}, .hash = {}, .transactions = {}, .rest = {.header_fields = 21}};
+    ethereum::Block block{
+        .header = {}, .hash = {}, .transactions = {}, .rest = {.header_fields = 21}};
     block.header.parent_hash = import->head_hash();
     block.header.number = Height(1);
     block.header.timestamp = 12;
     block.header.gas_limit = genesis.header.gas_limit;
-    block.header.base_fee_per_gas = next_base_fee(
+    block.header.base_fee_per_gas = ethereum::next_base_fee(
         ledger::reader_at_head(store).header(Height{}).value(), genesis.forks.at(genesis.header));
-    block.header.ommers_hash = ommers_hash({});
+    block.header.ommers_hash = ethereum::ommers_hash({});
     block.rest.withdrawals.emplace();
-    block.header.withdrawals_root = withdrawals_root({});
+    block.header.withdrawals_root = ethereum::withdrawals_root({});
     const auto refusal = [&](size_t size) {
         Bytes transaction(size);
         transaction[0] = 2;
         block.transactions = {transaction};
         block.header.transactions_root = chain::ordered_root(block.transactions);
-        return describe(import->add(encode_block(block)).error());
+        return describe(import->add(ethereum::encode_block(block)).error());
     };
     EXPECT_EQ(refusal(8'388'608), "import.wrong_header: block 1: has more than 8388608 bytes");
     EXPECT_TRUE(refusal(8'380'000).starts_with("import.wrong_header: block 1: transaction 0:"));
 }
 
 }  // namespace
-}  // namespace holdfast::ethereum
+}  // namespace holdfast::imported

@@ -1,10 +1,10 @@
 // All answers are about the newest block, since there will be no other.
-#include "ethereum/explore/explorer.h"
+#include "imported/explore/explorer.h"
 
 #include "ethereum/errors.h"
 #include "ledger/simulate/ethereum_rules.h"
 
-namespace holdfast::ethereum {
+namespace holdfast::imported {
 namespace {
 
 std::unexpected<Error> refuse_change() {
@@ -13,7 +13,7 @@ std::unexpected<Error> refuse_change() {
 
 }  // namespace
 
-Explorer::Explorer(ledger::LedgerView reader, Forks forks)
+Explorer::Explorer(ledger::LedgerView reader, ethereum::Forks forks)
     : reader_(std::move(reader)),
       forks_(std::move(forks)),
       head_(reader_.header(reader_.head()).value_or(chain::Header{})),
@@ -26,14 +26,16 @@ Explorer::Explorer(ledger::LedgerView reader, Forks forks)
     constexpr unsigned supply_bits_max = 241;
     genesis_.alloc_summary = {.genesis_hash = reader_.genesis(),
                               .supply = U256(1) << supply_bits_max};
-    const Fork fork = forks_.at(head_);
-    if (fork.revision >= chain::Revision::london) next_block_.base_fee = next_base_fee(head_, fork);
-    next_block_.blob_base_fee = blob_base_fee(next_excess_blob_gas(head_, fork), fork.blobs);
+    const ethereum::Fork fork = forks_.at(head_);
+    if (fork.revision >= chain::Revision::london)
+        next_block_.base_fee = ethereum::next_base_fee(head_, fork);
+    next_block_.blob_base_fee =
+        ethereum::blob_base_fee(ethereum::next_excess_blob_gas(head_, fork), fork.blobs);
 }
 
 Result<std::unique_ptr<Explorer>> Explorer::open(const env::StateStore& store) {
     auto forks = ledger::forks_in(store);
-    if (!forks) return fail(errc::no_chain, "no chain was imported here");
+    if (!forks) return fail(ethereum::errc::no_chain, "no chain was imported here");
     return std::unique_ptr<Explorer>(
         new Explorer(ledger::LedgerView(store.snapshot()), std::move(*forks)));
 }
@@ -58,4 +60,4 @@ void Explorer::status(std::function<void(node::NodeStatus)> done) {
     done(status);
 }
 
-}  // namespace holdfast::ethereum
+}  // namespace holdfast::imported

@@ -7,18 +7,19 @@
 #include "ethereum/forks.h"
 #include "ledger/ledger_view.h"
 
-namespace holdfast::ethereum {
+namespace holdfast::imported {
 
 /// "block 7: why".
 std::unexpected<Error> refuse(Errc code, Height number, std::string_view why);
 
 /// Without its ommers. Errors: errc::wrong_header.
-Status check_block(const Block& block, const chain::Header& parent, const Hash32& parent_hash,
-                   const Forks& forks, const WorkRules& work);
+Status check_block(const ethereum::Block& block, const chain::Header& parent,
+                   const Hash32& parent_hash, const ethereum::Forks& forks,
+                   const ethereum::WorkRules& work);
 
 /// Ommers are blocks that came too late: each follows on one of the last blocks of the chain, and
 /// is in the chain only once. [YP §11.1] `chain` ends before `block`. Errors: errc::wrong_header.
-Status check_ommers(const Block& block, const ledger::LedgerView& chain, const Forks& forks,
-                    const WorkRules& work);
+Status check_ommers(const ethereum::Block& block, const ledger::LedgerView& chain,
+                    const ethereum::Forks& forks, const ethereum::WorkRules& work);
 
-}  // namespace holdfast::ethereum
+}  // namespace holdfast::imported

@@ -3,9 +3,9 @@
 
 #include "api/methods/rpc.h"
 
-namespace holdfast::ethereum {
+namespace holdfast::imported {
 
 api::RpcResult build_next_block(api::Service& service, const api::Call& call,
                                 const ledger::LedgerView& reader);
 
-}  // namespace holdfast::ethereum
+}  // namespace holdfast::imported

@@ -3,8 +3,8 @@
 
 #include "api/methods/rpc.h"
 
-namespace holdfast::ethereum {
+namespace holdfast::imported {
 
 api::OwnMethods explorer_methods();
 
-}  // namespace holdfast::ethereum
+}  // namespace holdfast::imported

@@ -1,15 +1,15 @@
 // Executes the transactions in order, then the block's own payments. [YP §11, EIP-4895]
-#include "ethereum/chain/execution.h"
+#include "imported/execution.h"
 
 #include "base/check.h"
 #include "chain/transactions/recover_transactions.h"
-#include "ethereum/chain/check.h"
+#include "imported/check.h"
 #include "ledger/simulate/commit_state.h"
 #include "ledger/simulate/ethereum_rules.h"
 #include "ledger/simulate/touched_accounts.h"
 #include "ledger/transition.h"
 
-namespace holdfast::ethereum {
+namespace holdfast::imported {
 namespace {
 
 using chain::Revision;
@@ -18,8 +18,9 @@ constexpr uint64_t transaction_gas_max = 16'777'216;  // [EIP-7825]
 
 class Execution {
   public:
-    Execution(const Block& block, const Forks& forks, const ledger::LedgerView& reader,
-              bool has_empty_accounts, ledger::OverriddenState& state)
+    Execution(const ethereum::Block& block, const ethereum::Forks& forks,
+              const ledger::LedgerView& reader, bool has_empty_accounts,
+              ledger::OverriddenState& state)
         : block_(block),
           forks_(forks),
           reader_(reader),
@@ -42,13 +43,14 @@ class Execution {
         pay_validators(last);
         state_.lay(last);
         if (block_.rest.withdrawals && has_empty_accounts_)
-            for (const Withdrawal& it : *block_.rest.withdrawals) state_.touch(it.address, false);
+            for (const ethereum::Withdrawal& it : *block_.rest.withdrawals)
+                state_.touch(it.address, false);
         return std::move(executed_);
     }
 
   private:
     [[nodiscard]] std::unexpected<Error> wrong(std::string_view why) const {
-        return refuse(errc::wrong_result, block_.header.number, why);
+        return refuse(ethereum::errc::wrong_result, block_.header.number, why);
     }
 
     Status add(const chain::RecoveredTransaction& transaction) {
@@ -80,7 +82,7 @@ class Execution {
         const U256 reward = ledger::block_reward(rules_.revision);
         const uint64_t number = block_.header.number.value;
         for (const Bytes& bytes : block_.rest.ommers) {
-            const auto ommer = decode_header(bytes);
+            const auto ommer = ethereum::decode_header(bytes);
             CHECK(ommer.has_value(), "check_ommers has read it");
             const uint64_t age = number - ommer->header.number.value;
             state.add_balance(ommer->header.beneficiary,
@@ -93,12 +95,12 @@ class Execution {
     void pay_validators(ledger::JournaledState& state) const {
         const U256 gwei = 1'000'000'000;
         if (!block_.rest.withdrawals) return;
-        for (const Withdrawal& it : *block_.rest.withdrawals)
+        for (const ethereum::Withdrawal& it : *block_.rest.withdrawals)
             state.add_balance(it.address, gwei * U256(it.gwei));
     }
 
-    const Block& block_;
-    const Forks& forks_;
+    const ethereum::Block& block_;
+    const ethereum::Forks& forks_;
     const ledger::LedgerView& reader_;
     ledger::PastBlocks past_;
     bool has_empty_accounts_;
@@ -112,7 +114,8 @@ class Execution {
 
 }  // namespace
 
-Result<std::vector<TransactionPtr>> recover_transactions(const Block& block, const Forks& forks) {
+Result<std::vector<TransactionPtr>> recover_transactions(const ethereum::Block& block,
+                                                         const ethereum::Forks& forks) {
     const Revision revision = forks.at(block.header).revision;
     const std::vector<ByteView> raw(block.transactions.begin(), block.transactions.end());
     auto recovered = chain::recover_transactions(
@@ -126,23 +129,24 @@ Result<std::vector<TransactionPtr>> recover_transactions(const Block& block, con
     for (auto& one : recovered) {
         if (!one)
             return refuse(
-                errc::wrong_header, block.header.number,
+                ethereum::errc::wrong_header, block.header.number,
                 fmt::format("transaction {}: {}", transactions.size(), describe(one.error())));
         blobs += one->transaction.blob_hashes.size();
         transactions.push_back(
             std::make_shared<const chain::RecoveredTransaction>(std::move(*one)));
     }
-    if (blobs * gas_per_blob != block.header.blob_gas_used)
+    if (blobs * ethereum::gas_per_blob != block.header.blob_gas_used)
         return refuse(
-            errc::wrong_header, block.header.number,
+            ethereum::errc::wrong_header, block.header.number,
             fmt::format("{} blobs, and blob gas of {}", blobs, block.header.blob_gas_used));
     return transactions;
 }
 
-Result<Executed> execute(const Block& block, const std::vector<TransactionPtr>& transactions,
-                         const Forks& forks, const ledger::LedgerView& reader,
+Result<Executed> execute(const ethereum::Block& block,
+                         const std::vector<TransactionPtr>& transactions,
+                         const ethereum::Forks& forks, const ledger::LedgerView& reader,
                          bool has_empty_accounts, ledger::OverriddenState& state) {
     return Execution(block, forks, reader, has_empty_accounts, state).run(transactions);
 }
 
-}  // namespace holdfast::ethereum
+}  // namespace holdfast::imported

@@ -1,2 +1,0 @@
-holdfast_module(ethereum_chain DEPS base crypto chain env ethereum ledger_state evm ledger
-                ledger_simulate TEST_DEPS ledger_contracts ledger_queries ledger_verify)

@@ -1,4 +1,0 @@
-find_package(Boost 1.81 REQUIRED COMPONENTS json)
-holdfast_module(ethereum_explore DEPS crypto chain ethereum ledger_state ledger ledger_simulate
-                ethereum_chain api_wire api_service api_methods TEST_DEPS env api_http api LIBRARIES
-                Boost::headers Boost::json Threads::Threads EXCEPTIONS COLD)
