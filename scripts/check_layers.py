@@ -17,7 +17,7 @@ LEVELS = {
     2: "consensus consensus/pow/headers env chain ethereum private/sealing",
     3: "consensus/raft consensus/paxos consensus/bft consensus/pow private ledger evm mempool "
        "session journal health links archive imported",
-    4: "node console",
+    4: "node diagnosis console",
     5: "api rpc_client net sockets storage pkcs11 sim dev log_index imported/explore "
        "solidity/folder oidc stages",
     6: "app gateway",

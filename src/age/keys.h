@@ -1,7 +1,8 @@
 // Who can read an age file: recipients, which anyone may know, and their identities, which are
-// secret. `age-keygen` creates both.
+// secret. `age-keygen` creates both, and writes them in Bech32.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -41,5 +42,13 @@ Result<Recipients> parse_recipients(std::string_view lines);
 /// The text of an identity file, in the same form. Errors: errc::bad_identity. They never contain
 /// a part of the text.
 Result<Identities> parse_identities(std::string_view lines);
+
+// Text for keys, with a checksum that finds typing errors. [BIP-173]
+
+/// `prefix` in lower case.
+std::string to_bech32(std::string_view prefix, ByteView bytes);
+/// Null unless `text` is all in lower case, and has this prefix and a valid checksum. Longer texts
+/// than those of Bitcoin are valid.
+std::optional<Bytes> from_bech32(std::string_view prefix, std::string_view text);
 
 }  // namespace holdfast::age

@@ -3,8 +3,6 @@
 
 #include <gtest/gtest.h>
 
-#include "age/bech32.h"
-
 namespace holdfast::age {
 namespace {
 

@@ -5,7 +5,6 @@
 
 #include "crypto/hash.h"
 #include "ledger/history/block_records.h"
-#include "ledger/history/record_sizes.h"
 #include "ledger/state/store_layout.h"
 
 namespace holdfast::archive {

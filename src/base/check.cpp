@@ -7,8 +7,6 @@
 
 #include <fmt/format.h>
 
-#include "base/check_message.h"
-
 namespace holdfast {
 namespace {
 

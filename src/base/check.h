@@ -6,6 +6,9 @@
 
 namespace holdfast {
 
+/// How the message of a failed CHECK starts, for code that reads the output of a dead process.
+inline constexpr std::string_view check_failed_prefix = "CHECK failed";
+
 /// Prints the broken rule and its place in the code, then aborts.
 [[noreturn]] void check_failed(std::string_view condition, std::string_view why,
                                std::source_location where);

@@ -1,9 +1,8 @@
 // Few log lines, with nothing left uncounted, and times in readable form.
-#include "base/log_gate.h"
-
 #include <gtest/gtest.h>
 
-#include "base/utc.h"
+#include "base/log.h"
+#include "base/time.h"
 
 namespace holdfast {
 namespace {

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <string>
 
 namespace holdfast {
 
@@ -15,5 +16,9 @@ using Instant = std::chrono::time_point<MonotonicTag, Duration>;
 
 /// Milliseconds since the Unix epoch, by the machine's clock. Safety must not depend on it.
 using WallMillis = uint64_t;
+
+/// Readable times.
+/// "2024-02-29 15:12:33 UTC".
+std::string utc_text(WallMillis time);
 
 }  // namespace holdfast

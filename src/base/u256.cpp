@@ -3,7 +3,6 @@
 
 #include <bit>
 
-#include "base/u256_modulo.h"
 #include "base/wide.h"
 
 namespace holdfast {

@@ -64,4 +64,8 @@ std::optional<U256> checked_add(const U256& a, const U256& b);
 std::optional<U256> checked_sub(const U256& a, const U256& b);
 std::optional<U256> checked_mul(const U256& a, const U256& b);
 
+/// Products that exceed 256 bits before they are reduced.
+/// a * b mod `modulus`, computed from the whole product. Zero if the modulus is zero.
+U256 multiply_modulo(const U256& a, const U256& b, const U256& modulus);
+
 }  // namespace holdfast

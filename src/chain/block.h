@@ -1,7 +1,10 @@
-// Blocks: the payload that engines order, and the Ethereum-like block that its execution creates.
+// Blocks: the payload that engines order, the Ethereum-like block that its execution creates, and
+// the most gas that it may use.
 #pragma once
 
+#include <algorithm>
 #include <array>
+#include <cstdint>
 #include <memory>
 #include <vector>
 
@@ -94,6 +97,8 @@ struct Header {
 void put_extra(Header& header, const Extra& extra, RuleSet rules);
 /// Errors: codec_errc, if the header lacks what each header of this ledger has.
 Result<Extra> extra_of(const Header& header);
+/// The time of the block in milliseconds. 0 if its header has none, as in an imported chain.
+WallMillis block_time_ms(const Header& header);
 /// Whether the block has all ordered transactions: those that did not fit are in no block.
 bool is_all_ordered(const Header& header, std::vector<ByteView> transactions);
 
@@ -136,5 +141,16 @@ struct FeeRules {
 U256 next_base_fee(const Header& parent, const FeeRules& rules);
 /// For a header that does not name the next rules yet.
 U256 next_base_fee(const Header& parent, const FeeRules& rules, RuleSet set);
+
+// The most gas that one block uses. Gas is the only bound on the time and memory of execution, and
+// on the size of receipts, so the limits of other modules follow from this one.
+
+/// Part of rules 8. At ten million gas a second, a block takes under two minutes.
+inline constexpr uint64_t block_gas_max = 1'000'000'000;
+
+/// Older rules accepted any gas limit, and it stays in the headers. But no node fills such a block.
+constexpr uint64_t usable_gas(uint64_t gas_limit) {
+    return std::min(gas_limit, block_gas_max);
+}
 
 }  // namespace holdfast::chain

@@ -1,7 +1,7 @@
 // Receipts as RLP, log blooms, and the roots over a block's items.
 #include "chain/receipt.h"
 
-#include "base/for_each_range.h"
+#include "base/workers.h"
 #include "chain/errors.h"
 #include "chain/rlp.h"
 #include "chain/trie/trie.h"

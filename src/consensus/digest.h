@@ -7,7 +7,7 @@
 #pragma once
 
 #include "base/codec.h"
-#include "consensus/step.h"
+#include "consensus/engine.h"
 
 namespace holdfast::consensus {
 

@@ -1,5 +1,4 @@
-// Quorum arithmetic for all engines: how many votes are enough, and which value enough voters have
-// reached. Pure functions of numbers: the caller decides which votes count. No floating point.
+// The voters of an engine, and the quorums that they can form.
 #pragma once
 
 #include <algorithm>
@@ -10,9 +9,27 @@
 #include <vector>
 
 #include "base/check.h"
-#include "consensus/members.h"
+#include "base/number.h"
+#include "crypto/ed25519.h"
 
 namespace holdfast::consensus {
+
+struct Voter {
+    NodeId id;
+    uint64_t weight = 1;
+    crypto::NodePublicKey voting_key;
+    bool operator==(const Voter&) const = default;
+};
+
+/// The voters, as an engine sees them: identities, weights and voting keys; nothing of the ledger.
+struct Members {
+    uint64_t epoch = 0;         ///< counts changes of the set; never goes back
+    std::vector<Voter> voters;  ///< by ascending id, each id once
+    bool operator==(const Members&) const = default;
+};
+
+// Quorum arithmetic for all engines: how many votes are enough, and which value enough voters have
+// reached. Pure functions of numbers: the caller decides which votes count. No floating point.
 
 /// Large enough for sums of 64-bit weights, and for three times such sums.
 __extension__ using Weight = unsigned __int128;

@@ -3,7 +3,7 @@
 
 #include "base/codec.h"
 #include "base/number.h"
-#include "consensus/step.h"
+#include "consensus/engine.h"
 
 namespace holdfast::consensus {
 

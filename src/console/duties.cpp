@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "base/utc.h"
+#include "base/time.h"
 #include "console/format.h"
 #include "console/frame.h"
 #include "crypto/typed_address.h"

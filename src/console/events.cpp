@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "chain/members/recovery_restart.h"
+#include "chain/members/recovery.h"
 #include "console/format.h"
 
 namespace holdfast::console {

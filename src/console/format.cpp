@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "base/utc.h"
+#include "base/time.h"
 
 namespace holdfast::console {
 

@@ -11,7 +11,7 @@ export const root = new URL("..", import.meta.url).pathname;
 
 let unanswered = 0;
 
-/** A cookie holds 4 KiB, and a JWT can be longer. api/http/console_access.cpp joins the parts. */
+/** A cookie holds 4 KiB, and a JWT can be longer. api/http/access.cpp joins the parts. */
 const cookie_suffixes = ["", "2", "3", "4"];
 const cookie_length_max = 3500;
 

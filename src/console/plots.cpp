@@ -8,7 +8,7 @@
 
 #include <fmt/format.h>
 
-#include "base/utc.h"
+#include "base/time.h"
 #include "console/format.h"
 
 namespace holdfast::console {

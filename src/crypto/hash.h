@@ -23,4 +23,9 @@ class PrefixedSha256 {
     std::array<uint32_t, 28> state_{};  ///< OpenSSL's
 };
 
+/// Keccak-256 with a memory of its last results. Contracts find their slots by hashes of one or two
+/// words, and mostly by the same ones again: a token's transfer needs five, for two holders.
+/// The same result as `keccak256`. Each thread that calls it has a table of 550 KB.
+Hash32 keccak256_of_recent(ByteView data);
+
 }  // namespace holdfast::crypto

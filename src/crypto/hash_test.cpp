@@ -4,7 +4,6 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
-#include "crypto/recent_hashes.h"
 
 namespace holdfast::crypto {
 namespace {

@@ -1,15 +1,33 @@
 // Who signs for a node: a key in memory, or a device that never gives its key away. The code that
-// needs signatures sees only the public key.
+// needs signatures sees only the public key. The key also gives hashes that no other node can
+// compute.
 #pragma once
 
 #include <memory>
 #include <optional>
 #include <variant>
 
+#include "base/codec.h"
 #include "crypto/ed25519.h"
-#include "crypto/private_hash.h"
+#include "crypto/hash.h"
 
 namespace holdfast::crypto {
+
+/// Hashes that only this node can compute.
+class PrivateHash {
+  public:
+    explicit PrivateHash(const NodeSeed& secret) : secret_(secret) {}
+    [[nodiscard]] Hash32 operator()(std::string_view purpose, ByteView words) const {
+        ByteWriter all;
+        all.text(purpose);
+        all.fixed(secret_);
+        all.raw(words);
+        return sha256(all.take());
+    }
+
+  private:
+    NodeSeed secret_;
+};
 
 /// A voting key in a device. Thread-safe. A call may take seconds.
 class VotingDevice {

@@ -96,7 +96,7 @@ class Chain {
         uint64_t interval_s = 0;
         bool begins_later = false;  ///< the interval also passes before the first
     };
-    /// In memory, most of many empty blocks take no space: see empty_blocks.h. Listeners hear of
+    /// In memory, most of many empty blocks take no space: see locked_store.h. Listeners hear of
     /// the blocks with transactions and of the last: thousands of empty blocks would only fill
     /// their queues. Errors: errc::time_too_late, before the first.
     Status mine_many(const BlockSeries& several);

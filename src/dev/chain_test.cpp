@@ -1,5 +1,5 @@
 // The ledger of a network of one: time, state and snapshots.
-#include "chain/transactions/unsigned_transaction.h"
+#include "chain/transactions/transaction.h"
 #include "crypto/hash.h"
 #include "dev/testing/test_chain.h"
 #include "ledger/simulate/replay.h"

@@ -166,7 +166,7 @@ std::string error_text(const stack_trace::CustomError& error, ByteView output) {
     return fmt::format("{}({})", error.name, values);
 }
 
-void ConsoleTracer::begin_transaction(ledger::Host& host) {
+void ConsoleTracer::begin_transaction(evm::Host& host) {
     if (lines) lines->begin_transaction(host);
 }
 

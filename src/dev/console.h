@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "dev/stack_trace/tracer.h"
+#include "dev/stack_trace/failure_tracer.h"
 
 namespace holdfast::dev {
 
@@ -29,7 +29,7 @@ class ConsoleTracer final : public evm::Tracer {
     /// Also finds the lines where it fails, which takes more time.
     explicit ConsoleTracer(const stack_trace::Compilations& compilations) : lines(compilations) {}
 
-    void begin_transaction(ledger::Host& host) override;
+    void begin_transaction(evm::Host& host) override;
     void begin_call(const evm::Message& message) override;
     void end_call(const evm::Result& result) override;
     [[nodiscard]] bool follows_steps() const override { return lines.has_value(); }

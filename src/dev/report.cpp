@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "api/wire/revert_reason.h"
+#include "api/wire/rpc_error.h"
 #include "base/saved_text.h"
 #include "base/shown_text.h"
 #include "chain/transactions/contract_address.h"

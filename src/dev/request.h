@@ -63,7 +63,7 @@ RpcResult load_state(const Request& request);
 RpcResult roll_back(const Request& request);
 RpcResult reorganize(const Request& request);
 
-// token_methods.cpp
+// state_methods.cpp
 RpcResult set_token_balance(const Request& request);
 RpcResult set_token_allowance(const Request& request);
 

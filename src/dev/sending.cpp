@@ -6,9 +6,9 @@
 #include "api/wire/eth_values.h"
 #include "api/wire/json.h"
 #include "api/wire/params_scalar.h"
-#include "chain/members/operator_approval.h"
+#include "chain/members/approval.h"
 #include "dev/request.h"
-#include "dev/typed_data.h"
+#include "dev/wallet.h"
 #include "ledger/simulate/replay.h"
 
 namespace holdfast::dev {

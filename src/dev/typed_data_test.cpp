@@ -1,9 +1,9 @@
 // Structured data from the standard, and some that would cost too much.
-#include "dev/typed_data.h"
-
 #include <boost/json.hpp>
 #include <fmt/format.h>
 #include <gtest/gtest.h>
+
+#include "dev/wallet.h"
 
 namespace holdfast::dev::testing {
 namespace {

@@ -1,11 +1,15 @@
-// Accounts that can send without a signature: those whose keys are here, and those that a client
-// impersonates. The keys are publicly known, so nothing else may use this.
+// Signing for developers: the accounts that can send, and the digests of structured data.
 #pragma once
 
+#include <expected>
 #include <map>
 #include <set>
+#include <string>
 #include <vector>
 
+#include <boost/json/fwd.hpp>
+
+#include "base/bytes.h"
 #include "chain/transactions/transaction.h"
 
 namespace holdfast::dev {
@@ -19,6 +23,8 @@ struct Account {
     crypto::SecretKey key;
 };
 
+/// Accounts that can send without a signature: those whose keys are here, and those that a client
+/// impersonates. The keys are publicly known, so nothing else may use this.
 class Wallet {
   public:
     explicit Wallet(std::vector<Account> accounts) : accounts_(std::move(accounts)) {}
@@ -44,5 +50,9 @@ class Wallet {
     std::vector<Account> accounts_;
     std::set<Address> impersonated_;
 };
+
+/// The digest that a wallet signs for structured data. [EIP-712]
+/// The digest of {types, primaryType, domain, message}. Errors: text for the user.
+std::expected<Hash32, std::string> typed_data_digest(const boost::json::value& data);
 
 }  // namespace holdfast::dev

@@ -9,7 +9,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "base/utc.h"
+#include "base/time.h"
 #include "chain/members/tolerance.h"
 #include "diagnosis/diagnosis.h"
 #include "ledger/recovery/recoveries.h"

@@ -1,15 +1,16 @@
-// Encodes and decodes blocks and headers of all forks.
+// Blocks and receipts of Ethereum as RLP, each in the form of its fork.
 #include "ethereum/block.h"
 
 #include "base/codec.h"
 #include "chain/errors.h"
-#include "chain/receipt.h"
 #include "chain/rlp.h"
 #include "crypto/hash.h"
 #include "ethereum/errors.h"
 
 namespace holdfast::ethereum {
 namespace {
+
+// Encodes and decodes blocks and headers of all forks.
 
 using chain::Revision;
 namespace rlp = chain::rlp;
@@ -221,6 +222,31 @@ std::optional<size_t> list_bytes(ByteView beginning) {
         length = length << 8 | byte;
     // A length that no computer can hold must not wrap into a small one.
     return 1 + length_bytes + std::min<uint64_t>(length, UINT32_MAX);
+}
+
+// Only the first field differs.
+
+Bytes encode_receipt(const chain::Receipt& receipt, const Hash32* root) {
+    Bytes bytes = chain::encode_receipt(receipt);
+    if (root == nullptr) return bytes;
+    chain::rlp::Decoder in(bytes);
+    chain::rlp::Decoder fields = in.list();
+    fields.item();
+    chain::rlp::Encoder out(bytes.size() + Hash32::size_bytes);
+    out.begin_list();
+    out.fixed(*root);
+    while (!fields.at_end()) out.raw(fields.item());
+    out.end_list();
+    return out.take();
+}
+
+Hash32 receipts_root(const std::vector<chain::Receipt>& receipts,
+                     const std::vector<Hash32>& roots) {
+    std::vector<Bytes> items;
+    items.reserve(receipts.size());
+    for (size_t i = 0; i < receipts.size(); ++i)
+        items.push_back(encode_receipt(receipts[i], i < roots.size() ? &roots[i] : nullptr));
+    return chain::ordered_root(items);
 }
 
 }  // namespace holdfast::ethereum

@@ -1,11 +1,11 @@
-// A block of Ethereum as RLP. Its header is read into ours: fields that its fork did not have are
-// zero. What ours have no place for is kept apart. [YP §4.4, EIP-4895]
+// Blocks and receipts of Ethereum as RLP, each in the form of its fork.
 #pragma once
 
 #include <optional>
 #include <vector>
 
 #include "chain/block.h"
+#include "chain/receipt.h"
 
 namespace holdfast::ethereum {
 
@@ -31,6 +31,8 @@ struct BlockExtras {
     bool operator==(const BlockExtras&) const = default;
 };
 
+/// A block of Ethereum as RLP. Its header is read into ours: fields that its fork did not have are
+/// zero. What ours have no place for is kept apart. [YP §4.4, EIP-4895]
 struct Block {
     chain::Header header;
     Hash32 hash;
@@ -62,5 +64,12 @@ std::optional<BlockExtras> decode_rest(ByteView bytes);
 
 /// The length of the list that starts like this; nine bytes of it are enough. Null: it is no list.
 std::optional<size_t> list_bytes(ByteView beginning);
+
+// Receipts in the form of their fork: before Byzantium, each had a state root. [EIP-658]
+
+/// With `root`, the state after the transaction, instead of its success, if given.
+Bytes encode_receipt(const chain::Receipt& receipt, const Hash32* root);
+/// `roots`: the state after each transaction, or nothing.
+Hash32 receipts_root(const std::vector<chain::Receipt>& receipts, const std::vector<Hash32>& roots);
 
 }  // namespace holdfast::ethereum

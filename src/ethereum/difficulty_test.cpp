@@ -1,9 +1,8 @@
 // The difficulty of each fork, with the Ethereum project's own tests if they are here.
-#include "ethereum/difficulty.h"
-
 #include <gtest/gtest.h>
 
 #include "chain/testing/test_vectors.h"
+#include "ethereum/forks.h"
 #include "ethereum/genesis_file.h"
 
 namespace holdfast::ethereum {

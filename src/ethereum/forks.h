@@ -1,4 +1,4 @@
-// Ethereum's hard forks in one chain: by block number up to the merge, by time after it.
+// The rules of Ethereum's blocks: its hard forks, and the work that a block needs before the merge.
 #pragma once
 
 #include <array>
@@ -24,6 +24,7 @@ struct Fork {
     bool operator==(const Fork&) const = default;
 };
 
+/// Ethereum's hard forks in one chain: by block number up to the merge, by time after it.
 struct Forks {
     uint64_t chain_id = 0;
     std::vector<Fork> by_number, by_time;  ///< ascending
@@ -51,5 +52,21 @@ U256 blob_base_fee(uint64_t excess_blob_gas, const BlobRules& rules);
 uint64_t next_excess_blob_gas(const chain::Header& parent, const Fork& fork);
 /// The base fee of the block after `parent`, whose rules were `before`. [EIP-1559]
 U256 next_base_fee(const chain::Header& parent, const Fork& before);
+
+// How much work a block needs before the merge. It follows from the block before it. [YP §4.4.4]
+
+/// Since block `since`, the difficulty bomb counts from `blocks` later. [EIP-649]
+struct BombDelay {
+    uint64_t since = 0, blocks = 0;
+};
+
+struct WorkRules {
+    std::vector<BombDelay> delays;        ///< in the order of their forks
+    std::optional<U256> same_difficulty;  ///< of all blocks, in some private networks
+};
+
+/// The difficulty of the block after `parent`, at this time and by the rules of its revision.
+U256 next_difficulty(const chain::Header& parent, uint64_t timestamp, chain::Revision revision,
+                     const WorkRules& rules);
 
 }  // namespace holdfast::ethereum

@@ -4,7 +4,6 @@
 #include <map>
 
 #include "chain/genesis/genesis.h"
-#include "ethereum/difficulty.h"
 #include "ethereum/forks.h"
 
 namespace holdfast::ethereum {

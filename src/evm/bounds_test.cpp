@@ -4,7 +4,6 @@
 #include <malloc.h>
 
 #include "crypto/hash.h"
-#include "crypto/recent_hashes.h"
 #include "evm/arithmetic.h"
 #include "evm/execution.h"
 #include "evm/testing/forwarding_host_test.h"

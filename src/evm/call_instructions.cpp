@@ -1,5 +1,5 @@
 // CALL and its kin, CREATE and CREATE2, and SELFDESTRUCT: what they cost and what they ask for.
-#include "chain/delegation.h"
+#include "chain/account.h"
 #include "evm/arithmetic.h"
 #include "evm/memory.h"
 #include "evm/rare_instructions.h"

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "chain/account.h"
-#include "chain/delegation.h"
 #include "chain/transactions/contract_address.h"
 #include "evm/arithmetic.h"
 

@@ -3,7 +3,7 @@
 
 #include <type_traits>
 
-#include "base/u256_modulo.h"
+#include "base/u256.h"
 #include "evm/arithmetic.h"
 #include "evm/execution.h"
 #include "evm/opcode.h"

@@ -3,8 +3,8 @@
 
 #include <utility>
 
-#include "base/u256_modulo.h"
-#include "crypto/recent_hashes.h"
+#include "base/u256.h"
+#include "crypto/hash.h"
 #include "evm/arithmetic.h"
 #include "evm/memory.h"
 

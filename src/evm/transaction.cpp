@@ -3,7 +3,7 @@
 
 #include <limits>
 
-#include "chain/delegation.h"
+#include "chain/account.h"
 
 namespace holdfast::evm {
 namespace {

@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 
 #include "api/wire/params_scalar.h"
-#include "chain/delegation.h"
+#include "chain/account.h"
 #include "rpc_client/decode.h"
 
 namespace holdfast::gateway {

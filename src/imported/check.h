@@ -2,7 +2,6 @@
 #pragma once
 
 #include "ethereum/block.h"
-#include "ethereum/difficulty.h"
 #include "ethereum/errors.h"
 #include "ethereum/forks.h"
 #include "ledger/ledger_view.h"

@@ -2,7 +2,7 @@
 #include "imported/execution.h"
 
 #include "base/check.h"
-#include "chain/transactions/recover_transactions.h"
+#include "chain/transactions/transaction.h"
 #include "imported/check.h"
 #include "ledger/simulate/commit_state.h"
 #include "ledger/simulate/ethereum_rules.h"

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "env/memory_store.h"
-#include "ethereum/receipts.h"
+#include "ethereum/block.h"
 #include "imported/check.h"
 #include "imported/execution.h"
 #include "ledger/history/block_records.h"

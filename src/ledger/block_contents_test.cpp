@@ -1,12 +1,11 @@
 // Roots and blooms that workers compute in ranges, against those of each item alone.
-#include "ledger/block_contents.h"
-
 #include <gtest/gtest.h>
 
 #include "base/testing/test_workers.h"
 #include "chain/hidden_logs.h"
 #include "chain/trie/trie.h"
 #include "crypto/hash.h"
+#include "ledger/block_runner.h"
 
 namespace holdfast::ledger {
 namespace {

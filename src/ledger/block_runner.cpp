@@ -6,7 +6,9 @@
 #include "base/check.h"
 #include "base/portion.h"
 #include "base/sometimes.h"
-#include "chain/block_gas.h"
+#include "chain/block.h"
+#include "chain/hidden_logs.h"
+#include "chain/trie/trie.h"
 #include "crypto/hash.h"
 #include "ledger/contracts/block_hashes.h"
 #include "ledger/contracts/members/validators.h"
@@ -15,6 +17,7 @@
 #include "ledger/contracts/staking/staking.h"
 #include "ledger/contracts/staking/staking_store.h"
 #include "ledger/dev_state.h"
+#include "ledger/history/block_records.h"
 #include "ledger/state/store_layout.h"
 #include "ledger/transition.h"
 
@@ -235,6 +238,34 @@ void BlockRunner::advance(const OrderedPayload& payload, BlockRun& run) {
         chain::next_base_fee(run.executed.block.header, rules_->genesis.fees, rules_->rules.set);
     newest_.issued += run.issued;
     if (run.executed.members_changed) newest_.members = run.executed.members;
+}
+
+// The two roots and the records do not depend on each other: stored receipts have no blooms.
+
+namespace {
+
+void seal_receipts(chain::Block& block, std::vector<chain::Receipt>& receipts, bool hides_logs,
+                   Workers& workers) {
+    block.header.logs_bloom = chain::set_blooms(receipts, workers);
+    if (hides_logs && !receipts.empty())
+        chain::hide_logs(block.header, block.transactions, receipts, workers);
+    else
+        block.header.receipts_root = chain::receipts_root(receipts, workers);
+}
+
+}  // namespace
+
+void seal_contents(chain::Block& block, std::vector<chain::Receipt>& receipts, bool hides_logs,
+                   env::Batch& batch, Workers& workers) {
+    Workers& sharing = chain::is_worth_sharing(receipts.size()) ? workers : no_workers();
+    sharing.for_each(3, [&](size_t part) {
+        if (part == 0)
+            seal_receipts(block, receipts, hides_logs, sharing);
+        else if (part == 1)
+            block.header.transactions_root = chain::transactions_root(block.transactions, sharing);
+        else
+            put_contents(batch, block, receipts);
+    });
 }
 
 }  // namespace holdfast::ledger

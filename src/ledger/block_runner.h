@@ -3,6 +3,9 @@
 // that it knows of the ledger is in a RunBase: it shares nothing with the thread that seals.
 #pragma once
 
+#include "base/workers.h"
+#include "chain/receipt.h"
+#include "env/state_store.h"
 #include "evm/code.h"
 #include "ledger/ledger.h"
 #include "ledger/state/live_state.h"
@@ -99,5 +102,12 @@ chain::Header blank_header(const chain::Genesis& genesis);
 void set_parent(chain::Header& header, const Hash32& parent);
 /// For a SeededHasher.
 uint64_t seed_from(const Hash32& hash);
+
+/// The part of a block's seal that depends on its transactions and receipts, and not on the state.
+/// Sets the blooms of the receipts. In the header, sets the bloom and the roots of transactions and
+/// receipts, and reads only the number. Appends the records that do not need the block's hash.
+/// `hides_logs`: see chain::hide_logs.
+void seal_contents(chain::Block& block, std::vector<chain::Receipt>& receipts, bool hides_logs,
+                   env::Batch& batch, Workers& workers);
 
 }  // namespace holdfast::ledger

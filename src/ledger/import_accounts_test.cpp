@@ -1,6 +1,5 @@
 // A ledger that starts with imported accounts is as valid as one whose genesis lists them.
-#include "ledger/import_accounts.h"
-
+#include "ledger/first_state.h"
 #include "ledger/testing/test_chain.h"
 
 namespace holdfast::ledger {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/workers.h"
-#include "chain/account_funds.h"
+#include "chain/account.h"
 #include "chain/block.h"
 #include "chain/genesis/genesis.h"
 #include "chain/members/member_history.h"
@@ -80,7 +80,7 @@ class Ledger {
   public:
     ~Ledger();
     /// Writes block 0 and the genesis state into an empty store, or next to accounts that were
-    /// imported there (import_accounts.h). Errors: errc::already_exists, errc::no_import,
+    /// imported there (first_state.h). Errors: errc::already_exists, errc::no_import,
     /// chain::errc::genesis_invalid (the supply overflows, or the alloc uses the address of a
     /// native contract).
     static Status create(env::StateStore& store, const chain::Genesis& genesis);

@@ -3,7 +3,6 @@
 
 #include "chain/trie/trie.h"
 #include "crypto/hash.h"
-#include "crypto/recent_hashes.h"
 #include "ledger/dev_state.h"
 #include "ledger/forked_ledger.h"
 #include "ledger/history/block_records.h"

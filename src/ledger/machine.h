@@ -3,6 +3,7 @@
 
 #include "evm/execution.h"
 #include "ledger/ledger_view.h"
+#include "ledger/state/host.h"
 #include "ledger/state/rules.h"
 
 namespace holdfast::ledger {

@@ -3,7 +3,6 @@
 
 #include "base/check.h"
 #include "base/sometimes.h"
-#include "ledger/block_contents.h"
 #include "ledger/block_runner.h"
 #include "ledger/contracts/block_hashes.h"
 #include "ledger/contracts/governance/parameters.h"

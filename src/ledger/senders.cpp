@@ -1,11 +1,11 @@
 // Checks against the head when a transaction arrives, and against the state when it is executed.
 #include "ledger/senders.h"
 
-#include "chain/members/operator_approval.h"
+#include "chain/members/approval.h"
 #include "ledger/contracts/links/homes.h"
 #include "ledger/contracts/stamp.h"
 #include "ledger/ledger.h"
-#include "ledger/rules/rules_at.h"
+#include "ledger/rules/rules_vote.h"
 #include "ledger/validators_slots.h"
 
 namespace holdfast::ledger {

@@ -4,9 +4,9 @@
 #include <fmt/format.h>
 
 #include "base/check.h"
-#include "chain/delegation.h"
+#include "chain/account.h"
 #include "chain/errors.h"
-#include "chain/transactions/unsigned_transaction.h"
+#include "chain/transactions/transaction.h"
 #include "ethereum/forks.h"
 #include "evm/transaction.h"
 #include "ledger/contracts/block_hashes.h"

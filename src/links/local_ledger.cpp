@@ -8,7 +8,6 @@
 #include "ledger/contracts/links/links.h"
 #include "ledger/ledger.h"
 #include "ledger/queries/link_proof.h"
-#include "ledger/queries/pow_link_proof.h"
 #include "ledger/recovery/recoveries.h"
 #include "ledger/rules/rules_vote.h"
 #include "ledger/simulate/simulate.h"

@@ -1,9 +1,14 @@
-// Which blocks have which logs and concern which accounts, in files next to the ledger's store.
+// Which blocks have which logs and concern which accounts, in files next to the ledger's store. A
+// thread extends this index as the ledger grows.
 #pragma once
 
+#include <condition_variable>
+#include <functional>
 #include <map>
+#include <thread>
 
 #include "api/service/log_locator.h"
+#include "base/log.h"
 #include "base/mutex.h"
 #include "ledger/ledger_view.h"
 #include "ledger/queries/account_history.h"
@@ -50,6 +55,24 @@ class LogIndex final : public api::LogLocator, public ledger::AccountIndex {
     const Limits limits_;
     mutable Mutex mutex_;
     std::map<Height, SectionPtr> sections_ GUARDED_BY(mutex_);  ///< by their first block
+};
+
+/// Extends the index as the ledger grows, on a thread of lower priority than all others.
+class Follower {
+  public:
+    /// `read` returns the present ledger, on any thread. `index` and `read` outlive this.
+    Follower(LogIndex& index, std::function<ledger::LedgerView()> read, Logger logger);
+
+  private:
+    void run(const std::stop_token& stop);
+    Status follow(const std::stop_token& stop);
+
+    LogIndex& index_;
+    std::function<ledger::LedgerView()> read_;
+    Logger logger_;
+    Mutex mutex_;  ///< guards nothing: a wait needs one
+    std::condition_variable_any waiting_;
+    std::jthread thread_;  ///< ends before the rest of this
 };
 
 }  // namespace holdfast::log_index

@@ -4,7 +4,7 @@
 #include <fmt/format.h>
 
 #include "base/u256.h"
-#include "chain/genesis/term_limits.h"
+#include "chain/genesis/terms.h"
 #include "mempool/mempool.h"
 
 namespace holdfast::mempool {

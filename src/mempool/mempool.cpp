@@ -1,8 +1,11 @@
-// The interface for the node.
+// The interface for the node, and which transactions to propose next.
 #include "mempool/mempool.h"
 
 #include <bit>
 #include <cstring>
+#include <queue>
+
+#include <boost/unordered/unordered_flat_set.hpp>
 
 #include "mempool/pool.h"
 
@@ -225,6 +228,102 @@ size_t Mempool::size_bytes() const {
 
 size_t Mempool::ready() const {
     return impl_->ready;
+}
+
+// Which transactions are ready follows from each sender's next nonce, which the pool knows.
+
+BySender by_sender(const Mempool& pool) {
+    BySender result;
+    uint64_t next_nonce = 0;
+    for (TransactionPtr& transaction : pool.all()) {
+        const Address& sender = transaction->sender;
+        if (result.empty() || result.back().transactions.front()->sender != sender) {
+            result.emplace_back();
+            next_nonce = pool.next_nonce(sender);
+        }
+        // The next nonce is that after everything in sequence.
+        if (transaction->transaction.nonce < next_nonce) ++result.back().ready;
+        result.back().transactions.push_back(std::move(transaction));
+    }
+    return result;
+}
+
+// Which transactions to propose next.
+
+namespace {
+
+/// A sender's next executable entry in the queue.
+struct Candidate {
+    U256 pays;           ///< tip at this base fee
+    uint64_t taken = 0;  ///< entries of its sender before it: at equal tips, senders take turns
+    uint64_t sequence = 0;
+    const Sender* sender = nullptr;
+    std::map<uint64_t, Entry>::const_iterator entry;
+};
+
+bool better(const Candidate& a, const Candidate& b) {
+    if (const auto order = a.pays <=> b.pays; order != 0) return order > 0;
+    if (a.taken != b.taken) return a.taken < b.taken;
+    return a.sequence < b.sequence;
+}
+struct BestOnTop {
+    bool operator()(const Candidate& a, const Candidate& b) const { return better(b, a); }
+};
+
+/// Null if the cap does not cover the base fee.
+std::optional<Candidate> candidate(const Sender& sender,
+                                   std::map<uint64_t, Entry>::const_iterator at, uint64_t taken,
+                                   const U256& base_fee) {
+    const Entry& entry = at->second;
+    const auto above = checked_sub(entry.cap(), base_fee);
+    if (!above) return std::nullopt;
+    return Candidate{.pays = std::min(*above, entry.tip()),
+                     .taken = taken,
+                     .sequence = entry.sequence,
+                     .sender = &sender,
+                     .entry = at};
+}
+
+}  // namespace
+
+void Mempool::Impl::walk(std::span<const Hash32> excluded,
+                         const std::function<Step(const Entry&)>& visit) const {
+    const boost::unordered_flat_set<Hash32, SeededHasher> left_out(
+        excluded.begin(), excluded.end(), 2 * excluded.size(), SeededHasher{limits.table_seed});
+    std::priority_queue<Candidate, std::vector<Candidate>, BestOnTop> queue;
+    auto full = full_tip_heads.begin();
+    auto limited = limited_heads.begin();
+    // The queue always has the best unvisited head of each kind, and the successors of the visited
+    // ones. So its top is the best of all.
+    const auto push_head = [&](auto& next, const auto& heads) {
+        if (next == heads.end()) return;
+        const Sender& sender = *next->sender;
+        ++next;
+        if (auto head = candidate(sender, sender.entries.begin(), 0, base_fee)) queue.push(*head);
+    };
+    push_head(full, full_tip_heads);
+    push_head(limited, limited_heads);
+    while (!queue.empty()) {
+        const Candidate top = queue.top();
+        queue.pop();
+        if (top.entry == top.sender->entries.begin()) {
+            if (top.sender->head_limited) {
+                push_head(limited, limited_heads);
+            } else {
+                push_head(full, full_tip_heads);
+            }
+        }
+        uint64_t taken = top.taken;
+        if (!left_out.contains(top.entry->second.transaction->hash)) {
+            const Step step = visit(top.entry->second);
+            if (step == Step::stop) return;
+            if (step == Step::skip_sender) continue;
+            ++taken;
+        }
+        const auto next = std::next(top.entry);
+        if (next == top.sender->entries.end() || next->first != top.entry->first + 1) continue;
+        if (auto successor = candidate(*top.sender, next, taken, base_fee)) queue.push(*successor);
+    }
 }
 
 }  // namespace holdfast::mempool

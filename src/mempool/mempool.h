@@ -13,7 +13,6 @@
 #include <vector>
 
 #include "chain/account.h"
-#include "chain/account_funds.h"
 #include "chain/block.h"
 
 namespace holdfast::mempool {
@@ -125,5 +124,11 @@ class Mempool {
     struct Impl;
     std::shared_ptr<Impl> impl_;
 };
+
+// The whole pool, grouped by sender, for display.
+
+/// All senders with pooled transactions, in the order of their addresses.
+using BySender = std::vector<Mempool::SenderQueue>;
+BySender by_sender(const Mempool& pool);
 
 }  // namespace holdfast::mempool

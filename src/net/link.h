@@ -13,7 +13,7 @@
 
 #include <boost/asio/io_context.hpp>
 
-#include "base/log_gate.h"
+#include "base/log.h"
 #include "base/retry.h"
 #include "net/connection.h"
 #include "net/detours.h"

@@ -2,9 +2,9 @@
 #include "node/intake.h"
 
 #include "base/portion.h"
-#include "chain/block_gas.h"
+#include "chain/block.h"
 #include "chain/errors.h"
-#include "chain/transactions/recover_transactions.h"
+#include "chain/transactions/transaction.h"
 #include "crypto/batch.h"
 #include "ledger/contracts/links/homes.h"
 #include "ledger/contracts/stamp.h"

@@ -1,5 +1,5 @@
 // Whole nodes on a ledger whose blocks may have the most bytes, or any amount of gas.
-#include "chain/block_gas.h"
+#include "chain/block.h"
 #include "env/limits.h"
 #include "node/testing/cluster_test.h"
 

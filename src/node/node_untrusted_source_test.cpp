@@ -1,5 +1,5 @@
 // Nodes that catch up where some of those they ask may lie.
-#include "chain/members/operator_approval.h"
+#include "chain/members/approval.h"
 #include "ledger/history/certificates.h"
 #include "ledger/recovery/recoveries.h"
 #include "node/testing/cluster_test.h"

@@ -4,7 +4,7 @@
 
 #include "base/portion.h"
 #include "chain/genesis/terms.h"
-#include "chain/transactions/recover_transactions.h"
+#include "chain/transactions/transaction.h"
 #include "crypto/batch.h"
 
 namespace holdfast::node {

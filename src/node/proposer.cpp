@@ -4,7 +4,7 @@
 #include <fmt/format.h>
 
 #include "base/check.h"
-#include "chain/block_gas.h"
+#include "chain/block.h"
 #include "chain/errors.h"
 #include "ledger/rules/rules_vote.h"
 

@@ -1,7 +1,7 @@
 // Reading senders from one snapshot, and bringing them up to date.
 #include "node/sender_reads.h"
 
-#include "ledger/snapshot/installing.h"
+#include "ledger/snapshot/snapshot.h"
 
 namespace holdfast::node {
 

@@ -6,7 +6,7 @@
 #include <span>
 #include <vector>
 
-#include "chain/account_funds.h"
+#include "chain/account.h"
 #include "ledger/ledger.h"
 
 namespace holdfast::node {

@@ -1,7 +1,8 @@
-// Unknown members of both documents are ignored, as their standards demand.
+// An issuer of tokens: what it publishes, and when its keys are fetched again.
 #include "oidc/issuer.h"
 
 #include <algorithm>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -10,6 +11,8 @@
 #include "oidc/text.h"
 
 namespace holdfast::oidc {
+
+// Unknown members of both documents are ignored, as their standards demand.
 
 Result<KeySet> parse_key_set(std::string_view document) {
     const auto set = parse_object(TRY(saved_text(document, errc::keys_unusable)));
@@ -53,6 +56,32 @@ Result<std::string> keys_url_in(std::string_view metadata, std::string_view issu
         return fail(errc::keys_unusable,
                     fmt::format("its jwks_uri {} is not a URL with https", excerpt(url)));
     return std::string(url);
+}
+
+// A regular fetch starts no pause: a key that appears just after it is still accepted at once.
+
+std::shared_ptr<const KeySet> KeyCache::keys(Instant now) const {
+    return now - fetched_at_ < age_max ? keys_ : nullptr;
+}
+
+Instant KeyCache::next_fetch() const {
+    return is_requested_ ? std::min(next_regular_, next_requested_) : next_regular_;
+}
+
+void KeyCache::start_fetch(Instant now) {
+    if (std::exchange(is_requested_, false)) next_requested_ = now + times_.pause;
+    is_running_ = true;
+}
+
+bool KeyCache::end_fetch(Instant now, const Result<KeySet>& fetched) {
+    is_running_ = false;
+    has_failed_ = !fetched;
+    next_regular_ = now + (fetched ? times_.regular : times_.pause);
+    if (!fetched) return false;
+    fetched_at_ = now;
+    if (keys_ != nullptr && *keys_ == *fetched) return false;
+    keys_ = std::make_shared<const KeySet>(*fetched);
+    return true;
 }
 
 }  // namespace holdfast::oidc

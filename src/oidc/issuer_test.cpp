@@ -3,7 +3,6 @@
 
 #include <gtest/gtest.h>
 
-#include "oidc/key_cache.h"
 #include "oidc/testing/test_tokens.h"
 
 namespace holdfast::oidc::testing {

@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "base/utc.h"
+#include "base/time.h"
 #include "oidc/text.h"
 
 namespace holdfast::oidc {

@@ -10,7 +10,6 @@
 
 #include "crypto/curve_points.h"
 #include "crypto/hash.h"
-#include "pkcs11/module.h"
 #include "pkcs11/session.h"
 
 namespace holdfast::pkcs11 {

@@ -3,7 +3,6 @@
 
 #include <gtest/gtest.h>
 
-#include "api/wire/errors.h"
 #include "api/wire/rpc_error.h"
 #include "mempool/mempool.h"
 #include "rpc_client/batch_size.h"

@@ -2,7 +2,6 @@
 // proxies, of geth and similar programs, and the few that released nodes copy from geth.
 #include "rpc_client/errors.h"
 
-#include "api/wire/errors.h"
 #include "api/wire/rpc_error.h"
 #include "mempool/mempool.h"
 

@@ -11,8 +11,8 @@
 
 #include "base/check.h"
 #include "base/saved_text.h"
-#include "storage/ca_locations.h"
 #include "storage/files.h"
+#include "storage/http_client.h"
 #include "storage/posix.h"
 
 namespace holdfast::rpc_client {

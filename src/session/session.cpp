@@ -97,13 +97,14 @@ Status Session::on_frame(Instant now, ByteView body, Output& out) {
     const Frame frame = TRY(read_frame(body));
     const bool greeting = state_ == State::greeting;
     if (const auto* hello = std::get_if<Hello>(&frame))
-        return greeting ? on_hello(*hello, out) : fail(errc::unexpected, "a second hello");
+        return greeting ? on_hello(*hello, out) : fail(errc::out_of_place, "a second hello");
     if (const auto* notice = std::get_if<RecoveryNotice>(&frame)) {
-        if (!greeting || peer_recoveries_) return fail(errc::unexpected, "a greeting out of place");
+        if (!greeting || peer_recoveries_)
+            return fail(errc::out_of_place, "a greeting out of place");
         peer_recoveries_ = make_buffer(to_bytes(notice->recoveries));
         return {};
     }
-    if (greeting) return fail(errc::unexpected, "a frame before the hello");
+    if (greeting) return fail(errc::out_of_place, "a frame before the hello");
     return std::visit(
         Overload{[](const Hello&) { return Status{}; },
                  [](const RecoveryNotice&) { return Status{}; },
@@ -156,7 +157,7 @@ Status Session::on_hello(const Hello& hello, Output& out) {
         // Also if the peer does not know this node: then it lost the hello and all that followed.
         // It cannot have less than it acknowledged before, because that is no longer kept.
         if (got < acked_)
-            return fail(errc::unexpected,
+            return fail(errc::out_of_place,
                         fmt::format("got {} of which {} were acknowledged", got, acked_));
         TRY(on_ack(got));
     } else {
@@ -203,7 +204,7 @@ Status Session::on_ack(uint64_t upto) {
     if (upto < acked_) return {};
     const uint64_t count = upto - acked_;
     if (count > unacked_.size())
-        return fail(errc::unexpected,
+        return fail(errc::out_of_place,
                     fmt::format("acknowledges {}, sent were {}", upto, acked_ + unacked_.size()));
     for (uint64_t i = 0; i < count; ++i) {
         release(unacked_.front());
@@ -229,7 +230,7 @@ Status Session::on_fragment(Instant now, const Fragment& fragment, Output& out) 
     // it saw another incarnation of this node in between.
     if (fragment.first) assembly.reset();
     if (!fragment.first && !assembly)
-        return fail(errc::unexpected, "the rest of a message without its beginning");
+        return fail(errc::out_of_place, "the rest of a message without its beginning");
     if (assembly && assembly->size() + fragment.payload.size() > message_bytes_max)
         return fail(errc::frame_too_large, "a message over the limit");
     peer_->received = fragment.sequence;

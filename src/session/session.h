@@ -25,8 +25,8 @@ inline constexpr Errc other_recovery{"session.other_recovery"};
 inline constexpr Errc wrong_peer{"session.wrong_peer"};      ///< claims another node's id
 inline constexpr Errc own_identity{"session.own_identity"};  ///< this node's id and key, elsewhere
 inline constexpr Errc sequence_gap{
-    "session.sequence_gap"};                             ///< a skipped number: the peer is faulty
-inline constexpr Errc unexpected{"session.unexpected"};  ///< a frame at the wrong time
+    "session.sequence_gap"};                               ///< a skipped number: the peer is faulty
+inline constexpr Errc out_of_place{"session.unexpected"};  ///< a frame at the wrong time
 /// A hello of an incarnation that a newer one has replaced: a late connection of an ended process,
 /// or a second copy of the peer.
 inline constexpr Errc stale_incarnation{"session.stale_incarnation"};

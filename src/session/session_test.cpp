@@ -139,10 +139,10 @@ TEST_F(SessionTest, each_wrong_hello_is_refused_by_name) {
 
 TEST_F(SessionTest, frames_out_of_place_are_refused) {
     (void)one.connected(now);
-    EXPECT_EQ(give_to_one(encoded(fragment(1))), errc::unexpected) << "before the hello";
+    EXPECT_EQ(give_to_one(encoded(fragment(1))), errc::out_of_place) << "before the hello";
     (void)one.connected(now);
     EXPECT_EQ(give_to_one(encoded(hello_of_two())), Errc{"open"});
-    EXPECT_EQ(give_to_one(encoded(hello_of_two())), errc::unexpected) << "a second hello";
+    EXPECT_EQ(give_to_one(encoded(hello_of_two())), errc::out_of_place) << "a second hello";
     EXPECT_FALSE(one.is_connected());
     EXPECT_TRUE(feed(one, encoded(fragment(1))).messages.empty()) << "after the close";
 }
@@ -199,11 +199,11 @@ TEST_F(SessionTest, a_repeated_number_is_not_delivered_again) {
 
 TEST_F(SessionTest, acknowledging_what_was_never_sent_ends_the_connection) {
     connect();
-    EXPECT_EQ(give_to_one(encoded(Ack{1})), errc::unexpected);
+    EXPECT_EQ(give_to_one(encoded(Ack{1})), errc::out_of_place);
     Hello hello = hello_of_two();
     hello.resume = Hello::Resume{.incarnation = 11, .received = 1};
     (void)one.connected(now);
-    EXPECT_EQ(give_to_one(encoded(hello)), errc::unexpected);
+    EXPECT_EQ(give_to_one(encoded(hello)), errc::out_of_place);
 }
 
 TEST_F(SessionTest, taking_back_an_acknowledgement_ends_the_connection) {
@@ -214,7 +214,7 @@ TEST_F(SessionTest, taking_back_an_acknowledgement_ends_the_connection) {
     Hello hello = hello_of_two();
     hello.resume = Hello::Resume{.incarnation = 11, .received = 0};
     (void)one.connected(now);
-    EXPECT_EQ(give_to_one(encoded(hello)), errc::unexpected);
+    EXPECT_EQ(give_to_one(encoded(hello)), errc::out_of_place);
 }
 
 // Resumption.
@@ -327,7 +327,7 @@ TEST_F(SessionTest, a_beginning_in_place_of_a_rest_replaces_the_unfinished_messa
     EXPECT_EQ(at_one, (Strings{"b"}));
     Fragment rest = fragment(3, content);
     rest.first = false;
-    EXPECT_EQ(give_to_one(encoded(rest)), errc::unexpected);
+    EXPECT_EQ(give_to_one(encoded(rest)), errc::out_of_place);
 }
 
 // Limits.

@@ -8,7 +8,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "base/time.h"
-#include "sockets/lookup.h"
+#include "sockets/endpoint.h"
 
 namespace holdfast::sockets {
 

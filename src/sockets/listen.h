@@ -6,7 +6,7 @@
 
 #include <boost/asio/io_context.hpp>
 
-#include "sockets/lookup.h"
+#include "sockets/endpoint.h"
 
 namespace holdfast::sockets {
 

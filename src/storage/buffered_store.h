@@ -17,4 +17,10 @@ namespace holdfast::storage {
 std::unique_ptr<env::StateStore> buffer_store(std::unique_ptr<env::StateStore> below,
                                               size_t bytes_max);
 
+/// Remembers the last small reads from a view that never changes.
+///
+/// Optimization: with each block, a node reads the same few settings and slots, most of which do
+/// not exist. RocksDB needs some microseconds to find that out, since it asks each table.
+std::shared_ptr<const env::StateView> remember_reads(std::shared_ptr<const env::StateView> view);
+
 }  // namespace holdfast::storage

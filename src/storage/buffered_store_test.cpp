@@ -9,7 +9,6 @@
 
 #include "base/random.h"
 #include "env/memory_store.h"
-#include "storage/remembering_view.h"
 #include "storage/rocks_store.h"
 #include "storage/testing/test_support.h"
 

@@ -8,7 +8,6 @@
 #include <fmt/format.h>
 
 #include "base/saved_text.h"
-#include "storage/ca_locations.h"
 #include "storage/files.h"
 #include "storage/posix.h"
 
@@ -145,6 +144,22 @@ Result<FetchedResponse> HttpClient::send_request(const char* method, const std::
         std::chrono::seconds(std::clamp<curl_off_t>(retry_after_s, 0, INT32_MAX));
     if (location != nullptr) response.location = location;
     return response;
+}
+
+// The first file that exists counts.
+
+CaLocations system_ca_locations() {
+    constexpr const char* usual[] = {
+        "/etc/ssl/certs/ca-certificates.crt",                 // Debian, Ubuntu, Arch, Gentoo, NixOS
+        "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",  // RHEL, Fedora, Amazon Linux
+        "/etc/pki/tls/certs/ca-bundle.crt",                   // older ones of those
+        "/etc/ssl/ca-bundle.pem",                             // SUSE
+        "/etc/ssl/cert.pem"};
+    const char* found = "";
+    for (const char* one : usual)
+        if (*found == '\0' && ::access(one, R_OK) == 0) found = one;
+    return {.file = variable("SSL_CERT_FILE", found),
+            .folder = variable("SSL_CERT_DIR", "/etc/ssl/certs")};
 }
 
 }  // namespace holdfast::storage

@@ -12,7 +12,6 @@
 #include <netinet/in.h>
 #include <sys/socket.h>
 
-#include "storage/bucket.h"
 #include "storage/files.h"
 #include "storage/posix.h"
 #include "storage/testing/test_support.h"

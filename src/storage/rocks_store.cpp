@@ -15,17 +15,20 @@
 #include <algorithm>
 #include <array>
 #include <atomic>
+#include <optional>
 
 #include <fmt/format.h>
 #include <rocksdb/convenience.h>
 #include <rocksdb/db.h>
 #include <rocksdb/listener.h>
+#include <rocksdb/wal_filter.h>
+#include <rocksdb/write_batch.h>
 
+#include "base/bytes.h"
 #include "base/check.h"
 #include "base/codec.h"
 #include "base/mutex.h"
 #include "storage/disk_space.h"
-#include "storage/log_continuity.h"
 #include "storage/memtable.h"
 #include "storage/placed_folder.h"
 #include "storage/rocks_open.h"
@@ -36,6 +39,69 @@
 
 namespace holdfast::storage {
 namespace {
+
+/// Checks the logs that RocksDB replays when a store is opened, and ends the replay at a missing
+/// batch. RocksDB itself ends it only at a damaged record: a log that lost its end between two
+/// records looks complete, and the next log would be replayed after the gap.
+/// For one opening of one store. What it drops was never synced, or the record of the last flush
+/// shows the loss: a sync covers all logs up to the newest.
+class LogContinuity final : public rocksdb::WalFilter {
+  public:
+    /// The tables have all writes up to this one, so the logs may lack them; null: unknown.
+    explicit LogContinuity(std::optional<uint64_t> last_in_tables)
+        : last_in_tables_(last_in_tables) {}
+
+    WalProcessingOption LogRecordFound(unsigned long long log_number, const std::string& log_name,
+                                       const rocksdb::WriteBatch& batch,
+                                       rocksdb::WriteBatch* new_batch,
+                                       bool* batch_changed) override;
+    [[nodiscard]] const char* Name() const override { return "holdfast.LogContinuity"; }
+
+    /// Whether a batch that was replayed deletes a range.
+    [[nodiscard]] bool has_range_deletions() const { return has_range_deletions_; }
+
+  private:
+    std::optional<uint64_t> last_in_tables_;
+    std::optional<uint64_t> next_;  ///< number of the first write of the next batch
+    bool has_range_deletions_ = false;
+};
+
+/// Skips all logs, to read only the tables. For stores that are opened for reading.
+class NoLogs final : public rocksdb::WalFilter {
+  public:
+    WalProcessingOption LogRecordFound(unsigned long long /*log_number*/,
+                                       const std::string& /*log_name*/,
+                                       const rocksdb::WriteBatch& /*batch*/,
+                                       rocksdb::WriteBatch* /*new_batch*/,
+                                       bool* /*batch_changed*/) override {
+        return WalProcessingOption::kStopReplay;
+    }
+    [[nodiscard]] const char* Name() const override { return "holdfast.NoLogs"; }
+};
+
+// Each batch in a log starts with the number of its first write. While a store is open, these
+// numbers have no gap.
+
+constexpr size_t number_bytes = 8;  // little-endian, at the beginning of a batch
+
+uint64_t number_of_first_write(const rocksdb::WriteBatch& batch) {
+    uint64_t number = 0;
+    for (size_t i = number_bytes; i-- > 0;)
+        number = number << 8 | static_cast<uint8_t>(batch.Data()[i]);
+    return number;
+}
+
+rocksdb::WalFilter::WalProcessingOption LogContinuity::LogRecordFound(
+    unsigned long long /*log_number*/, const std::string& /*log_name*/,
+    const rocksdb::WriteBatch& batch, rocksdb::WriteBatch* /*new_batch*/, bool* /*batch_changed*/) {
+    const uint64_t number = number_of_first_write(batch);
+    const bool follows =
+        next_ ? number == *next_ : !last_in_tables_ || number <= *last_in_tables_ + 1;
+    if (!follows) return WalProcessingOption::kStopReplay;
+    next_ = number + batch.Count();
+    has_range_deletions_ = has_range_deletions_ || batch.HasDeleteRange();
+    return WalProcessingOption::kContinueProcessing;
+}
 
 using env::Batch;
 using env::Column;

@@ -1,6 +1,6 @@
 // HTTPS at a node's own port: unmodified clients and every command, certificates that are renewed
 // while it runs, and clients with certificates of their own.
-// @covers src/api/http/tls src/api/service/tls src/rpc_client/https
+// @covers src/api/http/tls src/api/service/tls src/api/service/server_tls src/rpc_client/https
 // @slow
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";

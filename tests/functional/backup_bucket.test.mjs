@@ -1,6 +1,6 @@
 // Backups in a bucket that loses or damages parts, or that has a private CA.
 // @engines none
-// @covers src/storage/http_client src/storage/ca_locations src/app/backup/vault_parts
+// @covers src/storage/http_client src/app/backup/vault_parts
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";

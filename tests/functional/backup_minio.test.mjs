@@ -1,6 +1,6 @@
 // Backups in MinIO, with HTTPS and a private CA. A mock would share our reading of S3.
 // @engines none
-// @covers src/storage/bucket src/storage/http_client src/app/backup/vault
+// @covers src/storage/objects src/storage/http_client src/app/backup/vault
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";

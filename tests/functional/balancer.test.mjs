@@ -2,7 +2,7 @@
 // Each success that they see must be a payment.
 // @run none
 // @engines bft raft hosted
-// @covers src/api/methods/signing_nonce
+// @covers src/api/methods/fill
 import assert from "node:assert/strict";
 import http_module from "node:http";
 import net from "node:net";

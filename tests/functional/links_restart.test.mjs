@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { existsSync, rmSync } from "node:fs";
 import path from "node:path";
 import { describe, it } from "node:test";
-import { filter_api, refusal } from "./lib/api_filter.mjs";
+import { filter_api, refusal } from "./lib/proxy.mjs";
 import { holdfast, type } from "./lib/binary.mjs";
 import { carrier, LinkedLedgers, payer } from "./lib/linked.mjs";
 import { all_certified } from "./lib/private_restart.mjs";

@@ -2,7 +2,7 @@
 // ledger on such a shared one.
 // @run none
 // @engines pow
-// @covers src/api/methods/signing_nonce src/app/private/shared_node
+// @covers src/api/methods/fill src/app/private/shared_node
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { Cluster } from "./lib/cluster.mjs";

@@ -1,7 +1,7 @@
 // The console takes a JWT in place of a pass, also one that is too long for a cookie.
 // @run none
 // @engines bft
-// @covers src/console/live.js src/api/http/console_access
+// @covers src/console/live.js src/api/http/access
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { Browser, screens } from "./lib/browser.mjs";

@@ -4,7 +4,7 @@
 #include <deque>
 
 #include "base/overload.h"
-#include "consensus/bft/invariants.h"
+#include "consensus/bft/inspect.h"
 #include "consensus/bft/messages.h"
 #include "consensus/bft/records.h"
 #include "crypto/hash.h"

@@ -1,5 +1,5 @@
 // Paxos's decoder, and an engine behind it: no bytes from a peer may break either.
-#include "consensus/paxos/invariants.h"
+#include "consensus/paxos/inspect.h"
 #include "consensus/paxos/messages.h"
 #include "engine_fuzz.h"
 

@@ -1,5 +1,5 @@
 // Proof of work's decoder, and an engine behind it: no bytes from a peer may break either.
-#include "consensus/pow/invariants.h"
+#include "consensus/pow/inspect.h"
 #include "consensus/pow/messages.h"
 #include "consensus/pow/pow.h"
 #include "engine_fuzz.h"

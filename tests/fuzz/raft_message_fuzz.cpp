@@ -1,5 +1,5 @@
 // Raft's decoder, and an engine behind it: no bytes from a peer may break either.
-#include "consensus/raft/invariants.h"
+#include "consensus/raft/inspect.h"
 #include "consensus/raft/messages.h"
 #include "engine_fuzz.h"
 

@@ -5,7 +5,6 @@
 #include <fmt/chrono.h>
 
 #include "api/http/access.h"
-#include "api/http/console_access.h"
 #include "api/service/token_auth.h"
 #include "api/wire/pass.h"
 

@@ -1,16 +1,100 @@
 // Listening, starting and stopping the server.
 #include "api/http/server.h"
 
+#include <atomic>
+#include <thread>
+
 #include <boost/asio/dispatch.hpp>
+#include <boost/asio/executor_work_guard.hpp>
+#include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 
 #include "api/http/access.h"
-#include "api/http/asio_loop.h"
 #include "api/http/sessions.h"
+#include "api/service/loop.h"
 #include "sockets/listen.h"
+#include "stages/stages.h"
 
 namespace holdfast::api {
+namespace {
+
+/// A loop of a real server: one thread of Asio for sockets, and the workers that all loops share.
+/// Pending handlers own sessions, which own the service, which has only a weak pointer to the loop.
+/// So the server is the loop's single owner, and there is no cycle of ownership.
+class AsioLoop : public Loop {
+  public:
+    explicit AsioLoop(std::shared_ptr<Workers> workers);
+    ~AsioLoop() override;
+    AsioLoop(const AsioLoop&) = delete;
+    AsioLoop& operator=(const AsioLoop&) = delete;
+
+    void start();
+    /// Stops the loop's own thread, and waits for it.
+    void stop();
+
+    void post(std::function<void()> work) override;
+    void dispatch(std::function<void()> work) override;
+    [[nodiscard]] bool run(Work kind, std::function<void()> work) override;
+    [[nodiscard]] Instant now() const override;
+    [[nodiscard]] size_t queued(Work kind) const override;
+
+    [[nodiscard]] boost::asio::io_context& context() { return context_; }
+
+  private:
+    boost::asio::io_context context_{1};
+    std::shared_ptr<Workers> workers_;
+    std::atomic<bool> stopped_{false};
+    std::thread thread_;
+};
+
+// The loop of a real server.
+
+namespace asio = boost::asio;
+
+AsioLoop::AsioLoop(std::shared_ptr<Workers> workers) : workers_(std::move(workers)) {}
+
+AsioLoop::~AsioLoop() {
+    stop();
+}
+
+void AsioLoop::start() {
+    thread_ = std::thread([this] {
+        stages::begin_thread("api", stages::Stage::api);
+        const auto guard = asio::make_work_guard(context_);
+        context_.run();
+    });
+}
+
+void AsioLoop::stop() {
+    stopped_ = true;
+    context_.stop();
+    if (thread_.joinable()) thread_.join();
+}
+
+void AsioLoop::post(std::function<void()> work) {
+    if (!stopped_) asio::post(context_, std::move(work));
+}
+
+void AsioLoop::dispatch(std::function<void()> work) {
+    if (!stopped_) asio::dispatch(context_, std::move(work));
+}
+
+bool AsioLoop::run(Work kind, std::function<void()> work) {
+    return workers_->run(kind, std::move(work));
+}
+
+Instant AsioLoop::now() const {
+    return Instant(
+        std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now().time_since_epoch()));
+}
+
+size_t AsioLoop::queued(Work kind) const {
+    return workers_->queued(kind);
+}
+
+}  // namespace
 
 namespace asio = boost::asio;
 using asio::ip::tcp;

@@ -6,7 +6,7 @@
 
 #include "api/service/backend.h"
 #include "api/service/server_config.h"
-#include "api/wire/errors.h"
+#include "api/wire/rpc_error.h"
 #include "base/log.h"
 
 namespace holdfast::api {

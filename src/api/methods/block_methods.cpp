@@ -1,5 +1,4 @@
 // Blocks, their transactions, receipts and logs.
-#include "api/methods/find_block.h"
 #include "api/methods/methods.h"
 #include "api/service/log_query.h"
 #include "api/wire/eth_values.h"

@@ -1,11 +1,11 @@
 // Simulations: eth_call, eth_estimateGas, eth_createAccessList.
 #include <algorithm>
 
+#include "api/methods/fill.h"
 #include "api/methods/methods.h"
-#include "api/methods/sendable.h"
 #include "api/wire/eth_values.h"
 #include "api/wire/json.h"
-#include "api/wire/revert_reason.h"
+#include "api/wire/rpc_error.h"
 #include "evm/frame.h"
 #include "ledger/senders.h"
 #include "ledger/simulate/ethereum_rules.h"

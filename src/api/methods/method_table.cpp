@@ -2,12 +2,8 @@
 #include <algorithm>
 #include <unordered_map>
 
-#include "api/methods/logs_after.h"
 #include "api/methods/methods.h"
 #include "api/methods/overview_methods.h"
-#include "api/methods/parity_methods.h"
-#include "api/methods/proposal_methods.h"
-#include "api/methods/run_methods.h"
 #include "base/check.h"
 
 namespace holdfast::api {

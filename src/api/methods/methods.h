@@ -29,7 +29,7 @@ RpcResult create_access_list(Service& service, const Call& call, const LedgerVie
 // simulate_methods.cpp
 RpcResult simulate_blocks(Service& service, const Call& call, const LedgerView& reader);
 
-// fill_method.cpp
+// fill.cpp
 void fill_transaction(Service& service, const Call& call);
 
 // otterscan_methods.cpp
@@ -41,21 +41,31 @@ RpcResult transaction_error(Service& service, const Call& call, const LedgerView
 RpcResult trace_calls(Service& service, const Call& call, const LedgerView& reader);
 RpcResult block_details(Service& service, const Call& call, const LedgerView& reader);
 RpcResult block_page(Service& service, const Call& call, const LedgerView& reader);
-
-// otterscan_search.cpp
 RpcResult search_before(Service& service, const Call& call, const LedgerView& reader);
 RpcResult search_after(Service& service, const Call& call, const LedgerView& reader);
 RpcResult transaction_by_nonce(Service& service, const Call& call, const LedgerView& reader);
 RpcResult whole_transaction_by_nonce(Service& service, const Call& call, const LedgerView& reader);
 RpcResult contract_creator(Service& service, const Call& call, const LedgerView& reader);
 
-// config_method.cpp
+// rules_methods.cpp
+void rules(Service& service, const Call& call);
+RpcResult parameters(Service& service, const Call& call, const LedgerView& reader);
 RpcResult config(Service& service, const Call& call, const LedgerView& reader);
 
 // trace_methods.cpp
 RpcResult trace_transaction(Service& service, const Call& call, const LedgerView& reader);
 RpcResult trace_block(Service& service, const Call& call, const LedgerView& reader);
 RpcResult trace_call(Service& service, const Call& call, const LedgerView& reader);
+
+// parity_methods.cpp
+RpcResult parity_transaction(Service& service, const Call& call, const LedgerView& reader);
+RpcResult parity_trace_at(Service& service, const Call& call, const LedgerView& reader);
+RpcResult parity_block(Service& service, const Call& call, const LedgerView& reader);
+RpcResult parity_replay_transaction(Service& service, const Call& call, const LedgerView& reader);
+RpcResult parity_replay_block(Service& service, const Call& call, const LedgerView& reader);
+RpcResult parity_call(Service& service, const Call& call, const LedgerView& reader);
+RpcResult parity_call_many(Service& service, const Call& call, const LedgerView& reader);
+RpcResult parity_filter(Service& service, const Call& call, const LedgerView& reader);
 
 // block_methods.cpp
 RpcResult block_number(Service& service, const Call& call);
@@ -82,8 +92,6 @@ void get_transaction_receipt(Service& service, const Call& call);
 void send_raw_transaction(Service& service, const Call& call);
 void send_raw_transaction_sync(Service& service, const Call& call);
 void transaction_status(Service& service, const Call& call);
-
-// txpool_methods.cpp
 void pool_content(Service& service, const Call& call);
 void pool_content_from(Service& service, const Call& call);
 void pool_inspect(Service& service, const Call& call);
@@ -106,6 +114,9 @@ RpcResult uninstall_filter(Service& service, const Call& call);
 void get_filter_changes(Service& service, const Call& call);
 void get_filter_logs(Service& service, const Call& call);
 
+// logs_after.cpp
+void logs_after(Service& service, const Call& call);
+
 // node_methods.cpp and status_methods.cpp
 RpcResult client_version(Service& service, const Call& call);
 RpcResult sha3(Service& service, const Call& call);
@@ -124,7 +135,6 @@ void status(Service& service, const Call& call);
 RpcResult peers(Service& service, const Call& call);
 RpcResult certificate(Service& service, const Call& call, const LedgerView& reader);
 RpcResult members(Service& service, const Call& call, const LedgerView& reader);
-void rules(Service& service, const Call& call);
 RpcResult faults(Service& service, const Call& call);
 RpcResult genesis(Service& service, const Call& call, const ledger::LedgerView& reader);
 RpcResult genesis_hash(Service& service, const Call& call);
@@ -132,9 +142,15 @@ RpcResult recoveries(Service& service, const Call& call);
 void mine(Service& service, const Call& call);
 void transfer_leadership(Service& service, const Call& call);
 
-// backup_methods.cpp
+// operator_methods.cpp
 void backup(Service& service, const Call& call);
 void old_blocks(Service& service, const Call& call);
+RpcResult keep_source(Service& service, const Call& call, const LedgerView& reader);
+
+// proposal_methods.cpp. They only read: responses to a proposal arrive as transactions.
+void proposals(Service& service, const Call& call);
+void proposal(Service& service, const Call& call);
+RpcResult try_change(Service& service, const Call& call, const LedgerView& reader);
 
 // link_methods.cpp
 RpcResult bundle(Service& service, const Call& call, const LedgerView& reader);
@@ -143,19 +159,17 @@ RpcResult encoded_genesis(Service& service, const Call& call, const ledger::Ledg
 RpcResult open_bundles(Service& service, const Call& call, const LedgerView& reader);
 RpcResult linked_ledgers(Service& service, const Call& call, const LedgerView& reader);
 RpcResult confirming_work(Service& service, const Call& call, const LedgerView& reader);
-RpcResult parameters(Service& service, const Call& call, const LedgerView& reader);
 RpcResult parts(Service& service, const Call& call, const LedgerView& reader);
 RpcResult home(Service& service, const Call& call, const LedgerView& reader);
 RpcResult misplaced_accounts(Service& service, const Call& call, const LedgerView& reader);
-
-// source_method.cpp
-RpcResult keep_source(Service& service, const Call& call, const LedgerView& reader);
 
 // proof_methods.cpp
 RpcResult account_proof(Service& service, const Call& call, const LedgerView& reader);
 RpcResult slot_proof(Service& service, const Call& call, const LedgerView& reader);
 RpcResult receipt_proof(Service& service, const Call& call, const LedgerView& reader);
 RpcResult member_history(Service& service, const Call& call, const LedgerView& reader);
+RpcResult proven_head(Service& service, const Call& call, const LedgerView& reader);
+RpcResult proven_blocks(Service& service, const Call& call, const LedgerView& reader);
 
 }  // namespace holdfast::api::method
 
@@ -163,6 +177,9 @@ namespace holdfast::api {
 
 /// The most gas of a simulation, even if the block allows more: see limit_gas. [geth --rpc.gascap]
 inline constexpr uint64_t call_gas_max = 50'000'000;
+/// How often a waiting call of holdfast_logsAfter reads again. No block announces finality by work,
+/// a snapshot, a lost quorum or a client that has left.
+inline constexpr Duration logs_recheck_interval = 250ms;
 /// A topic for subscriptions.
 struct NamedTopic {
     std::string_view name;
@@ -195,5 +212,16 @@ U256 suggested_tip(const chain::Genesis& genesis);
 /// Of the block after `height`. Null: this block is unknown.
 std::optional<U256> upcoming_base_fee(Service& service, const ledger::LedgerView& reader,
                                       Height height);
+
+/// The block that a call names, for methods that return null if there is none. Errors: those of
+/// `Call::check_current`, if this node cannot know.
+/// After a null, viem repeats its request for twelve seconds, and asks for no receipt meanwhile.
+inline std::expected<std::optional<Height>, RpcError> find_block(const Call& call,
+                                                                 const BlockRef& block,
+                                                                 const ledger::LedgerView& reader) {
+    if (const auto height = block.resolve(reader)) return height;
+    if (const Status current = call.check_current(); !current) return rpc_fail(current.error());
+    return std::nullopt;
+}
 
 }  // namespace holdfast::api

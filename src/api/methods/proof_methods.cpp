@@ -1,11 +1,13 @@
-// The data for `holdfast proof`, in its file format. Any node can supply it, none is trusted.
+// The methods that return proofs, for readers that trust no node.
 #include "api/methods/methods.h"
+#include "api/service/old_blocks.h"
 #include "api/wire/json.h"
 #include "ledger/queries/prove.h"
 
 namespace holdfast::api::method {
-
 namespace {
+
+// The data for `holdfast proof`, in its file format. Any node can supply it, none is trusted.
 
 RpcResult evidence_json(const Result<ledger::Evidence>& evidence) {
     if (!evidence) return rpc_fail(evidence.error());
@@ -52,6 +54,34 @@ RpcResult member_history(Service&, const Call& call, const ledger::LedgerView& r
     out.array();
     for (const chain::MemberChange& change : *changes) out.raw(chain::to_json(change));
     return out.end_array().take();
+}
+
+// Proofs of runs of blocks: see chain/proofs/block_run.h.
+// The results are bytes, because the reader hashes them as they are.
+
+RpcResult proven_head(Service&, const Call& call, const ledger::LedgerView& reader) {
+    const Height after(TRY(call.params().quantity(0)));
+    Hash32 instance = reader.genesis();
+    if (!call.params().absent(1)) instance = TRY(call.params().hash(1));
+    const auto proof = ledger::prove_head(reader, after, instance);
+    if (!proof) return rpc_fail(proof.error());
+    return json_data(encoded(*proof));
+}
+
+RpcResult proven_blocks(Service&, const Call& call, const ledger::LedgerView& reader) {
+    chain::RunQuery query;
+    query.from = Height(TRY(call.params().quantity(0)));
+    query.upto = Height(TRY(call.params().quantity(1)));
+    if (!call.params().absent(2)) {
+        const Bytes bloom = TRY(call.params().data(2, chain::Bloom::size_bytes));
+        query.wanted = chain::Bloom::from(bloom);
+        if (!query.wanted) return rpc_fail(rpc_code::invalid_params, "a bloom has 256 bytes");
+    }
+    const auto run = ledger::prove_run(reader, query);
+    if (!run) return rpc_fail(run.error());
+    // So a request waits for one range of the archive at most.
+    do_without_missing_block(reader);
+    return json_data(encoded(*run));
 }
 
 }  // namespace holdfast::api::method

@@ -1,12 +1,11 @@
 // The contract limits the open proposals, and the history comes in pages. Both grow with the number
 // of members, so the workers for long reads write them.
-#include "api/methods/proposal_methods.h"
-
+#include "api/methods/methods.h"
 #include "api/service/node_status.h"
 #include "base/codec.h"
 #include "console/duties.h"
-#include "ledger/queries/trial.h"
-#include "ledger/rules/rules_at.h"
+#include "ledger/queries/proposals.h"
+#include "ledger/rules/rules_vote.h"
 
 namespace holdfast::api {
 namespace {

@@ -1,6 +1,6 @@
 // eth_simulateV1: simulates several blocks of calls on top of a block. [execution-apis]
+#include "api/methods/fill.h"
 #include "api/methods/methods.h"
-#include "api/methods/sendable.h"
 #include "api/wire/eth_values.h"
 #include "api/wire/params_calls.h"
 #include "api/wire/params_scalar.h"

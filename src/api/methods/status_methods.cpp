@@ -4,7 +4,7 @@
 #include "api/methods/status_replies.h"
 #include "api/service/server_tls.h"
 #include "api/wire/json.h"
-#include "chain/members/recovery_restart.h"
+#include "chain/members/recovery.h"
 #include "ledger/recovery/recoveries.h"
 
 namespace holdfast::api {

@@ -1,8 +1,8 @@
 // Traces of real and simulated transactions: debug_traceTransaction, debug_traceCall, and the same
 // for whole blocks.
+#include "api/methods/fill.h"
 #include "api/methods/methods.h"
 #include "api/methods/replay_up_to.h"
-#include "api/methods/sendable.h"
 #include "api/trace/tracing.h"
 
 namespace holdfast::api {

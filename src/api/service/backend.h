@@ -10,7 +10,7 @@
 #include "ledger/ledger_view.h"
 #include "ledger/simulate/simulate.h"
 #include "links/differences.h"
-#include "mempool/by_sender.h"
+#include "mempool/mempool.h"
 #include "node/shared/config.h"
 #include "node/shared/status.h"
 

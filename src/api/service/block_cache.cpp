@@ -1,10 +1,12 @@
-// The newest blocks with their receipts, and a few older ones.
+// What a server remembers of the newest blocks, also of those that were rolled back.
 #include "api/service/block_cache.h"
 
 #include <algorithm>
 
 namespace holdfast::api {
 namespace {
+
+// The newest blocks with their receipts, and a few older ones.
 
 /// For the limits on transactions. Each full KiB of data and logs counts as one more, so that they
 /// also limit memory.
@@ -178,6 +180,40 @@ std::optional<IncludedTransaction> BlockCache::load_transaction(const ledger::Le
         place->index >= block->receipts.size())
         return std::nullopt;
     return IncludedTransaction{std::move(block), place->index};
+}
+
+// Only pages and invalid cursors search here, so a list is fast enough.
+
+void RolledBackBlocks::add(const ledger::RolledBack& taken) {
+    const MutexLock lock(mutex_);
+    for (const chain::Block& block : taken.blocks) {
+        const Height first = taken.blocks.front().header.number;
+        for (const auto& transaction : block.transactions)
+            entries_.push_front({transaction->hash, block.header.number, first});
+        entries_.push_front({block.hash, block.header.number, first});
+        if (entries_.size() > hashes_max) entries_.resize(hashes_max);
+    }
+}
+
+std::optional<Height> RolledBackBlocks::find(const Hash32& hash) const {
+    const MutexLock lock(mutex_);
+    const auto found = std::ranges::find(entries_, hash, &Entry::hash);
+    return found == entries_.end() ? std::nullopt : std::optional(found->height);
+}
+
+bool RolledBackBlocks::has(Height height) const {
+    const MutexLock lock(mutex_);
+    return std::ranges::find(entries_, height, &Entry::height) != entries_.end();
+}
+
+std::optional<Height> RolledBackBlocks::last_kept_below(const Hash32& block) const {
+    const MutexLock lock(mutex_);
+    Height first(UINT64_MAX);
+    for (const Entry& entry : entries_) {
+        first = std::min(first, entry.first);
+        if (entry.hash == block && first > Height{}) return first.previous();
+    }
+    return std::nullopt;
 }
 
 }  // namespace holdfast::api

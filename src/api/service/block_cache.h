@@ -1,5 +1,4 @@
-// The newest blocks with their receipts, and a few older ones, so that frequent requests need not
-// read and decode them again.
+// What a server remembers of the newest blocks, also of those that were rolled back.
 #pragma once
 
 #include <deque>
@@ -11,7 +10,7 @@
 
 #include <boost/unordered/unordered_flat_map.hpp>
 
-#include "api/wire/placed_transaction.h"
+#include "api/wire/eth_values.h"
 #include "base/mutex.h"
 #include "ledger/ledger.h"
 
@@ -41,6 +40,8 @@ class OlderBlocks {
     size_t transactions_ = 0;
 };
 
+/// The newest blocks with their receipts, and a few older ones, so that frequent requests need not
+/// read and decode them again.
 /// Thread-safe.
 class BlockCache {
   public:
@@ -77,6 +78,31 @@ class BlockCache {
         GUARDED_BY(mutex_);
     std::vector<BlockPtr> evicted_ GUARDED_BY(mutex_);
     OlderBlocks older_ GUARDED_BY(mutex_);
+};
+
+/// Remembers the newest blocks that proof of work has rolled back, so that a page can report them.
+/// The store keeps no trace of such blocks, and a restart forgets them.
+/// Thread-safe.
+class RolledBackBlocks {
+  public:
+    static constexpr size_t hashes_max = 65'536;
+
+    void add(const ledger::RolledBack& taken);
+    /// The number of the block with this hash, or of the last one that had this transaction.
+    [[nodiscard]] std::optional<Height> find(const Hash32& hash) const;
+    /// Whether a block with this number was rolled back.
+    [[nodiscard]] bool has(Height height) const;
+    /// The highest block below this one that no rollback has removed since. Null: not known.
+    [[nodiscard]] std::optional<Height> last_kept_below(const Hash32& block) const;
+
+  private:
+    struct Entry {
+        Hash32 hash;
+        Height height;
+        Height first;  ///< of the blocks that were rolled back together
+    };
+    mutable Mutex mutex_;
+    std::deque<Entry> entries_ GUARDED_BY(mutex_);  ///< the newest first
 };
 
 }  // namespace holdfast::api

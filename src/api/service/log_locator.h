@@ -1,7 +1,7 @@
 // Finds the blocks that have certain logs. An index of logs implements it.
 #pragma once
 
-#include "api/wire/log_filter.h"
+#include "api/wire/selection.h"
 
 namespace holdfast::ledger {
 class AccountIndex;

@@ -1,13 +1,11 @@
-// Finds logs.
+// Finds logs, and decides by a bloom whether a block can have any.
 #include "api/service/log_query.h"
 
 #include <algorithm>
 
-#include "api/service/bloom_query.h"
 #include "api/service/log_locator.h"
 #include "api/service/service.h"
 #include "api/wire/eth_values.h"
-#include "ledger/ledger.h"
 
 namespace holdfast::api {
 
@@ -136,6 +134,28 @@ RpcResult find_logs(Service& service, const ledger::LedgerView& reader, const Lo
     if (to > head)
         return rpc_fail(rpc_code::invalid_params, "block range extends beyond current head block");
     return find_logs_between(service, reader, filter, from, to);
+}
+
+// [YP §4.4.3]
+
+BloomQuery::BloomQuery(const LogFilter& filter) {
+    add(filter.addresses);
+    for (const std::vector<Hash32>& choices : filter.topics) add(choices);
+}
+
+bool BloomQuery::may_match(const chain::Bloom& bloom) const {
+    const auto has = [&](const chain::BloomBits& bits) { return chain::has_bits(bloom, bits); };
+    return !bloom.is_zero() && std::ranges::all_of(wanted_, [&](const auto& choices) {
+        return std::ranges::any_of(choices, has);
+    });
+}
+
+/// No choices: everything matches.
+template <class Item>
+void BloomQuery::add(const std::vector<Item>& choices) {
+    if (choices.empty()) return;
+    auto& bits = wanted_.emplace_back();
+    for (const Item& choice : choices) bits.push_back(chain::bloom_bits(choice.view()));
 }
 
 }  // namespace holdfast::api

@@ -2,8 +2,9 @@
 // headers. Receipts are read only if they may match.
 #pragma once
 
-#include "api/wire/log_filter.h"
 #include "api/wire/rpc_error.h"
+#include "api/wire/selection.h"
+#include "chain/receipt.h"
 #include "ledger/ledger.h"
 #include "ledger/ledger_view.h"
 
@@ -31,5 +32,20 @@ RpcResult find_logs(Service& service, const ledger::LedgerView& reader, const Lo
 /// The same over [from, to], both of which exist.
 RpcResult find_logs_between(Service& service, const ledger::LedgerView& reader,
                             const LogFilter& filter, Height from, Height to);
+
+/// The bits that a block's bloom must have if its logs may match a filter.
+/// Hashes each address and topic once, not for each block.
+class BloomQuery {
+  public:
+    explicit BloomQuery(const LogFilter& filter);
+    /// False: no log of a block with this bloom can match.
+    [[nodiscard]] bool may_match(const chain::Bloom& bloom) const;
+
+  private:
+    template <class Item>
+    void add(const std::vector<Item>& choices);
+
+    std::vector<std::vector<chain::BloomBits>> wanted_;
+};
 
 }  // namespace holdfast::api

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "api/service/loop.h"
-#include "api/wire/log_filter.h"
+#include "api/wire/selection.h"
 #include "ledger/ledger_view.h"
 
 namespace holdfast::api {

@@ -1,7 +1,7 @@
 // Recovers the signer once for each pass, and reads its rights once after each change of rights.
 #include "api/service/reader_auth.h"
 
-#include "api/service/bloom_query.h"
+#include "api/service/log_query.h"
 #include "api/wire/pass.h"
 #include "crypto/typed_address.h"
 #include "ledger/senders.h"

@@ -7,7 +7,7 @@
 #include <map>
 
 #include "api/service/backend.h"
-#include "api/wire/errors.h"
+#include "api/wire/rpc_error.h"
 
 namespace holdfast::api {
 

@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <iterator>
 
-#include "api/service/workers.h"
-#include "api/wire/errors.h"
-#include "chain/transactions/recover_transactions.h"
+#include "api/service/loop.h"
+#include "api/wire/rpc_error.h"
+#include "chain/transactions/transaction.h"
 #include "crypto/lanes.h"
 #include "stages/stages.h"
 

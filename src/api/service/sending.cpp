@@ -8,7 +8,7 @@
 
 #include "api/service/finding.h"
 #include "api/wire/eth_values.h"
-#include "chain/transactions/recover_transactions.h"
+#include "chain/transactions/transaction.h"
 #include "crypto/hash.h"
 #include "mempool/mempool.h"
 

@@ -1,17 +1,13 @@
 // The backend's events go to the shared state at once, and then to each loop that waits for them.
 #include "api/service/service.h"
 
+#include "api/service/loop.h"
 #include "api/service/node_status.h"
-#include "api/service/workers.h"
 
 namespace holdfast::api {
 namespace {
 
 constexpr Duration sync_state_interval = 1s, gap_look_interval = 1s;
-
-WallMillis time_of(const chain::Header& header) {
-    return chain::extra_of(header).value_or(chain::Extra{}).time_ms;
-}
 
 std::shared_ptr<SenderRecovery> recovery_for(Backend& backend, const std::shared_ptr<Loop>& loop) {
     return std::make_shared<SenderRecovery>(
@@ -72,7 +68,7 @@ void Service::start() {
 }
 
 void Service::on_head(const chain::Header& header) {
-    for_each_service(*shared_, [&header, time_ms = time_of(header)](Service& each) {
+    for_each_service(*shared_, [&header, time_ms = chain::block_time_ms(header)](Service& each) {
         each.head_time_ms_ = time_ms;
         each.readers_.on_block(header);
     });

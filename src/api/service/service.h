@@ -9,15 +9,42 @@
 #include <memory>
 
 #include "api/service/backend.h"
+#include "api/service/block_cache.h"
+#include "api/service/counters.h"
+#include "api/service/hub.h"
 #include "api/service/loop.h"
+#include "api/service/old_blocks.h"
 #include "api/service/pool_replies.h"
 #include "api/service/reader_auth.h"
-#include "api/service/receipt_waiters.h"
-#include "api/service/shared_state.h"
-#include "api/wire/errors.h"
+#include "api/service/sender_recovery.h"
+#include "api/service/server_config.h"
+#include "api/service/waiters.h"
+#include "api/wire/rpc_error.h"
 #include "base/log.h"
 
 namespace holdfast::api {
+
+class Service;
+
+inline constexpr size_t receipt_waiters_max = 65'536;
+
+/// All that the loops of one server share. Each member is thread-safe, or constant once they run.
+struct SharedState {
+    SharedState(ServerConfig settings, std::shared_ptr<SenderRecovery> recovery)
+        : config(std::move(settings)), senders(std::move(recovery)), filters(config.filters_max) {}
+
+    ServerConfig config;
+    std::vector<std::weak_ptr<Service>> services;  ///< one for each loop
+    std::shared_ptr<SenderRecovery> senders;
+    BlockCache blocks;
+    OldBlocks old_blocks;
+    RolledBackBlocks rolled_back;
+    Filters filters;
+    Metrics metrics;
+    Quota receipt_waiters{receipt_waiters_max};
+    Quota log_waiters{log_waiters_max};
+    Hub::Totals subscribed;
+};
 
 /// Requests in flight, which the service ends at their deadline or when it stops.
 class PendingRequests {

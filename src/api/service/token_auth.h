@@ -8,8 +8,7 @@
 
 #include "api/service/server_tls.h"
 #include "base/log.h"
-#include "base/log_gate.h"
-#include "oidc/key_cache.h"
+#include "oidc/issuer.h"
 #include "oidc/token.h"
 
 namespace holdfast::api {

@@ -1,5 +1,4 @@
-// The earlier state of all accounts and slots that a transaction used: enough to run it again. Or
-// its changes, with old and new values. Like geth's prestateTracer.
+// The state that a transaction touched: as it was before, and how it changed.
 #pragma once
 
 #include <set>
@@ -11,6 +10,8 @@
 
 namespace holdfast::api {
 
+/// The earlier state of all accounts and slots that a transaction used: enough to run it again. Or
+/// its changes, with old and new values. Like geth's prestateTracer.
 class PrestateTracer final : public evm::Tracer {
   public:
     explicit PrestateTracer(PrestateOptions options) : options_(options) {}
@@ -55,5 +56,11 @@ class PrestateTracer final : public evm::Tracer {
     std::string json_;
     bool is_full_ = false;
 };
+
+/// The accounts that a transaction changed, with old and new values: Parity's stateDiff.
+/// `before`: the state that the transaction ran on. Incomplete if it takes more than
+/// trace_bytes_max.
+void write_state_difference(JsonOut& out, const ledger::JournaledState& state,
+                            ledger::StateSource& before);
 
 }  // namespace holdfast::api

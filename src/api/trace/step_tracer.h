@@ -14,7 +14,7 @@ class StepTracer final : public evm::Tracer {
   public:
     explicit StepTracer(StepTracerOptions options) : options_(options) { steps_.array(); }
 
-    void begin_transaction(ledger::Host& host) override { host_ = &host; }
+    void begin_transaction(evm::Host& host) override { host_ = &host; }
     void begin_call(const evm::Message& /*message*/) override { ++depth_; }
     void end_call(const evm::Result& result) override;
     void begin_step(const evm::Frame& frame) override;
@@ -31,7 +31,7 @@ class StepTracer final : public evm::Tracer {
 
     using Slots = std::map<Hash32, U256>;
     StepTracerOptions options_;
-    const ledger::Host* host_ = nullptr;  ///< until the transaction ends
+    const evm::Host* host_ = nullptr;  ///< until the transaction ends
     JsonOut steps_;
     uint64_t count_ = 0;
     uint64_t depth_ = 0;

@@ -1,15 +1,32 @@
-// The tracers that a request names, as one.
+// The tracers that a request names, as one, and the smallest of them, which counts selectors.
 #pragma once
 
+#include <map>
 #include <variant>
 
 #include "api/trace/call_tracer.h"
 #include "api/trace/prestate_tracer.h"
-#include "api/trace/selector_tracer.h"
 #include "api/trace/step_tracer.h"
 #include "api/trace/validation_tracer.h"
+#include "api/wire/json.h"
+#include "api/wire/trace_options.h"
+#include "evm/tracer.h"
 
 namespace holdfast::api {
+
+/// How often each function was called, with the size of its parameters: geth's 4byteTracer.
+class SelectorTracer final : public evm::Tracer {
+  public:
+    void begin_call(const evm::Message& message) override;
+    void end_call(const evm::Result& /*result*/) override {}
+
+    /// The number of calls is limited by their gas, so that the trace always fits.
+    [[nodiscard]] static bool is_full() { return false; }
+    void write(JsonOut& out, const TracedTransaction& transaction) const;
+
+  private:
+    std::map<std::string, uint64_t> counts_;
+};
 
 class Tracing final : public evm::Tracer {
   public:

@@ -12,7 +12,7 @@ class ValidationTracer final : public evm::Tracer {
   public:
     explicit ValidationTracer(const ValidationOptions& options);
 
-    void begin_transaction(ledger::Host& host) override { host_ = &host; }
+    void begin_transaction(evm::Host& host) override { host_ = &host; }
     void begin_call(const evm::Message& message) override;
     void end_call(const evm::Result& result) override;
     void emit(const chain::Log& log) override { calls_.emit(log); }
@@ -50,9 +50,9 @@ class ValidationTracer final : public evm::Tracer {
     CallTracer calls_;
     std::vector<FrameAccesses> used_;  ///< by each call
     std::set<Bytes> hashed_;
-    ledger::Host* host_ = nullptr;  ///< until the transaction ends
-    std::optional<Step> last_;      ///< null after the end of a call
-    U256 first_, second_;           ///< the top of the stack before this step
+    evm::Host* host_ = nullptr;  ///< until the transaction ends
+    std::optional<Step> last_;   ///< null after the end of a call
+    U256 first_, second_;        ///< the top of the stack before this step
     size_t bytes_ = 0;
 };
 

@@ -2,10 +2,21 @@
 // execution-apis specification.
 #pragma once
 
+#include <memory>
+
 #include "api/wire/json.h"
-#include "api/wire/placed_transaction.h"
+#include "ledger/ledger.h"
 
 namespace holdfast::api {
+
+// An executed transaction, by its block and its index there.
+
+using BlockPtr = std::shared_ptr<const ledger::Executed>;
+
+struct IncludedTransaction {
+    BlockPtr block;
+    size_t index = 0;
+};
 
 enum class Transactions : uint8_t { hashes, whole, none };
 /// `left_out` writes null instead, for clients that do not need them.

@@ -12,9 +12,8 @@
 
 #include <boost/json/fwd.hpp>
 
-#include "api/wire/block_ref.h"
-#include "api/wire/log_filter.h"
 #include "api/wire/rpc_error.h"
+#include "api/wire/selection.h"
 #include "base/bytes.h"
 #include "base/number.h"
 #include "base/u256.h"

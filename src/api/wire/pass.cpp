@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "chain/members/operator_approval.h"
+#include "chain/members/approval.h"
 
 namespace holdfast::api {
 

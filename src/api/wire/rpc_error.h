@@ -1,11 +1,12 @@
-// The result of a JSON-RPC request, and the translation of named errors into the codes and texts
-// that present Ethereum clients recognize.
+// The result of a JSON-RPC request, the named errors of the API, and their translation into the
+// codes and texts that present Ethereum clients recognize.
 #pragma once
 
 #include <expected>
 #include <string>
 #include <string_view>
 
+#include "base/bytes.h"
 #include "base/result.h"
 
 namespace holdfast::api {
@@ -58,5 +59,29 @@ std::string message_of(const Error& error);
 
 /// {"code":..,"message":..[,"data":..][,"holdfast":..]}
 std::string to_json(const RpcError& error);
+
+/// Why a contract reverted, in the format of Solidity.
+/// The text of Error(string) and Panic(uint256); empty if it is neither.
+std::string revert_reason(ByteView output);
+
+// The named errors of the API.
+
+namespace errc {
+inline constexpr Errc cannot_listen{"api.cannot_listen"};
+inline constexpr Errc timeout{"node.timeout"};  ///< no answer within the time allowed
+inline constexpr Errc too_old{
+    "api.too_old"};  ///< it needs more of the archive than one request may read
+inline constexpr Errc overloaded{"api.overloaded"};
+inline constexpr Errc not_found_so_far{
+    "api.not_found_so_far"};  ///< in the blocks that one request may search
+inline constexpr Errc pool_too_large{"api.pool_too_large"};  ///< for one response
+/// The pass is missing, invalid or expired.
+inline constexpr Errc pass_needed{"api.pass_needed"};
+inline constexpr Errc pruned{"api.pruned"};  ///< this node lacks the block; others may have it
+inline constexpr Errc bad_cursor{"api.bad_cursor"};      ///< malformed, or of another ledger
+inline constexpr Errc cursor_ahead{"api.cursor_ahead"};  ///< this node has not come that far
+/// A restart of the ledger has discarded the cursor's block.
+inline constexpr Errc cursor_discarded{"api.cursor_discarded"};
+}  // namespace errc
 
 }  // namespace holdfast::api

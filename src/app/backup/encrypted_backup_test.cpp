@@ -15,7 +15,7 @@
 #include "app/config/keys.h"
 #include "app/config/testing/test_folder.h"
 #include "app/setup/init.h"
-#include "base/writer.h"
+#include "base/codec.h"
 #include "crypto/hash.h"
 #include "storage/files.h"
 

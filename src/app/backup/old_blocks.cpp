@@ -7,7 +7,7 @@
 #include "base/check.h"
 #include "base/codec.h"
 #include "crypto/hash.h"
-#include "ledger/history/earlier_blocks.h"
+#include "ledger/history/pruning.h"
 #include "ledger/state/meta.h"
 #include "ledger/state/store_layout.h"
 

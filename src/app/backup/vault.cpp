@@ -8,7 +8,7 @@
 
 #include "age/file.h"
 #include "app/backup/vault_parts.h"
-#include "base/utc.h"
+#include "base/time.h"
 #include "base/web_text.h"
 #include "storage/files.h"
 #include "storage/store_errors.h"

@@ -6,7 +6,7 @@
 
 #include "app/client/responses.h"
 #include "app/config/genesis_file.h"
-#include "base/writer.h"
+#include "base/codec.h"
 
 namespace holdfast::app {
 namespace {

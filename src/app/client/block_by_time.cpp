@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "app/client/rpc_client.h"
-#include "base/utc.h"
+#include "base/time.h"
 
 namespace holdfast::app {
 

@@ -8,8 +8,8 @@
 #include <fmt/format.h>
 
 #include "app/client/operator_token.h"
-#include "app/config/cluster_folder.h"
-#include "app/config/node_address.h"
+#include "app/config/config.h"
+#include "app/config/data_folder.h"
 #include "rpc_client/https_caller.h"
 
 namespace holdfast::app {

@@ -10,7 +10,7 @@
 
 #include "api/wire/rpc_error.h"
 #include "app/client/exit_code.h"
-#include "chain/members/operator_approval.h"
+#include "chain/members/approval.h"
 #include "chain/proposals/change.h"
 #include "crypto/typed_address.h"
 #include "ledger/contracts/members/arrivals.h"

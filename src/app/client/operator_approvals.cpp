@@ -1,7 +1,7 @@
 // A text is signed as a wallet signs a message.
 #include "app/client/operator_approvals.h"
 
-#include "chain/members/operator_approval.h"
+#include "chain/members/approval.h"
 
 namespace holdfast::app {
 

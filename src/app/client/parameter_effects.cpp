@@ -4,8 +4,8 @@
 #include <fmt/format.h>
 
 #include "app/client/sender.h"
-#include "chain/block_gas.h"
-#include "chain/genesis/term_limits.h"
+#include "chain/block.h"
+#include "chain/genesis/terms.h"
 #include "chain/proposals/proposal.h"
 
 namespace holdfast::app {

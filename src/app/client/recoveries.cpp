@@ -1,7 +1,7 @@
 // Only a node that does not know a method is asked in another way: other errors are returned.
 #include "app/client/recoveries.h"
 
-#include "chain/members/recovery_restart.h"
+#include "chain/members/recovery.h"
 
 namespace holdfast::app {
 namespace {

@@ -8,7 +8,6 @@
 
 #include <fmt/format.h>
 
-#include "api/wire/errors.h"
 #include "api/wire/rpc_error.h"
 #include "base/shown_text.h"
 #include "crypto/typed_address.h"

@@ -1,7 +1,7 @@
 // A call that needs a pass is repeated once, with a new pass.
 #include "app/client/rpc_client.h"
 
-#include "api/wire/errors.h"
+#include "api/wire/rpc_error.h"
 #include "app/client/command_key.h"
 #include "app/client/json_at.h"
 #include "app/client/refusals.h"

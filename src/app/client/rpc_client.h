@@ -7,7 +7,7 @@
 
 #include "api/wire/pass.h"
 #include "app/client/responses.h"
-#include "app/config/node_address.h"
+#include "app/config/config.h"
 #include "base/bytes.h"
 #include "base/u256.h"
 #include "rpc_client/client.h"

@@ -8,7 +8,7 @@
 #include "api/http/server.h"
 #include "api/methods/rpc.h"
 #include "api/testing/test_backend.h"
-#include "api/wire/errors.h"
+#include "api/wire/rpc_error.h"
 #include "app/client/refusals.h"
 #include "ledger/testing/rights_chain.h"
 

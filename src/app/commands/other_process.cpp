@@ -14,7 +14,7 @@
 #include <fmt/format.h>
 #include <sys/stat.h>
 
-#include "sockets/lookup.h"
+#include "sockets/endpoint.h"
 
 namespace holdfast::app {
 namespace {

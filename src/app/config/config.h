@@ -11,6 +11,7 @@
 #include "base/number.h"
 #include "base/result.h"
 #include "net/network.h"
+#include "rpc_client/node_address.h"
 #include "sockets/endpoint.h"
 
 namespace holdfast::app {
@@ -175,5 +176,18 @@ std::string config_to_toml(const Config& config);
 using sockets::Endpoint;
 /// "host:port", "[v6]:port". Errors: errc::config_invalid.
 Result<Endpoint> parse_endpoint(std::string_view text);
+
+// The addresses of nodes in the settings.
+
+struct Config;
+
+using rpc_client::node_address;
+using rpc_client::NodeAddress;
+using rpc_client::without_password;
+
+/// Applies `without_password` to each address in the settings.
+Config without_passwords(Config config);
+/// Where this machine reaches a listener of a node with these settings. `listens`: "host:port".
+NodeAddress local_address(const Config& config, const std::string& listens);
 
 }  // namespace holdfast::app

@@ -7,8 +7,6 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "app/config/node_address.h"
-
 namespace holdfast::app {
 namespace {
 

@@ -1,10 +1,12 @@
-// Journals and stores as folders.
+// The folders of nodes: what they contain, and how they are created.
 #include "app/config/data_folder.h"
+
+#include <algorithm>
 
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include "app/config/atomic_folder.h"
+#include "app/config/config.h"
 #include "app/config/first_store.h"
 #include "app/config/genesis_file.h"
 #include "app/config/keys.h"
@@ -14,9 +16,12 @@
 #include "storage/placed_folder.h"
 #include "storage/posix.h"
 #include "storage/rocks_store.h"
+#include "storage/store_copy.h"
 
 namespace holdfast::app {
 namespace {
+
+// Journals and stores as folders.
 
 namespace fs = std::filesystem;
 
@@ -181,6 +186,48 @@ Status finish_recovery(const fs::path& data, const Hash32& instance) {
     }
     TRY(storage::set_aside(journal_folder(data)));
     return storage::put_in_place(next, journal_folder(data));
+}
+
+// Finding the nodes of a cluster's folder.
+
+std::vector<ClusterNode> cluster_nodes(const std::filesystem::path& folder,
+                                       std::vector<Error>* unread) {
+    std::vector<ClusterNode> nodes;
+    std::error_code error;
+    for (const auto& entry : std::filesystem::directory_iterator(folder, error)) {
+        const auto file = entry.path() / "config.toml";
+        if (!std::filesystem::exists(file, error) && error != std::errc::permission_denied)
+            continue;
+        if (entry.path().filename() == "lost+found") continue;
+        const auto config = read_config(file);
+        if (!config && unread != nullptr) unread->push_back(config.error());
+        if (!config) continue;
+        nodes.push_back({.id = config->id,
+                         .folder = entry.path(),
+                         .config_file = file,
+                         .api = local_address(*config, config->listen.api).text(),
+                         .peers = config->listen.peers});
+    }
+    std::ranges::sort(nodes, {}, &ClusterNode::id);
+    return nodes;
+}
+
+// The unfinished folder is on the disk of the final one, so that renaming is enough.
+
+namespace fs = std::filesystem;
+
+Status create_atomically(const fs::path& folder,
+                         const std::function<Status(const fs::path&)>& fill) {
+    std::error_code ignored;
+    TRY(storage::check_link(folder));
+    if (storage::has_content(folder)) return fill(folder);
+    const fs::path unfinished = storage::draft_of(folder, "new");
+    fs::remove_all(unfinished, ignored);
+    Status done = fill(unfinished);
+    if (done) done = storage::sync_tree(unfinished);
+    if (done) done = storage::put_in_place(unfinished, folder);
+    if (!done) fs::remove_all(unfinished, ignored);
+    return done;
 }
 
 }  // namespace holdfast::app

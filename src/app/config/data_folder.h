@@ -1,15 +1,20 @@
-// The content of a node's data folder. Folders are created, set aside and replaced so that a crash
-// in between leaves either the old or the new one.
+// The folders of nodes: what they contain, and how they are created.
 #pragma once
 
 #include <filesystem>
+#include <functional>
+#include <vector>
 
 #include "app/config/config.h"
+#include "base/result.h"
 #include "chain/genesis/genesis.h"
 #include "journal/journal.h"
 #include "node/members/recovery.h"
 
 namespace holdfast::app {
+
+// The content of a node's data folder. Folders are created, set aside and replaced so that a crash
+// in between leaves either the old or the new one.
 
 /// Where journal and store of a data folder are.
 std::filesystem::path journal_folder(const std::filesystem::path& data);
@@ -64,5 +69,26 @@ std::optional<Hash32> prepared_restart(const std::filesystem::path& data);
 
 /// Finishes a recovery that a crash interrupted. Call it at each start, before opening the journal.
 Status finish_recovery(const std::filesystem::path& data, const Hash32& instance);
+
+// A folder that `holdfast init` made, with all its nodes on this machine.
+
+struct ClusterNode {
+    uint64_t id = 0;
+    std::filesystem::path folder, config_file;
+    std::string api, peers;  ///< endpoints
+};
+
+/// Every folder inside with a readable configuration, by ascending id. The errors of other
+/// configurations are added to `unread`, if that is given.
+std::vector<ClusterNode> cluster_nodes(const std::filesystem::path& folder,
+                                       std::vector<Error>* unread = nullptr);
+
+/// Creates a folder so that an interruption leaves all of it or nothing under its name. Commands
+/// take a store or a journal that exists for a complete one.
+/// `fill` creates the folder that it is given, which is then synced and put in place. If `folder`
+/// already has content, `fill` gets that. Errors: those of `fill`, storage::errc::cannot_write,
+/// storage::errc::no_space.
+Status create_atomically(const std::filesystem::path& folder,
+                         const std::function<Status(const std::filesystem::path&)>& fill);
 
 }  // namespace holdfast::app

@@ -1,4 +1,4 @@
-// The well-known accounts, and keeping them out of ledgers that are not for development.
+// What every development ledger starts with: well-known accounts, and the usual deployer.
 #include "app/config/development.h"
 
 #include <array>
@@ -10,6 +10,8 @@
 
 namespace holdfast::app {
 namespace {
+
+// The well-known accounts, and keeping them out of ledgers that are not for development.
 
 struct Written {
     std::string_view address;
@@ -81,6 +83,20 @@ Status check_no_well_known(const chain::Genesis& genesis) {
 
 U256 ether(uint64_t amount) {
     return U256(amount) * U256(1'000'000'000'000'000'000);
+}
+
+// Its address follows from the account that created it on the first network.
+
+const Deployer& deployer() {
+    static const Deployer made = [] {
+        const auto address = fixed_from_hex<Address>("4e59b44847b379578588920ca78fbf26c0b4956c");
+        const auto code = from_hex(
+            "7fffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffe0"
+            "3601600081602082378035828234f58015156039578182fd5b8082525050506014600cf3");
+        CHECK(address && code, "the constants are hexadecimal");
+        return Deployer{.address = *address, .code = *code};
+    }();
+    return made;
 }
 
 }  // namespace holdfast::app

@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include "app/config/atomic_folder.h"
 #include "app/config/data_folder.h"
 #include "app/config/state_file.h"
 #include "ledger/ledger.h"

@@ -2,12 +2,19 @@
 // imported ones.
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 
-#include "app/config/imported_state.h"
 #include "chain/genesis/genesis.h"
 
 namespace holdfast::app {
+
+/// What an import of accounts has found, for the operator to compare with the other network.
+struct ImportedState {
+    chain::ImportedAccounts in_genesis;
+    uint64_t accounts = 0;
+    bool operator==(const ImportedState&) const = default;
+};
 
 /// Creates parent folders too. Errors: storage::errc::cannot_write.
 Status make_folder(const std::filesystem::path& folder);

@@ -11,7 +11,7 @@
 #include "app/config/keys.h"
 #include "chain/genesis/genesis.h"
 #include "chain/members/key_change.h"
-#include "crypto/private_hash.h"
+#include "crypto/voting_key.h"
 
 namespace holdfast::app {
 

@@ -4,14 +4,14 @@
 
 #include <filesystem>
 
-#include "app/config/imported_state.h"
+#include "app/config/first_store.h"
 #include "chain/genesis/genesis_diagnostics.h"
-#include "ledger/import_accounts.h"
+#include "ledger/first_state.h"
 
 namespace holdfast::app {
 
 /// If the file has a state root, the accounts must match it. For a new ledger, the file must
-/// have accounts, and pass the checks of state_form.h. For a running one it need not: nodes that
+/// have accounts, and pass the checks of state_file.cpp. For a running one it need not: nodes that
 /// join later need the same accounts, even wrong ones. Errors: errc genesis.*.
 Result<ImportedState> import_state_file(const std::filesystem::path& file, env::StateStore& store,
                                         chain::LedgerAge age = chain::LedgerAge::runs);

@@ -3,7 +3,7 @@
 
 #include "app/config/clocks.h"
 #include "app/config/data_folder.h"
-#include "app/config/deployer.h"
+#include "app/config/development.h"
 #include "app/config/genesis_file.h"
 #include "base/check.h"
 #include "dev/locked_store.h"

@@ -4,7 +4,7 @@
 #include <map>
 
 #include "app/client/rpc_client.h"
-#include "app/config/cluster_folder.h"
+#include "app/config/data_folder.h"
 #include "app/lab/process.h"
 
 namespace holdfast::app {

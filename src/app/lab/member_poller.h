@@ -7,7 +7,7 @@
 
 #include "app/client/rpc_client.h"
 #include "app/client/status_response.h"
-#include "app/config/cluster_folder.h"
+#include "app/config/data_folder.h"
 #include "app/lab/audit.h"
 #include "app/lab/run_log.h"
 #include "base/mutex.h"

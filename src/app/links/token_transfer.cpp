@@ -11,7 +11,7 @@
 #include "app/links/asset_text.h"
 #include "app/links/link_service.h"
 #include "app/links/link_transfer.h"
-#include "base/utc.h"
+#include "base/time.h"
 
 namespace holdfast::app {
 namespace {

@@ -7,7 +7,6 @@
 #include "api/service/server_tls.h"
 #include "app/config/config.h"
 #include "base/log.h"
-#include "base/log_gate.h"
 #include "base/mutex.h"
 
 namespace holdfast::app {

@@ -4,8 +4,8 @@
 #include <cstdlib>
 
 #include "api/service/token_auth.h"
+#include "app/config/config.h"
 #include "app/config/keys.h"
-#include "app/config/node_address.h"
 #include "app/config/oidc_settings.h"
 #include "console/frame.h"
 

@@ -3,7 +3,7 @@
 
 #include "app/client/exit_code.h"
 #include "app/config/genesis_file.h"
-#include "consensus/pow/probability.h"
+#include "consensus/pow/work_proof.h"
 #include "ledger/recovery/recoveries.h"
 
 namespace holdfast::app {

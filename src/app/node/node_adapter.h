@@ -5,7 +5,7 @@
 #include <atomic>
 
 #include "api/service/backend.h"
-#include "api/service/receipt_times.h"
+#include "api/service/counters.h"
 #include "app/client/bootstrap.h"
 #include "app/links/link_service.h"
 #include "app/node/backup_source.h"

@@ -11,7 +11,7 @@
 #include <fmt/format.h>
 #include <sys/resource.h>
 
-#include "api/service/workers.h"
+#include "api/service/loop.h"
 #include "stages/machine.h"
 
 namespace holdfast::app {

@@ -7,7 +7,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "api/service/workers.h"
+#include "api/service/loop.h"
 #include "app/config/testing/test_folder.h"
 #include "stages/machine.h"
 

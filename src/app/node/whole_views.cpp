@@ -5,7 +5,6 @@
 #include <atomic>
 
 #include "base/mutex.h"
-#include "ledger/snapshot/installing.h"
 #include "ledger/snapshot/snapshot.h"
 
 namespace holdfast::app {

@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-#include "ledger/snapshot/installing.h"
+#include "ledger/snapshot/snapshot.h"
 #include "ledger/testing/test_chain.h"
 #include "ledger/testing/test_store.h"
 

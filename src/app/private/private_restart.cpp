@@ -4,7 +4,6 @@
 
 #include <fmt/format.h>
 
-#include "app/config/atomic_folder.h"
 #include "app/config/data_folder.h"
 #include "app/config/first_store.h"
 #include "app/config/genesis_file.h"

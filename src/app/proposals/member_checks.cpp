@@ -9,7 +9,7 @@
 
 #include "app/client/fetch_status.h"
 #include "app/config/keys.h"
-#include "base/utc.h"
+#include "base/time.h"
 #include "crypto/typed_address.h"
 
 namespace holdfast::app {

@@ -9,7 +9,7 @@
 #include "app/config/keys.h"
 #include "app/proposals/errors.h"
 #include "base/saved_text.h"
-#include "base/utc.h"
+#include "base/time.h"
 #include "crypto/hash.h"
 #include "crypto/typed_address.h"
 #include "storage/files.h"

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "base/shown_text.h"
-#include "base/utc.h"
+#include "base/time.h"
 #include "crypto/typed_address.h"
 
 namespace holdfast::app {

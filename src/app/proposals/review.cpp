@@ -10,7 +10,7 @@
 #include "app/proposals/member_checks.h"
 #include "app/proposals/parameter_checks.h"
 #include "app/proposals/rules_checks.h"
-#include "chain/proposals/effects.h"
+#include "chain/proposals/change.h"
 
 namespace holdfast::app {
 namespace {

@@ -8,7 +8,6 @@
 #include "app/client/parameter_effects.h"
 #include "app/setup/init.h"
 #include "chain/block.h"
-#include "chain/block_gas.h"
 
 namespace holdfast::app {
 namespace {

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "app/config/config.h"
+#include "app/config/first_store.h"
 #include "app/config/genesis_file.h"
-#include "app/config/imported_state.h"
 #include "app/setup/capacity.h"
 
 namespace holdfast::app {

@@ -1,5 +1,5 @@
 // `holdfast init --refound`: all disks are lost, and every member restarts from the same store. The
-// operators approve that as a recovery (chain/members/recovery_restart.h).
+// operators approve that as a recovery (chain/members/recovery.h).
 #pragma once
 
 #include <filesystem>

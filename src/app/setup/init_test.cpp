@@ -8,7 +8,6 @@
 
 #include "app/backup/verify.h"
 #include "app/client/recovery_file.h"
-#include "app/config/cluster_folder.h"
 #include "app/config/data_folder.h"
 #include "app/config/development.h"
 #include "app/config/genesis_file.h"

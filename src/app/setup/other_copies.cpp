@@ -12,7 +12,7 @@
 #include "app/config/data_folder.h"
 #include "app/config/genesis_file.h"
 #include "app/config/print.h"
-#include "chain/members/recovery_restart.h"
+#include "chain/members/recovery.h"
 #include "crypto/hash.h"
 #include "env/overlay_store.h"
 #include "journal/recovery.h"

@@ -10,10 +10,8 @@
 
 #include "app/client/sender.h"
 #include "app/config/config.h"
-#include "app/config/deployer.h"
 #include "app/config/development.h"
 #include "app/config/first_store.h"
-#include "app/config/node_address.h"
 #include "app/config/print.h"
 #include "app/setup/init.h"
 #include "base/loopback.h"

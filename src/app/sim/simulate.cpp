@@ -4,24 +4,32 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdint>
+#include <cstdlib>
+#include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <set>
+#include <string>
 #include <system_error>
+#include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "app/client/version.h"
-#include "app/sim/combinations.h"
-#include "app/sim/drill.h"
-#include "app/sim/explore.h"
-#include "app/sim/steps.h"
 #include "base/check.h"
 #include "base/sometimes.h"
 #include "chain/genesis/genesis.h"
 #include "sim/campaign/campaign.h"
+#include "sim/campaign/isolated.h"
 #include "sim/campaign/minimize.h"
+#include "sim/combined/aspects.h"
 #include "sim/combined/combined_run.h"
+#include "sim/explore/explore.h"
+#include "sim/payments/explore_payments.h"
 #include "sim/plan/draw.h"
 #include "sim/plan/linked_plans.h"
 #include "sim/plan/private_plans.h"
@@ -29,15 +37,231 @@
 #include "sim/report/record.h"
 #include "sim/report/report.h"
 #include "sim/run/disasters.h"
+#include "sim/run/drill.h"
+#include "sim/steps/steps.h"
 
 namespace holdfast::app {
 
 namespace errc {
 inline constexpr Errc scenario_unreadable{"sim.scenario_unreadable"};
+inline constexpr Errc no_specification{"sim.no_specification"};
 inline constexpr Errc cannot_save{"sim.cannot_save"};
 }  // namespace errc
 
 namespace {
+
+// Leaves out the rows that such a run does not count.
+
+std::string list_or_none(const std::vector<std::string>& names) {
+    return names.empty() ? "none" : fmt::format("{}", fmt::join(names, ", "));
+}
+
+/// holdfast sim --combinations: features and events that are drawn together (sim/combined).
+/// The usual table, and that of the pairs.
+void print_combinations(const sim::Tally& tally) {
+    sim::Tally rest = tally;
+    std::string counts = "| situation | times |\n|---|--:|\n";
+    std::vector<std::string> missed;
+    for (const std::string_view name : sim::situations) {
+        const auto count = rest.faults.extract(std::string(name));
+        counts += fmt::format("| {} | {} |\n", name, count ? count.mapped() : 0);
+        if (!count) missed.emplace_back(name);
+    }
+    std::vector<sim::TallyRow> rows = sim::rows(rest, {});
+    const std::set<std::string> not_counted{"transfers in doubt", "reads answered",
+                                            "excused from progress"};
+    std::erase_if(rows, [&](const sim::TallyRow& row) {
+        return row.name.starts_with("marks") || not_counted.contains(row.name);
+    });
+    rows.push_back({"pairs never reached", list_or_none(sim::missed_pairs(tally.coverage))});
+    rows.push_back({"situations missed", list_or_none(missed)});
+    fmt::print(
+        "{}\nSeeds that reached each pair:\n\n{}\nProposals, observers, auditors and tokens:\n\n{}",
+        sim::table(rows), sim::table_of_pairs(tally.coverage), counts);
+}
+
+// holdfast sim --drill: simulates the loss and recovery of a quorum (sim/run/drill.h), once for
+// each seed.
+
+struct DrillOptions {
+    std::string engine;
+    uint64_t seed = 1, seeds = 1;
+    size_t jobs = 1;
+};
+
+// Each job is a process, because a failed CHECK ends its process.
+
+/// Uses the same format as other runs of `holdfast sim`.
+void print_violation(const std::string& engine, uint64_t seed, std::string_view what) {
+    fmt::print("violated: {}\nseed: {}\nreproduce: holdfast sim --drill --engine {} --seed {}\n",
+               what, seed, engine, seed);
+    std::fflush(stdout);
+}
+
+/// The run of this process, for the message of a failed CHECK.
+std::string drilled_engine;
+uint64_t drilled_seed = 0;
+
+/// True if every rule held.
+bool run_share(const DrillOptions& options, size_t job) {
+    drilled_engine = options.engine;
+    set_fatal_handler([](std::string_view message) {
+        print_violation(drilled_engine, drilled_seed, fmt::format("CHECK {}", message));
+    });
+    bool held = true;
+    sim::DrillOutcome all;
+    uint64_t boots = 0;
+    for (uint64_t i = job; i < options.seeds; i += options.jobs) {
+        const uint64_t seed = drilled_seed = options.seed + i;
+        const sim::DrillOutcome one = sim::run_drill(options.engine, seed);
+        ++boots;
+        all.blocks += one.blocks;
+        all.tail += one.tail;
+        all.diverged += one.diverged;
+        if (one.violation.empty()) continue;
+        held = false;
+        print_violation(options.engine, seed, "lost-quorum: " + one.violation);
+        fmt::print("life: {}\n", one.story);
+    }
+    fmt::print(
+        "{} runs, {} blocks, {} payloads that only journals had, {} nodes with certified blocks of "
+        "their own\n",
+        boots, all.blocks, all.tail, all.diverged);
+    std::fflush(stdout);
+    return held;
+}
+
+/// For a broken rule, prints the command that repeats the run.
+ExitCode run_drills(const DrillOptions& options) {
+    const size_t jobs = std::min<size_t>(options.jobs, options.seeds);
+    std::vector<pid_t> children;
+    for (size_t job = 0; job < jobs; ++job) {
+        const pid_t child = ::fork();
+        if (child == 0)
+            std::_Exit(run_share({options.engine, options.seed, options.seeds, jobs}, job) ? 0 : 2);
+        if (child > 0) children.push_back(child);
+    }
+    bool held = children.size() == jobs, crashed = false;
+    for (const pid_t child : children) {
+        int status = 0;
+        ::waitpid(child, &status, 0);
+        crashed |= !WIFEXITED(status);
+        held &= WIFEXITED(status) && WEXITSTATUS(status) == 0;
+    }
+    if (crashed) return ExitCode::node_crashed;
+    return held ? ExitCode::ok : ExitCode::rule_broken;
+}
+
+// Runs an exploration, and prints its result.
+
+using ExploreClock = std::chrono::steady_clock;
+
+constexpr auto explored_report_every = std::chrono::seconds(30);
+constexpr uint64_t explored_bft_members = 4;
+
+ExitCode print_exploration(const sim::Exploration& result, ExploreClock::time_point started) {
+    using Kind = sim::Counterexample::Kind;
+    const std::chrono::duration<double> took = ExploreClock::now() - started;
+    fmt::print("states: {}\nstates of single parts: {}\nsteps executed: {}\nseconds: {:.1f}\n",
+               result.states, result.part_states, result.steps, took.count());
+    if (const auto& broken = result.violation) {
+        fmt::print("violated: {}: {}\nversion: {}\nschedule:\n", broken->rule, broken->what,
+                   version_line);
+        for (size_t i = 0; i < broken->schedule.size(); ++i)
+            fmt::print("{:4}. {}\n", i + 1, broken->schedule[i]);
+        if (broken->kind == Kind::check) return ExitCode::node_crashed;
+        return broken->kind == Kind::safety ? ExitCode::rule_broken : ExitCode::no_progress;
+    }
+    if (result.incomplete.empty()) {
+        fmt::print("No schedule within these bounds breaks a rule.\n");
+        return ExitCode::ok;
+    }
+    fmt::print("no verdict: {}. Choose smaller bounds, or raise --states-max\n", result.incomplete);
+    return ExitCode::failed;
+}
+
+ExitCode explore_members(const sim::EngineBounds& bounds, bool is_quiet) {
+    const auto started = ExploreClock::now();
+    auto reported = started;
+    const auto result = sim::explore_engine(bounds, [&](const sim::Exploration& so_far) {
+        if (is_quiet || ExploreClock::now() - reported < explored_report_every) return;
+        reported = ExploreClock::now();
+        fmt::print(stderr, "holdfast: {} states so far, and {} of single members\n", so_far.states,
+                   so_far.part_states);
+    });
+    if (result) return print_exploration(*result, started);
+    fmt::print(stderr, "holdfast: {}\n", describe(result.error()));
+    return ExitCode::usage;
+}
+
+ExitCode explore_ledgers(const sim::PaymentBounds& bounds, bool is_quiet) {
+    using sim::payments::ledgers_max, sim::payments::ledgers_min;
+    if (bounds.ledgers < ledgers_min || bounds.ledgers > ledgers_max) {
+        fmt::print(stderr, "holdfast: --ledgers {}: payments are explored on {} to {} ledgers\n",
+                   bounds.ledgers, ledgers_min, ledgers_max);
+        return ExitCode::usage;
+    }
+    const auto started = ExploreClock::now();
+    const auto on_scenario = [&](const sim::payments::Scenario& one, const sim::Exploration& done) {
+        if (!is_quiet) fmt::print("{:9} in: {}\n", done.states, one.name);
+        static_cast<void>(std::fflush(stdout));
+    };
+    const auto on_failed_check = [&](const sim::Exploration& last) {
+        const ExitCode code = print_exploration(last, started);
+        static_cast<void>(std::fflush(stdout));
+        std::_Exit(static_cast<int>(code));
+    };
+    return print_exploration(sim::explore_payments(bounds, {on_scenario, on_failed_check}),
+                             started);
+}
+
+/// holdfast sim --exhaustive: tries every schedule up to a bound, instead of random ones.
+ExitCode explore(SimArguments options) {
+    if (options.ledgers > 1 || options.bundles_given) {
+        options.payment_bounds.ledgers = options.ledgers;
+        if (options.states_max_given)
+            options.payment_bounds.states_max = options.engine_bounds.part_states_max;
+        return explore_ledgers(options.payment_bounds, options.quiet);
+    }
+    const bool is_default = !options.nodes_given && options.plan.engine == "bft";
+    options.engine_bounds.engine = options.plan.engine;
+    options.engine_bounds.members = is_default ? explored_bft_members : options.plan.nodes;
+    return explore_members(options.engine_bounds, options.quiet);
+}
+
+// holdfast sim --steps: writes each run into a folder, as steps of a specification.
+
+// Each seed has a file of its own, which the child process that runs the seed writes.
+
+/// Creates the folder, unless its name is empty. Errors: sim.no_specification, sim.cannot_save.
+Status prepare_steps(const std::string& folder, std::string_view engine, bool is_linked) {
+    if (folder.empty()) return {};
+    if (!is_linked && engine != "bft")
+        return fail(errc::no_specification,
+                    fmt::format("--steps: the engine {} has no specification; add --engine bft or "
+                                "--ledgers 3",
+                                engine));
+    std::error_code error;
+    std::filesystem::create_directories(folder, error);
+    if (!error && ::access(folder.c_str(), W_OK | X_OK) != 0)
+        error.assign(errno, std::generic_category());
+    if (error) return fail(errc::cannot_save, folder + ": " + error.message());
+    return {};
+}
+
+/// `run` itself if the folder's name is empty. `command` gives the command that repeats a seed.
+sim::Runner with_steps(sim::Runner run, const std::string& folder, bool is_linked,
+                       std::function<std::string(uint64_t)> command) {
+    if (folder.empty()) return run;
+    const auto save = [folder](uint64_t seed, const std::string& text) {
+        const std::string path = fmt::format("{}/{}.steps", folder, seed);
+        std::ofstream file(path, std::ios::binary | std::ios::trunc);
+        file << text << std::flush;
+        if (!file) throw std::system_error(errno, std::generic_category(), path);
+    };
+    return sim::writing_steps(
+        std::move(run), {.is_linked = is_linked, .command = std::move(command), .save = save});
+}
 
 using Clock = std::chrono::steady_clock;
 

@@ -7,11 +7,10 @@
 #include <set>
 
 #include "base/check.h"
-#include "chain/delegation.h"
-#include "chain/genesis/genesis_bft.h"
+#include "chain/account.h"
+#include "chain/genesis/genesis_engines.h"
 #include "chain/genesis/genesis_lists.h"
-#include "chain/genesis/genesis_pow.h"
-#include "chain/genesis/term_limits.h"
+#include "chain/genesis/terms.h"
 
 namespace holdfast::chain {
 namespace {

@@ -1,9 +1,8 @@
 // The genesis as bytes, whose hash identifies a ledger.
 #include "chain/genesis/genesis_encoding.h"
 
-#include "chain/genesis/genesis_bft.h"
+#include "chain/genesis/genesis_engines.h"
 #include "chain/genesis/genesis_lists.h"
-#include "chain/genesis/genesis_pow.h"
 #include "crypto/hash.h"
 
 namespace holdfast::chain {

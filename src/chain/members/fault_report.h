@@ -2,7 +2,7 @@
 // quorum reports the same. It is a record of absences, and costs neither a seat nor money.
 #pragma once
 
-#include "chain/members/member_signature.h"
+#include "chain/members/approval.h"
 
 namespace holdfast::chain {
 

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "chain/members/recovery_restart.h"
 #include "crypto/hash.h"
 
 namespace holdfast::chain {

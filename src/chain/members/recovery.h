@@ -6,7 +6,7 @@
 // only cut off cannot split the ledger when they return.
 #pragma once
 
-#include "chain/members/operator_approval.h"
+#include "chain/members/approval.h"
 
 namespace holdfast::chain {
 
@@ -71,5 +71,14 @@ void fields(auto& codec, Like<Recovery> auto& it) {
 Bytes encode_recoveries(const Recoveries& all);
 /// Each must follow from the one before. Errors: codec_errc, errc::recovery_invalid.
 Result<Recoveries> decode_recoveries(ByteView bytes);
+
+/// The second kind of recovery: all disks are lost, and the ledger restarts from a backup. It gives
+/// up no member, but every block after the backup.
+///
+/// The members then vote again about heights and views in which they voted before. Under the old
+/// instance, the two votes would be evidence against honest members, and certificates of discarded
+/// blocks would stay valid.
+/// `between` ends with a random number, so that two restarts from one backup differ.
+bool is_restart(const Recovery& recovery);
 
 }  // namespace holdfast::chain

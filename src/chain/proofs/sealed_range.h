@@ -1,7 +1,7 @@
 // Blocks that were cut into pieces together (archive/manifest.h), as members report them.
 #pragma once
 
-#include "chain/members/member_signature.h"
+#include "chain/members/approval.h"
 
 namespace holdfast::chain {
 

@@ -1,5 +1,6 @@
-// What operators can decide by a proposal. The encoding and the texts are signed, so they are part
-// of rules 8. Only the ledger knows whether a change is possible.
+// What operators can decide by a proposal, and what that means for users. The encoding and the
+// texts are signed, so they are part of rules 8. Only the ledger knows whether a change is
+// possible.
 #pragma once
 
 #include <variant>
@@ -91,5 +92,21 @@ void fields(auto& codec, Like<AppointAdministrator> auto& it) {
 Bytes encode_change(const ProposedChange& change);
 /// Errors: codec_errc.
 Result<ProposedChange> decode_change(ByteView bytes);
+
+// What parameters and members mean for a ledger's users. Computed from the values alone: nothing is
+// measured, and execution does not depend on it.
+
+struct LedgerEffects {
+    U256 transfer_price;  ///< in wei, on an idle ledger, without a tip
+    uint64_t members = 0;
+    uint64_t may_fail = 0;  ///< whichever members these are
+    uint64_t pause_ms = 0;  ///< until a leader that has failed is replaced
+    uint64_t idle_blocks_per_day = 0;
+    bool operator==(const LedgerEffects&) const = default;
+};
+LedgerEffects effects_of(const ChainParams& terms, const MemberSet& members, EngineKind engine);
+
+/// Whether the price, the pause or the number of idle blocks grows tenfold, or from zero.
+bool is_much_worse(const LedgerEffects& before, const LedgerEffects& after);
 
 }  // namespace holdfast::chain

@@ -1,16 +1,18 @@
-// A signed text has the proposal's id, which covers every field. The other lines are for the
-// person who signs.
+// Proposals: the operators' signed responses to a change, and how they are counted.
 #include "chain/proposals/proposal.h"
 
 #include <fmt/format.h>
 
 #include "base/saved_text.h"
-#include "base/utc.h"
-#include "chain/members/operator_approval.h"
+#include "base/time.h"
+#include "chain/members/approval.h"
 #include "crypto/hash.h"
 
 namespace holdfast::chain {
 namespace {
+
+// A signed text has the proposal's id, which covers every field. The other lines are for the
+// person who signs.
 
 constexpr uint64_t year_10000_s = 253'402'300'800;
 
@@ -83,6 +85,28 @@ std::optional<Address> responder_of(const Proposal& proposal, const Response& re
     const auto key =
         crypto::recover(response_digest(proposal, response.position), response.signature);
     return key ? std::optional(crypto::address_of(*key)) : std::nullopt;
+}
+
+// An account that operates several members counts once, or with the sum of their weights.
+
+ProposalTally tally_of(const ProposedChange& change, const std::map<Address, Verdict>& verdicts,
+                       const MemberSet& members, EngineKind engine) {
+    ProposalTally tally;
+    tally.is_by_weight =
+        !is_about_nodes(change) && quorum_rule_of(engine) == QuorumRule::two_thirds;
+    std::map<Address, uint64_t> weights;
+    for (const Member& member : members.members)
+        if (member.weight > 0) weights[member.operator_account] += member.weight;
+    for (const auto& [account, weight] : weights) {
+        const uint64_t votes = tally.is_by_weight ? weight : 1;
+        tally.total += votes;
+        const auto given = verdicts.find(account);
+        if (given == verdicts.end()) continue;
+        if (given->second == Verdict::approve) tally.approvals += votes;
+        if (given->second == Verdict::reject) tally.rejections += votes;
+    }
+    tally.needed = (tally.is_by_weight ? 2 * tally.total / 3 : tally.total / 2) + 1;
+    return tally;
 }
 
 }  // namespace holdfast::chain

@@ -1,6 +1,7 @@
-// A proposal, and an operator's signed response to it: the manual calls that an answer. Both can be
-// made without a network. The proposer's own response is its consent to the proposal.
+// Proposals: the operators' signed responses to a change, and how they are counted.
 #pragma once
+
+#include <map>
 
 #include "chain/proposals/change.h"
 #include "crypto/secp256k1.h"
@@ -17,6 +18,8 @@ inline constexpr size_t note_bytes_max = 512;
 /// No encoded proposal is longer.
 inline constexpr size_t proposal_bytes_max = 4096;
 
+/// A proposal, and an operator's signed response to it: the manual calls that an answer. Both can
+/// be made without a network. The proposer's own response is its consent to the proposal.
 struct Proposal {
     Hash32 ledger;    ///< the hash of genesis
     Hash32 instance;  ///< the same, or the name of the newest recovery
@@ -77,6 +80,25 @@ void fields(auto& codec, Like<Position> auto& it) {
 }
 void fields(auto& codec, Like<Response> auto& it) {
     codec(it.position, it.signature.r, it.signature.s, it.signature.y_parity);
+}
+
+// Counts the verdicts on a change. Members and observers need more than half of the operators. All
+// else needs the quorum of chain/members/approval.h.
+
+struct ProposalTally {
+    uint64_t approvals = 0, rejections = 0, needed = 0, total = 0;
+    bool is_by_weight = false;  ///< otherwise each operator counts once
+    bool operator==(const ProposalTally&) const = default;
+
+    [[nodiscard]] bool passes() const { return approvals >= needed; }
+    [[nodiscard]] bool can_pass() const { return total - rejections >= needed; }
+};
+/// Only the operators of `members` count.
+ProposalTally tally_of(const ProposedChange& change, const std::map<Address, Verdict>& verdicts,
+                       const MemberSet& members, EngineKind engine);
+
+void fields(auto& codec, Like<ProposalTally> auto& it) {
+    codec(it.approvals, it.rejections, it.needed, it.total, it.is_by_weight);
 }
 
 }  // namespace holdfast::chain

@@ -4,8 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
-#include "chain/members/operator_approval.h"
-#include "chain/proposals/tally.h"
+#include "chain/members/approval.h"
 
 namespace holdfast::chain {
 namespace {

@@ -1,9 +1,8 @@
 // A transaction in a list has the same result as alone, whatever its neighbours are.
-#include "chain/transactions/recover_transactions.h"
-
 #include <gtest/gtest.h>
 
 #include "chain/errors.h"
+#include "chain/transactions/transaction.h"
 #include "crypto/hash.h"
 
 namespace holdfast::chain {

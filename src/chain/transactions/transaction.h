@@ -1,7 +1,9 @@
 // Signed Ethereum transactions of type 0 to 4, and every rule about them that needs no state.
 #pragma once
 
+#include <memory>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "base/bytes.h"
@@ -112,5 +114,22 @@ Result<RecoveredTransaction> recover_transaction(ByteView raw, const TxRules& ru
 /// What the sender pays per gas at this base fee; null if it does not even cover the base fee.
 /// [EIP-1559]
 std::optional<U256> effective_gas_price(const Transaction& transaction, const U256& base_fee);
+
+// A transaction without a signature, for a sender whose key is not here: where contracts are tried
+// out, any account may be the sender. It replaces the signature, and s is zero, which
+// check_transaction refuses: so no ledger with several members accepts one.
+
+RecoveredTransaction unsigned_transaction(Transaction transaction, const Address& sender);
+bool is_unsigned(const Transaction& transaction);
+
+// Lists of transactions from outside: to recover their senders together costs a fraction of
+// recovering them one by one.
+
+/// The results of `recover_transaction`, in the same order.
+std::vector<Result<RecoveredTransaction>> recover_transactions(std::span<const ByteView> raw,
+                                                               const TxRules& rules);
+/// The same, as pointers for pools and blocks.
+std::vector<Result<std::shared_ptr<const RecoveredTransaction>>> recover_shared(
+    std::span<const ByteView> raw, const TxRules& rules);
 
 }  // namespace holdfast::chain

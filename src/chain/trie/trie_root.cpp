@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/check.h"
-#include "base/for_each_range.h"
+#include "base/workers.h"
 #include "chain/block.h"
 #include "chain/rlp.h"
 #include "chain/trie/trie.h"

@@ -2,7 +2,7 @@
 // engine is first at the end of the last one.
 #include <gtest/gtest.h>
 
-#include "consensus/bft/describe.h"
+#include "consensus/bft/inspect.h"
 #include "consensus/bft/messages.h"
 #include "consensus/bft/records.h"
 #include "consensus/bft/testing/family_test.h"

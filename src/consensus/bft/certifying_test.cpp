@@ -2,7 +2,7 @@
 // same, so one check is enough.
 #include <gtest/gtest.h>
 
-#include "consensus/bft/describe.h"
+#include "consensus/bft/inspect.h"
 #include "consensus/bft/testing/family_test.h"
 
 namespace holdfast::bft {

@@ -6,7 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "consensus/bft/core.h"
-#include "consensus/bft/describe.h"
+#include "consensus/bft/inspect.h"
 #include "consensus/bft/testing/family_test.h"
 #include "consensus/testing/storm.h"
 #include "crypto/signature_cache.h"

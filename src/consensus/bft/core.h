@@ -7,8 +7,8 @@
 #include <set>
 
 #include "base/random.h"
-#include "consensus/bft/candidates.h"
 #include "consensus/bft/keys.h"
+#include "consensus/bft/pending_state.h"
 #include "consensus/bft/records.h"
 #include "consensus/digest.h"
 
@@ -25,9 +25,9 @@ class Core final : public consensus::Engine {
     [[nodiscard]] NodeId leader() const override;
     [[nodiscard]] consensus::Probe probe() const override;
     [[nodiscard]] std::vector<NodeId> counted() const override;
-    [[nodiscard]] std::vector<std::string> broken_invariants() const;  // invariants.cpp
+    [[nodiscard]] std::vector<std::string> broken_invariants() const;  // inspect.cpp
     [[nodiscard]] std::unique_ptr<Core> clone() const { return std::make_unique<Core>(*this); }
-    void digest(consensus::Digest& digest) const;  // digest.cpp
+    void digest(consensus::Digest& digest) const;  // inspect.cpp
 
   private:
     // core.cpp: inputs, output, timers

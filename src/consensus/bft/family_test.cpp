@@ -1,8 +1,7 @@
 // Creates these engines for scripts and random tests.
 #include "consensus/bft/testing/family_test.h"
 
-#include "consensus/bft/describe.h"
-#include "consensus/bft/invariants.h"
+#include "consensus/bft/inspect.h"
 
 namespace holdfast::bft {
 namespace {

@@ -1,5 +1,5 @@
 // Protocol scripts: see consensus/testing/script_files_test.h.
-#include "consensus/bft/describe.h"
+#include "consensus/bft/inspect.h"
 #include "consensus/bft/testing/family_test.h"
 #include "consensus/testing/script_files_test.h"
 

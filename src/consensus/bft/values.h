@@ -9,7 +9,7 @@
 #include "base/codec.h"
 #include "chain/members/certificate.h"
 #include "chain/members/statement.h"
-#include "consensus/step.h"
+#include "consensus/engine.h"
 #include "consensus/wire.h"
 
 namespace holdfast::bft {

@@ -5,7 +5,7 @@
 
 #include "consensus/crash_faults/this_node.h"
 #include "consensus/digest.h"
-#include "consensus/effect.h"
+#include "consensus/engine.h"
 
 namespace holdfast::consensus {
 

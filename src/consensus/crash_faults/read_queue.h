@@ -8,7 +8,7 @@
 #include <functional>
 
 #include "consensus/crash_faults/this_node.h"
-#include "consensus/effect.h"
+#include "consensus/engine.h"
 
 namespace holdfast::consensus {
 

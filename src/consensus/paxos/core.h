@@ -1,16 +1,55 @@
-// The whole state machine behind paxos.h: one object in seven files. core.cpp has inputs, output
-// and timers. The rest is in acceptor.cpp, election.cpp, recovery.cpp, proposing.cpp,
-// membership.cpp and reads.cpp.
+// The whole state machine behind paxos.h: one object in five files. core.cpp has inputs, output and
+// timers. The rest is in acceptor.cpp, election.cpp, proposing.cpp and membership.cpp.
 #pragma once
+
+#include <set>
 
 #include "consensus/crash_faults/commit_notice.h"
 #include "consensus/crash_faults/outbox.h"
 #include "consensus/crash_faults/read_queue.h"
+#include "consensus/crash_faults/reconfiguration.h"
 #include "consensus/digest.h"
-#include "consensus/paxos/peer.h"
+#include "consensus/paxos/messages.h"
 #include "consensus/paxos/records.h"
 
 namespace holdfast::paxos {
+
+using consensus::Role;
+
+/// How a proposer sends to a peer.
+enum class SendMode : uint8_t {
+    requesting,  ///< phase 1: its promise is not here yet, or not complete
+    stream,      ///< phase 2: a window of messages in flight
+    behind,      ///< what it needs is forgotten here: it must catch up by other means
+};
+
+/// What a proposer keeps of each peer; plain data.
+/// What a proposer knows of one peer. `match` and `beyond` belong to the identity that accepted.
+struct Peer {
+    SenderId identity;
+    bool has_responded = false;  ///< under this ballot; only then is `identity` known
+    SendMode send_mode = SendMode::requesting;
+    Slot requested;         ///< where its requested promise starts; 0: not requested yet
+    Slot match;             ///< it has accepted everything up to here
+    std::set<Slot> beyond;  ///< and these: the slots between are lost or late
+    Slot next;
+    std::deque<Slot> in_flight;  ///< the last slot of each message in flight
+    Slot chosen_sent;
+    uint64_t round = 0;  ///< the latest proof of leadership that it has answered
+    Instant last_seen;
+    std::optional<Instant> leaving;  ///< removed: gets messages until it knows, or until then
+
+    [[nodiscard]] bool has(Slot slot) const { return slot <= match || beyond.contains(slot); }
+};
+
+/// The last encoded Accept, and what must match to send it again.
+struct EncodedAccept {
+    Slot first, chosen;
+    size_t count = 0;
+    uint64_t round = 0;
+    bool wants_reply = true;
+    Buffer bytes;
+};
 
 class Core final : public consensus::Engine {
   public:
@@ -23,8 +62,8 @@ class Core final : public consensus::Engine {
     [[nodiscard]] NodeId leader() const override { return self_.leader; }
     [[nodiscard]] std::vector<NodeId> counted() const override;
     [[nodiscard]] consensus::Probe probe() const override;
-    [[nodiscard]] std::vector<std::string> broken_invariants() const;  // invariants.cpp
-    // digest.cpp: for exploration. No read may wait.
+    [[nodiscard]] std::vector<std::string> broken_invariants() const;  // inspect.cpp
+    // inspect.cpp: for exploration. No read may wait.
     [[nodiscard]] std::unique_ptr<Core> clone() const;
     void digest(consensus::Digest& digest) const;
     [[nodiscard]] const Slots& slots() const { return slots_; }
@@ -77,7 +116,7 @@ class Core final : public consensus::Engine {
     [[nodiscard]] bool may_campaign() const;
     void check_quorum_contact();
 
-    // recovery.cpp: phase 1, the proposer's side
+    // election.cpp: phase 1, the proposer's side
     void request_promise(NodeId id, Peer& peer, bool insists);
     void on_promise(NodeId from, const Header& header, const Promise& promise);
     void count_own_promise();
@@ -116,7 +155,7 @@ class Core final : public consensus::Engine {
     [[nodiscard]] bool seated() const;
     [[nodiscard]] consensus::Reconfiguration<Peer> succession() const;
 
-    // reads.cpp
+    // proposing.cpp
     void begin_read_round();
     void serve_reads();
 

@@ -2,7 +2,7 @@
 // refuses everything else. And how a journal is combined with the ledger's store.
 #include <gtest/gtest.h>
 
-#include "consensus/paxos/describe.h"
+#include "consensus/paxos/inspect.h"
 #include "consensus/testing/messages_test.h"
 
 namespace holdfast::paxos {

@@ -1,8 +1,7 @@
 // Creates Paxos engines for scripts and random tests.
 #include "consensus/paxos/testing/family_test.h"
 
-#include "consensus/paxos/describe.h"
-#include "consensus/paxos/invariants.h"
+#include "consensus/paxos/inspect.h"
 
 namespace holdfast::paxos {
 

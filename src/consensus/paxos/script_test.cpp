@@ -1,5 +1,5 @@
 // Protocol scripts: see consensus/testing/script_files_test.h.
-#include "consensus/paxos/describe.h"
+#include "consensus/paxos/inspect.h"
 #include "consensus/paxos/testing/family_test.h"
 #include "consensus/testing/script_files_test.h"
 

@@ -5,9 +5,9 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
-#include "consensus/pow/describe.h"
-#include "consensus/pow/probability.h"
+#include "consensus/pow/inspect.h"
 #include "consensus/pow/testing/family_test.h"
+#include "consensus/pow/work_proof.h"
 
 namespace holdfast::pow {
 namespace {

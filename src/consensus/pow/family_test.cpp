@@ -1,8 +1,7 @@
 // Creates proof-of-work engines for scripts and random tests.
 #include "consensus/pow/testing/family_test.h"
 
-#include "consensus/pow/describe.h"
-#include "consensus/pow/invariants.h"
+#include "consensus/pow/inspect.h"
 
 namespace holdfast::pow {
 

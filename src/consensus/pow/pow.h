@@ -6,7 +6,7 @@
 
 #include "chain/genesis/genesis.h"
 #include "consensus/engine.h"
-#include "consensus/pow/headers/rules.h"
+#include "consensus/pow/headers/header.h"
 
 namespace holdfast::pow {
 

@@ -1,7 +1,7 @@
 // Compares the results with the tables of the paper.
-#include "consensus/pow/probability.h"
-
 #include <gtest/gtest.h>
+
+#include "consensus/pow/work_proof.h"
 
 namespace holdfast::pow {
 namespace {

@@ -1,5 +1,5 @@
 // Protocol scripts: see consensus/testing/script_files_test.h.
-#include "consensus/pow/describe.h"
+#include "consensus/pow/inspect.h"
 #include "consensus/pow/testing/family_test.h"
 #include "consensus/testing/script_files_test.h"
 

@@ -1,11 +1,16 @@
-// Follows a chain of checkpoints from the block in question upwards.
+// How sure a block is: what work proves about it, and the probability that it is reversed.
 #include "consensus/pow/work_proof.h"
+
+#include <algorithm>
+#include <cmath>
 
 #include "chain/errors.h"
 #include "consensus/pow/headers/header.h"
 #include "consensus/pow/pow.h"
 
 namespace holdfast::pow {
+
+// Follows a chain of checkpoints from the block in question upwards.
 
 Result<chain::ProvenWork> check_work_proof(const chain::Genesis& genesis,
                                            const chain::Header& block,
@@ -37,6 +42,28 @@ Result<chain::ProvenWork> check_work_proof(const chain::Genesis& genesis,
         before = std::move(*checkpoint);
     }
     return chain::ProvenWork{.blocks = work.checkpoints.size() - 1, .hashes = hashes};
+}
+
+// The gambler's ruin of an attacker that mines in secret. [Nakamoto §11]
+
+double reversal_probability(double attacker, uint64_t depth) {
+    const double honest = 1 - attacker;
+    if (attacker >= honest) return 1;
+    if (attacker <= 0) return depth == 0 ? 1 : 0;
+    const double ratio = attacker / honest;
+    const double expected = static_cast<double>(depth) * ratio;  // blocks that the attacker found
+    // How many it has found by then is Poisson distributed. From there, it has to catch up.
+    double found = std::exp(-expected);
+    double to_make_up = std::pow(ratio, static_cast<double>(depth));
+    double never = 0;
+    for (uint64_t k = 0; k <= depth; ++k) {
+        if (k > 0) {
+            found *= expected / static_cast<double>(k);
+            to_make_up /= ratio;
+        }
+        never += found * (1 - to_make_up);
+    }
+    return std::clamp(1 - never, 0.0, 1.0);
 }
 
 }  // namespace holdfast::pow

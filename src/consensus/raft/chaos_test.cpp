@@ -1,7 +1,7 @@
 // Random runs of small clusters (consensus/testing/crash_storm_test.h). Every invariant is checked
 // after each step, and at the end all members must be alive and agree. A failure is a seed.
 #include "consensus/raft/core.h"
-#include "consensus/raft/describe.h"
+#include "consensus/raft/inspect.h"
 #include "consensus/raft/testing/family_test.h"
 #include "consensus/testing/crash_storm_test.h"
 

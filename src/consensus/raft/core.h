@@ -1,5 +1,5 @@
-// The whole state machine behind raft.h: one object in five files. core.cpp has inputs, output and
-// timers. The rest is in election.cpp, replication.cpp, membership.cpp and reads.cpp.
+// The whole state machine behind raft.h: one object in four files. core.cpp has inputs, output and
+// timers. The rest is in election.cpp, replication.cpp and membership.cpp.
 #pragma once
 
 #include <map>
@@ -9,10 +9,35 @@
 #include "consensus/crash_faults/read_queue.h"
 #include "consensus/crash_faults/reconfiguration.h"
 #include "consensus/digest.h"
-#include "consensus/raft/peer.h"
+#include "consensus/raft/messages.h"
 #include "consensus/raft/records.h"
 
 namespace holdfast::raft {
+
+using consensus::Role;
+
+/// How a leader sends to a peer.
+enum class SendMode : uint8_t {
+    probe,      ///< it is unknown where the logs diverge: one message at a time
+    replicate,  ///< known: a window of messages in flight
+    behind,     ///< what it needs is no longer in the log: it must catch up by other means
+};
+
+/// What a leader keeps of each peer; plain data.
+/// What a leader knows of one peer. `match` belongs to the identity that acknowledged it.
+struct Peer {
+    SenderId identity;
+    bool has_responded = false;  ///< in this term; only then is `identity` known
+    SendMode send_mode = SendMode::probe;
+    bool probing = false;  ///< a probe is in flight
+    Index match;
+    Index next;
+    std::deque<Index> in_flight;  ///< the last index of each append in flight
+    Index commit_sent;
+    uint64_t round = 0;  ///< the latest proof of leadership that it has answered
+    Instant last_seen;
+    std::optional<Instant> leaving;  ///< removed: gets messages until it knows, or until then
+};
 
 class Core final : public consensus::Engine {
   public:
@@ -25,8 +50,8 @@ class Core final : public consensus::Engine {
     [[nodiscard]] NodeId leader() const override { return self_.leader; }
     [[nodiscard]] std::vector<NodeId> counted() const override;
     [[nodiscard]] consensus::Probe probe() const override;
-    [[nodiscard]] std::vector<std::string> broken_invariants() const;  // invariants.cpp
-    // digest.cpp: for exploration. No read may wait.
+    [[nodiscard]] std::vector<std::string> broken_invariants() const;  // inspect.cpp
+    // inspect.cpp: for exploration. No read may wait.
     [[nodiscard]] std::unique_ptr<Core> clone() const;
     void digest(consensus::Digest& digest) const;
     [[nodiscard]] const Log& log() const { return log_; }
@@ -100,7 +125,7 @@ class Core final : public consensus::Engine {
     void on_admin(const consensus::Admin& admin);
     [[nodiscard]] consensus::Reconfiguration<Peer> succession() const;
 
-    // reads.cpp
+    // replication.cpp
     void begin_read_round();
     void serve_reads();
 

@@ -2,7 +2,7 @@
 // refuses everything else.
 #include <gtest/gtest.h>
 
-#include "consensus/raft/describe.h"
+#include "consensus/raft/inspect.h"
 #include "consensus/testing/messages_test.h"
 
 namespace holdfast::raft {

@@ -1,8 +1,7 @@
 // Creates Raft engines for scripts and random tests.
 #include "consensus/raft/testing/family_test.h"
 
-#include "consensus/raft/describe.h"
-#include "consensus/raft/invariants.h"
+#include "consensus/raft/inspect.h"
 
 namespace holdfast::raft {
 

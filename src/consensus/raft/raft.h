@@ -1,5 +1,5 @@
 // Raft as an engine: [Raft] and [RaftDiss], with fixes that were found since. Read raft.h, log.h,
-// election.cpp, replication.cpp, membership.cpp, reads.cpp, in this order.
+// election.cpp, replication.cpp, membership.cpp, in this order.
 #pragma once
 
 #include <memory>

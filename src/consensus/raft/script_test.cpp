@@ -1,5 +1,5 @@
 // Protocol scripts: see consensus/testing/script_files_test.h.
-#include "consensus/raft/describe.h"
+#include "consensus/raft/inspect.h"
 #include "consensus/raft/testing/family_test.h"
 #include "consensus/testing/script_files_test.h"
 

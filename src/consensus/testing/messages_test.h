@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
-#include "consensus/effect.h"
+#include "consensus/engine.h"
 
 namespace holdfast::consensus {
 

@@ -2,7 +2,7 @@
 // archive, so the balance is shown even if the archive is out of reach.
 #include <fmt/format.h>
 
-#include "chain/delegation.h"
+#include "chain/account.h"
 #include "console/explorer/asset_panels.h"
 #include "console/explorer/history.h"
 #include "console/explorer/progress.h"

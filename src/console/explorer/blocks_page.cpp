@@ -6,7 +6,7 @@
 #include "console/explorer/progress.h"
 #include "console/explorer/sentence.h"
 #include "console/format.h"
-#include "ledger/queries/browse.h"
+#include "ledger/queries/account_history.h"
 
 namespace holdfast::console::explorer {
 namespace {

@@ -1,7 +1,7 @@
 // The index skips most blocks. The newest ones are not indexed yet, and are read one by one.
 #include "console/explorer/history.h"
 
-#include "ledger/queries/browse.h"
+#include "ledger/queries/account_history.h"
 #include "ledger/validators_slots.h"
 
 namespace holdfast::console::explorer {

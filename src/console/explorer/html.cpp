@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "base/utc.h"
+#include "base/time.h"
 #include "console/format.h"
 #include "console/picture.h"
 

@@ -9,7 +9,7 @@
 #include "console/explorer/names.h"
 #include "console/format.h"
 #include "console/page.h"
-#include "ledger/queries/trial.h"
+#include "ledger/queries/proposals.h"
 
 namespace holdfast::console::explorer {
 namespace {

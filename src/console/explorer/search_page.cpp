@@ -10,7 +10,7 @@
 #include "console/format.h"
 #include "crypto/typed_address.h"
 #include "ledger/contracts/contract.h"
-#include "ledger/queries/browse.h"
+#include "ledger/queries/account_history.h"
 
 namespace holdfast::console::explorer {
 namespace {

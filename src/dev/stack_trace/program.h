@@ -3,7 +3,7 @@
 
 #include <span>
 
-#include "dev/stack_trace/compilations.h"
+#include "dev/stack_trace/compilation.h"
 
 namespace holdfast::dev::stack_trace {
 

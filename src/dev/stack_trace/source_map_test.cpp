@@ -1,7 +1,7 @@
 // Entries in the short form of the compiler, and what is none.
-#include "dev/stack_trace/source_map.h"
-
 #include <gtest/gtest.h>
+
+#include "dev/stack_trace/compiled_code.h"
 
 namespace holdfast::dev::stack_trace {
 namespace {

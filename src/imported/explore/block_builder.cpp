@@ -3,7 +3,7 @@
 #include "imported/explore/block_builder.h"
 
 #include "chain/receipt.h"
-#include "ethereum/receipts.h"
+#include "ethereum/block.h"
 #include "imported/check.h"
 #include "imported/execution.h"
 #include "ledger/ledger.h"

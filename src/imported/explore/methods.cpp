@@ -1,18 +1,205 @@
 // Returns the same fields as geth for the same blocks.
 #include "imported/explore/methods.h"
 
+#include <boost/json/fwd.hpp>
+
 #include "api/methods/methods.h"
 #include "api/wire/eth_values.h"
+#include "api/wire/json.h"
+#include "api/wire/params_scalar.h"
 #include "crypto/hash.h"
 #include "ethereum/block.h"
-#include "ethereum/receipts.h"
-#include "imported/explore/build_method.h"
-#include "imported/explore/fork_config.h"
-#include "imported/explore/withdrawals.h"
+#include "imported/explore/block_builder.h"
 #include "ledger/simulate/ethereum_rules.h"
 
 namespace holdfast::imported {
 namespace {
+
+// Withdrawals as JSON, in blocks and in requests to build one. [EIP-4895]
+
+// The names are those of the execution APIs.
+
+/// With its name, as a field of a block.
+void write_withdrawals(api::JsonOut& out, const std::vector<ethereum::Withdrawal>& withdrawals) {
+    out.key("withdrawals").array();
+    for (const ethereum::Withdrawal& it : withdrawals) {
+        out.object().key("index").quantity(it.index);
+        out.key("validatorIndex").quantity(it.validator);
+        out.key("address").data(it.address);
+        out.key("amount").quantity(it.gwei).end_object();
+    }
+    out.end_array();
+}
+
+/// The problem, as text; empty if there is none.
+std::string read_withdrawals(const boost::json::value& value,
+                             std::vector<ethereum::Withdrawal>& into) {
+    namespace scalar = api::scalar;
+    if (!value.is_array()) return "withdrawals: expected an array";
+    if (value.get_array().size() > ethereum::withdrawals_max)
+        return fmt::format("withdrawals: more than {}", ethereum::withdrawals_max);
+    for (const boost::json::value& item : value.get_array()) {
+        if (!item.is_object()) return "withdrawals: expected objects";
+        ethereum::Withdrawal& it = into.emplace_back();
+        std::string problem;
+        const auto read = [&](std::string_view name, auto reader, auto& target) {
+            if (problem.empty() && scalar::field(item.get_object(), name) == nullptr)
+                problem = fmt::format("{} is missing", name);
+            if (problem.empty())
+                problem = scalar::read_field(item.get_object(), name, reader, target);
+        };
+        read("index", &scalar::quantity, it.index);
+        read("validatorIndex", &scalar::quantity, it.validator);
+        read("address", &scalar::fixed<Address>, it.address);
+        read("amount", &scalar::quantity, it.gwei);
+        if (!problem.empty()) return "withdrawals: " + problem;
+    }
+    return {};
+}
+
+// The newest block shows which rules are in force.
+
+using api::JsonOut;
+using chain::Revision;
+
+void write_fork(JsonOut& out, const ethereum::Forks& forks, const ledger::LedgerView& reader,
+                const chain::Header& at) {
+    const ethereum::Fork fork = forks.at(at);
+    const uint64_t genesis_time = reader.header(Height{}).value_or(chain::Header{}).timestamp;
+    out.object().key("activationTime").number(fork.revision > Revision::paris ? fork.since : 0);
+    if (fork.revision >= Revision::cancun) {
+        out.key("blobSchedule").object().key("target").number(fork.blobs.target);
+        out.key("max").number(fork.blobs.max);
+        out.key("baseFeeUpdateFraction").number(fork.blobs.fee_fraction).end_object();
+    }
+    out.key("chainId").quantity(forks.chain_id);
+    out.key("forkId").data(forks.id(reader.genesis(), genesis_time, at));
+    out.key("precompiles").object();
+    api::write_precompiles(out, fork.revision);
+    out.end_object().key("systemContracts").object();
+    for (const ledger::SystemContract& contract : ledger::system_contracts())
+        if (fork.revision >= contract.since) out.key(contract.name).data(contract.address);
+    if (fork.revision >= Revision::prague)
+        out.key("DEPOSIT_CONTRACT_ADDRESS").data(forks.deposit_contract);
+    out.end_object().end_object();
+}
+
+/// The rules of an imported chain: those in force, the next ones, and the last known. [EIP-7910]
+api::RpcResult get_config(api::Service& /*service*/, const api::Call& /*call*/,
+                          const ledger::LedgerView& reader) {
+    const ethereum::Forks forks = ledger::forks_in(reader.view()).value_or(ethereum::Forks{});
+    const chain::Header head = reader.header(reader.head()).value_or(chain::Header{});
+    std::vector<uint64_t> to_come;
+    for (const ethereum::Fork& fork : forks.by_time)
+        if (fork.since > head.timestamp) to_come.push_back(fork.since);
+    JsonOut out;
+    write_fork(out.object().key("current"), forks, reader, head);
+    const auto write_later = [&](std::string_view name, uint64_t since) {
+        chain::Header then = head;
+        then.timestamp = since;
+        write_fork(out.key(name), forks, reader, then);
+    };
+    if (to_come.empty()) return out.key("next").null().key("last").null().end_object().take();
+    write_later("next", to_come.front());
+    write_later("last", to_come.back());
+    return out.end_object().take();
+}
+
+// Request and answer have the form that proposers use with a node. [execution-apis engine]
+
+namespace json = boost::json;
+namespace scalar = api::scalar;
+using api::JsonOut;
+
+constexpr size_t extra_bytes_max = 32;
+
+std::string read_attributes(const json::object& object, PayloadAttributes& into) {
+    std::string problem = scalar::check_names(object,
+                                              {"timestamp", "prevRandao", "suggestedFeeRecipient",
+                                               "withdrawals", "parentBeaconBlockRoot"},
+                                              scalar::UnknownFields::refused);
+    for (const std::string_view name : {"timestamp", "prevRandao", "suggestedFeeRecipient"})
+        if (problem.empty() && scalar::field(object, name) == nullptr)
+            problem = fmt::format("{} is missing", name);
+    const auto read = scalar::field_reader(object, problem);
+    read("timestamp", &scalar::quantity, into.timestamp);
+    read("prevRandao", &scalar::fixed<Hash32>, into.prev_randao);
+    read("suggestedFeeRecipient", &scalar::fixed<Address>, into.fee_recipient);
+    read("parentBeaconBlockRoot", &scalar::fixed<Hash32>, into.parent_beacon_block_root);
+    if (const json::value* list = scalar::field(object, "withdrawals");
+        problem.empty() && list != nullptr)
+        problem = read_withdrawals(*list, into.withdrawals.emplace());
+    return problem;
+}
+
+/// Without any, pending transactions could be used, but there are none here.
+std::string read_transactions(const json::value* value, std::vector<Bytes>& into) {
+    if (value == nullptr) return {};
+    if (!value->is_array()) return "expected an array of signed transactions";
+    for (const json::value& item : value->get_array()) {
+        auto raw = scalar::data(item);
+        if (!raw) return raw.error();
+        into.push_back(std::move(*raw));
+    }
+    return {};
+}
+
+std::expected<PayloadAttributes, api::RpcError> read_payload_attributes(const api::Params& params) {
+    PayloadAttributes parsed;
+    parsed.parent = TRY(params.hash(0));
+    const json::value* attributes = params.at(1);
+    if (attributes == nullptr || !attributes->is_object())
+        return api::bad_param(1, "expected an object of payload attributes");
+    if (const auto problem = read_attributes(attributes->get_object(), parsed); !problem.empty())
+        return api::bad_param(1, problem);
+    if (const auto problem = read_transactions(params.at(2), parsed.transactions); !problem.empty())
+        return api::bad_param(2, problem);
+    if (params.absent(3)) return parsed;
+    parsed.extra_data = TRY(params.data(3, extra_bytes_max));
+    return parsed;
+}
+
+void write_payload(JsonOut& out, const ethereum::Block& block) {
+    const chain::Header& header = block.header;
+    out.key("executionPayload").object();
+    out.key("parentHash").data(header.parent_hash).key("feeRecipient").data(header.beneficiary);
+    out.key("stateRoot").data(header.state_root).key("receiptsRoot").data(header.receipts_root);
+    out.key("logsBloom").data(header.logs_bloom).key("prevRandao").data(header.prev_randao);
+    out.key("blockNumber").quantity(header.number).key("gasLimit").quantity(header.gas_limit);
+    out.key("gasUsed").quantity(header.gas_used).key("timestamp").quantity(header.timestamp);
+    out.key("extraData").data(header.extra_data);
+    out.key("baseFeePerGas").quantity(header.base_fee_per_gas).key("blockHash").data(block.hash);
+    out.key("transactions").array();
+    for (const Bytes& raw : block.transactions) out.data(raw);
+    out.end_array();
+    if (block.rest.withdrawals) write_withdrawals(out, *block.rest.withdrawals);
+    if (block.rest.header_fields >= ethereum::header_fields(chain::Revision::cancun)) {
+        out.key("blobGasUsed").quantity(header.blob_gas_used);
+        out.key("excessBlobGas").quantity(header.excess_blob_gas);
+    }
+    out.end_object();
+}
+
+/// testing_buildBlockV1: builds the block with these transactions. [execution-apis]
+api::RpcResult build_next_block(api::Service& /*service*/, const api::Call& call,
+                                const ledger::LedgerView& reader) {
+    auto parsed = TRY(read_payload_attributes(call.params()));
+    const ethereum::Forks forks = ledger::forks_in(reader.view()).value_or(ethereum::Forks{});
+    const auto built = build_block(reader, forks, std::move(parsed));
+    if (!built) return api::rpc_fail(built.error());
+    JsonOut out;
+    out.object();
+    write_payload(out, built->block);
+    out.key("blockValue").quantity(built->value);
+    // Transactions have the same form as in blocks, without their blobs.
+    out.key("blobsBundle").object();
+    for (const std::string_view name : {"commitments", "proofs", "blobs"})
+        out.key(name).array().end_array();
+    out.end_object().key("executionRequests").array();
+    for (const Bytes& request : built->requests) out.data(request);
+    out.end_array().key("shouldOverrideBuilder").boolean(false);
+    return out.end_object().take();
+}
 
 using api::Call;
 using api::JsonOut;

@@ -6,7 +6,6 @@
 #include "crypto/hash.h"
 #include "env/limits.h"
 #include "ledger/contracts/contract.h"
-#include "ledger/history/record_sizes.h"
 #include "ledger/state/store_layout.h"
 
 namespace holdfast::ledger {

@@ -1,6 +1,5 @@
 // Puts back blocks that were pruned, or were never here.
-#include "ledger/history/earlier_blocks.h"
-
+#include "ledger/history/pruning.h"
 #include "ledger/state/store_layout.h"
 #include "ledger/testing/test_chain.h"
 

@@ -1,10 +1,15 @@
-// Deletes old blocks.
+// Deletes old blocks from a store, and puts them back.
 #pragma once
+
+#include <map>
 
 #include "base/number.h"
 #include "env/state_store.h"
+#include "ledger/history/block_records.h"
 
 namespace holdfast::ledger {
+
+// Deletes old blocks.
 
 /// Erases bodies, receipts and unmined checkpoints below `keep_from`. The index of hashes stays: it
 /// finds archived transactions, and shows that an old payment was made. Safe to interrupt.
@@ -21,5 +26,23 @@ Height pruning_step(const env::StateView& store, Height keep_from);
 
 /// Adds the record that the store now begins at `lowest`. `batch` has the blocks from there on.
 void set_lowest_block(const env::StateView& store, Height lowest, env::Batch& batch);
+
+namespace errc {
+inline constexpr Errc bad_earlier_blocks{"ledger.bad_earlier_blocks"};  ///< not this ledger's
+}  // namespace errc
+
+/// Puts blocks below the lowest one back into a store: from a backup, the archive or peers. Their
+/// source needs no trust, because the block above has their hash.
+struct EarlierBlocks {
+    Height from, upto;
+    env::Batch records;
+};
+/// Checks that `blocks` are consecutive and end where the store begins, and returns all records
+/// that the ledger keeps of them. Errors: errc::bad_earlier_blocks.
+Result<EarlierBlocks> check_earlier_blocks(const LedgerView& reader,
+                                           const std::map<Height, BlockRecords>& blocks);
+/// Only for the thread that also erases blocks. False: the store now begins at another block, and
+/// nothing was written.
+bool put_earlier_blocks(env::StateStore& store, EarlierBlocks blocks);
 
 }  // namespace holdfast::ledger

@@ -1,11 +1,14 @@
-// The index is built from `add_accounts`: after a change there, its files need a new version.
+// Reads for lists and searches: the history of an account, and cheap looks into blocks.
 #include "ledger/queries/account_history.h"
 
 #include "chain/transactions/contract_address.h"
 #include "ledger/contracts/abi.h"
+#include "ledger/state/store_layout.h"
 
 namespace holdfast::ledger {
 namespace {
+
+// The index is built from `add_accounts`: after a change there, its files need a new version.
 
 std::optional<Address> address_in(const Hash32& word) {
     const Address address = *Address::from(word.view().last(Address::size_bytes));
@@ -67,6 +70,32 @@ Height AccountBlocks::at_or_above(Height height) {
         height = found_->upto.next();
     }
     return height;
+}
+
+// Both rely on the layout of the store: a body starts with its count, and hashes are sorted.
+
+std::optional<size_t> transaction_count(const LedgerView& reader, Height height) {
+    if (height < reader.lowest_block()) return std::nullopt;
+    const auto body =
+        reader.view().get(env::Column::blocks, keys::block_part(keys::BlockPart::body, height));
+    if (!body) return std::nullopt;
+    return ByteReader(*body).count(chain::payload_transactions_max);
+}
+
+std::vector<Hash32> hashes_starting_with(const LedgerView& reader, std::string_view digits,
+                                         size_t count_max) {
+    std::string lowest(digits);
+    lowest.resize(2 * Hash32::size_bytes, '0');
+    const auto from = fixed_from_hex<Hash32>(lowest);
+    std::vector<Hash32> found;
+    if (!from) return found;
+    reader.view().scan(env::Column::hashes, from->view(), [&](ByteView key, ByteView /*place*/) {
+        const auto hash = Hash32::from(key);
+        if (!hash || found.size() == count_max || !to_hex(key).starts_with(digits)) return false;
+        found.push_back(*hash);
+        return true;
+    });
+    return found;
 }
 
 }  // namespace holdfast::ledger

@@ -1,12 +1,15 @@
-// Which accounts a transaction concerns, and which blocks have such transactions. Only blocks and
-// receipts are read, so payments that a contract makes without a log are not found.
+// Reads for lists and searches: the history of an account, and cheap looks into blocks.
 #pragma once
 
 #include <vector>
 
 #include "chain/receipt.h"
+#include "ledger/ledger_view.h"
 
 namespace holdfast::ledger {
+
+// Which accounts a transaction concerns, and which blocks have such transactions. Only blocks and
+// receipts are read, so payments that a contract makes without a log are not found.
 
 /// A log that reports a transfer of tokens. Any contract can emit one. [EIP-20, EIP-721]
 struct TokenTransfer {
@@ -61,5 +64,14 @@ class AccountBlocks {
     Address account_;
     std::optional<AccountIndex::Found> found_;
 };
+
+// Cheap reads for lists and searches, which need not decode whole blocks.
+
+/// Null: the block is not here.
+std::optional<size_t> transaction_count(const LedgerView& reader, Height height);
+
+/// Hashes of blocks and transactions whose lower-case hex starts with `digits`, ascending.
+std::vector<Hash32> hashes_starting_with(const LedgerView& reader, std::string_view digits,
+                                         size_t count_max);
 
 }  // namespace holdfast::ledger

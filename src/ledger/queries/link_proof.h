@@ -1,8 +1,9 @@
 // What linked ledgers need from this one: proofs of slots in its links contract, and the changes of
-// its members. A relayer needs no trust, and finds here what it has to carry.
+// its members or its proof of work. A relayer needs no trust, and finds here what it has to carry.
 #pragma once
 
 #include "chain/proofs/storage_proof.h"
+#include "consensus/pow/headers/header_chain.h"
 #include "ledger/contracts/links/links_store.h"
 #include "ledger/ledger_view.h"
 
@@ -51,5 +52,23 @@ enum class BundleDetail : uint8_t { names, moves };
 /// At most `count_max`, starting at `from`. Moves are read from their blocks, which costs more.
 std::vector<OpenBundle> open_bundles(const LedgerView& reader, uint64_t from, size_t count_max,
                                      BundleDetail detail = BundleDetail::moves);
+
+// What linked ledgers need from a ledger with proof of work: links_work.h.
+
+/// Proves the bundle's slot after this block. It must be below the newest final one, which is part
+/// of the proof. Errors: errc::not_certified, errc::unknown_height.
+Result<chain::StorageProof> pow_link_proof(const LedgerView& reader, const Hash32& bundle,
+                                           Height height);
+
+/// The proof of work on top of a block.
+struct ConfirmingWork {
+    Hash32 block;  ///< the name that milestones have
+    Height head;
+    U256 work;  ///< up to the head
+    pow::HeaderChain run;
+};
+/// With at most `headers_max` headers. Errors: errc::unknown_height, also if the node has deleted
+/// the block's checkpoint.
+Result<ConfirmingWork> confirming_work(const LedgerView& reader, Height height, size_t headers_max);
 
 }  // namespace holdfast::ledger

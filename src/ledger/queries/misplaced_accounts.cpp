@@ -3,7 +3,7 @@
 
 #include <set>
 
-#include "chain/members/operator_approval.h"
+#include "chain/members/approval.h"
 #include "chain/transactions/contract_address.h"
 #include "ledger/contracts/links/homes.h"
 #include "ledger/queries/link_proof.h"

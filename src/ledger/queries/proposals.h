@@ -1,10 +1,13 @@
-// Proposals and decisions at the reader's head, and by the time of that block. Under all rules.
+// Proposals outside execution: their state, and a trial of what they would change.
 #pragma once
 
+#include "chain/proposals/change.h"
 #include "ledger/contracts/proposals/proposal_record.h"
 #include "ledger/ledger_view.h"
 
 namespace holdfast::ledger {
+
+// Proposals and decisions at the reader's head, and by the time of that block. Under all rules.
 
 /// The oldest first.
 std::vector<ProposalRecord> open_proposals(const LedgerView& reader, const chain::Genesis& genesis);
@@ -43,5 +46,23 @@ std::vector<OtherDecision> other_decisions(const LedgerView& reader, const chain
 /// Whether a block's logs show a change of proposals or older votes. These also change with the
 /// members, at a recovery, and when they expire.
 bool may_change_proposals(const std::vector<chain::Receipt>& receipts);
+
+/// Executes a change on a scratch copy of the state, as if the next block decided it.
+struct Trial {
+    /// Why the change is not possible, in the words of the contracts. Empty if it is.
+    std::string refusal;
+    /// Both include the changes of members that are decided, but not in force yet.
+    chain::LedgerEffects before, after;
+    std::vector<std::string> warnings;
+    /// The parameters that the change sets.
+    struct Parameter {
+        std::string name;
+        U256 before, after;
+    };
+    std::vector<Parameter> parameters;
+};
+/// Under all rules. For parameters, it also tries the decision that would take them back.
+Trial try_change(const LedgerView& reader, const chain::Genesis& genesis,
+                 const chain::ProposedChange& change);
 
 }  // namespace holdfast::ledger

@@ -1,10 +1,13 @@
-// Collects the parts of a self-contained proof from this store: see chain/proofs/proof.h.
+// Collects proofs from the store: for one fact, or for a run of blocks.
 #pragma once
 
+#include "chain/proofs/block_run.h"
 #include "chain/proofs/proof.h"
 #include "ledger/ledger_view.h"
 
 namespace holdfast::ledger {
+
+// Collects the parts of a self-contained proof from this store: see chain/proofs/proof.h.
 
 namespace errc {
 inline constexpr Errc not_certified{
@@ -49,5 +52,15 @@ Result<std::vector<chain::MemberChange>> member_changes_after(const LedgerView& 
 
 inline constexpr size_t member_changes_max = 64;
 inline constexpr size_t member_changes_bytes_max = 1 << 20;  ///< an answer ends once it is larger
+
+// Collects the proofs of chain/proofs/block_run.h from this store.
+
+/// For a reader that follows `instance`, and has the changes of members up to block `after`.
+/// Errors: errc::not_certified, errc::history_unknown.
+Result<chain::HeadProof> prove_head(const LedgerView& reader, Height after, const Hash32& instance);
+
+/// Has no blocks if the first one is not certified yet, and ends before a deleted one. Errors:
+/// errc::not_certified; errc::history_unknown, if the first one is deleted.
+Result<chain::BlockRun> prove_run(const LedgerView& reader, const chain::RunQuery& query);
 
 }  // namespace holdfast::ledger

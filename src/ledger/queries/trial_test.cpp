@@ -1,6 +1,5 @@
 // The trial shows what a change would do, under all rules, and changes nothing.
-#include "ledger/queries/trial.h"
-
+#include "ledger/queries/proposals.h"
 #include "ledger/testing/proposal_chain.h"
 
 namespace holdfast::ledger {

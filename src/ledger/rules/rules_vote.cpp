@@ -1,4 +1,4 @@
-// Votes for newer rules: their encoding, which ones count, and what the votes in a block decide.
+// The rules and parameters of a block, and the votes that change them.
 #include "ledger/rules/rules_vote.h"
 
 #include <algorithm>
@@ -9,10 +9,15 @@
 #include "ledger/contracts/governance/approvals.h"
 #include "ledger/contracts/links/links_calls.h"
 #include "ledger/ledger.h"
+#include "ledger/recovery/recoveries.h"
+#include "ledger/state/meta.h"
 #include "ledger/state/store_layout.h"
+#include "ledger/validators_slots.h"
 
 namespace holdfast::ledger {
 namespace {
+
+// Votes for newer rules: their encoding, which ones count, and what the votes in a block decide.
 
 using chain::approval_bytes;
 
@@ -35,8 +40,7 @@ chain::RuleSet rules_of_work(Height newest, chain::RuleSet now, const LedgerView
     for (uint64_t back = 0; back < vote.blocks; ++back) {
         const auto header = reader.header(newest - back);
         CHECK(header.has_value(), "with proof of work, every header stays");
-        signalled.push_back(
-            signalled_by(chain::extra_of(*header).value_or(chain::Extra{}).time_ms, now));
+        signalled.push_back(signalled_by(chain::block_time_ms(*header), now));
     }
     std::ranges::sort(signalled, std::greater());
     return signalled[vote.needed - 1];
@@ -162,6 +166,35 @@ Status check_rules(Height next, chain::RuleSet rules, chain::RuleSet newest) {
                 fmt::format("from block {} on rules {} hold, and this program knows them up to {}: "
                             "install a newer one",
                             next, rules.number, newest.number));
+}
+
+// On most ledgers, this reads a single slot: there are no decisions about parameters.
+
+std::vector<Decision> decisions(const LedgerView& reader) {
+    // A development network that continues another ledger is none of its members.
+    if (is_forked(reader.view())) return {};
+    return read_decisions(slots_of(reader, parameters_address()));
+}
+
+chain::ChainParams terms_at(const LedgerView& reader, const chain::Genesis& genesis,
+                            Height height) {
+    return terms_at(chain::first_terms(genesis), decisions(reader), height, genesis.engine);
+}
+
+chain::Genesis genesis_at(const LedgerView& reader, const chain::Genesis& genesis, Height height) {
+    const chain::ChainParams terms = terms_at(reader, genesis, height);
+    return terms == chain::terms_of(genesis) ? genesis : chain::with_terms(genesis, terms);
+}
+
+Rules rules_at(const LedgerView& reader, const chain::Genesis& genesis, Height height) {
+    Rules rules = rules_of(genesis, reader.genesis());
+    rules.genesis = chain::instance_at(recoveries(reader.view()), height, reader.genesis());
+    rules.set = rules_after(height.previous(), reader, genesis);
+    if (height > reader.head()) return rules;
+    const chain::ChainParams terms = terms_at(reader, genesis, height);
+    rules.parameters = terms.parameters;
+    rules.transaction_gas_max = terms.transaction_gas_max;
+    return rules;
 }
 
 }  // namespace holdfast::ledger

@@ -1,9 +1,4 @@
-// Votes for newer rules (chain/rule_set.h): the operators' approvals, in one transaction. To a
-// program that knows only the first rules, this is a payment of zero to an account without code,
-// with the same result. With proof of work, blocks vote by their times.
-// times.
-// The result depends on the blocks alone. So it can be computed again from a store that another
-// program has written.
+// The rules and parameters of a block, and the votes that change them.
 #pragma once
 
 #include <optional>
@@ -11,7 +6,8 @@
 #include <vector>
 
 #include "chain/genesis/genesis.h"
-#include "chain/members/operator_approval.h"
+#include "chain/members/approval.h"
+#include "ledger/contracts/governance/parameters.h"
 #include "ledger/ledger_view.h"
 
 namespace holdfast::ledger {
@@ -24,6 +20,12 @@ Status check_rules(Height next, chain::RuleSet rules, chain::RuleSet newest);
 /// A vote counts in any transaction of a block, even in one that reverts.
 Address rules_address();
 
+/// Votes for newer rules (chain/rule_set.h): the operators' approvals, in one transaction. To a
+/// program that knows only the first rules, this is a payment of zero to an account without code,
+/// with the same result. With proof of work, blocks vote by their times.
+/// times.
+/// The result depends on the blocks alone. So it can be computed again from a store that another
+/// program has written.
 struct RulesVote {
     chain::RuleSet rules;
     Height until;  ///< counts up to this block
@@ -68,5 +70,17 @@ chain::RuleSet rules_after(const chain::Block& block, chain::RuleSet now,
 chain::RuleSet rules_after(Height height, const LedgerView& reader, const chain::Genesis& genesis);
 /// For a block from a snapshot, which comes without its transactions.
 void put_rules_after(env::StateStore& store, Height height, chain::RuleSet rules);
+
+// What is in force for a block, from genesis and from all votes before it.
+
+/// Decisions of the parameters contract, as of the reader's head.
+std::vector<Decision> decisions(const LedgerView& reader);
+/// The parameters of block `height`, which may be above the head.
+chain::ChainParams terms_at(const LedgerView& reader, const chain::Genesis& genesis, Height height);
+/// The genesis with these parameters.
+chain::Genesis genesis_at(const LedgerView& reader, const chain::Genesis& genesis, Height height);
+/// `genesis` may have the parameters of the block after the head: then the decisions need not be
+/// read again for it.
+Rules rules_at(const LedgerView& reader, const chain::Genesis& genesis, Height height);
 
 }  // namespace holdfast::ledger

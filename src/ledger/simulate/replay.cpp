@@ -4,7 +4,7 @@
 #include "base/check.h"
 #include "ledger/dev_state.h"
 #include "ledger/recovery/recoveries.h"
-#include "ledger/rules/rules_at.h"
+#include "ledger/rules/rules_vote.h"
 #include "ledger/simulate/ethereum_rules.h"
 #include "ledger/simulate/touched_accounts.h"
 

@@ -4,14 +4,14 @@
 #include <algorithm>
 
 #include "chain/errors.h"
+#include "crypto/typed_address.h"
 #include "evm/transaction.h"
 #include "ledger/contracts/links/homes.h"
 #include "ledger/dev_state.h"
 #include "ledger/ledger.h"
-#include "ledger/rules/rules_at.h"
+#include "ledger/rules/rules_vote.h"
 #include "ledger/senders.h"
 #include "ledger/simulate/ethereum_rules.h"
-#include "ledger/simulate/moved_precompiles.h"
 #include "ledger/simulate/overridden_state.h"
 #include "ledger/simulate/replay.h"
 #include "ledger/simulate/touched_accounts.h"
@@ -132,6 +132,40 @@ Result<CallResult> simulate(const LedgerView& reader, const chain::Genesis& gene
                                              : run_without_contracts(state, call, shape, rules);
     if (result) result->logs = state.end_transaction();
     if (result && look) look(state, source);
+    return result;
+}
+
+// The same as geth, but always in the same order. Geth's changes with that of its maps. [geth
+// internal/ethapi/override]
+
+namespace {
+
+std::unexpected<Error> refuse_move(Errc code, const Address& account, std::string_view why) {
+    return fail(code, fmt::format("account {} {}", crypto::with_checksum(account), why));
+}
+
+}  // namespace
+
+Result<evm::MovedPrecompiles> move_precompiles(const std::vector<AccountOverride>& overrides,
+                                               const Rules& rules) {
+    std::map<Address, const AccountOverride*> by_address;
+    for (const AccountOverride& change : overrides) by_address[change.address] = &change;
+    evm::MovedPrecompiles result;
+    for (const auto& [address, change] : by_address) {
+        const evm::Precompile* precompile =
+            rules.set.runs_contracts() ? evm::find_precompile(address, rules.revision) : nullptr;
+        if (precompile != nullptr && (change->code || change->precompile_to))
+            result[address] = nullptr;
+        if (!change->precompile_to) continue;
+        const Address& to = *change->precompile_to;
+        if (precompile == nullptr)
+            return refuse_move(errc::not_a_precompile, address, "is not a precompile");
+        if (to == address)
+            return refuse_move(errc::moved_onto_itself, address, "is to move where it is");
+        if (by_address.contains(to))
+            return refuse_move(errc::moved_onto_override, to, "is already overridden");
+        result[to] = precompile;
+    }
     return result;
 }
 

@@ -1,4 +1,4 @@
-// Calls that change nothing: eth_call and eth_estimateGas.
+// Calls that change nothing: eth_call and eth_estimateGas, and the precompiled contracts in them.
 #pragma once
 
 #include <functional>
@@ -6,10 +6,13 @@
 #include "chain/genesis/genesis.h"
 #include "chain/receipt.h"
 #include "chain/transactions/transaction.h"
+#include "evm/precompiles.h"
 #include "ledger/ledger_view.h"
 #include "ledger/overrides.h"
+#include "ledger/state/rules.h"
 
 namespace holdfast::evm {
+
 class Tracer;
 }
 
@@ -61,5 +64,11 @@ using StateDiffHook = std::function<void(const JournaledState& state, StateSourc
 Result<CallResult> simulate(const LedgerView& reader, const chain::Genesis& genesis, Height height,
                             const Call& call, evm::Tracer* tracer = nullptr,
                             const StateDiffHook& look = {});
+
+/// Precompiled contracts in a simulation: moved to other addresses, or replaced by code.
+/// The order of `overrides` has no effect: if two move to one address, the one from the higher
+/// address wins. Errors: errc::not_a_precompile, moved_onto_itself, moved_onto_override.
+Result<evm::MovedPrecompiles> move_precompiles(const std::vector<AccountOverride>& overrides,
+                                               const Rules& rules);
 
 }  // namespace holdfast::ledger

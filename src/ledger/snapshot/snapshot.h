@@ -17,6 +17,7 @@
 #include "ledger/ledger_view.h"
 #include "ledger/state/rules.h"
 #include "ledger/state/sorted_trie.h"
+#include "ledger/state/store_layout.h"
 
 namespace holdfast::ledger {
 
@@ -90,5 +91,17 @@ class SnapshotImport {
     SnapshotStream stream_;
     uint64_t pieces_ = 0, changes_ = 0;
 };
+
+// Whether a store is between the first and the last write of a snapshot's installation.
+
+/// The state is then not that of the head.
+inline bool is_installing(const env::StateView& view) {
+    return view.get(env::Column::meta, view_of(keys::importing)).has_value();
+}
+
+/// The first write stores this item, and the last one deletes it.
+inline bool is_installation_plan(const env::BatchItem& item) {
+    return item.column == env::Column::meta && text_of(item.key) == keys::importing;
+}
 
 }  // namespace holdfast::ledger

@@ -7,7 +7,6 @@
 #include "base/overload.h"
 #include "crypto/batch.h"
 #include "crypto/hash.h"
-#include "crypto/recent_hashes.h"
 
 namespace holdfast::ledger {
 

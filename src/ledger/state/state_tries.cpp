@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "base/for_each_range.h"
+#include "base/workers.h"
 #include "ledger/state/live_state.h"
 #include "ledger/state/store_layout.h"
 #include "ledger/state/trie_cache.h"

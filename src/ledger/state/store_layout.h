@@ -48,7 +48,7 @@ inline constexpr std::string_view archived = "archived";  ///< blocks up to here
 /// the store begins with a snapshot.
 inline constexpr std::string_view places_known = "places_known";
 inline constexpr std::string_view importing = "importing";  ///< a verified snapshot to install
-/// Root of the accounts that a new ledger will start with: see import_accounts.h.
+/// Root of the accounts that a new ledger will start with: see first_state.h.
 inline constexpr std::string_view imported = "imported";
 inline constexpr std::string_view import_piece = "import/";  ///< staged pieces of a snapshot
 inline constexpr std::string_view import_change = "import_change/";  ///< staged changes of members

@@ -2,7 +2,7 @@
 // are dropped, small ones stay whole, and the large ones get equal shares of the rest.
 #include "ledger/state/trie_cache.h"
 
-#include "base/for_each_range.h"
+#include "base/workers.h"
 #include "ledger/state/meta.h"
 #include "ledger/state/store_layout.h"
 #include "ledger/state/undo.h"

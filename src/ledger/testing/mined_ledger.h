@@ -1,7 +1,7 @@
 // For tests: a ledger with proof of work in memory. Its blocks are really mined.
 #pragma once
 
-#include "ledger/queries/pow_link_proof.h"
+#include "ledger/queries/link_proof.h"
 #include "ledger/testing/linked_ledgers.h"
 
 namespace holdfast::ledger::testing {

@@ -1,7 +1,7 @@
 // For tests: the call by which operators decide on parameters.
 #pragma once
 
-#include "chain/members/operator_approval.h"
+#include "chain/members/approval.h"
 #include "ledger/contracts/governance/parameters.h"
 
 namespace holdfast::ledger::testing {

@@ -1,7 +1,7 @@
 // For tests: a ledger with free gas, and account 0 as its administrator.
 #pragma once
 
-#include "chain/members/operator_approval.h"
+#include "chain/members/approval.h"
 #include "ledger/contracts/governance/rights.h"
 #include "ledger/contracts/stamp.h"
 #include "ledger/senders.h"

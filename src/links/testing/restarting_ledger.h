@@ -1,7 +1,7 @@
 // For tests: a ledger in memory with one member, which takes backups and restarts from them.
 #pragma once
 
-#include "chain/members/operator_approval.h"
+#include "chain/members/approval.h"
 #include "ledger/contracts/links/links_corrections.h"
 #include "ledger/queries/link_proof.h"
 #include "ledger/rules/rules_vote.h"

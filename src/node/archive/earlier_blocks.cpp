@@ -5,7 +5,7 @@
 #include "archive/range.h"
 #include "base/portion.h"
 #include "base/sometimes.h"
-#include "ledger/history/record_sizes.h"
+#include "ledger/history/block_records.h"
 #include "node/archive/piece_fetch.h"
 
 namespace holdfast::node {

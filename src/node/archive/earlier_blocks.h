@@ -5,7 +5,7 @@
 
 #include <map>
 
-#include "ledger/history/earlier_blocks.h"
+#include "ledger/history/pruning.h"
 #include "node/archive/archive_map.h"
 #include "node/shared/context.h"
 

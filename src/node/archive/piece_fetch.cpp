@@ -5,7 +5,7 @@
 #include "chain/genesis/genesis_lists.h"
 #include "crypto/hash.h"
 #include "env/limits.h"
-#include "ledger/history/record_sizes.h"
+#include "ledger/history/block_records.h"
 
 namespace holdfast::node {
 

@@ -4,7 +4,6 @@
 #include "base/check.h"
 #include "base/overload.h"
 #include "base/sometimes.h"
-#include "ledger/rules/rules_at.h"
 #include "ledger/rules/rules_vote.h"
 #include "node/members/observing.h"
 #include "node/shared/deadlines.h"

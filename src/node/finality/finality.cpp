@@ -3,7 +3,7 @@
 
 #include "base/portion.h"
 #include "base/sometimes.h"
-#include "chain/block_gas.h"
+#include "chain/block.h"
 #include "chain/genesis/terms.h"
 #include "ledger/history/pruning.h"
 #include "ledger/rules/rules_vote.h"

@@ -3,7 +3,7 @@
 #include "node/members/missed_recovery.h"
 
 #include "base/sometimes.h"
-#include "chain/members/recovery_restart.h"
+#include "chain/members/recovery.h"
 #include "consensus/quorum.h"
 #include "ledger/recovery/recoveries.h"
 #include "node/members/recovery.h"

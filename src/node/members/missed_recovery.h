@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "base/log_gate.h"
+#include "base/log.h"
 #include "node/shared/context.h"
 
 namespace holdfast::node {

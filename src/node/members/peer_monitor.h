@@ -5,7 +5,7 @@
 #include <deque>
 #include <map>
 
-#include "base/log_gate.h"
+#include "base/log.h"
 #include "health/detector.h"
 #include "node/shared/context.h"
 

@@ -4,7 +4,7 @@
 
 #include <array>
 
-#include "base/utc.h"
+#include "base/time.h"
 #include "chain/members/epochs.h"
 #include "consensus/proof_of_work.h"
 #include "ledger/queries/followers.h"

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "chain/genesis/terms.h"
-#include "chain/transactions/recover_transactions.h"
+#include "chain/transactions/transaction.h"
 #include "consensus/wire.h"
 #include "crypto/hash.h"
 #include "env/overlay_store.h"

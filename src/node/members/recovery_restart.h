@@ -1,5 +1,5 @@
 // Recovery after the loss of all disks: every member restarts from the same backup, as another
-// instance of the ledger (chain/members/recovery_restart.h).
+// instance of the ledger (chain/members/recovery.h).
 #pragma once
 
 #include <map>

@@ -3,7 +3,7 @@
 #include "node/members/reporter.h"
 
 #include "ledger/contracts/faults/evidence_contract.h"
-#include "ledger/queries/evidence.h"
+#include "ledger/queries/member_faults.h"
 
 namespace holdfast::node {
 namespace {

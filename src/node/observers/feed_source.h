@@ -2,7 +2,7 @@
 // member. Only peers with a connection count.
 #pragma once
 
-#include "base/log_gate.h"
+#include "base/log.h"
 #include "base/retry.h"
 #include "node/shared/context.h"
 

@@ -2,7 +2,7 @@
 // their transactions, and one with new blocks.
 #include "node/observers/observer_service.h"
 
-#include "chain/transactions/recover_transactions.h"
+#include "chain/transactions/transaction.h"
 #include "crypto/hash.h"
 #include "node/members/peers.h"
 

@@ -1,7 +1,7 @@
 // The messages between nodes that are about old blocks. See node/shared/messages.h.
 #pragma once
 
-#include "chain/members/member_signature.h"
+#include "chain/members/approval.h"
 #include "chain/proofs/sealed_range.h"
 
 namespace holdfast::node {

@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "chain/members/recovery_restart.h"
+#include "chain/members/recovery.h"
 #include "private/auditor/errors.h"
 #include "private/group/errors.h"
 

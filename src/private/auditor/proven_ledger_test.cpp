@@ -3,7 +3,7 @@
 
 #include <map>
 
-#include "ledger/queries/prove_run.h"
+#include "ledger/queries/prove.h"
 #include "ledger/testing/mined_ledger.h"
 #include "private/auditor/errors.h"
 #include "private/group/errors.h"

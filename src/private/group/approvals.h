@@ -1,5 +1,5 @@
 // A private ledger that has lost blocks restarts under a new name
-// (chain/members/recovery_restart.h). Its members post their operators' approvals. The restart
+// (chain/members/recovery.h). Its members post their operators' approvals. The restart
 // takes effect at the post that completes them, so all nodes apply it after the same block. A new
 // block voids the approvals before it.
 #pragma once

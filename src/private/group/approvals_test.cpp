@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "chain/members/recovery_restart.h"
+#include "chain/members/recovery.h"
 #include "ledger/testing/test_chain.h"
 #include "private/group/loss.h"
 

@@ -17,9 +17,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "base/check_message.h"
 #include "base/codec.h"
-#include "sim/campaign/wire.h"
 
 namespace holdfast::sim {
 namespace {

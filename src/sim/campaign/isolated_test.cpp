@@ -8,7 +8,6 @@
 
 #include "base/check.h"
 #include "base/codec.h"
-#include "sim/campaign/wire.h"
 
 namespace holdfast::sim {
 namespace {

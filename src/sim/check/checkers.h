@@ -5,7 +5,6 @@
 #include <functional>
 
 #include "sim/model/bft_model.h"
-#include "sim/model/branches.h"
 #include "sim/model/chain_model.h"
 #include "sim/model/fingerprint.h"
 #include "sim/model/paxos_model.h"
@@ -94,5 +93,9 @@ CheckerPtr make_bft_accountability(const Models& models);
 CheckerPtr make_bft_stability(const Models& models);
 CheckerPtr make_bft_durability(const Models& models);
 CheckerPtr make_bft_bounds(const Models& models);
+
+/// The checkers of a run.
+/// All that apply to the engine of the plan.
+std::vector<std::unique_ptr<Checker>> make_checkers(const RunView& stage);
 
 }  // namespace holdfast::sim

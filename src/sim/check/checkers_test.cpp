@@ -2,7 +2,7 @@
 // that cannot fail checks nothing.
 #include "sim/check/testing/checkers_test.h"
 
-#include "consensus/raft/invariants.h"
+#include "consensus/raft/inspect.h"
 
 namespace holdfast::sim {
 namespace {

@@ -13,7 +13,7 @@
 #include "ledger/state/meta.h"
 #include "ledger/state/store_layout.h"
 #include "sim/check/checkers.h"
-#include "sim/plan/slate.h"
+#include "sim/plan/contracts.h"
 
 namespace holdfast::sim {
 namespace {

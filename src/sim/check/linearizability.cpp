@@ -1,9 +1,10 @@
 // Clients see one ledger: an answer is never below an answer that was given before its call, and a
 // read returns the balance that its account had at that height.
+#include "sim/check/linearizability.h"
+
 #include <fmt/format.h>
 
 #include "sim/check/checkers.h"
-#include "sim/check/witness.h"
 #include "sim/plan/fixture.h"
 
 namespace holdfast::sim {

@@ -1,11 +1,12 @@
 // A5: a restarted node has what was durable: every record that it had not deleted, every block that
 // it had shown and had on disk, and no lower term than it has sent. A journal that a fault took or
 // damaged is excused: the node returns as another voter.
+#include "sim/check/stability.h"
+
 #include <fmt/format.h>
 
 #include "sim/check/checkers.h"
 #include "sim/check/engines/raft_wire.h"
-#include "sim/check/journal_check.h"
 
 namespace holdfast::sim {
 namespace {

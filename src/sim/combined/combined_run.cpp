@@ -16,7 +16,7 @@
 #include "sim/combined/observers.h"
 #include "sim/combined/private_group.h"
 #include "sim/combined/proposals.h"
-#include "sim/combined/token_counter.h"
+#include "sim/combined/token_users.h"
 #include "sim/run/relayers.h"
 
 namespace holdfast::sim {

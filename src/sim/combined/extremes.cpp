@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "chain/block_gas.h"
+#include "chain/block.h"
 
 namespace holdfast::sim {
 namespace {

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "chain/block_gas.h"
+#include "chain/block.h"
 #include "ledger/contracts/governance/decision_risks.h"
 #include "ledger/contracts/links/links.h"
 #include "ledger/contracts/members/validators.h"

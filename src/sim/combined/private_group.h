@@ -9,13 +9,46 @@
 //   old-blocks       a node that has missed nothing needs no old block of the shared ledger
 #pragma once
 
+#include "private/auditor/proven_ledger.h"
 #include "private/group/loss.h"
-#include "sim/combined/auditor_reader.h"
 #include "sim/combined/durability_checker.h"
 #include "sim/combined/operator_actions.h"
+#include "sim/combined/site.h"
 #include "sim/private/group_client_thread.h"
+#include "sim/private/inbox.h"
 
 namespace holdfast::sim {
+
+// Reads the bank as an auditor without a seat does, from two of its nodes. It changes no run. Rule:
+//
+//   audited   it follows each change of members, recovery and restart, and proves exactly the posts
+//             that the bank has
+
+class AuditorReader {
+  public:
+    /// Both must outlive it.
+    AuditorReader(const LedgerSite& shared, Script& script);
+    AuditorReader(const AuditorReader&) = delete;
+    AuditorReader& operator=(const AuditorReader&) = delete;
+
+    /// Its records stay.
+    void restart();
+    void read();
+    /// Nothing fails any more. It lets the script wait, while `read` is called.
+    void check(const InboxHistory& inbox);
+
+  private:
+    Status read_new_posts();
+
+    const LedgerSite& shared_;
+    Script& script_;
+    std::map<std::string, Bytes> records_;
+    std::optional<auditor::ProvenLedger> ledger_;
+    Hash32 recovery_;  ///< the newest one
+    std::vector<group::Post> posts_;
+    uint64_t read_upto_ = 0;
+    std::string problem_;
+};
 
 class PrivateGroup {
   public:
@@ -72,7 +105,7 @@ class PrivateGroup {
     [[nodiscard]] bool needs_restart(NodeId id) const;
     void take_block(NodeId node, const ledger::Executed& executed);
 
-    // private_operators.cpp
+    // private_group.cpp
     void operate();
     void choose_host(NodeId id, Member& member);
     void keep_payer_here(NodeId id);

@@ -1,12 +1,14 @@
-// Users who deposit, send, sell, wrap and withdraw tokens, through the contracts of library/links.
-// Their issuers create again what a restart discards, so an NFT can then exist twice.
+// Users of tokens in a combined run, and a count of the situations that they reach.
 #pragma once
 
 #include "sim/combined/tokens.h"
 #include "sim/combined/users.h"
+#include "sim/model/link_model.h"
 
 namespace holdfast::sim {
 
+/// Users who deposit, send, sell, wrap and withdraw tokens, through the contracts of library/links.
+/// Their issuers create again what a restart discards, so an NFT can then exist twice.
 class TokenUsers {
   public:
     /// All must outlive it.
@@ -46,6 +48,30 @@ class TokenUsers {
     std::vector<Sent> sent_;    ///< each with its newest attempt
     Duration installs_from_{};  ///< so that some backups lack the token link
     bool is_healed_ = false;
+};
+
+/// Counts the situations of tokens (aspects.h) that blocks show. It changes no run.
+class TokenCounter {
+  public:
+    /// All must outlive it.
+    TokenCounter(const Tokens& tokens, LedgerSite& site, Script& script);
+    TokenCounter(const TokenCounter&) = delete;
+    TokenCounter& operator=(const TokenCounter&) = delete;
+
+  private:
+    void take_block(const ledger::Executed& executed);
+    void take_call(const Bytes& data);
+    void take_log(const chain::Log& log);
+    void take_event(const BundleEvent& event);
+    void count(const TravellingToken& token, std::string_view what);
+
+    const Tokens& tokens_;
+    const LedgerSite& site_;
+    Script& script_;
+    std::set<Hash32> blocks_, committed_;
+    std::map<Hash32, chain::Bundle> bundles_;
+    std::map<Hash32, Hash32> first_instances_;  ///< of each call with a proof, by its hash
+    bool had_vault_ = false;
 };
 
 }  // namespace holdfast::sim

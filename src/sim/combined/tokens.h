@@ -20,7 +20,7 @@ struct TravellingToken {
 
     [[nodiscard]] bool is_unique() const { return description.is_unique; }
     [[nodiscard]] bool is_money() const { return description.origin.is_zero(); }
-    /// As situations.h has it.
+    /// As aspects.h has it.
     [[nodiscard]] std::string_view kind() const;
     [[nodiscard]] std::string name() const;
     [[nodiscard]] const Address& contract_on(const LedgerSite& site) const {

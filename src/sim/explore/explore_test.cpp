@@ -6,7 +6,7 @@
 
 #include "base/check.h"
 #include "base/random.h"
-#include "sim/explore/real_run.h"
+#include "sim/explore/confirm.h"
 #include "sim/explore/search.h"
 
 namespace holdfast::sim::explore {

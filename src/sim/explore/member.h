@@ -14,7 +14,7 @@ enum class LocalAction : uint8_t {
     write,           ///< the oldest waiting record reaches the disk
     crash,           ///< and restarts, without the waiting records
     crash_store,     ///< likewise, and its ledger loses the newest block
-    propose_at_end,  ///< as `propose`, beyond the bounds: see progress.h
+    propose_at_end,  ///< as `propose`, beyond the bounds: see confirm.h
 };
 inline constexpr uint32_t act_count = 7;
 

@@ -5,7 +5,7 @@
 #include <map>
 
 #include "consensus/bft/core.h"
-#include "consensus/bft/describe.h"
+#include "consensus/bft/inspect.h"
 #include "crypto/hash.h"
 #include "sim/explore/protocol.h"
 

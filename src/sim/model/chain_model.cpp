@@ -9,16 +9,16 @@
 #include "ledger/contracts/governance/parameters.h"
 #include "ledger/contracts/proposals/proposals.h"
 #include "ledger/ledger_view.h"
+#include "sim/plan/contracts.h"
 #include "sim/plan/fixture.h"
-#include "sim/plan/slate.h"
 
 namespace holdfast::sim {
 namespace {
 
 constexpr uint64_t transfer_gas = 21'000;
 constexpr uint64_t rules_with_fee_first = 6;
-/// [YP §App. G], [EIP-2929], [EIP-3529], [EIP-7623], counted step by step for the code of book.cpp.
-/// Another interpreter gives the same.
+/// [YP §App. G], [EIP-2929], [EIP-3529], [EIP-7623], counted step by step for the code of
+/// contracts.cpp. Another interpreter gives the same.
 constexpr uint64_t making_book_gas = 73'262, paying_book_gas = 21'350, first_entry_gas = 121'999,
                    entry_gas = 107'699;
 
@@ -491,6 +491,73 @@ std::vector<Address> Interpreter::accounts() const {
     for (const auto& [address, history] : states_) all.push_back(address);
     std::ranges::sort(all);
     return all;
+}
+
+// adopt(uint64 decision, uint64 fromBlock, bytes changes, bytes approvals): the contract has
+// checked everything, so this reads the words where they must be.
+
+namespace {
+
+constexpr size_t abi_word = 32;
+
+U256 call_word(ByteView call, size_t index) {
+    constexpr size_t selector = 4;
+    CHECK(call.size() >= selector + (index + 1) * abi_word,
+          "sim: the contract accepts whole words");
+    return *U256::from_big_endian(call.subspan(selector + index * abi_word, abi_word));
+}
+
+std::string name_in(const U256& name) {
+    std::string text;
+    for (const uint8_t letter : name.to_big_endian())
+        if (letter != 0) text += static_cast<char>(letter);
+    return text;
+}
+
+}  // namespace
+
+void ParameterModel::take(ByteView call) {
+    const uint64_t from = call_word(call, 1).low64();
+    const uint64_t changes = call_word(call, 4).low64() / (2 * abi_word);
+    for (size_t i = 0; i < changes; ++i)
+        later_.push_back({.from = from,
+                          .name = name_in(call_word(call, 5 + 2 * i)),
+                          .value = call_word(call, 6 + 2 * i)});
+}
+
+void ParameterModel::begin(Height height) {
+    for (const Change& one : later_) {
+        if (one.from != height.value) continue;
+        if (one.name == "gasLimit") gas_limit = one.value.low64();
+        if (one.name == "baseFeeMin") fees.base_fee_min = one.value;
+        if (one.name == "elasticity") fees.elasticity = one.value.low64();
+        if (one.name == "changeDenominator") fees.change_denominator = one.value.low64();
+    }
+    std::erase_if(later_, [&](const Change& one) { return one.from <= height.value; });
+}
+
+// Goes back to the last common block, and then up the other chain.
+
+void Branches::switch_to(const env::StateView& store) {
+    const ledger::LedgerView reader = ledger::reader_at_head(store);
+    const Height head = reader.head();
+    std::vector<Hash32> ahead;  // newest first
+    Height height = head;
+    for (; height.value != 0; height = height.previous()) {
+        const Hash32 hash = *reader.block_hash(height);
+        const ChainBlock* here = chain_->at(height);
+        if (here != nullptr && here->hash == hash) break;
+        if (!blocks_.contains(hash)) {
+            auto kept = kept_block(reader, height);
+            CHECK(kept.has_value(), "sim: what a ledger pruned was there before");
+            blocks_.emplace(hash, std::move(*kept));
+        }
+        ahead.push_back(hash);
+    }
+    while (chain_->top() > height) chain_->roll_back();
+    if (interpreter_->at() > height) interpreter_->go_back(height);
+    for (; !ahead.empty(); ahead.pop_back()) chain_->append(blocks_.at(ahead.back()));
+    interpreter_->advance();
 }
 
 }  // namespace holdfast::sim

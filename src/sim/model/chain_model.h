@@ -12,10 +12,32 @@
 #include "ledger/ledger.h"
 #include "sim/model/link_model.h"
 #include "sim/model/member_model.h"
-#include "sim/model/parameter_model.h"
-#include "sim/plan/book.h"
+#include "sim/plan/contracts.h"
 
 namespace holdfast::sim {
+
+/// Gas limit and fees by the votes of the operators, read from their calls alone.
+class ParameterModel {
+  public:
+    explicit ParameterModel(const chain::Genesis& genesis)
+        : fees(genesis.fees), gas_limit(genesis.gas_limit) {}
+
+    /// A call of the parameters contract that succeeded.
+    void take(ByteView call);
+    /// The values are those of `height` from now on. Call it for each block, in order.
+    void begin(Height height);
+
+    chain::FeeRules fees;
+    uint64_t gas_limit;
+
+  private:
+    struct Change {
+        uint64_t from = 0;
+        std::string name;
+        U256 value;
+    };
+    std::vector<Change> later_;  ///< in the order of the votes
+};
 
 /// What is kept of a block.
 struct ChainBlock {
@@ -49,7 +71,7 @@ class Chain {
     /// `store`, of the node that executed the block, fills gaps: a node may die before it reports a
     /// block. May be null.
     void take(const ledger::Executed& executed, const env::StateView* store);
-    /// Add the next block, and remove the newest: for ledgers that roll blocks back (branches.h).
+    /// Add the next block, and remove the newest: for ledgers that roll blocks back (Branches).
     void append(ChainBlock block);
     void roll_back();
 
@@ -100,7 +122,7 @@ class Interpreter {
     /// How often each page of the clients' contract was written. The first is unused.
     using Pages = std::array<uint64_t, book_pages + 1>;
     [[nodiscard]] const Pages& pages(Height height) const { return pages_.at(height.value); }
-    /// The pages that are set on the slate (slate.h), as a bit set.
+    /// The pages that are set on the slate (contracts.h), as a bit set.
     [[nodiscard]] uint64_t slate(Height height) const { return slates_.at(height.value); }
     /// The members that the block computed, if it ends an epoch.
     [[nodiscard]] const MemberModel::Weights* computed(Height height) const;
@@ -159,6 +181,25 @@ class Interpreter {
     U256 parent_base_fee_;
     uint64_t parent_gas_limit_ = 0, parent_gas_used_ = 0;
     std::vector<std::string> problems_;
+};
+
+/// For ledgers that roll blocks back: every block that any ledger had, by its hash, and a chain
+/// that can switch to that of any ledger, together with its interpreter.
+class Branches {
+  public:
+    explicit Branches(const chain::Genesis& genesis)
+        : chain_(std::make_shared<Chain>()),
+          interpreter_(std::make_shared<Interpreter>(genesis, chain_)) {}
+
+    /// Makes `chain` that of this ledger.
+    void switch_to(const env::StateView& store);
+    [[nodiscard]] const std::shared_ptr<Chain>& chain() const { return chain_; }
+    [[nodiscard]] const std::shared_ptr<Interpreter>& interpreter() const { return interpreter_; }
+
+  private:
+    std::unordered_map<Hash32, ChainBlock> blocks_;
+    std::shared_ptr<Chain> chain_;
+    std::shared_ptr<Interpreter> interpreter_;
 };
 
 }  // namespace holdfast::sim

@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "consensus/paxos/describe.h"
+#include "consensus/paxos/inspect.h"
 #include "sim/model/fingerprint.h"
 
 namespace holdfast::sim {

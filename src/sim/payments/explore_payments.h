@@ -4,7 +4,7 @@
 
 #include <functional>
 
-#include "sim/explore/exploration.h"
+#include "sim/explore/explore.h"
 #include "sim/payments/scenarios.h"
 
 namespace holdfast::sim {

@@ -2,15 +2,45 @@
 // ledger has one member, which certifies each block at once, and gas is free.
 #pragma once
 
+#include <array>
+#include <map>
 #include <span>
 
 #include "chain/genesis/genesis.h"
 #include "chain/proofs/storage_proof.h"
+#include "env/state_store.h"
 #include "ledger/contracts/links/links_store.h"
 #include "ledger/ledger.h"
-#include "sim/payments/layered_store.h"
 
 namespace holdfast::sim::payments {
+
+/// A store that has only its own writes, on top of another one that no longer changes. So a ledger
+/// can continue from one state in many ways, and no state is copied.
+class LayeredStore final : public env::StateStore {
+  public:
+    /// Null: the store is empty.
+    explicit LayeredStore(std::shared_ptr<const LayeredStore> below) : below_(std::move(below)) {}
+
+    [[nodiscard]] std::optional<Bytes> get(env::Column column, ByteView key) const override;
+    void scan(env::Column column, ByteView from,
+              const std::function<bool(ByteView, ByteView)>& visit) const override;
+    void write(env::Batch batch) override;
+    void flush() override {}
+    void erase_range(env::Column column, ByteView from, ByteView to) override;
+    [[nodiscard]] std::shared_ptr<const env::StateView> snapshot() const override {
+        return std::make_shared<const LayeredStore>(*this);
+    }
+
+  private:
+    /// A null value hides those below.
+    using Table = std::map<Bytes, std::optional<Bytes>, ByteOrder>;
+    [[nodiscard]] const Table& table(env::Column column) const {
+        return tables_[static_cast<size_t>(column)];
+    }
+
+    std::shared_ptr<const LayeredStore> below_;
+    std::array<Table, env::column_count> tables_;
+};
 
 /// Accounts are those of sim/plan/fixture.h, by their numbers.
 class LedgerImage {

@@ -4,8 +4,8 @@
 
 #include <span>
 
-#include "sim/explore/exploration.h"
-#include "sim/payments/history.h"
+#include "sim/explore/explore.h"
+#include "sim/payments/ledger_graph.h"
 
 namespace holdfast::sim::payments {
 

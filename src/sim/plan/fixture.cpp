@@ -6,9 +6,8 @@
 #include "base/check.h"
 #include "crypto/hash.h"
 #include "ledger/contracts/members/validators.h"
-#include "sim/plan/book.h"
+#include "sim/plan/contracts.h"
 #include "sim/plan/draw.h"
-#include "sim/plan/slate.h"
 
 namespace holdfast::sim {
 namespace {

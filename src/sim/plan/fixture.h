@@ -27,14 +27,14 @@ chain::Genesis make_genesis(const Plan& plan);
 
 /// The transfer with this nonce of an account. Only one of its variants and bids can be executed.
 /// Each bid offers more than the one before, enough to replace it. `calls_percent` of all transfers
-/// call the contract of book.h.
+/// call the contract of contracts.h.
 /// `ledger`: as in its plan, here and below.
 ledger::TransactionPtr transfer(uint64_t account, uint64_t nonce, uint64_t variant,
                                 uint64_t bid = 0, uint64_t calls_percent = 0, uint64_t ledger = 0);
-/// The same by the settings of a plan, which may also have calls of the contract of slate.h.
+/// The same by the settings of a plan, which may also have calls of the contract of contracts.h.
 ledger::TransactionPtr transfer(const Plan& plan, uint64_t account, uint64_t nonce,
                                 uint64_t variant, uint64_t bid);
-/// Creates the contract of book.h.
+/// Creates the contract of contracts.h.
 ledger::TransactionPtr make_book(uint64_t ledger = 0);
 inline constexpr uint64_t bids_max = 8;
 /// A transfer that no account could ever pay. Each shape exceeds the balance in another way.

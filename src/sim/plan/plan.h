@@ -73,14 +73,14 @@ struct Plan {
     uint64_t sync_us = 300;         ///< mean of a journal's sync without faults
     uint64_t execute_us = 100;      ///< mean time that a node takes for a block
     uint64_t outbid_percent = 0;    ///< of clients without an answer in time: they bid more
-    uint64_t calls_percent = 0;     ///< of transfers: they call a contract (book.h)
+    uint64_t calls_percent = 0;     ///< of transfers: they call a contract (contracts.h)
     uint64_t private_ledgers = 0, ledger = 0;  ///< see private_plans.h
     // What long, old and untidy ledgers have. 0: nothing of it.
     uint64_t portions = 0;  ///< the factor of base/portion.h; windows and expiries shrink with it
     uint64_t pool_transactions = 0;  ///< that a pool holds
     uint64_t age_ms = 0;             ///< of the ledger and of all machines, when the run starts
     uint64_t operators = 0;      ///< so few run all members, each with one account for its reports
-    uint64_t slate_percent = 0;  ///< of transfers: they call the contract of slate.h
+    uint64_t slate_percent = 0;  ///< of transfers: they call the contract of contracts.h
     uint64_t no_resend_percent =
         0;                   ///< of transfers, with pow: not sent again while a node has them
     uint64_t more_lies = 0;  ///< a dishonest node adds so many versions of a message

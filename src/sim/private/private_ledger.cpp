@@ -7,12 +7,150 @@
 
 #include "node/shared/messages.h"
 #include "private/group/member_state.h"
-#include "sim/private/atlas.h"
+#include "sim/plan/observer.h"
 #include "sim/private/member_setup.h"
-#include "sim/private/order.h"
+#include "sim/private/reading.h"
+#include "sim/run/fault_atlas.h"
 
 namespace holdfast::sim {
 namespace {
+
+// Nothing is forbidden: the last member cannot be removed anyway.
+
+class PrivateAtlas final : public FaultAtlas {
+  public:
+    PrivateAtlas(const Machines& machines, std::function<bool(NodeId)> may_post,
+                 std::function<bool(NodeId)> is_unconfirmed)
+        : machines_(machines),
+          may_post_(std::move(may_post)),
+          is_unconfirmed_(std::move(is_unconfirmed)) {}
+
+    [[nodiscard]] std::string forbids_damage(NodeId /*node*/) override { return {}; }
+    [[nodiscard]] std::string forbids_change(FaultKind /*kind*/, NodeId /*node*/) override {
+        return {};
+    }
+    void damaged(NodeId /*node*/) override {}
+    /// At least one member that can post, and perhaps others.
+    [[nodiscard]] std::vector<NodeId> draw_core(Random& random) override {
+        std::vector<NodeId> core = shuffled(machines_, random);
+        const auto member = std::ranges::find_if(core, may_post_);
+        if (member != core.end()) std::iter_swap(core.begin(), member);
+        core.resize(random.between(1, core.size()));
+        std::ranges::sort(core);
+        return core;
+    }
+    /// A change may have been ordered that no node had executed when the core was drawn.
+    [[nodiscard]] std::string hopeless(const std::vector<NodeId>& core) override {
+        if (std::ranges::none_of(core, may_post_)) return "no member that can post is healed";
+        return std::ranges::any_of(core, is_unconfirmed_)
+                   ? "too few members are healed to confirm what a new one has read"
+                   : "";
+    }
+    void remember(const Machine& /*machine*/) override {}
+
+  private:
+    const Machines& machines_;
+    std::function<bool(NodeId)> may_post_, is_unconfirmed_;
+};
+
+/// What a private ledger can lose, and what it can do afterwards: everything is on the shared
+/// ledger, so all members may lose all that they have. But only a member with the group key can go
+/// on.
+/// `may_post`: whether a node is a member with a vote now, and has received the group key.
+std::unique_ptr<FaultAtlas> make_private_atlas(const FaultAtlas::Machines& machines,
+                                               std::function<bool(NodeId)> may_post,
+                                               std::function<bool(NodeId)> is_unconfirmed) {
+    return std::make_unique<PrivateAtlas>(machines, std::move(may_post), std::move(is_unconfirmed));
+}
+
+// Whether the blocks of a private ledger are what stands in its inbox.
+
+// A node may deliver a block before the second reading can come there: that has to know the
+// members.
+
+class PrivateOrder final : public Checker {
+  public:
+    explicit PrivateOrder(std::shared_ptr<InboxReading> reading) : reading_(std::move(reading)) {}
+    [[nodiscard]] std::string_view name() const override { return "private-order"; }
+
+    void on_block(NodeId /*node*/, const ledger::Executed& executed) override {
+        reading_->executed(executed.block.header.number, executed.members);
+        check();
+    }
+    void on_effects(NodeId node, const consensus::Engine& /*engine*/,
+                    std::span<const consensus::Effect> effects) override {
+        for (const consensus::Effect& effect : effects)
+            if (const auto* deliver = std::get_if<consensus::Deliver>(&effect))
+                open_.push_back({.node = node,
+                                 .height = deliver->position,
+                                 .proposer = deliver->origin.proposer,
+                                 .payload = deliver->payload});
+        if (!open_.empty()) check();
+    }
+    void at_end() override {
+        check();
+        for (const Delivered& it : open_)
+            violated(fmt::format("node {} delivers block {}, and the inbox has only {}", it.node,
+                                 it.height, reading_->payloads().size()));
+        open_.clear();
+    }
+
+  private:
+    struct Delivered {
+        NodeId node;
+        Height height;
+        NodeId proposer;
+        Buffer payload;
+    };
+    void check() {
+        reading_->advance();
+        const auto& expected = reading_->payloads();
+        std::erase_if(open_, [&](const Delivered& it) {
+            if (it.height.value > expected.size()) return false;
+            const InboxReading::Payload& one = expected[it.height.value - 1];
+            if (one.bytes != *it.payload || one.proposer != it.proposer)
+                violated(
+                    fmt::format("node {} delivers as block {} another payload than the one at "
+                                "{}:{} in the inbox",
+                                it.node, it.height, one.place.block, one.place.index));
+            return true;
+        });
+    }
+
+    std::shared_ptr<InboxReading> reading_;
+    std::vector<Delivered> open_;
+};
+
+class PrivateAlike final : public Checker {
+  public:
+    [[nodiscard]] std::string_view name() const override { return "private-alike"; }
+
+    void on_effects(NodeId node, const consensus::Engine& /*engine*/,
+                    std::span<const consensus::Effect> effects) override {
+        for (const consensus::Effect& effect : effects) {
+            const auto* deliver = std::get_if<consensus::Deliver>(&effect);
+            if (deliver == nullptr) continue;
+            const auto [first, is_new] =
+                checkpoints_.try_emplace(deliver->position, deliver->checkpoint);
+            if (!is_new && first->second != deliver->checkpoint)
+                violated(fmt::format("node {} takes block {} from another post than others did",
+                                     node, deliver->position));
+        }
+    }
+
+  private:
+    std::map<Height, Bytes> checkpoints_;
+};
+
+/// `private-order`: a second reading of the inbox gives the payload of each block, in that order.
+std::unique_ptr<Checker> make_private_order(std::shared_ptr<InboxReading> reading) {
+    return std::make_unique<PrivateOrder>(std::move(reading));
+}
+
+/// `private-alike`: all nodes that have the key take the same posts for the same blocks.
+std::unique_ptr<Checker> make_private_alike() {
+    return std::make_unique<PrivateAlike>();
+}
 
 constexpr Duration look_interval = 200ms, found_interval = 3s, time_to_return = 60s;
 

@@ -9,9 +9,9 @@
 #include "ledger/queries/link_proof.h"
 #include "sim/plan/fixture.h"
 #include "sim/plan/linked_plans.h"
+#include "sim/run/link_traffic.h"
 #include "sim/run/part_clients.h"
 #include "sim/run/relayers.h"
-#include "sim/run/statements.h"
 
 namespace holdfast::sim {
 namespace {

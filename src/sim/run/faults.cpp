@@ -1,6 +1,9 @@
-// What each fault of a plan does to the world.
+// The faults of a plan: when each strikes, what it does, and how operators repair the damage.
 #include <tuple>
 
+#include <fmt/format.h>
+
+#include "base/sometimes.h"
 #include "ledger/contracts/archive.h"
 #include "ledger/contracts/members/member_notes.h"
 #include "ledger/contracts/members/validators.h"
@@ -11,6 +14,8 @@
 #include "sim/run/run.h"
 
 namespace holdfast::sim {
+
+// What each fault of a plan does to the world.
 
 void Run::later(Duration after, std::function<void()> action) {
     Random random = draw(plan_.seed, "later", events_);
@@ -304,6 +309,168 @@ std::string Run::operate(const Fault& fault, Machine& machine) {
     else
         clients_.propose(call);
     return {};
+}
+
+// When a fault strikes, and where: at its time, at a coverage point, or in its turn in an ambush.
+
+namespace {
+
+/// An operator acts for the member that the ambush names, whichever node passes the coverage point.
+bool keeps_its_target(const Fault& fault) {
+    return fault.ambush != 0 && fault.kind >= FaultKind::transfer_leadership &&
+           fault.kind <= FaultKind::change_parameters;
+}
+
+}  // namespace
+
+void Run::begin(const Fault& planned) {
+    if (planned.ambush == 0) return lie_in_wait(planned);
+    std::deque<Fault>& left = ambushes_[planned.ambush].left;
+    left.push_back(planned);
+    if (left.size() == 1) lie_in_wait(planned);
+}
+
+void Run::lie_in_wait(const Fault& fault) {
+    if (!fault.point.empty()) return faults_at_points_.push_back(fault);
+    if (fault.ambush == 0 && fault.wait == Duration{}) return carry_out(fault);
+    later(fault.wait, [this, fault] { carry_out(fault); });
+}
+
+bool Run::waits_for(const Fault& fault, const Machine& machine) const {
+    if (fault.node == NodeId{} || keeps_its_target(fault)) return true;
+    if (fault.node == current_leader)
+        return machine.engine() != nullptr && machine.engine()->leader() == machine.id();
+    if (!is_role(fault.node)) return fault.node == machine.id();
+    const auto ambush = ambushes_.find(fault.ambush);
+    const bool is_victim = ambush != ambushes_.end() && ambush->second.victim == machine.id();
+    return is_victim == (fault.node == same_node);
+}
+
+// This runs in the middle of a node's step, so a fault that counts effects does so from the
+// coverage point on. All other faults start when the event is over.
+void Run::on_coverage_point(std::string_view point) {
+    Machine* machine = context_.acting;
+    if (machine == nullptr || machine->twin() != Machine::Twin::none) return;
+    // Dishonest members with a third of the weight can make a node distrust its journal.
+    if (point == "node.older_copy_found" && is_third_dishonest(plan_)) machine->note_harm();
+    const auto at = std::ranges::find_if(faults_at_points_, [&](const Fault& it) {
+        return it.point == point && waits_for(it, *machine);
+    });
+    if (is_healed_ || at == faults_at_points_.end()) return;
+    Fault fault = std::move(*at);
+    faults_at_points_.erase(at);
+    if (!keeps_its_target(fault)) fault.node = machine->id();
+    const bool is_done = ends_within(fault.kind) && fault.wait == Duration{};
+    if (is_done)
+        machine->die_within(fault.amount,
+                            loses_power(fault) ? CrashCause::power_lost : CrashCause::killed);
+    const Duration wait = fault.wait;
+    later(wait, [this, is_done, fault = std::move(fault)]() mutable {
+        if (is_done) {
+            watch_.fault(fault, {});
+            return continue_ambush(fault);
+        }
+        fault.point.clear();
+        carry_out(fault);
+    });
+}
+
+void Run::carry_out(Fault fault) {
+    const uint64_t machines = machines_.size();
+    const NodeId victim = ambushes_[fault.ambush].victim;
+    for (NodeId* target : {&fault.node, &fault.peer}) {
+        if (*target == current_leader) *target = leader();
+        if (*target == same_node) *target = victim;
+        if (*target != other_node) continue;
+        Random random = draw(plan_.seed, "other node", fault.ambush, victim.value);
+        const uint64_t further = random.below(std::max<uint64_t>(1, machines - 1));
+        *target = NodeId(1 + (victim.value + further) % machines);
+    }
+    if (fault.peer == fault.node) fault.peer = NodeId{};
+    std::string why_not = strike(fault);
+    watch_.note(mix(static_cast<uint64_t>(fault.kind), why_not.size()));
+    watch_.fault(fault, std::move(why_not));
+    watch_.event_is_over();
+    continue_ambush(fault);
+}
+
+void Run::continue_ambush(const Fault& struck) {
+    if (struck.ambush == 0) return;
+    TriggeredFaults& ambush = ambushes_.at(struck.ambush);
+    if (struck.node != NodeId{}) ambush.victim = struck.node;
+    if (++ambush.struck == 3) HF_SOMETIMES("sim.third_fault_of_an_ambush");
+    ambush.left.pop_front();
+    if (ambush.left.empty()) return;
+    const Fault& next = ambush.left.front();
+    if (!next.point.empty()) return faults_at_points_.push_back(next);
+    later(next.wait, [this, next] { carry_out(next); });
+}
+
+// What operators do after the faults, as docs/operate/repair.md says: a node that makes no
+// progress, and knows no node that could help it, gets the list of present members.
+
+namespace {
+
+constexpr Duration now_and_then = 10s;
+
+bool calls(const Machine& machine, NodeId other) {
+    return machine.node()->peers().members.find(other) != nullptr;
+}
+
+bool lets_in(const Machine& machine, NodeId other) {
+    const std::vector<chain::Member> followers = machine.node()->peers().followers;
+    return calls(machine, other) ||
+           std::ranges::find(followers, other, &chain::Member::id) != followers.end();
+}
+
+}  // namespace
+
+void Run::help_stuck_nodes() {
+    for (const NodeId id : core_) {
+        Machine& machine = *machines_.at(id);
+        if (!machine.up()) continue;
+        const Height head = machine.node()->head();
+        const auto [before, is_first] = seen_at_.try_emplace(id, head);
+        const bool stands = !is_first && std::exchange(before->second, head) == head;
+        if (stands && !has_a_source(machine)) configure_members(machine);
+    }
+    schedule_.at(schedule_.now() + now_and_then, 0, [this] { help_stuck_nodes(); });
+}
+
+// A healed node is ahead, both accept each other, and one of them connects.
+bool Run::has_a_source(const Machine& machine) const {
+    return std::ranges::any_of(core_, [&](NodeId id) {
+        const Machine& other = *machines_.at(id);
+        return other.up() && other.node()->head() > machine.node()->head() &&
+               lets_in(machine, id) && lets_in(other, machine.id()) &&
+               (calls(machine, id) || calls(other, machine.id()));
+    });
+}
+
+// The list is that of the most advanced node that would accept it, and contains that node.
+void Run::configure_members(Machine& machine) {
+    const Machine* source = nullptr;
+    for (const NodeId id : core_) {
+        const Machine& other = *machines_.at(id);
+        if (!other.up() || other.node()->head() <= machine.node()->head()) continue;
+        if (!lets_in(other, machine.id())) continue;
+        if (source == nullptr || other.node()->head() > source->node()->head()) source = &other;
+    }
+    if (source == nullptr) return;
+    chain::MemberSet list = source->node()->members();
+    if (list.find(source->id()) == nullptr) {
+        list.members.push_back(member(source->id()));
+        std::ranges::sort(list.members, {}, &chain::Member::id);
+    }
+    if (list.epoch <= machine.bootstrap().epoch) return;
+    watch_.line(machine.id(),
+                fmt::format("its operator tells it the members of epoch {}, by node {}", list.epoch,
+                            source->id()));
+    machine.set_bootstrap(std::move(list));
+    killing_ = true;
+    machine.die(CrashCause::killed);
+    killing_ = false;
+    machine.start();
 }
 
 }  // namespace holdfast::sim

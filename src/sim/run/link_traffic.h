@@ -6,6 +6,7 @@
 #include "ledger/contracts/links/issued_assets.h"
 #include "ledger/queries/next_steps.h"
 #include "sim/model/linked_chains.h"
+#include "sim/run/cluster.h"
 #include "sim/run/relayers.h"
 #include "sim/run/run.h"
 
@@ -86,5 +87,14 @@ class LinkTraffic {
     std::optional<Duration> well_since_;
     bool is_over_ = false;
 };
+
+// A ledger's statements about a bundle: how to read them, and how dishonest members forge them.
+
+/// The state of the bundle on the ledger, by this statement.
+ledger::BundlePart part_in(const chain::StorageProof& statement, const Hash32& bundle);
+
+/// Signed by all members, and false. Null if no node of the ledger can be asked now.
+std::optional<chain::StorageProof> forged_statement(Cluster& ledger, const Hash32& bundle,
+                                                    chain::BundleStatus status);
 
 }  // namespace holdfast::sim

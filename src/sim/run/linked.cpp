@@ -8,7 +8,6 @@
 
 #include "base/sometimes.h"
 #include "sim/check/links.h"
-#include "sim/check/links_issued.h"
 #include "sim/plan/draw.h"
 #include "sim/plan/private_plans.h"
 #include "sim/run/disasters.h"

@@ -5,7 +5,7 @@
 #include <fmt/ranges.h>
 #include <gtest/gtest.h>
 
-#include "consensus/pow/probability.h"
+#include "consensus/pow/work_proof.h"
 #include "sim/plan/fixture.h"
 #include "sim/run/world.h"
 

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "ledger/contracts/links/links.h"
-#include "sim/check/links_issued.h"
+#include "sim/check/links.h"
 #include "sim/run/cluster.h"
 
 namespace holdfast::sim {

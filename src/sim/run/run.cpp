@@ -9,7 +9,7 @@
 #include "crypto/signature_cache.h"
 #include "ledger/contracts/staking/staking.h"
 #include "ledger/simulate/simulate.h"
-#include "sim/check/make_checkers.h"
+#include "sim/check/checkers.h"
 #include "sim/plan/draw.h"
 #include "sim/plan/fixture.h"
 #include "sim/run/node_view.h"

@@ -1,13 +1,35 @@
 // A run in progress: the world with everything in it. Other code starts it through world.h.
 #pragma once
 
+#include <memory>
+
 #include "sim/run/clients.h"
-#include "sim/run/external_world.h"
+#include "sim/run/fault_atlas.h"
 #include "sim/run/run_script.h"
 #include "sim/run/world.h"
 #include "sim/world/twins.h"
 
 namespace holdfast::sim {
+
+/// What a simulated ledger needs from outside of its world. Private ledgers do (src/sim/private):
+/// the ledger that orders their payloads has a world of its own.
+class ExternalWorld {
+  public:
+    virtual ~ExternalWorld() = default;
+    /// Adds to the genesis, before anything starts.
+    virtual void complete(chain::Genesis& /*genesis*/) {}
+    /// Null: that of the engine.
+    virtual std::unique_ptr<FaultAtlas> make_atlas(const FaultAtlas::Machines& /*machines*/) {
+        return nullptr;
+    }
+    /// If true, `take` gets what nodes send, and not the network.
+    [[nodiscard]] virtual bool takes_messages() const { return false; }
+    virtual void take(Machine& /*from*/, NodeId /*to*/, const Buffer& /*message*/) {}
+    /// Faults last until this is true, and at least as long as planned.
+    [[nodiscard]] virtual bool may_heal() const { return true; }
+    /// How much longer than other ledgers this one may take for its progress.
+    [[nodiscard]] virtual Duration progress_timeout() const { return {}; }
+};
 
 class Run final : public RunView {
   public:
@@ -86,12 +108,12 @@ class Run final : public RunView {
     [[nodiscard]] std::string hopeless();
     [[nodiscard]] std::string picture() const;
 
-    // operators.cpp
+    // faults.cpp
     void help_stuck_nodes();
     [[nodiscard]] bool has_a_source(const Machine& machine) const;
     void configure_members(Machine& machine);
 
-    // ambushes.cpp
+    // faults.cpp
     void begin(const Fault& planned);
     /// From now on it waits for its coverage point, or for its time.
     void lie_in_wait(const Fault& fault);

@@ -8,7 +8,6 @@
 #include "sim/plan/observer.h"
 #include "sim/plan/outcome.h"
 #include "sim/plan/plan.h"
-#include "sim/plan/recorder.h"
 
 namespace holdfast::sim {
 
@@ -21,7 +20,7 @@ struct RunOptions {
     /// Called with the result so far if production code breaks one of its own rules (a CHECK). Then
     /// the process ends, so run plans in a child process to survive that.
     std::function<void(const Outcome&)> last_outcome;
-    ExternalWorld* outside = nullptr;  ///< see external_world.h; null: the ledger is alone
+    ExternalWorld* outside = nullptr;  ///< see run.h; null: the ledger is alone
 };
 
 Outcome run_plan(const Plan& plan, const RunOptions& options = {});

@@ -9,7 +9,7 @@
 #include "ledger/simulate/simulate.h"
 #include "sim/model/link_model.h"
 #include "sim/run/link_traffic.h"
-#include "sim/steps/step_list.h"
+#include "sim/steps/steps.h"
 
 namespace holdfast::sim {
 namespace {

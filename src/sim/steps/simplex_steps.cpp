@@ -7,7 +7,7 @@
 
 #include "crypto/hash.h"
 #include "sim/model/bft_model.h"
-#include "sim/steps/step_list.h"
+#include "sim/steps/steps.h"
 
 namespace holdfast::sim {
 namespace {

@@ -1,8 +1,6 @@
 // Adds a writer to each run, and saves its steps however the run ends.
 #include "sim/steps/steps.h"
 
-#include "sim/steps/step_list.h"
-
 namespace holdfast::sim {
 
 Runner writing_steps(Runner run, SpecTraceOptions options) {

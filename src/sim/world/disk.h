@@ -5,15 +5,45 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <optional>
 
 #include "base/sometimes.h"
-#include "consensus/effect.h"
+#include "consensus/engine.h"
 #include "env/memory_device.h"
 #include "env/memory_pieces.h"
 #include "env/memory_store.h"
-#include "sim/world/kill_switch.h"
+#include "sim/plan/observer.h"
 
 namespace holdfast::sim {
+
+/// The kill switch of a process: every effect on the outside world passes it, so that the process
+/// can end between any two of them. After the end, nothing has an effect any more. The process is
+/// destroyed when its current event is over.
+class KillSwitch {
+  public:
+    /// Whether the next effect still happens.
+    bool allow_effect() {
+        if (end_) return false;
+        if (left_ && (*left_)-- == 0) end(why_then_);
+        return !end_;
+    }
+    void end(CrashCause why) {
+        if (!end_) end_ = why;
+    }
+    /// Allows only `effects` more effects.
+    void end_after(uint64_t effects, CrashCause why) {
+        left_ = effects;
+        why_then_ = why;
+    }
+    /// Cancels `end_after`.
+    void cancel_end() { left_.reset(); }
+    [[nodiscard]] const std::optional<CrashCause>& ended() const { return end_; }
+
+  private:
+    std::optional<CrashCause> end_;
+    std::optional<uint64_t> left_;
+    CrashCause why_then_ = CrashCause::killed;
+};
 
 /// The journal's folder. It recognizes durable records by their bytes, without knowing the
 /// journal's format.

@@ -5,15 +5,92 @@
 #include <array>
 #include <memory>
 
+#include "env/clock.h"
 #include "node/members/recovery.h"
 #include "node/node.h"
+#include "node/shared/config.h"
 #include "session/session.h"
 #include "sim/world/byzantine_node.h"
 #include "sim/world/disk.h"
-#include "sim/world/run_context.h"
-#include "sim/world/virtual_clock.h"
+#include "sim/world/network.h"
+#include "sim/world/observer_list.h"
+#include "sim/world/schedule.h"
 
 namespace holdfast::sim {
+
+/// A machine's clocks: one that drifts and one that also jumps.
+class VirtualClock final : public env::Clock {
+  public:
+    explicit VirtualClock(const Schedule& schedule) : schedule_(schedule) {}
+
+    [[nodiscard]] Instant now() const override {
+        return base_ + (schedule_.now() - anchor_) * rate_ / 1000;
+    }
+    [[nodiscard]] WallMillis wall_millis() const override {
+        constexpr int64_t start_ms = 1'700'000'000'000;
+        const int64_t ms = start_ms + now().time_since_epoch() / 1ms + wall_offset_ms_;
+        return static_cast<WallMillis>(ms);
+    }
+    /// Real time at which this clock will show `local`.
+    [[nodiscard]] Duration when(Instant local) const {
+        if (local <= now()) return schedule_.now();
+        return anchor_ + ((local - base_) * 1000 + Duration(rate_ - 1)) / rate_;
+    }
+    /// Runs `per_mille` of real time from now on; above 0.
+    void set_rate(int64_t per_mille) {
+        base_ = now();
+        anchor_ = schedule_.now();
+        rate_ = per_mille;
+    }
+    void step_wall(int64_t ms) { wall_offset_ms_ += ms; }
+    /// So much more time has passed, on both clocks and in the world.
+    void leap(Duration time) {
+        base_ += time;
+        leapt_ += time;
+    }
+    /// The operator corrects the wall clock.
+    void correct_wall_clock() {
+        wall_offset_ms_ = (Instant(start + leapt_ + schedule_.now()) - now()) / 1ms;
+    }
+
+  private:
+    const Schedule& schedule_;
+    static constexpr Duration start{1'000'000};
+    Instant base_{start};
+    Duration anchor_{}, leapt_{};
+    int64_t rate_ = 1000;
+    int64_t wall_offset_ms_ = 0;
+};
+
+class Machine;
+
+/// What all machines of a run share.
+struct RunContext {
+    const Plan& plan;
+    const chain::Genesis& genesis;
+    Hash32 genesis_hash;
+    Schedule& schedule;
+    Network& network;
+    ObserverList& watch;
+    /// A block was executed somewhere: for clients that wait for receipts.
+    std::function<void(NodeId, const ledger::Executed&)> executed;
+    /// A process is about to be destroyed.
+    std::function<void(const Machine&)> dying;
+    /// The machine's program does not know the rules in force, and has stopped for that reason.
+    std::function<void(Machine&)> outdated;
+    /// The machine on which production code runs at the moment, or null.
+    Machine* acting = nullptr;
+    /// Takes what nodes send, if that does not go through the network. May be empty.
+    std::function<void(Machine&, NodeId to, const Buffer& message)> elsewhere = {};
+    /// Whether the node that starts now gets its voting keys. Empty: each one does.
+    std::function<bool(const Machine&)> may_sign = {};
+    /// The settings of the nodes that start without a vote.
+    std::map<NodeId, node::ObserverConfig> observers = {};
+    /// What is sent in place of a node's message; null: nothing. May be empty.
+    std::function<Buffer(NodeId from, const Buffer& message)> instead_of = {};
+    /// Whether a node is right to stop for this reason. Empty: none is.
+    std::function<bool(NodeId, const Error& reason)> expects_stop = {};
+};
 
 class Process;
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "sim/plan/observer.h"
-#include "sim/plan/recorder.h"
+#include "sim/plan/outcome.h"
 #include "sim/world/disk.h"
 
 namespace holdfast::sim {

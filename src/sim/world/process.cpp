@@ -1,18 +1,65 @@
-// The ports of a node, on the virtual world.
+// One boot of a node: its ports on the virtual world, and the restoring of its engine.
 #include "sim/world/process.h"
 
+#include <algorithm>
+
+#include "base/bytes.h"
 #include "base/portion.h"
 #include "base/sometimes.h"
+#include "chain/genesis/genesis.h"
+#include "consensus/bft/messages.h"
+#include "consensus/raft/messages.h"
+#include "ledger/queries/followers.h"
 #include "ledger/recovery/recoveries.h"
 #include "ledger/rules/rules_vote.h"
+#include "node/engines/engines.h"
+#include "node/shared/messages.h"
 #include "node/shared/withheld_keys.h"
-#include "sim/plan/book.h"
+#include "sim/plan/contracts.h"
 #include "sim/plan/draw.h"
 #include "sim/plan/fixture.h"
-#include "sim/world/first_release.h"
 
 namespace holdfast::sim {
 namespace {
+
+// It reads fewer kinds of messages, and no header with more than Ethereum's fields.
+
+/// Kinds count from 0, and new ones come last. No other engine has new ones.
+constexpr size_t node_kinds = 15, raft_kinds = 8, bft_kinds = 10;
+
+bool reads(const chain::Header& header) {
+    return header.extra_preimage.empty();
+}
+bool reads(const node::SyncBlock& block) {
+    return reads(block.header);
+}
+bool reads(const chain::MemberChange& change) {
+    return reads(change.block.header);
+}
+
+/// What a program of the first release can read. If a message has something newer in it, such a
+/// program drops the whole message.
+/// Whether it can read a node's message, as node/shared/messages.h encodes it today.
+bool first_release_reads(ByteView message, chain::EngineKind engine) {
+    const auto decoded = node::decode_message(message);
+    if (!decoded || decoded->index() >= node_kinds) return false;
+    if (const auto* of_engine = std::get_if<node::EngineMessage>(&*decoded)) {
+        if (engine == chain::EngineKind::bft) {
+            const auto body = bft::decode(of_engine->bytes);
+            return body && body->index() < bft_kinds;
+        }
+        if (engine != chain::EngineKind::raft) return true;
+        const auto raft_message = raft::decode(of_engine->bytes);
+        return raft_message && raft_message->body.index() < raft_kinds;
+    }
+    if (const auto* reply = std::get_if<node::BlocksReply>(&*decoded))
+        return std::ranges::all_of(reply->blocks, [](const auto& it) { return reads(it); });
+    if (const auto* offer = std::get_if<node::SnapshotOffer>(&*decoded))
+        return !offer->block || reads(offer->block->header);
+    if (const auto* reply = std::get_if<node::HistoryReply>(&*decoded))
+        return std::ranges::all_of(reply->changes, [](const auto& it) { return reads(it); });
+    return true;
+}
 
 /// Of two connections made at about the same time, both ends keep the same one.
 constexpr Duration racing = 5s;
@@ -495,6 +542,87 @@ void Process::lost(NodeId peer, Link& link) {
     link.session.disconnected();
     if (context_.schedule.now() - link.since >= backoff_cap) link.backoff.reset();
     dial_later(peer);
+}
+
+// Restores the engine of a boot from what its machine has kept.
+
+uint64_t Process::named_key() const {
+    if (machine_.keys_ == 1) return 0;
+    const ledger::LedgerView reader(machine_.store_disk_.snapshot());
+    const auto self = ledger::named_peer(reader, context_.genesis, machine_.id_);
+    for (uint64_t number = 1; self && number < machine_.keys_; ++number)
+        if (crypto::NodeKey(voting_seed(machine_.id_, number)).public_key() == self->voting_key)
+            return number;
+    return 0;
+}
+
+std::unique_ptr<consensus::Engine> Process::restore(const node::RestoreArguments& arguments) const {
+    node::EngineOptions options{
+        .self = machine_.id_,
+        .seed = draw(context_.plan.seed, "engine", machine_.number(), boot_).next(),
+        .voting_key = voting_key(key_),
+        .retained_bytes_max = context_.plan.log_bytes_retained,
+        .mines = true};
+    for (uint64_t number = 0; number < machine_.keys_; ++number)
+        if (number != key_) options.other_voting_keys.push_back(voting_key(number));
+    return node::restore_engine(context_.genesis, options, arguments);
+}
+
+std::unique_ptr<consensus::Engine> Process::make_engine(const node::RestoreArguments& arguments) {
+    ObserverList& watch = context_.watch;
+    const NodeId self = machine_.id_;
+    // A process that ended while it read its journal counts as no boot: nothing of it is reported.
+    const bool alive = !kill_switch_.ended();
+    if (alive) {
+        // Damage that no fault caused is a bug in the journal, which checkers must see. A boot that
+        // ended while it set a damaged journal aside has left a new one to this boot.
+        const bool is_new_journal =
+            machine_.incarnation_ != 0 && machine_.incarnation_ != arguments.incarnation;
+        if ((arguments.health == consensus::JournalHealth::damaged || is_new_journal) &&
+            machine_.harmed())
+            machine_.note_journal_lost();
+        machine_.incarnation_ = arguments.incarnation;
+        watch.started(self,
+                      {arguments.base, arguments.records, arguments.health, arguments.incarnation});
+        if (!machine_.journal_disk_.all_synced()) watch.notify(&Checker::on_unsynced_start, self);
+    }
+    auto engine = restore(arguments);
+    engine_ = engine.get();
+    for (const consensus::Effect& effect : arguments.effects)
+        if (const auto* persist = std::get_if<consensus::Persist>(&effect))
+            machine_.journal_disk_.expect(*persist);
+    if (alive) watch.effects(self, *engine_, arguments.effects);
+    return watched(std::move(engine), self, watch, machine_.journal_disk_,
+                   [this] { return !kill_switch_.ended(); });
+}
+
+// Moments of a process that an ambush can wait for (plan/plan_draw_ambushes.cpp).
+
+void Process::look_at_leader() {
+    if (engine_ == nullptr) return;  // it catches up to a recovery
+    const NodeId leader = engine_->leader();
+    if (leader == NodeId{} || std::exchange(leader_, leader) == leader) return;
+    ++leaders_;
+    if (leader == machine_.id_)
+        HF_SOMETIMES("sim.leads");
+    else
+        HF_SOMETIMES("sim.new_leader");
+}
+
+void Process::look_at_message(const Buffer& message) const {
+    static const uint8_t blocks = node::encode_message(node::BlocksReply{})->front(),
+                         request = node::encode_message(node::ChunkRequest{})->front(),
+                         chunk = node::encode_message(node::ChunkReply{})->front();
+    if (message->empty()) return;
+    if (message->front() == blocks) HF_SOMETIMES("sim.blocks_arrive");
+    if (message->front() == request) HF_SOMETIMES("sim.chunk_asked");
+    if (message->front() != chunk) return;
+    HF_SOMETIMES("sim.chunk_arrives");
+    const auto read = node::decode_message(*message);
+    if (!read) return;
+    const auto& reply = std::get<node::ChunkReply>(*read);
+    if (!reply.cursor.empty()) HF_SOMETIMES("sim.second_chunk");
+    if (reply.next.empty()) HF_SOMETIMES("sim.last_chunk");
 }
 
 }  // namespace holdfast::sim

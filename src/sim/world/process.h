@@ -7,7 +7,6 @@
 #include "base/retry.h"
 #include "sim/world/machine.h"
 #include "sim/world/miner.h"
-#include "sim/world/selfish_miner.h"
 
 namespace holdfast::sim {
 

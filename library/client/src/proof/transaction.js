@@ -1,7 +1,6 @@
 // @ts-check
-// Transactions and receipts: src/chain/transactions/transaction.cpp, transaction_rules.cpp and
-// receipt.cpp. Members that certify a transaction against these rules are dishonest, so it is not
-// proven.
+// Transactions and receipts: src/chain/transactions/transaction.cpp and src/chain/receipt.cpp.
+// Members that certify a transaction against these rules are dishonest, so it is not proven.
 import { hex_of, joined, need, rlp_bytes, rlp_item, rlp_items } from "./proof_bytes.js";
 import { rlp_number, to_rlp_list, to_rlp_number } from "./proof_bytes.js";
 import { keccak256, signer_of } from "./crypto.js";

@@ -1,5 +1,5 @@
 // @ts-check
-// Paths in tries: src/chain/trie/trie_proof.cpp and trie_node.cpp. [EIP-1186]
+// Paths in tries: src/chain/trie/trie.cpp and trie_node.cpp. [EIP-1186]
 import { equal, hex_of, need, rlp_bytes, rlp_item, rlp_items } from "./proof_bytes.js";
 import { keccak256 } from "./crypto.js";
 

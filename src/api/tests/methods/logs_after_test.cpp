@@ -1,6 +1,5 @@
 // holdfast_logsAfter: pages, waiting, and cursors through each change of the history.
-#include "api/methods/logs_after.h"
-
+#include "api/methods/methods.h"
 #include "api/service/pages.h"
 #include "api/testing/test_followed_ledger.h"
 #include "ledger/testing/rights_chain.h"

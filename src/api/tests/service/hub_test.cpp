@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "api/service/receipt_waiters.h"
+#include "api/service/waiters.h"
 
 namespace holdfast::api {
 namespace {

@@ -2,8 +2,8 @@
 // each caller, and that no item is left waiting.
 #include "api/service/sender_recovery.h"
 
-#include "api/service/workers.h"
-#include "api/wire/errors.h"
+#include "api/service/loop.h"
+#include "api/wire/rpc_error.h"
 #include "ledger/testing/test_chain.h"
 
 namespace holdfast::api::testing {

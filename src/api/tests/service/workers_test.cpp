@@ -1,11 +1,11 @@
 // Which work gets a thread.
-#include "api/service/workers.h"
-
 #include <future>
 #include <mutex>
 #include <tuple>
 
 #include <gtest/gtest.h>
+
+#include "api/service/loop.h"
 
 namespace holdfast::api {
 namespace {

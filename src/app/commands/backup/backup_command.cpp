@@ -18,7 +18,7 @@
 #include "app/commands/verbs.h"
 #include "app/config/clocks.h"
 #include "app/config/keys.h"
-#include "base/utc.h"
+#include "base/time.h"
 #include "storage/disk_space.h"
 #include "storage/store_copy.h"
 

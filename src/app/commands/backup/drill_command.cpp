@@ -5,7 +5,7 @@
 
 #include "app/commands/backup/drill.h"
 #include "app/commands/verbs.h"
-#include "base/utc.h"
+#include "base/time.h"
 
 namespace holdfast::app {
 namespace {

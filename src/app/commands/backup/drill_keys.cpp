@@ -6,7 +6,7 @@
 #include "app/client/operator_approvals.h"
 #include "app/config/genesis_file.h"
 #include "app/setup/new_node.h"
-#include "chain/members/operator_approval.h"
+#include "chain/members/approval.h"
 #include "ledger/queries/followers.h"
 #include "storage/files.h"
 

@@ -19,7 +19,7 @@
 #include "app/config/genesis_file.h"
 #include "app/config/keys.h"
 #include "app/setup/other_copies.h"
-#include "chain/members/recovery_restart.h"
+#include "chain/members/recovery.h"
 #include "env/overlay_store.h"
 #include "ledger/queries/followers.h"
 #include "ledger/recovery/recoveries.h"

@@ -6,7 +6,7 @@
 #include "app/client/sender.h"
 #include "app/commands/verbs.h"
 #include "app/config/keys.h"
-#include "base/utc.h"
+#include "base/time.h"
 #include "crypto/typed_address.h"
 
 namespace holdfast::app {

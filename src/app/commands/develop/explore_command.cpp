@@ -9,7 +9,7 @@
 #include "ethereum/errors.h"
 #include "imported/explore/explorer.h"
 #include "imported/explore/methods.h"
-#include "log_index/follower.h"
+#include "log_index/log_index.h"
 #include "sockets/endpoint.h"
 #include "storage/rocks_store.h"
 

@@ -8,6 +8,7 @@
 #include "app/config/data_folder.h"
 #include "app/config/genesis_file.h"
 #include "imported/import.h"
+#include "storage/files.h"
 #include "storage/rocks_store.h"
 
 namespace holdfast::app {

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "app/client/sender.h"
-#include "app/config/imported_state.h"
+#include "app/config/first_store.h"
 #include "app/config/print.h"
 
 namespace holdfast::app {

@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 
 #include "chain/block.h"
-#include "chain/block_gas.h"
 
 namespace holdfast::app {
 namespace {

@@ -11,10 +11,10 @@
 #include "app/commands/doctor/doctor.h"
 #include "app/commands/doctor/doctor_blocks.h"
 #include "app/commands/governance/rules.h"
-#include "app/config/node_address.h"
+#include "app/config/config.h"
 #include "app/node/restored.h"
-#include "base/utc.h"
-#include "chain/genesis/term_limits.h"
+#include "base/time.h"
+#include "chain/genesis/terms.h"
 #include "chain/proposals/change.h"
 #include "crypto/typed_address.h"
 

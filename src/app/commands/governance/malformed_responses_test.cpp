@@ -5,7 +5,7 @@
 #include "api/http/server.h"
 #include "api/methods/rpc.h"
 #include "api/testing/test_backend.h"
-#include "api/wire/errors.h"
+#include "api/wire/rpc_error.h"
 #include "app/backup/backup_origin.h"
 #include "app/client/parameter_effects.h"
 #include "app/commands/governance/can_stop.h"

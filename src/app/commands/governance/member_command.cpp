@@ -9,7 +9,7 @@
 #include "app/config/print.h"
 #include "app/proposals/drafts.h"
 #include "app/proposals/member_checks.h"
-#include "base/utc.h"
+#include "base/time.h"
 #include "crypto/typed_address.h"
 #include "ledger/contracts/members/validators.h"
 #include "ledger/contracts/proposals/proposals.h"

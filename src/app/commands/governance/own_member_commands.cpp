@@ -16,7 +16,7 @@
 #include "app/config/config.h"
 #include "app/config/genesis_file.h"
 #include "app/config/node_keys.h"
-#include "base/utc.h"
+#include "base/time.h"
 #include "ledger/contracts/members/member_notes.h"
 #include "ledger/contracts/members/own_member.h"
 

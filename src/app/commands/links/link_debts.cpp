@@ -10,7 +10,7 @@
 #include "app/links/asset_text.h"
 #include "app/links/difference_text.h"
 #include "app/links/link_audit.h"
-#include "base/utc.h"
+#include "base/time.h"
 #include "ledger/contracts/links/links_store.h"
 #include "links/comparison.h"
 #include "links/listed_assets.h"

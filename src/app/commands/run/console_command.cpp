@@ -1,10 +1,9 @@
 // holdfast console: prints the link to a node's web console. It leads to the operator's listener,
 // which needs no pass. The key is in its fragment, which browsers send to no server.
-#include "api/http/console_access.h"
+#include "api/http/access.h"
 #include "app/commands/verbs.h"
 #include "app/config/config.h"
 #include "app/config/keys.h"
-#include "app/config/node_address.h"
 
 namespace holdfast::app {
 namespace {

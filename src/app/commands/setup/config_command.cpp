@@ -3,7 +3,6 @@
 
 #include "app/commands/verbs.h"
 #include "app/config/config.h"
-#include "app/config/node_address.h"
 
 namespace holdfast::app {
 namespace {

@@ -12,7 +12,7 @@
 #include "app/commands/other_process.h"
 #include "app/commands/setup/capacity_options.h"
 #include "app/commands/verbs.h"
-#include "app/config/cluster_folder.h"
+#include "app/config/data_folder.h"
 #include "app/config/development.h"
 #include "app/config/genesis_file.h"
 #include "app/setup/engine_choice.h"

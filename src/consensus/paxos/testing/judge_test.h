@@ -6,7 +6,7 @@
 #include <map>
 #include <set>
 
-#include "consensus/paxos/describe.h"
+#include "consensus/paxos/inspect.h"
 #include "consensus/testing/cluster.h"
 
 namespace holdfast::paxos {

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "base/wide.h"
-#include "consensus/pow/headers/rules.h"
+#include "consensus/pow/headers/header.h"
 
 namespace holdfast::pow {
 

@@ -9,7 +9,7 @@
 
 #include <span>
 
-#include "consensus/pow/headers/rules.h"
+#include "consensus/pow/headers/header.h"
 
 namespace holdfast::pow {
 

@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "consensus/pow/describe.h"
 #include "consensus/pow/headers/difficulty.h"
+#include "consensus/pow/inspect.h"
 #include "consensus/pow/testing/family_test.h"
 #include "crypto/hash.h"
 

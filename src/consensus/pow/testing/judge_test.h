@@ -6,7 +6,7 @@
 #include <map>
 #include <set>
 
-#include "consensus/pow/describe.h"
+#include "consensus/pow/inspect.h"
 #include "consensus/pow/records.h"
 #include "consensus/testing/cluster.h"
 

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "ledger/queries/evidence.h"
+#include "ledger/queries/member_faults.h"
 #include "ledger/testing/epoch_chain.h"
 
 namespace holdfast::ledger {

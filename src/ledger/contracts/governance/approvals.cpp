@@ -1,7 +1,7 @@
 // The members of this moment decide. Any account may send the transaction.
 #include "ledger/contracts/governance/approvals.h"
 
-#include "chain/members/operator_approval.h"
+#include "chain/members/approval.h"
 #include "ledger/contracts/members/validators_store.h"
 
 namespace holdfast::ledger {

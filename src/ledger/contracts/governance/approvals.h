@@ -1,5 +1,5 @@
 // Decisions that operators make outside of the ledger: each signs a text, and one transaction has
-// all signatures (chain/members/operator_approval.h).
+// all signatures (chain/members/approval.h).
 #pragma once
 
 #include <vector>

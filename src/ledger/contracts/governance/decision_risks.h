@@ -2,7 +2,7 @@
 // asks this under rules 8, and commands under all rules.
 #pragma once
 
-#include "chain/genesis/term_limits.h"
+#include "chain/genesis/terms.h"
 #include "ledger/contracts/governance/parameters.h"
 
 namespace holdfast::ledger {

@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "chain/members/operator_approval.h"
+#include "chain/members/approval.h"
 #include "ledger/contracts/governance/approvals.h"
 #include "ledger/contracts/governance/decision_risks.h"
 #include "ledger/contracts/members/validators_store.h"

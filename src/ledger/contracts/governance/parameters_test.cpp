@@ -3,10 +3,9 @@
 
 #include <gtest/gtest.h>
 
-#include "chain/block_gas.h"
+#include "chain/block.h"
 #include "chain/errors.h"
-#include "chain/members/operator_approval.h"
-#include "ledger/rules/rules_at.h"
+#include "chain/members/approval.h"
 #include "ledger/rules/rules_vote.h"
 #include "ledger/simulate/replay.h"
 #include "ledger/testing/parameter_votes.h"

@@ -1,7 +1,7 @@
 // Which accounts may send and deploy, how much, and how operators replace an administrator.
 #include <gtest/gtest.h>
 
-#include "chain/members/operator_approval.h"
+#include "chain/members/approval.h"
 #include "chain/transactions/contract_address.h"
 #include "ledger/testing/rights_chain.h"
 

@@ -3,7 +3,7 @@
 
 #include "base/overload.h"
 #include "chain/genesis/genesis_encoding.h"
-#include "chain/members/recovery_restart.h"
+#include "chain/members/recovery.h"
 #include "crypto/hash.h"
 #include "ledger/contracts/links/links_work.h"
 

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "chain/members/operator_approval.h"
+#include "chain/members/approval.h"
 #include "ledger/contracts/governance/approvals.h"
 #include "ledger/contracts/members/validators_store.h"
 

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
-#include "chain/members/operator_approval.h"
+#include "chain/members/approval.h"
 #include "ledger/contracts/links/links_corrections.h"
 #include "ledger/testing/mined_ledger.h"
 #include "ledger/validators_slots.h"

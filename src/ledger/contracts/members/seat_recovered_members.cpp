@@ -1,7 +1,7 @@
 // Changes members and candidates, and records the recovery.
 #include "ledger/contracts/members/seat_recovered_members.h"
 
-#include "chain/members/recovery_restart.h"
+#include "chain/members/recovery.h"
 #include "ledger/contracts/faults/duty.h"
 #include "ledger/contracts/members/arrivals.h"
 #include "ledger/contracts/members/validators_store.h"

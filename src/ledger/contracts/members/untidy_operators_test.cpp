@@ -2,7 +2,7 @@
 // members change while approvals are collected. Every count is compared with a naive one.
 #include <deque>
 
-#include "chain/members/operator_approval.h"
+#include "chain/members/approval.h"
 #include "ledger/contracts/archive.h"
 #include "ledger/contracts/faults/fault_reports.h"
 #include "ledger/contracts/governance/parameters.h"

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <functional>
 
-#include "chain/members/operator_approval.h"
+#include "chain/members/approval.h"
 #include "crypto/hash.h"
 #include "ledger/contracts/abi.h"
 #include "ledger/contracts/archive.h"

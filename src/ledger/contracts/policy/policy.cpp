@@ -1,7 +1,7 @@
 // The end of blocks and epochs, for each policy.
 #include "ledger/contracts/policy/policy.h"
 
-#include "chain/members/operator_approval.h"
+#include "chain/members/approval.h"
 #include "ledger/contracts/faults/duty.h"
 #include "ledger/contracts/members/arrivals.h"
 #include "ledger/contracts/policy/policy_committee.h"

@@ -1,7 +1,7 @@
 // All that a ledger knows about a proposal. It is in the state, so it survives pruning.
 #pragma once
 
-#include "chain/proposals/tally.h"
+#include "chain/proposals/proposal.h"
 
 namespace holdfast::ledger {
 

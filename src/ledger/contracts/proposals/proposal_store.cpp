@@ -2,7 +2,7 @@
 // a proposal is read. So no block has work that no transaction pays for.
 #include "ledger/contracts/proposals/proposal_store.h"
 
-#include "chain/members/operator_approval.h"
+#include "chain/members/approval.h"
 #include "crypto/hash.h"
 #include "ledger/contracts/members/validators_store.h"
 

@@ -1,8 +1,8 @@
 // Proposals: what passes, what closes them, and what senders and single operators cannot do.
-#include "chain/genesis/term_limits.h"
+#include "chain/genesis/terms.h"
 #include "ledger/contracts/members/own_member.h"
 #include "ledger/contracts/view_results.h"
-#include "ledger/rules/rules_at.h"
+#include "ledger/rules/rules_vote.h"
 #include "ledger/testing/parameter_votes.h"
 #include "ledger/testing/proposal_chain.h"
 

@@ -1,9 +1,9 @@
 // Raft's checkers: a history that breaks each rule; and linearizability by witness against a search
 // over all orders.
 #include "base/random.h"
-#include "consensus/raft/invariants.h"
+#include "consensus/raft/inspect.h"
+#include "sim/check/linearizability.h"
 #include "sim/check/testing/checkers_test.h"
-#include "sim/check/witness.h"
 
 namespace holdfast::sim {
 namespace {

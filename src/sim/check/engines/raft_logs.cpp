@@ -1,13 +1,18 @@
-// R-LM, R-LA, R-CT, R-MI and state machine safety: what Raft promises about its logs, each checked
-// where a log or a count changes. [Raft §5.3, §5.4]
+// Checks Raft's logs: their entries, their records in the journal, and their configurations.
+#include <set>
+
 #include <fmt/format.h>
 
 #include "sim/check/checkers.h"
 #include "sim/check/engines/raft_wire.h"
+#include "sim/check/self_check.h"
 #include "sim/plan/draw.h"
 
 namespace holdfast::sim {
 namespace {
+
+// R-LM, R-LA, R-CT, R-MI and state machine safety: what Raft promises about its logs, each checked
+// where a log or a count changes. [Raft §5.3, §5.4]
 
 /// Two logs with an entry of the same index and term agree in it and in everything before. It is
 /// enough that such an entry is always the same, and always follows an entry of the same term.
@@ -207,6 +212,188 @@ CheckerPtr make_raft_state_machine_safety(const Models& models) {
 }
 CheckerPtr make_raft_match_index(const Models& models) {
     return std::make_unique<MatchIndex>(models);
+}
+
+// A journal's records follow each other, and give exactly the log that the engine has in memory.
+// Keeps the model that the other checkers of Raft read.
+
+namespace {
+
+class RaftRecords final : public Checker {
+  public:
+    explicit RaftRecords(const Models& models) : raft_(models.raft) {}
+    [[nodiscard]] std::string_view name() const override { return "raft-records"; }
+
+    void on_start(NodeId node, const NodeStart& start) override {
+        raft_->on_start(node, start);
+        violated_all(raft_->take_problems());
+    }
+    void on_end(NodeId node, CrashCause /*why*/) override { raft_->on_end(node); }
+    void on_input(NodeId node, const consensus::Input& input) override {
+        raft_->on_input(node, input);
+    }
+    void on_effects(NodeId node, const consensus::Engine& engine,
+                    std::span<const consensus::Effect> effects) override {
+        raft_->on_effects(node, engine, effects);
+        violated_all(raft_->take_problems());
+    }
+    void on_disk_synced(NodeId node, consensus::Token token) override {
+        raft_->on_disk_synced(node, token);
+    }
+
+  private:
+    std::shared_ptr<RaftModel> raft_;
+};
+
+}  // namespace
+
+CheckerPtr make_raft_records(const Models& models) {
+    return std::make_unique<RaftRecords>(models);
+}
+
+// R-CF: configurations change one at a time, from a committed one, in steps in which every old
+// majority shares a voter with every new one. A leader was elected by a majority of each set in
+// force in its log. [Raft §6] [RaftDiss §4]
+
+namespace {
+
+using raft::Configuration;
+using raft::Seat;
+
+bool same_voters(const std::vector<Seat>& old_seats, const std::vector<Seat>& new_seats) {
+    // A founder's seat may get its journal's incarnation: it stays the same voter.
+    return std::ranges::equal(old_seats, new_seats, [](const Seat& a, const Seat& b) {
+        return a.id == b.id && (a.incarnation == b.incarnation || a.incarnation == 0);
+    });
+}
+
+class RaftConfig final : public Checker {
+  public:
+    explicit RaftConfig(const Models& models) : raft_(models.raft) {}
+    [[nodiscard]] std::string_view name() const override { return "raft-config"; }
+
+    void on_effects(NodeId node, const consensus::Engine& /*engine*/,
+                    std::span<const consensus::Effect> effects) override;
+
+  private:
+    void check_vote(NodeId node, std::span<const consensus::Effect> effects);
+    void check_election(NodeId node);
+    void check_change(NodeId node);
+    void check_step(NodeId node, const Configuration& from, const Configuration& to);
+
+    std::shared_ptr<const RaftModel> raft_;
+    /// Term and candidate -> the journals with that vote.
+    std::map<std::pair<uint64_t, NodeId>, std::set<VoterId>> votes_;
+};
+
+void RaftConfig::on_effects(NodeId node, const consensus::Engine& /*engine*/,
+                            std::span<const consensus::Effect> effects) {
+    check_vote(node, effects);
+    const ModelStep& step = raft_->step();
+    if (!step.after.leads) return;
+    if (!step.before.leads || step.before.term != step.after.term) check_election(node);
+    if (step.appended != 0) check_change(node);
+}
+
+void RaftConfig::check_vote(NodeId node, std::span<const consensus::Effect> effects) {
+    const ModelNode& seen = raft_->node(node);
+    const bool wrote = std::ranges::any_of(effects, [](const consensus::Effect& effect) {
+        return std::holds_alternative<consensus::Persist>(effect);
+    });
+    if (wrote && seen.hard_state.vote != NodeId{})
+        votes_[{seen.hard_state.term.value, seen.hard_state.vote}].insert(seen.voter_id);
+}
+
+void RaftConfig::check_election(NodeId node) {
+    const ModelStep& step = raft_->step();
+    const auto votes = votes_.find({step.after.term, node});
+    const auto granted = [&](const ModelNode& voter) {
+        return votes != votes_.end() && votes->second.contains(voter.voter_id);
+    };
+    if (!raft_->quorum(*step.configuration_before, granted))
+        violated(fmt::format("node {} leads in term {} without a majority of each set in its log",
+                             node, step.after.term));
+    // Old terms are not needed any more.
+    while (votes_.size() > 1024) votes_.erase(votes_.begin());
+}
+
+void RaftConfig::check_change(NodeId node) {
+    const ModelStep& step = raft_->step();
+    const ModelLog& log = raft_->node(node).log;
+    ConfigurationPtr now = step.configuration_before;
+    uint64_t at = step.configuration_index_before;
+    for (const auto& [index, next] : log.configurations()) {
+        if (index < step.appended) continue;
+        if (at > step.after.commit)
+            violated(
+                fmt::format("node {} changes the configuration at {}, and the last change, at "
+                            "{}, is not committed",
+                            node, index, at));
+        // Otherwise two leaders could make changes unknown to each other. [RaftDiss §4.1]
+        const auto committed = log.term_at(step.after.commit);
+        if (committed && *committed != step.after.term)
+            violated(fmt::format(
+                "node {} changes the configuration before it commits an entry of term {}", node,
+                step.after.term));
+        check_step(node, *now, *next);
+        now = next;
+        at = index;
+    }
+}
+
+void RaftConfig::check_step(NodeId node, const Configuration& from, const Configuration& to) {
+    const bool begins = from.outgoing.empty() && to.outgoing == from.voters;
+    const bool ends = !from.outgoing.empty() && to.outgoing.empty() && to.voters == from.voters;
+    const bool names =
+        from.outgoing.empty() && to.outgoing.empty() && same_voters(from.voters, to.voters);
+    if (!begins && !ends && !names)
+        violated(fmt::format("node {} takes a step between configurations that joins no majorities",
+                             node));
+    if (to.epoch < from.epoch)
+        violated(fmt::format("node {} goes from epoch {} back to {}", node, from.epoch, to.epoch));
+}
+
+}  // namespace
+
+CheckerPtr make_raft_config(const Models& models) {
+    return std::make_unique<RaftConfig>(models);
+}
+
+// What a Raft node can check about itself. The check walks the whole log, so a longer log is
+// checked less often, and each new leader at once.
+
+namespace {
+
+constexpr uint64_t look_every_steps_min = 64;
+
+class RaftInvariants final : public InvariantChecker {
+  public:
+    RaftInvariants(const Models& models, SelfCheck self_check)
+        : InvariantChecker(models, std::move(self_check)), raft_(models.raft) {}
+    [[nodiscard]] std::string_view name() const override { return "raft-invariants"; }
+
+    void on_start(NodeId node, const NodeStart& /*start*/) override { steps_[node] = 0; }
+    void on_effects(NodeId node, const consensus::Engine& engine,
+                    std::span<const consensus::Effect> /*effects*/) override {
+        const ModelStep& step = raft_->step();
+        const uint64_t length = step.after.last - std::min(step.after.start, step.after.last);
+        uint64_t& left = steps_[node];
+        const bool elected = step.after.leads && !step.before.leads;
+        if (left != 0) --left;
+        if (left != 0 && !elected) return;
+        left = std::max(look_every_steps_min, length);
+        look(node, engine);
+    }
+
+  private:
+    std::shared_ptr<const RaftModel> raft_;
+    std::map<NodeId, uint64_t> steps_;  ///< until the next check
+};
+
+}  // namespace
+
+CheckerPtr make_raft_invariants(const Models& models, SelfCheck self_check) {
+    return std::make_unique<RaftInvariants>(models, std::move(self_check));
 }
 
 }  // namespace holdfast::sim

@@ -10,7 +10,6 @@
 #include "env/memory_store.h"
 #include "node/shared/messages.h"
 #include "sim/check/checkers.h"
-#include "sim/check/make_checkers.h"
 #include "sim/plan/fixture.h"
 
 namespace holdfast::sim::testing {
