@@ -1,4 +1,4 @@
-// Writes tests/reports/fault-matrix.md: page.md, and tables with the figures.
+// Writes tests/reports/fault-matrix.md: page.md, and a summary of the runs.
 import { writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { fault_names, name_of, no_sense, systems, victims } from "./cells.mjs";
@@ -7,46 +7,55 @@ import { failure_mark, failures_told, fill_in, in_seconds, machine } from "./pag
 const page = fileURLToPath(new URL("../../reports/fault-matrix.md", import.meta.url));
 const template = fileURLToPath(new URL("page.md", import.meta.url));
 
-const titles = {
-    leader: "The leader",
-    follower: "A node that does not lead",
-    minority: "The largest minority that may fail, with the leader",
-    all: "All nodes",
+const groups = {
+    "Up to the largest minority that may fail": victims.filter((victim) => victim !== "all"),
+    "All nodes": ["all"],
 };
 
-function entry(cell, results, failures) {
-    const reason = no_sense(cell);
-    if (reason) return reason;
-    const result = results[name_of(cell)];
-    if (!result) return "not run yet";
-    if (result.lacking) return result.lacking;
-    if (result.failed) return failure_mark(name_of(cell), result, failures);
-    const told = result.told === null ? "–" : in_seconds(result.told);
-    const { stands_still, resumed, silence, healthy } = result;
-    const silent = stands_still ? `+${in_seconds(resumed)}` : in_seconds(silence);
-    return `${told} / ${silent} / ${in_seconds(healthy)}`;
+/** The longest of each time in the runs of one system under one fault. */
+function entry(cells, results, failures) {
+    const possible = cells.filter((cell) => !no_sense(cell));
+    if (possible.length === 0) return no_sense(cells.at(-1));
+    const runs = possible.map((cell) => results[name_of(cell)]);
+    const marks = possible.flatMap((cell, index) =>
+        runs[index]?.failed ? [failure_mark(name_of(cell), runs[index], failures)] : [],
+    );
+    if (marks.length > 0) return marks.join(", ");
+    if (runs.includes(undefined)) return "not run yet";
+    const lacking = runs.find((run) => run.lacking)?.lacking;
+    if (lacking) return lacking;
+    const longest = (time_of) => {
+        const times = runs.map(time_of).filter((time) => time !== null);
+        return times.length > 0 ? in_seconds(Math.max(...times)) : "–";
+    };
+    const mark = runs.some((run) => run.stands_still) ? "+" : "";
+    const silent = longest((run) => (run.stands_still ? run.resumed : run.silence));
+    return `${longest((run) => run.told)} / ${mark}${silent} / ${longest((run) => run.healthy)}`;
 }
 
-function table(victim, results, failures) {
-    const rows = fault_names.map((fault) => {
-        const entries = systems.map((system) =>
-            entry({ system, fault, victim }, results, failures),
-        );
-        return `| ${fault} | ${entries.join(" | ")} |`;
-    });
+function table([title, hit], results, failures) {
+    const rows = fault_names
+        .map((fault) => [
+            fault,
+            ...systems.map((system) => {
+                const cells = hit.map((victim) => ({ system, fault, victim }));
+                return entry(cells, results, failures);
+            }),
+        ])
+        .filter((row) => !row.includes("(all only)"));
     return [
-        `## ${titles[victim]}`,
+        `## ${title}`,
         "",
         `| | ${systems.join(" | ")} |`,
         `|---|${systems.map(() => "---|").join("")}`,
-        ...rows,
+        ...rows.map((row) => `| ${row.join(" | ")} |`),
         "",
     ];
 }
 
 export function write_page({ version, cells }, seconds) {
     const failures = [];
-    const tables = victims.flatMap((victim) => table(victim, cells, failures));
+    const tables = Object.entries(groups).flatMap((group) => table(group, cells, failures));
     const lines = [...tables, ...failures_told(failures)];
     const words = { version, seconds, machine: machine() };
     writeFileSync(page, `${fill_in(template, words)}\n${lines.join("\n")}`);

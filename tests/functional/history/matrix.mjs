@@ -60,16 +60,7 @@ function write_page({ version, cells }) {
         );
         return row([engine, `${passed.length} of ${own.length}`, ...sums]);
     });
-    const runs = plans
-        .filter(({ engine }) => engine === engines[0])
-        .map((plan) => {
-            const texts = engines.map((engine) => {
-                const { counts, failed } = cells[name_of({ ...plan, engine })] ?? {};
-                if (counts) return `${counts.reads} + ${counts.writes}`;
-                return failed ? "**failed**" : "not run";
-            });
-            return row([plan.fault, plan.victims.join(", "), ...texts]);
-        });
+    const failed = plans.map(name_of).filter((name) => cells[name]?.failed);
     const lines = [
         "# Histories of real clients",
         "",
@@ -84,11 +75,8 @@ function write_page({ version, cells }) {
         ...table(["engine", "linearizable histories", ...Object.values(columns)]),
         ...totals,
         "",
-        `Each cell is one history. The fault hits each victim in turn, for ${seconds} s or more.`,
-        "The figures are the reads and the effective writes that were answered during the faults.",
-        "",
-        ...table(["fault", "victims", ...engines]),
-        ...runs,
+        `Each history has one fault. It hits each victim in turn, for ${seconds} s or more.`,
+        ...failed.flatMap((name) => ["", `**Failed:** ${name}`]),
     ];
     writeFileSync(new URL("../../reports/histories.md", import.meta.url), `${lines.join("\n")}\n`);
 }

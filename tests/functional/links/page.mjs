@@ -13,12 +13,6 @@ import { cuts, name_of, pair_name, pairs, steps, victims } from "./cells.mjs";
 const page = fileURLToPath(new URL("../../reports/links-matrix.md", import.meta.url));
 const template = fileURLToPath(new URL("page.md", import.meta.url));
 
-const words = {
-    begun: "started: the payer's money is held",
-    held: "prepared: held on both ledgers",
-    decided: "decided, but the payee's ledger does not know yet",
-};
-
 export function write_page({ version, cells }) {
     const failures = [];
     const entry = (cell, tell) => {
@@ -26,20 +20,24 @@ export function write_page({ version, cells }) {
         if (!result) return "not run yet";
         return result.failed ? failure_mark(name_of(cell), result, failures) : tell(result);
     };
-    const lines = pairs.flatMap((pair) => [
-        `## ${pair_name(pair)}`,
+    const row = (pair) => {
+        const names = Object.keys(steps).flatMap((step) =>
+            victims.map((victim) => name_of({ pair, step, victim })),
+        );
+        const runs = names.filter((name) => cells[name]);
+        const marks = runs
+            .filter((name) => cells[name].failed)
+            .map((name) => failure_mark(name, cells[name], failures));
+        const times = runs.filter((name) => !cells[name].failed).map((name) => cells[name].took);
+        const passed = [`${times.length} of ${names.length}`, ...marks].join(", ");
+        const range = [Math.min(...times), Math.max(...times)].map(in_seconds).join(" to ");
+        return `| ${pair_name(pair)} | ${passed} | ${times.length > 0 ? range : "–"} |`;
+    };
+    const lines = [
+        "| payer's and payee's engine | runs that passed | seconds |",
+        "|---|---|---|",
+        ...pairs.map(row),
         "",
-        "| payment, when nodes are killed | payer's ledger | payee's ledger | both ledgers |",
-        "|---|---|---|---|",
-        ...Object.keys(steps).map((step) => {
-            const entries = victims.map((victim) =>
-                entry({ pair, step, victim }, ({ took }) => in_seconds(took)),
-            );
-            return `| ${words[step]} | ${entries.join(" | ")} |`;
-        }),
-        "",
-    ]);
-    lines.push(
         "## Without a connection",
         "",
         "For some time, no relayer connects the two ledgers. No node is killed. If the deadline of",
@@ -47,7 +45,7 @@ export function write_page({ version, cells }) {
         "",
         "| no connection for | deadline | once it is back |",
         "|---|---|---|",
-    );
+    ];
     for (const cut of cuts) {
         const tell = ({ end, took }) =>
             `${end === "committed" ? "paid" : "money returned"} within ${in_seconds(took)} s`;

@@ -1,4 +1,4 @@
-// Writes tests/reports/restore-matrix.md: page.md, and a table with the figures of each engine.
+// Writes tests/reports/restore-matrix.md: page.md, and one table for all engines.
 import { writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import {
@@ -13,30 +13,28 @@ import { name_of, rows, systems, victims } from "./cells.mjs";
 const page = fileURLToPath(new URL("../../reports/restore-matrix.md", import.meta.url));
 const template = fileURLToPath(new URL("page.md", import.meta.url));
 
-const titles = {
-    raft: "Raft: 5 members, of which 2 may fail",
-    bft: "Byzantine agreement: 7 members, of which 2 may fail",
-};
-
+/** The repair, its longest time and its largest loss, over all engines. */
 function entry(cell, results, failures) {
-    const result = results[name_of(cell)];
-    if (!result) return "not run yet";
-    if (result.failed) return failure_mark(name_of(cell), result, failures);
-    const { way, took, given_up, acknowledged } = result;
+    const names = systems.map((system) => name_of({ ...cell, system }));
+    const failed = names.filter((name) => results[name]?.failed);
+    if (failed.length > 0)
+        return failed.map((name) => failure_mark(name, results[name], failures)).join(", ");
+    const runs = names.map((name) => results[name]);
+    if (runs.includes(undefined)) return "not run yet";
+    const ways = [...new Set(runs.map(({ way }) => way))].join(" or ");
+    const { given_up, acknowledged } = runs.toSorted((a, b) => b.given_up - a.given_up)[0];
     const loss = given_up > 0 ? `, without ${given_up} of ${acknowledged}` : "";
-    return `${way} ${in_seconds(took)}${loss}`;
+    return `${ways} ${in_seconds(Math.max(...runs.map(({ took }) => took)))}${loss}`;
 }
 
-function table(system, results, failures) {
+function table(results, failures) {
     const lines = rows.map(({ store, journal }) => {
         const entries = victims.map((whose) =>
-            entry({ system, store, journal, victims: whose }, results, failures),
+            entry({ store, journal, victims: whose }, results, failures),
         );
         return `| ${store} | ${journal} | ${entries.join(" | ")} |`;
     });
     return [
-        `## ${titles[system]}`,
-        "",
         "| store | journal | one member hit | two members hit | all members hit |",
         "|---|---|---|---|---|",
         ...lines,
@@ -46,8 +44,7 @@ function table(system, results, failures) {
 
 export function write_page({ version, cells }) {
     const failures = [];
-    const tables = systems.flatMap((system) => table(system, cells, failures));
-    const lines = [...tables, ...failures_told(failures)];
+    const lines = [...table(cells, failures), ...failures_told(failures)];
     const words = { version, machine: machine() };
     writeFileSync(page, `${fill_in(template, words)}\n${lines.join("\n")}`);
 }
