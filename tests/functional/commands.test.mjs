@@ -12,7 +12,7 @@ import path from "node:path";
 import { describe, it } from "node:test";
 import { encodeErrorResult, parseAbi } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
-import { filter_api, refusal } from "./lib/api_filter.mjs";
+import { filter_api, refusal } from "./lib/proxy.mjs";
 import { find_binary, holdfast, holdfast_ok } from "./lib/binary.mjs";
 import { Cluster, has_stakes } from "./lib/cluster.mjs";
 import { start_dev } from "./lib/dev_network.mjs";

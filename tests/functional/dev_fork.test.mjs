@@ -14,7 +14,7 @@ import { after, before, describe, it, test } from "node:test";
 import { id, Interface, toBeHex, toQuantity, Wallet } from "ethers";
 import { Cluster, is_pow } from "./lib/cluster.mjs";
 import { start_dev } from "./lib/dev_network.mjs";
-import { broken, busy, Gate, silent, unavailable } from "./lib/gate.mjs";
+import { Proxy, tricks } from "./lib/proxy.mjs";
 import { HttpRpc } from "./lib/rpc.mjs";
 import { compile } from "./lib/solidity.mjs";
 
@@ -93,11 +93,12 @@ const questions = ({ from, to, first, last }) => [
 ];
 
 describe("a fork of a long development network", () => {
+    const { broken, busy, silent, unavailable } = tricks;
     let origin, history, gate;
     before(async () => {
         origin = await dev("--chain-id", 4711);
         history = await make_history(origin);
-        gate = await Gate.start(origin.url);
+        gate = await Proxy.start(origin);
     });
     after(async () => {
         gate?.close();

@@ -3,7 +3,7 @@
 // @covers src/app/links/ src/links/
 import assert from "node:assert/strict";
 import { after, it } from "node:test";
-import { filter_api, refusal } from "./lib/api_filter.mjs";
+import { filter_api, refusal } from "./lib/proxy.mjs";
 import { holdfast } from "./lib/binary.mjs";
 import { audit, audit_words, current_audit } from "./lib/link_audit.mjs";
 import { payer } from "./lib/linked.mjs";

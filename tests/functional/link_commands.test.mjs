@@ -8,7 +8,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { it } from "node:test";
 import { encodeFunctionData, pad, parseAbi, zeroHash } from "viem";
-import { filter_api, refusal } from "./lib/api_filter.mjs";
+import { filter_api, refusal } from "./lib/proxy.mjs";
 import { holdfast } from "./lib/binary.mjs";
 import { carrier, LinkedLedgers, payer } from "./lib/linked.mjs";
 import { until } from "./lib/wait.mjs";

@@ -8,7 +8,7 @@ import { existsSync, rmSync } from "node:fs";
 import path from "node:path";
 import { it } from "node:test";
 import { parseEther, toHex } from "viem";
-import { filter_api, refusal } from "./lib/api_filter.mjs";
+import { filter_api, refusal } from "./lib/proxy.mjs";
 import { holdfast } from "./lib/binary.mjs";
 import { links_library } from "./lib/bundles.mjs";
 import { back_up } from "./lib/link_audit.mjs";

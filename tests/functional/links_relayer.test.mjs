@@ -6,7 +6,7 @@ import { cpSync, renameSync, rmSync } from "node:fs";
 import { it } from "node:test";
 import { holdfast } from "./lib/binary.mjs";
 import { clients_of, links_library } from "./lib/bundles.mjs";
-import { filter_api } from "./lib/api_filter.mjs";
+import { filter_api } from "./lib/proxy.mjs";
 import { carrier, LinkedLedgers, payer } from "./lib/linked.mjs";
 import { until } from "./lib/wait.mjs";
 

@@ -8,7 +8,7 @@ import { readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 import { it } from "node:test";
 import { parseTransaction, toHex } from "viem";
-import { filter_api, refusal } from "./lib/api_filter.mjs";
+import { filter_api, refusal } from "./lib/proxy.mjs";
 import { holdfast_ok, run } from "./lib/binary.mjs";
 import { Cluster } from "./lib/cluster.mjs";
 import { install_examples } from "./lib/examples.mjs";

@@ -44,7 +44,7 @@ async function begin_payments(from, to, count) {
 it("a node relays more payments than one request has, in both directions", async (t) => {
     const linked = await LinkedLedgers.create(t, { bank: ["raft", 1], shop: ["raft", 1] });
     const [bank, shop] = linked.ledgers;
-    const proxy = await RoughProxy.before(t, shop.nodes[0].rpc_port);
+    const proxy = await RoughProxy.start(shop.nodes[0], t);
     const arrived = async () => {
         const all = await linked.balances(payee);
         return [all["shop/bank"], all["bank/shop"]].map((ether) => Math.round(ether * 1e18));

@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { after, it } from "node:test";
 import { encodeAbiParameters, toFunctionSelector } from "viem";
-import { filter_api, refusal } from "./lib/api_filter.mjs";
+import { filter_api, refusal } from "./lib/proxy.mjs";
 import { holdfast_ok } from "./lib/binary.mjs";
 import { links_library } from "./lib/bundles.mjs";
 import { Cluster } from "./lib/cluster.mjs";

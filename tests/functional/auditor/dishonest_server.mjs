@@ -1,6 +1,6 @@
 // @ts-check
 // A proxy in front of a node, which changes the proofs for an auditor (chain/proofs/block_run.h).
-import { filter_api } from "../lib/api_filter.mjs";
+import { filter_api } from "../lib/proxy.mjs";
 
 /** @typedef {{header: Buffer, transactions: Buffer[], receipts: Buffer[]}} Block */
 

@@ -4,6 +4,7 @@
 import { once } from "node:events";
 import http from "node:http";
 import { buffer } from "node:stream/consumers";
+import { serve } from "../lib/proxy.mjs";
 
 /** @import { NodeProcess } from "../lib/node_process.mjs" */
 /** @typedef {{ method: string, params: any[] }} Call */
@@ -43,13 +44,12 @@ export class Front {
     /** @param {NodeProcess[]} members */
     static async before(members) {
         const front = new Front();
-        const server = http.createServer({ keepAliveTimeout: 60_000 }, (request, response) => {
-            const member = members[Number(request.url?.split("/")[1])];
-            front.#pass_on(member, request, response).catch(() => response.destroy());
-        });
-        await once(server.listen(0, "127.0.0.1"), "listening");
-        const { port } = /** @type {import("node:net").AddressInfo} */ (server.address());
-        front.urls = members.map((_, index) => `http://127.0.0.1:${port}/${index}`);
+        const { address } = await serve(
+            (request, response) =>
+                front.#pass_on(members[Number(request.url?.split("/")[1])], request, response),
+            { keepAliveTimeout: 60_000 },
+        );
+        front.urls = members.map((_, index) => `http://${address}/${index}`);
         return front;
     }
     mend() {

@@ -1,5 +1,6 @@
 // A proxy that serves a node below a path, and only to clients with its password.
-import { createServer, request as forward } from "node:http";
+import { request as forward } from "node:http";
+import { serve } from "./proxy.mjs";
 
 export const password = "open/sesame";
 export const credentials = { username: "desk", password };
@@ -8,7 +9,7 @@ export const credentials = { username: "desk", password };
 export async function start_path_proxy(t, node) {
     const prefix = "/our/ledger";
     const expected = `Basic ${btoa(`${credentials.username}:${password}`)}`;
-    const server = createServer((request, response) => {
+    const { address, close } = await serve(async (request, response) => {
         const { url, method, headers } = request;
         if (headers.authorization !== expected)
             return response.writeHead(401, { "WWW-Authenticate": "Basic" }).end("who?");
@@ -20,7 +21,6 @@ export async function start_path_proxy(t, node) {
         );
         request.pipe(passed.on("error", () => response.destroy()));
     });
-    await new Promise((resolve) => server.listen(0, "127.0.0.1", resolve));
-    t.after(() => server.close().closeAllConnections());
-    return `http://127.0.0.1:${server.address().port}${prefix}`;
+    t.after(close);
+    return `http://${address}${prefix}`;
 }

@@ -1,14 +1,13 @@
 // @ts-check
 // Stands in front of one node's JSON-RPC, and lets some of the requests of each method go wrong.
-import { once } from "node:events";
-import http from "node:http";
-import { text } from "node:stream/consumers";
+import { Proxy } from "./proxy.mjs";
+
+/** @import { Call } from "./proxy.mjs" */
 
 /**
  * `lost`: the node never sees it. `unanswered`: the node does, and the caller gets an error.
  * `repeated`: the node sees it twice. `swallowed`: the caller gets a success that is none.
  * @typedef {"lost" | "unanswered" | "repeated" | "swallowed"} Mishap
- * @typedef {{id: number, method: string, params: any[]}} Call
  */
 
 /** What happens to the second and later requests of each method; then all goes well. */
@@ -16,47 +15,29 @@ const usual = /** @type {const} */ ([undefined, "lost", undefined, "unanswered",
 /** A pool may drop a transaction that it has accepted. */
 const of_sending = /** @type {const} */ (["swallowed", "unanswered", "repeated", "lost"]);
 
-export class RoughProxy {
+export class RoughProxy extends Proxy {
     /** @type {Map<string, number>} How many requests each method had. */
     requests = new Map();
     /** @type {Set<Mishap>} */
     happened = new Set();
     /** `eth_getLogs` refuses more blocks, as public nodes do. */
     log_blocks_max = Infinity;
-    address = "";
+    consistency = undefined;
 
-    /**
-     * @param {import("node:test").TestContext} t
-     * @param {number} port of the node, on this machine
-     */
-    static async before(t, port) {
-        const proxy = new RoughProxy();
-        const server = http.createServer((request, response) => {
-            text(request)
-                .then((body) => proxy.answer(port, body, request.headers))
-                .then((body) => response.setHeader("content-type", "application/json").end(body))
-                .catch(() => response.writeHead(502).end());
-        });
-        await once(server.listen(0, "127.0.0.1"), "listening");
-        t.after(() => server.close().closeAllConnections());
-        const place = /** @type {import("node:net").AddressInfo} */ (server.address());
-        proxy.address = `127.0.0.1:${place.port}`;
-        return proxy;
+    /** @type {Proxy["handle"]} */
+    handle(request, response) {
+        return super.handle(request, response).catch(() => response.writeHead(502).end());
     }
-
     /**
-     * @param {number} port
-     * @param {string} body
-     * @param {http.IncomingHttpHeaders} headers
+     * @param {Call | Call[]} asked
+     * @param {string} [consistency]
      */
-    async answer(port, body, { "holdfast-consistency": consistency }) {
-        /** @type {Call | Call[]} */
-        const asked = JSON.parse(body);
+    async reply(asked, consistency) {
         const [{ method, params }] = [asked].flat();
         /** @param {object} outcome */
         const made_up = (outcome) => {
             const answers = [asked].flat().map(({ id }) => ({ jsonrpc: "2.0", id, ...outcome }));
-            return JSON.stringify(Array.isArray(asked) ? answers : answers[0]);
+            return Array.isArray(asked) ? answers : answers[0];
         };
         const blocks = method === "eth_getLogs" ? params[0].toBlock - params[0].fromBlock + 1 : 0;
         if (blocks > this.log_blocks_max)
@@ -68,13 +49,9 @@ export class RoughProxy {
         if (mishap) this.happened.add(mishap);
         if (mishap === "swallowed") return made_up({ result: `0x${"0".repeat(64)}` });
         if (mishap === "lost") throw new Error(mishap);
-        const headers = new Headers({ "content-type": "application/json" });
-        if (consistency) headers.set("holdfast-consistency", String(consistency));
-        const pass_on = async () =>
-            (await fetch(`http://127.0.0.1:${port}`, { method: "POST", headers, body })).text();
-        const answer = await pass_on();
+        const answer = await this.pass_on(asked, consistency);
         if (mishap === "unanswered") throw new Error(mishap);
-        return mishap === "repeated" ? pass_on() : answer;
+        return mishap === "repeated" ? this.pass_on(asked, consistency) : answer;
     }
 }
 

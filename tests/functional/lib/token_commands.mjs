@@ -1,7 +1,7 @@
 // Runs `holdfast transfer --token`, and kills it at a chosen transaction.
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { filter_api, refusal } from "./api_filter.mjs";
+import { filter_api, refusal } from "./proxy.mjs";
 import { find_binary, holdfast } from "./binary.mjs";
 import { spawn_owned } from "./children.mjs";
 

@@ -17,7 +17,7 @@ it("a node moves accounts to and from the other part", async (t) => {
     const spread = await SpreadLedger.create(2);
     t.after(() => spread.destroy());
     await all_at_home(spread);
-    const proxy = await RoughProxy.before(t, spread.parts[1].rpc_port);
+    const proxy = await RoughProxy.start(spread.parts[1], t);
     await restart_with(spread.parts[1], "links", "ledgers", []);
     await restart_with(spread.parts[0], "links", "ledgers", [`part1=${proxy.address}`]);
     const home_of = async (address) => {
@@ -46,7 +46,7 @@ it("a member posts, and another reads more posts than one answer has", async (t)
     const group = await PrivateGroup.create(t, cluster.nodes, { options: money });
     const proxies = [];
     for (const [index, node] of group.nodes.entries()) {
-        const proxy = await RoughProxy.before(t, cluster.nodes[index].rpc_port);
+        const proxy = await RoughProxy.start(cluster.nodes[index], t);
         node.set_config("shared", "nodes", [proxy.address]);
         proxies.push(proxy);
     }
