@@ -103,14 +103,4 @@ size_t id_of(const json::value& response) {
     return number_or<size_t>(member_of(&response, "id"), SIZE_MAX);
 }
 
-const json::value* field_at(const json::value& value, std::string_view path) {
-    boost::system::error_code ignored;
-    return value.find_pointer(path, ignored);
-}
-
-std::string string_at(const json::value& value, std::string_view path) {
-    const json::value* at = field_at(value, path);
-    return at != nullptr && at->is_string() ? std::string(at->get_string()) : std::string();
-}
-
 }  // namespace holdfast::rpc_client

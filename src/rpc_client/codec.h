@@ -29,9 +29,5 @@ CallError decode_http_error(std::string_view node, unsigned status, std::string_
 
 /// SIZE_MAX: it has none that is an index.
 size_t id_of(const boost::json::value& response);
-/// The value at a path such as "/data/code"; null if there is none.
-const boost::json::value* field_at(const boost::json::value& value, std::string_view path);
-/// Empty if there is no string.
-std::string string_at(const boost::json::value& value, std::string_view path);
 
 }  // namespace holdfast::rpc_client

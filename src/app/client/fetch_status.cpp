@@ -22,12 +22,12 @@ RpcResponse status_with_pass(RpcClient& client) {
     return client.call("holdfast_status");
 }
 
-}  // namespace
-
 bool lacks_pass(const boost::json::value& status) {
     const auto extent = decode<StatusExtent>(status, "the status");
     return extent && extent->needs_pass;
 }
+
+}  // namespace
 
 RpcResponse request_status(RpcClient& client) {
     auto status = client.call("holdfast_status");

@@ -8,8 +8,6 @@ namespace holdfast::app {
 
 /// As much of holdfast_status as this client can get: it signs a pass if it needs one, and can.
 RpcResponse request_status(RpcClient& client);
-/// Whether it has only the public fields.
-bool lacks_pass(const boost::json::value& status);
 
 /// The whole status. One without facts, as from an overloaded node, is refused. Errors: those of
 /// RpcClient::call.

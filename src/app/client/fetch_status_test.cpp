@@ -36,7 +36,7 @@ TEST(FetchStatus, SignsAPassOrRefusesThePublicFields) {
     api::testing::TestBackend backend(led::genesis_with_rights(ledger::reader_role));
     const auto server = api::Server::start({.listen = "127.0.0.1:0"}, backend, {}).value();
     RpcClient client(fmt::format("127.0.0.1:{}", server->port()));
-    EXPECT_TRUE(lacks_pass(request_status(client).value()));
+    EXPECT_TRUE(request_status(client).value().at("passNeeded").as_bool());
     EXPECT_FALSE(fetch_status(client));
     client.read_as(crypto::AccountKey(led::secret_key(led::administrator)));
     EXPECT_TRUE(fetch_status(client).value().as_object().contains("missing"));

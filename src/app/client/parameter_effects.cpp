@@ -70,12 +70,6 @@ Result<LedgerTerms> ledger_terms(const ParametersResponse& response, chain::Engi
     return terms;
 }
 
-Result<LedgerTerms> read_ledger_terms(const boost::json::value& response,
-                                      chain::EngineKind engine) {
-    return ledger_terms(TRY(decode_response<ParametersResponse>("holdfast_parameters", response)),
-                        engine);
-}
-
 uint64_t worst_block_ms(uint64_t gas_limit) {
     constexpr uint64_t slow_gas_per_ms = 10'000;
     return chain::usable_gas(gas_limit) / slow_gas_per_ms;

@@ -16,8 +16,6 @@ struct LedgerTerms {
 };
 /// Leaves out parameters that this program does not know. Errors: errc::rpc_malformed.
 Result<LedgerTerms> ledger_terms(const ParametersResponse& response, chain::EngineKind engine);
-/// The same, for a response that is not decoded yet.
-Result<LedgerTerms> read_ledger_terms(const boost::json::value& response, chain::EngineKind engine);
 
 /// The time to execute a block that is full of the slowest calls, on a slow processor.
 uint64_t worst_block_ms(uint64_t gas_limit);

@@ -59,11 +59,6 @@ std::string parameters_text(const ParametersResponse& response, bool is_all) {
     return text;
 }
 
-std::string parameters_text(const boost::json::value& response, bool is_all) {
-    const auto decoded = decode_response<ParametersResponse>("holdfast_parameters", response);
-    return decoded ? parameters_text(*decoded, is_all) : describe(decoded.error()) + "\n";
-}
-
 // In the order of the ledger's list, so that all operators sign the same text.
 Result<std::vector<chain::NamedValue>> typed_parameters(const std::vector<std::string>& typed,
                                                         chain::EngineKind engine) {

@@ -16,8 +16,6 @@ inline constexpr Errc parameters_fixed{"parameters.fixed"};      ///< no vote ca
 
 /// What holds now and what comes, for people. Only what votes have changed, or everything.
 std::string parameters_text(const ParametersResponse& response, bool is_all);
-/// The same, for a response that is not decoded yet. If it is malformed, the text is the error.
-std::string parameters_text(const boost::json::value& response, bool is_all);
 
 /// `typed` has the form NAME=VALUE. Errors: errc::parameters_invalid.
 Result<std::vector<chain::NamedValue>> typed_parameters(const std::vector<std::string>& typed,

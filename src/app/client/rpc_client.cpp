@@ -3,7 +3,6 @@
 
 #include "api/wire/rpc_error.h"
 #include "app/client/command_key.h"
-#include "app/client/json_at.h"
 #include "app/client/refusals.h"
 #include "node/shared/config.h"
 
@@ -64,7 +63,6 @@ bool requires_pass(const CallError& refusal) {
 RpcResponse RpcClient::call(std::string_view method, json::array params) {
     // A node that receives a pass can use it elsewhere, so keep its lifetime short.
     constexpr std::chrono::hours longer_than_a_command{1};
-    TRY(check_json_types());
     const rpc_client::Request request{std::string(method), json::serialize(params)};
     auto result = with_repair(client_, params, client_.call(request));
     if (result || !requires_pass(result.error())) return result;
@@ -81,7 +79,6 @@ Result<std::vector<RpcResponse>> RpcClient::batch(std::string_view method,
                                                   const std::vector<json::array>& params) {
     std::vector<rpc_client::Request> requests;
     for (const auto& one : params) requests.push_back({std::string(method), json::serialize(one)});
-    if (!requests.empty()) TRY(check_json_types());
     auto responses = client_.batch(requests);
     if (!responses)
         return std::unexpected(
@@ -96,10 +93,6 @@ bool RpcClient::is_outdated() {
     const RpcResponse number = call("eth_blockNumber");
     client_.consistency = before;
     return !number && number.error().is(node::errc::no_leader);
-}
-
-Result<U256> quantity_of(const json::value& value) {
-    return decode<U256>(value, "the answer");
 }
 
 Result<U256> fetch_quantity(RpcClient& client, std::string_view method, json::array params) {

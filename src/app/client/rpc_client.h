@@ -1,4 +1,4 @@
-// The client of commands: it adds passes and the check of json_at.h to rpc_client/client.h.
+// The client of commands: it adds passes, decoding and repairs to rpc_client/client.h.
 #pragma once
 
 #include <chrono>
@@ -76,9 +76,6 @@ class RpcClient {
         api::Consistency& consistency_;
         api::Consistency before_;
     };
-    void read_surely(bool on) {
-        client_.consistency = on ? api::Consistency::linearizable : api::Consistency::latest;
-    }
     /// Whether the node says that it is cut off or behind. Only one with api.safe_retries does.
     [[nodiscard]] bool is_outdated();
     /// The node names the ledger that the pass is for, and could use the pass there. So `call`
@@ -92,7 +89,6 @@ class RpcClient {
 };
 
 // Calls that several commands need. Numbers are hexadecimal, as in Ethereum's JSON.
-Result<U256> quantity_of(const boost::json::value& value);
 Result<U256> fetch_quantity(RpcClient& client, std::string_view method,
                             boost::json::array params = {});
 Result<uint64_t> fetch_number(RpcClient& client, std::string_view method,

@@ -2,7 +2,6 @@
 // can do.
 #include "app/cli/program.h"
 #include "app/client/command_key.h"
-#include "app/client/json_at.h"
 #include "app/commands/commands.h"
 
 int main(int argc, char** argv) {
@@ -11,7 +10,6 @@ int main(int argc, char** argv) {
     const auto run = [&chosen](const CLI::App& app) {
         note_command_key(app);
         const auto code = chosen();
-        if (const auto types = check_json_types(); !types) return report(types.error());
         return code ? *code : report(code.error());
     };
     const std::span command_line(argv, static_cast<size_t>(argc));

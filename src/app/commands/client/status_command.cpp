@@ -121,7 +121,7 @@ PolledNode poll_node(RpcClient& client, const StatusArguments& options) {
         polled.decisions =
             client.fetch<OpenDecisions>("holdfast_proposals").value_or(OpenDecisions{});
     if (options.json || options.can_stop) return polled;
-    if (const auto parameters = client.call("holdfast_parameters"))
+    if (const auto parameters = client.fetch<ParametersResponse>("holdfast_parameters"))
         polled.parameters = parameters_text(*parameters, false);
     return polled;
 }

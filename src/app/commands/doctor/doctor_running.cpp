@@ -154,9 +154,10 @@ class LedgerExamination {
     /// Older rules accepted values that rules 8 refuse, and a ledger keeps them until a vote.
     void look_at_parameters(int pid) {
         const auto engine = chain::engine_kind_from(status_.facts->engine);
-        const auto response = client_.call("holdfast_parameters");
-        if (!engine || !response) return;
-        const auto terms = read_ledger_terms(*response, *engine);
+        const auto response = client_.fetch<ParametersResponse>("holdfast_parameters");
+        if (!engine || (!response && response.error().code != errc::rpc_malformed)) return;
+        const Result<LedgerTerms> terms =
+            response ? ledger_terms(*response, *engine) : std::unexpected<Error>(response.error());
         if (!terms)
             return add("parameters", Health::warning, "not checked: " + terms.error().detail);
         if (rules_ && status_.is_ready.value_or(false))

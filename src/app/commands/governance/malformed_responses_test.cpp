@@ -88,9 +88,11 @@ TEST_F(MalformedResponses, OfTheRulesInForce) {
 
 TEST_F(MalformedResponses, OfTheParameters) {
     expect_strict("holdfast_parameters", real("holdfast_parameters"),
-                  {"/block", "/decisions", "/now/gasLimit", "/now/baseFeeMin", "/later"}, [&] {
-                      return read_ledger_terms(ledger_.rpc->call("holdfast_parameters").value(),
-                                               ledger_.engine);
+                  {"/block", "/decisions", "/now/gasLimit", "/now/baseFeeMin", "/later"},
+                  [&]() -> Result<LedgerTerms> {
+                      return ledger_terms(
+                          TRY(ledger_.rpc->fetch<ParametersResponse>("holdfast_parameters")),
+                          ledger_.engine);
                   });
 }
 

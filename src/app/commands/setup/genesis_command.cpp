@@ -126,7 +126,7 @@ Result<ExitCode> show(const GenesisArguments& options) {
         return ExitCode::ok;
     }
     const auto client = connect_to(endpoints_of(options.connection));
-    const auto now = TRY(client->call("holdfast_parameters"));
+    const auto now = TRY(client->fetch<ParametersResponse>("holdfast_parameters"));
     print_out("parameters of the running ledger:\n{}", parameters_text(now, true));
     return ExitCode::ok;
 }
