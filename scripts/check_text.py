@@ -227,6 +227,7 @@ def self_test() -> list[str]:
         "a person in code": {"src/base/a.cpp": "// For whoever.\n"},
         "a retired name": {"src/base/a.cpp": "// A.\nint last_heard_;\n"},
         "a retired type": {"src/base/a.cpp": "// A.\nstruct HTTPDoor;\n"},
+        "a retired title": {"src/base/a_test.cpp": "// A.\nTEST(Role, IsToldWhich) {}\n"},
         "registry": {"package-lock.json": '{"resolved": "http://npm.corp.example/x"}\n'},
     }
 

@@ -25,9 +25,9 @@ RETIRED = {word: instead
 PAGES = re.compile(r"^(?:(?:docs|src|bench|examples)/.+|README|CHANGELOG|CONTRIBUTING)\.md$")
 QUOTED = re.compile(r"`[^`\n]*`")
 SOURCES = re.compile(r"^src/.*\.(?:h|cpp)$")
-# Comments and literals; and the titles of tests, which are sentences.
-NOT_NAMES = re.compile(r'''//[^\n]*|/\*.*?\*/|R"(\w*)\(.*?\)\1"|"(?:\\.|[^"\\\n])*"|'\\?.\''''
-                       r"|\nTEST\w*\([^)]*\)", re.S)
+# Comments and literals. The titles of tests count as names.
+NOT_NAMES = re.compile(r'''//[^\n]*|/\*.*?\*/|R"(\w*)\(.*?\)\1"|"(?:\\.|[^"\\\n])*"|'\\?.\'''',
+                       re.S)
 
 
 def blank(match: re.Match[str]) -> str:

@@ -14,7 +14,7 @@ LONG_SIMULATIONS = (r"^sim_run\.(Mining|Misled|Speed\.(WhoIsDead|ThreeSilent)|Di
                     r"|^sim_combined\.Vaults\.AreExact(AfterRepayments|WhileAnNft)")
 # `./test` leaves these out too. Do not add one that tests/mutants/kills.tsv names.
 LONG_TESTS = "|".join(f"^{re.escape(start)}" for start in (
-    "app.InterruptedCommands", "app.InterruptedOn", "bft.Chaos.ManySeedsWithALiar",
+    "app.InterruptedCommands", "app.InterruptedOn", "bft.Chaos.ManySeedsWithAByzantineNode",
     "crypto.InLanes.RandomSignatures", "imported.StateSuite.General",
     "ledger_contracts.Each/Policies.BearRandomCalls", "ledger_contracts.LinksAtRandom.Who",
     "ledger_contracts.LinksWorkAtRandom", "links.RandomRestarts", "sim_campaign.Smoke.No",

@@ -47,7 +47,7 @@ TEST(Coding, BearsWhatAgreementBearsAndOneMore) {
 }
 
 // Only one heavy member may fail, but four members if the light ones are among them.
-TEST(Coding, BearsTheLossOfAsManyAsTheLedgerGoesOnWithout) {
+TEST(Coding, BearsTheLossOfAsManyAsTheLedgerWorksWithout) {
     chain::MemberSet uneven = members(8);
     for (size_t i = 0; i < 5; ++i) uneven.members[i].weight = 10;
     EXPECT_EQ(code_for(uneven, chain::EngineKind::bft), (Code{3, 8}));

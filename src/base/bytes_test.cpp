@@ -89,7 +89,7 @@ TEST(Result, NamesWhatFailed) {
     EXPECT_EQ(status.error(), (Error{.code = code, .detail = "other words"}));
 }
 
-TEST(CheckDeathTest, SaysWhatBroke) {
+TEST(CheckDeathTest, ReportsWhatBroke) {
     EXPECT_DEATH(CHECK(1 + 1 == 3, "sums hold"), "CHECK failed: sums hold \\(1 \\+ 1 == 3\\)");
     EXPECT_EXIT(fatal("disk gone"), testing::ExitedWithCode(70), "fatal: disk gone");
 }

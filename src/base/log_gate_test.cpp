@@ -20,7 +20,7 @@ TEST(LogGate, LetsOneLineThroughAndCountsTheRest) {
     EXPECT_FALSE(gate.pass(at(111)));
 }
 
-TEST(LogGate, WhatFlapsIsToldInTheEndAsItIs) {
+TEST(LogGate, WhatFlapsIsReportedInTheEndAsItIs) {
     LogGate gate(Duration{10}, 2);
     EXPECT_FALSE(gate.admit(at(99), false)) << "nothing has changed yet";
     EXPECT_EQ(gate.admit(at(100), true), 1U);

@@ -22,7 +22,7 @@ TEST(Retry, TwoThatFailTogetherDoNotTryTogether) {
     EXPECT_NE(a.next(), b.next());
 }
 
-TEST(Retry, TheDeadAreTriedSeldomUntilTheyAnswer) {
+TEST(Retry, TheDeadAreTriedSeldomUntilTheyRespond) {
     Retry retry({.first = 1ms, .cap = 4ms, .failures_max = 10, .dead = 1s}, 7);
     for (int i = 0; i < 10; ++i) EXPECT_LE(retry.next(), 4ms);
     EXPECT_FALSE(retry.is_broken());

@@ -31,7 +31,7 @@ Members members_of(const std::vector<uint64_t>& weights) {
     return members;
 }
 
-TEST(Quorum, MajorityReachesWhatADumbCountSays) {
+TEST(Quorum, MajorityReachesWhatADumbCountGives) {
     // All vectors of up to five values below four.
     for (size_t size = 1; size <= 5; ++size) {
         const auto all = static_cast<uint64_t>(1) << (2 * size);

@@ -73,7 +73,7 @@ class Console : public ::testing::Test {
 
 using Commands = std::vector<std::string>;
 
-TEST_F(Console, SaysThatAllIsWell) {
+TEST_F(Console, ReportsThatAllIsWell) {
     EXPECT_EQ(title(), "The ledger is well.");
     EXPECT_TRUE(verdict_text().contains("Any one could fail"));
     EXPECT_TRUE(commands().empty());
@@ -87,7 +87,7 @@ TEST_F(Console, SaysThatAllIsWell) {
     EXPECT_EQ(overview().needed, 3);
 }
 
-TEST_F(Console, SaysWhichMemberToStart) {
+TEST_F(Console, ReportsWhichMemberToStart) {
     members(5);
     lose(4);
     contacts = {{.id = NodeId(4), .last_error = "refused", .has_no_listener = true}};
@@ -111,7 +111,7 @@ TEST_F(Console, SaysWhichMemberToStart) {
     EXPECT_TRUE(verdict_text().contains("One more loss"));
 }
 
-TEST_F(Console, SaysHowManyHaveToComeBack) {
+TEST_F(Console, ReportsHowManyHaveToComeBack) {
     members(5);
     for (const uint64_t id : {2U, 3U, 4U, 5U}) lose(id);
     lose_quorum();
@@ -130,7 +130,7 @@ TEST_F(Console, SaysHowManyHaveToComeBack) {
     EXPECT_EQ(commands().front(), "holdfast node --config node2/config.toml");
 }
 
-TEST_F(Console, TellsAFullDiskOfAnotherMemberApart) {
+TEST_F(Console, DistinguishesAFullDiskOfAnotherMember) {
     const std::string largest = R"sh(du -axh "$(stat -c %m /mnt/data)" | sort -rh | head -20)sh";
     node::MachineReport& report = report_of(3);
     report.is_disk_low = true;
@@ -159,7 +159,7 @@ TEST_F(Console, DoesNotCallALargeDiskAlmostFull) {
     EXPECT_FALSE(page().contains("almost full"));
 }
 
-TEST_F(Console, SaysThatNoMemberMayFail) {
+TEST_F(Console, WarnsThatNoMemberMayFail) {
     members(2);
     EXPECT_EQ(verdict_of(overview(), status, texts).label, "No member may fail");
 }
@@ -314,7 +314,7 @@ TEST(Events, HaveWordsAndSurviveAFile) {
     }
 }
 
-TEST_F(Console, SaysWhatIsWrongWithThisNode) {
+TEST_F(Console, ReportsWhatIsWrongWithThisNode) {
     status.phase = node::Phase::degraded;
     status.clock_ahead_ms = -90'000;
     EXPECT_EQ(title(), "The clock of this machine is wrong.");
@@ -455,7 +455,7 @@ TEST_F(Console, ShowsTextOfOthersAsText) {
     EXPECT_FALSE(policy.contains("script-src *"));
 }
 
-TEST_F(Console, GuessesWhereOtherNodesAnswer) {
+TEST_F(Console, GuessesWhereOtherNodesListen) {
     std::vector<std::string> found;
     for (const OtherNode& place : other_nodes(overview(), "10.0.0.1:8545"))
         found.push_back(place.api);

@@ -45,7 +45,7 @@ TEST(History, KeepsTheWorstOfALongerTime) {
     EXPECT_EQ(decoded<Sample>(encoded(all[2])).value(), all[2]);
 }
 
-TEST(Plots, SayWhatTheyShowAndLeaveGapsOpen) {
+TEST(Plots, StateWhatTheyShowAndLeaveGapsOpen) {
     std::deque<Sample> all{sample_at(0, 100), sample_at(1, 300), sample_at(5, 200)};
     all[2].members_away = 1;
     all[2].away = NodeId(4);

@@ -37,7 +37,7 @@ TEST(Keccak256, RememberedHashesAreTheSame) {
     }
 }
 
-TEST(Keccak256, EveryLengthAroundABlock) {
+TEST(Keccak256, EveryLengthNearABlock) {
     // A digest of digests, so that one constant covers each length from 0 to 299: padding in a
     // block of its own, in the last byte alone, and across several blocks. The constant was made by
     // another implementation (noble-hashes).

@@ -279,7 +279,7 @@ TEST(DevChain, TheNewestBlocksCanBeRemoved) {
     EXPECT_TRUE(test.chain->restore_snapshot(early));
 }
 
-TEST(DevChain, AContractSendsWhatNobodySigned) {
+TEST(DevChain, AContractSendsWhatNoAccountSigned) {
     TestChain test;
     EXPECT_TRUE(
         test.chain->give({.address = someone, .balance = led::ether, .code = reads_slot_0}));

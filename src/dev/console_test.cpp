@@ -42,7 +42,7 @@ TEST(DevConsole, EachTypeHasItsForm) {
               "0x6162");
 }
 
-TEST(DevConsole, TheFirstTextSaysWhereTheOthersGo) {
+TEST(DevConsole, TheFirstTextDecidesWhereTheOthersGo) {
     const auto logged = [](std::string_view form) {
         return console_text(
             call_of("log(string,uint256,bool)",

@@ -4,7 +4,7 @@
 namespace holdfast::dev::testing {
 namespace {
 
-TEST_F(DevMethods, ATransactionIsInABlockWhenItsHashIsTold) {
+TEST_F(DevMethods, ATransactionIsInABlockWhenItsHashIsReturned) {
     const std::string hash =
         rpc("eth_sendTransaction", fmt::format(R"({{"to":{},"value":"0x5"}})", someone));
     EXPECT_EQ(hash.size(), 68U) << hash;
@@ -44,7 +44,7 @@ TEST_F(DevMethods, CallsMoveWhatIsPrecompiled) {
               R"("0x3a103a4e5729ad68c02a678ae39accfbc0ae208096437401b7ceab63cca0622f")");
 }
 
-TEST_F(DevMethods, WhoeverIsUnknownIsRefusedUntilSomebodyActsAsHim) {
+TEST_F(DevMethods, AnUnknownAccountIsRefusedUntilItIsImpersonated) {
     rpc("hardhat_setBalance", someone + R"(,"0xde0b6b3a7640000")");
     const std::string payment =
         fmt::format(R"({{"from":{},"to":{},"value":"0x1"}})", someone, first);
@@ -62,7 +62,7 @@ TEST_F(DevMethods, WhoeverIsUnknownIsRefusedUntilSomebodyActsAsHim) {
 }
 
 // Reverts with the word "no" as its reason.
-TEST_F(DevMethods, AFailureIsToldWithItsReason) {
+TEST_F(DevMethods, AFailureIsReportedWithItsReason) {
     const std::string error_no = "08c379a0" + std::string(62, '0') + "20" + std::string(63, '0') +
                                  "2" + "6e6f" + std::string(60, '0');
     rpc("hardhat_setCode", someone + ",\"0x6064600c60003960646000fd" + error_no + "\"");
@@ -179,7 +179,7 @@ TEST_F(DevMethods, FailingLinesOfAnEndlessLoopRunOutOfGas) {
               R"(["<UnrecognizedContract>.constructor"])");
 }
 
-TEST_F(DevMethods, AnOverrideLeavesRoomForBalancesThatWereSet) {
+TEST_F(DevMethods, AnOverrideLeavesSpaceForBalancesThatWereSet) {
     const U256 large = U256(1) << 223, rest = U256{} - large;
     rpc("hardhat_setBalance", fmt::format(R"({},"{}")", first, large.to_hex_quantity()));
     const std::string payment =
@@ -318,7 +318,7 @@ TEST_F(DevMethods, APaymentWithAnAccessListHasEnoughGas) {
     EXPECT_EQ(rpc("eth_sendTransaction", payment).size(), 68U);
 }
 
-TEST_F(DevMethods, BlocksComeWhenTheyAreAskedFor) {
+TEST_F(DevMethods, BlocksComeWhenTheyAreRequested) {
     EXPECT_EQ(rpc("evm_setAutomine", "false"), "true");
     EXPECT_EQ(rpc("hardhat_getAutomine"), "false");
     const std::string hash =

@@ -61,7 +61,7 @@ TEST(MemoryStore, TheLastWordOfABatchCounts) {
     EXPECT_EQ(store.get(Column::meta, view_of("a")), bytes("2"));
 }
 
-TEST(MemoryStore, ScanStartsAndStopsWhereAsked) {
+TEST(MemoryStore, ScanStartsAndStopsWhereRequested) {
     MemoryStore store;
     for (const auto* key : {"b", "a", "c", "\xff"})
         store.write({{Column::blocks, bytes(key), bytes("v")}});

@@ -144,7 +144,7 @@ class GatewayToTwo : public ::testing::Test {
     const std::string someone = fmt::format(R"("{}")", to_hex0x(payee.view()));
 };
 
-TEST_F(GatewayToTwo, AddsUpWhatLiesOnAllAndTellsTheHighestBlock) {
+TEST_F(GatewayToTwo, AddsUpWhatIsOnAllAndReportsTheHighestBlock) {
     set_home(other_hash);
     EXPECT_EQ(query("eth_getBalance", someone + R"(,"latest")"), R"("0x7")");
     EXPECT_EQ(query("eth_blockNumber"), R"("0x9")");
@@ -176,7 +176,7 @@ TEST_F(GatewayByHttps, AddsUpWhatLiesOnAll) {
         EXPECT_EQ(query("eth_getBalance", someone + R"(,"latest")"), R"("0x7")");
 }
 
-TEST_F(GatewayToTwo, AsksTheHomeOfAnAccountForItsNonce) {
+TEST_F(GatewayToTwo, QueriesTheHomeOfAnAccountForItsNonce) {
     other.set_result("eth_getTransactionCount", R"("0x10000000003")");
     set_home(other_hash);
     EXPECT_EQ(query("eth_getTransactionCount", someone + R"(,"pending")"), R"("0x10000000003")");
@@ -194,7 +194,7 @@ TEST_F(GatewayToTwo, BringsATransactionWhereItWasSignedFor) {
     EXPECT_EQ(query("eth_sendRawTransaction", far), R"("0x02")");
 }
 
-TEST_F(GatewayToTwo, CallsAContractWhereItIsAndLetsNobodyPayItFromElsewhere) {
+TEST_F(GatewayToTwo, CallsAContractWhereItIsAndLetsNoAccountPayItFromElsewhere) {
     set_home(own_hash);
     other.set_result("eth_getCode", R"("0x6001")");
     other.set_result("eth_call", "error execution reverted: no");
@@ -276,7 +276,7 @@ TEST_F(GatewayToTwo, DeniesNoTransactionThatALedgerCannotKnow) {
     EXPECT_EQ(query("holdfast_transactionFate", hash), R"({"status":"pending"})");
 }
 
-TEST_F(GatewayToTwo, MergesLogsAndAsksEachAsFarAsItIs) {
+TEST_F(GatewayToTwo, MergesLogsAndQueriesEachAsFarAsItIs) {
     own.set_result("eth_getLogs", R"([{"blockTimestamp":"0x2"}])");
     other.set_result("eth_getLogs", R"([{"blockTimestamp":"0x1"}])");
     EXPECT_EQ(query("eth_getLogs", R"({"fromBlock":"0x1","toBlock":"0x9"})"),
@@ -330,7 +330,7 @@ TEST_F(GatewayToTwo, FollowsLogsByCursorOnlyOnOneLedger) {
     EXPECT_TRUE(query("holdfast_logsAfter", "{}").contains("gateway.several_ledgers"));
 }
 
-TEST_F(GatewayToTwo, GoesOnWithoutOneThatDoesNotAnswer) {
+TEST_F(GatewayToTwo, ContinuesWithoutOneThatDoesNotRespond) {
     set_home(own_hash, 1);
     own.set_result("eth_sendRawTransaction", R"("0x01")");
     EXPECT_EQ(query("eth_getBalance", someone), R"("0x7")");

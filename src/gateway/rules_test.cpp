@@ -68,7 +68,7 @@ TEST(GatewayHome, BetweenEqualClaimsMoneyDecides) {
     EXPECT_EQ(home_in(std::array{resident_at(0), resident_at(1)}), first_part);
 }
 
-TEST(GatewayHome, IsKnownByTheOthersWhileItDoesNotAnswer) {
+TEST(GatewayHome, IsKnownByTheOthersWhileItDoesNotRespond) {
     EXPECT_EQ(home_in(std::array{stranger_at(0, third_part), stranger_at(1, third_part)}),
               third_part);
     const std::array torn{stranger_at(0, third_part), stranger_at(1, first_part),
@@ -102,7 +102,7 @@ TEST(GatewayBalance, IsWhatLiesAnywhere) {
     EXPECT_EQ(balance_in(std::array{resident_at(0, 3), resident_at(1, 4)}), U256(7));
 }
 
-TEST(GatewayCode, IsToldApartFromAnAccountThatBorrowsIt) {
+TEST(GatewayCode, IsDistinguishedFromAnAccountThatBorrowsIt) {
     EXPECT_EQ(kind_of_code("0x"), CodeKind::none);
     EXPECT_EQ(kind_of_code("0xfe"), CodeKind::contract);
     EXPECT_EQ(kind_of_code("0xef0100" + std::string(40, 'a')), CodeKind::borrowed);
@@ -119,7 +119,7 @@ TEST(GatewayCode, IsFoundWhereverItIs) {
     EXPECT_EQ(best_of({}, second_part), std::nullopt);
 }
 
-TEST(GatewayCode, MayBeWhereNobodyAnswers) {
+TEST(GatewayCode, MayBeWhereNoNodeResponds) {
     const std::array silent{third_part};
     const std::array nothing{resident_at(0), stranger_at(1, first_part)};
     EXPECT_EQ(contracts_in(nothing, silent).unknown, third_part);
@@ -128,7 +128,7 @@ TEST(GatewayCode, MayBeWhereNobodyAnswers) {
     EXPECT_EQ(contracts_in(found, silent).unknown, std::nullopt);
 }
 
-TEST(GatewayCode, IsNeverThatOfSomebodyWhoHasSigned) {
+TEST(GatewayCode, IsNeverThatOfAnAccountThatHasSigned) {
     const std::array silent{third_part};
     AccountReport sender = resident_at(1);
     sender.has_sent = true;
@@ -147,7 +147,7 @@ TEST(GatewayCode, PrecompiledContractsAreEverywhere) {
     EXPECT_FALSE(is_precompiled(address));
 }
 
-TEST(GatewayLogs, AreAskedForAsFarAsALedgerHasBlocks) {
+TEST(GatewayLogs, AreRequestedAsFarAsALedgerHasBlocks) {
     const auto at = [](const char* filter, uint64_t head) {
         const auto fitting = log_filter_at(json::parse(filter).as_object(), head);
         return fitting ? json::serialize(*fitting) : "nothing";

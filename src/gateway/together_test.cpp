@@ -40,7 +40,7 @@ std::string sum_of(std::vector<asio::awaitable<int>> steps) {
     return returned;
 }
 
-TEST(Together, AStepThatBreaksIsHeardOfByTheCallerAlone) {
+TEST(Together, AStepThatBreaksIsReportedToTheCallerAlone) {
     std::vector<asio::awaitable<int>> sound, unsound;
     for (const int value : {1, 2, 3}) sound.push_back(gives(value));
     EXPECT_EQ(sum_of(std::move(sound)), "6");

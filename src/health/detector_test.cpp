@@ -125,7 +125,7 @@ TEST(Detector, ABrokenLinkIsNoDeath) {
 }
 
 // When all nodes exchange messages anyway, heartbeats are rare, and one may be lost.
-TEST(Detector, AWordThatWasLostIsSaidAgain) {
+TEST(Detector, AStatementThatWasLostIsSentAgain) {
     Cluster cluster(3);
     cluster.chatter(100ms);
     cluster.run(5s);
@@ -198,7 +198,7 @@ TEST(Detector, APeerThatIsOftenLateIsGivenMoreTime) {
 }
 
 // One heartbeat in two seconds if the nodes exchange messages anyway, and four if they do not.
-TEST(Detector, PulsesGoWhereNothingElseWasSaid) {
+TEST(Detector, HeartbeatsGoWhereNothingElseWasSent) {
     Cluster busy(3);
     busy.chatter(100ms);
     busy.run(1s);
@@ -210,7 +210,7 @@ TEST(Detector, PulsesGoWhereNothingElseWasSaid) {
     EXPECT_LE(idle.sent_count(), 22 * 6);
 }
 
-TEST(Detector, WhoWasReportedIsSilentUntilItSpeaks) {
+TEST(Detector, AReportedMemberIsSilentUntilItSendsAMessage) {
     const Instant now{};
     Detector detector(NodeId(1), 1, now);
     detector.watch(now, {NodeId(2), NodeId(3)}, {NodeId(3)});
@@ -223,7 +223,7 @@ TEST(Detector, WhoWasReportedIsSilentUntilItSpeaks) {
 }
 
 // So a node's incarnation never falls, and a suspicion about one run does not count for another.
-TEST(Detector, WhoHearsOfADoubtAboutItselfGoesOnUnderAHigherNumber) {
+TEST(Detector, ANodeThatLearnsItIsSuspectedContinuesUnderAHigherNumber) {
     Cluster cluster(3);
     cluster.start(NodeId(3), 7);
     cluster.run(5s);
@@ -242,7 +242,7 @@ TEST(Detector, WhoHearsOfADoubtAboutItselfGoesOnUnderAHigherNumber) {
     EXPECT_EQ(cluster.of(2).incarnation(), before + 1);
 }
 
-TEST(PhiAccrual, PatienceEndsWherePhiSays) {
+TEST(PhiAccrual, TimeoutEndsWherePhiPredicts) {
     constexpr Duration gap_min = 1ms, deviation_min = 1ms;
     for (const Duration spread : {Duration(5ms), Duration(50ms), Duration(200ms)}) {
         PhiAccrual accrual;

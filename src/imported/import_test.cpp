@@ -160,7 +160,7 @@ TEST(Import, RefusesADamagedBlockByNumberAndCause) {
     EXPECT_EQ(problem_of(begun.import->add(good)), "");
 }
 
-TEST(Import, GoesOnWhereItEndedWithTheSameChainOnly) {
+TEST(Import, ResumesWhereItEndedWithTheSameChainOnly) {
     HOLDFAST_VECTORS_OR_SKIP(folder, "execution-apis-tests", "rpc-tests");
     const SuiteChain given = read_chain(*folder);
     Begun begun(given, 10);

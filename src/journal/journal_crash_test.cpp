@@ -155,7 +155,7 @@ TEST(JournalBoots, KilledAnywhereAndThenWithoutPowerAnywhereInTheNextLife) {
     }
 }
 
-TEST_P(JournalCrash, ManyLivesInARow) {
+TEST_P(JournalCrash, ManyBootsInARow) {
     const bool lose_power = GetParam();
     for (uint64_t seed = 1; seed <= 200; ++seed) {
         SCOPED_TRACE(fmt::format("seed {}", seed));
@@ -174,7 +174,7 @@ TEST_P(JournalCrash, ManyLivesInARow) {
 INSTANTIATE_TEST_SUITE_P(Deaths, JournalCrash, testing::Bool(),
                          [](const auto& kind) { return kind.param ? "PowerLoss" : "Kill"; });
 
-TEST(JournalCrash, DuringBirthNeverGivesAJournalThatVotesWrongly) {
+TEST(JournalCrash, DuringCreationNeverGivesAJournalThatVotesWrongly) {
     for (const JoinMode join_mode : {JoinMode::newborn, JoinMode::rejoin}) {
         for (uint64_t operations = 0; operations < 16; ++operations) {
             for (uint64_t seed = 1; seed <= 20; ++seed) {
@@ -201,7 +201,7 @@ TEST(JournalCrash, DuringBirthNeverGivesAJournalThatVotesWrongly) {
 
 // The removal of a segment is durable at once, so the superblock without it must be durable before.
 // A copy-on-write file system may otherwise return a much older superblock.
-TEST(JournalCrash, AfterForgettingTheMarkThatSaysSoIsThere) {
+TEST(JournalCrash, AfterForgettingTheMarkThatShowsItIsThere) {
     for (uint64_t seed = 1; seed <= 200; ++seed) {
         MemoryDevice device;
         Random random(seed);
@@ -378,7 +378,7 @@ INSTANTIATE_TEST_SUITE_P(LastGroup, JournalRot, testing::Bool(), [](const auto& 
     return kind.param ? "InASegmentOfItsOwn" : "BehindOthers";
 });
 
-TEST(JournalRot, ZeroedSectorsAreDamageUnlessNobodySpokeForThem) {
+TEST(JournalRot, ZeroedSectorsAreDamageUnlessNothingVouchedForThem) {
     constexpr size_t sector = 64;
     MemoryDevice original;
     filled(original, upto(30), 1500);

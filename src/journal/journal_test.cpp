@@ -60,7 +60,7 @@ TEST(JournalJoinMode, AllFilesEmptyIsMissing) {
     EXPECT_EQ(opened.error().code, errc::missing);
 }
 
-TEST(JournalJoinMode, NoSecondBirthOverARecord) {
+TEST(JournalJoinMode, NoSecondJoinModeOverARecord) {
     MemoryDevice device;
     ASSERT_TRUE(Journal::create(device, me(), JoinMode::newborn, 7));
     const auto again = Journal::create(device, me(), JoinMode::newborn, 8);
@@ -124,7 +124,7 @@ TEST(JournalGroups, ComeBackInOrder) {
     EXPECT_EQ(texts(*opened), "1:a 2: 5:ccc 6:" + std::string(100'000, 'x') + " ");
 }
 
-TEST(JournalGroups, AppendingGoesOnAfterOpening) {
+TEST(JournalGroups, AppendingResumesAfterOpening) {
     MemoryDevice device;
     filled(device, {1, 2});
     {
@@ -135,7 +135,7 @@ TEST(JournalGroups, AppendingGoesOnAfterOpening) {
     EXPECT_EQ(texts(*Journal(device).open(me(), 8)), "1:r1 2:r2 3:three ");
 }
 
-TEST(JournalGroups, RoomMadeAheadIsNoRecord) {
+TEST(JournalGroups, SpaceMadeAheadIsNoRecord) {
     MemoryDevice device;
     filled(device, {1, 2});
     const size_t good = device.read(1).size();
@@ -168,7 +168,7 @@ TEST(JournalSegments, RotateAndComeBack) {
     EXPECT_EQ(opened->records.size(), 50u);
 }
 
-TEST(JournalSegments, ForgettingKeepsBirthAndTail) {
+TEST(JournalSegments, ForgettingKeepsJoinModeAndTail) {
     MemoryDevice device;
     ASSERT_TRUE(Journal::create(device, me(), JoinMode::rejoin, 7));
     {
@@ -243,7 +243,7 @@ struct DamageCase {
 
 class JournalDamage : public testing::TestWithParam<DamageCase> {};
 
-TEST_P(JournalDamage, IsToldSetAsideAndBegunAnew) {
+TEST_P(JournalDamage, IsReportedSetAsideAndBegunAgain) {
     MemoryDevice device;
     filled(device, upto(50), 400);
     ASSERT_GE(device.list().size(), 5u);
@@ -371,7 +371,7 @@ TEST(JournalTear, APayloadCannotForgeARecord) {
     EXPECT_EQ(Journal(device).open(me(), 8)->health, JournalHealth::intact);
 }
 
-TEST(JournalTear, SegmentTornAtBirthIsRemoved) {
+TEST(JournalTear, SegmentTornAtCreationIsRemoved) {
     for (const size_t size : {size_t{0}, size_t{50}, header_size_bytes - 1}) {
         MemoryDevice device;
         filled(device, {1, 2});
@@ -400,7 +400,7 @@ TEST(JournalSuperblock, OneGoodSlotIsEnough) {
 }
 
 // The copy is whole, but its own evidence is as old as the copy.
-TEST(JournalCopy, OneThatEndsBeforeWhatSomebodyKnowsIsDamaged) {
+TEST(JournalCopy, OneThatEndsBeforeWhatAPeerKnowsIsDamaged) {
     MemoryDevice device;
     filled(device, {1, 2, 3});
     Journal journal(device);
@@ -415,7 +415,7 @@ TEST(JournalCopy, OneThatEndsBeforeWhatSomebodyKnowsIsDamaged) {
         << opened->note;
 }
 
-TEST(JournalCopy, WhatIsKnownOfItsEndOrOfAnotherBirthHarmsNobody) {
+TEST(JournalCopy, WhatIsKnownOfItsEndOrOfAnotherJournalDoesNoHarm) {
     for (const SyncPoint& known : {SyncPoint{.incarnation = 7, .last = Token(3)},
                                    SyncPoint{.incarnation = 6, .last = Token(4)}, SyncPoint{}}) {
         MemoryDevice device;

@@ -81,7 +81,7 @@ TEST_F(ContractsRunTest, ComeWithASnapshotAndSeeTheSamePast) {
               other.reader().code(contract, other.ledger().head()).value());
 }
 
-TEST_F(ContractsRunTest, AnswerForPastBlocksToWhoeverAsks) {
+TEST_F(ContractsRunTest, ServePastBlocksToAnyClient) {
     for (int i = 0; i < 3; ++i) chain.execute({});
     const auto hash_of = [&](uint64_t number) {
         return simulate(chain.reader(), chain.genesis(), chain.ledger().head(),

@@ -116,7 +116,7 @@ TEST(Simulate, PretendsOtherBalancesAndNonces) {
     EXPECT_TRUE(chain.account(poor).is_empty());
 }
 
-TEST(Simulate, AnswersWithoutChangingAnything) {
+TEST(Simulate, RespondsWithoutChangingAnything) {
     TestChain chain;
     const LedgerView reader = chain.reader();
     const auto run = [&](const Call& call) {

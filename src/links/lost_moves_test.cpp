@@ -114,7 +114,7 @@ TEST(LostMoves, MoneyReachesItsContractWhicheverCallGoesWrong) {
         std::array{Mishap::lost, Mishap::refused, Mishap::response_lost});
 }
 
-TEST(LostMoves, AccountsReachTheirLedgerWhicheverQuestionGetsNoAnswer) {
+TEST(LostMoves, AccountsReachTheirLedgerWhicheverRequestGetsNoResponse) {
     const auto play = [](size_t query) {
         SCOPED_TRACE(fmt::format("question {}", query));
         Parts story;
@@ -150,7 +150,7 @@ TEST(LostMoves, AMoverThatStartsLateReadsEveryBlock) {
     story.expect_all_at_home();
 }
 
-TEST(LostMoves, AnAccountThatOnlyAContractPaidMovesOnceAClientAsks) {
+TEST(LostMoves, AnAccountThatOnlyAContractPaidMovesOnceAClientRequestsIt) {
     Parts story;
     story.decide({1, 1});
     story.expect_all_at_home();

@@ -170,7 +170,7 @@ TEST(LostSteps, AnExchangeWithProofOfWorkEndsWhicheverCallGoesWrong) {
     testing::with_each_call_going_wrong<ExchangeWithWork<false>>(worst_mishaps);
 }
 
-TEST(LostSteps, APaymentArrivesOnceWhicheverQuestionGetsNoAnswer) {
+TEST(LostSteps, APaymentArrivesOnceWhicheverRequestGetsNoResponse) {
     constexpr size_t at_once = 5;  // so many questions fail in one run, far apart
     Circle plain;
     plain.play();

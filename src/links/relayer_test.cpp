@@ -117,7 +117,7 @@ TEST_F(RelayerTest, FinishesPaymentsWhoseBlocksWereDeletedBeforeItStarted) {
         EXPECT_FALSE(ledger::kept_bundle(all[0]->chain.reader(), one.name)) << "it is cleared";
 }
 
-TEST_F(RelayerTest, AsksNothingAboutPaymentsThatOnlyWaitForTheirDeadline) {
+TEST_F(RelayerTest, QueriesNothingAboutPaymentsThatOnlyWaitForTheirDeadline) {
     Ledgers between = ledgers();
     Relayer relayer(between);
     for (int i = 0; i < 20; ++i) begin_payment();
@@ -138,7 +138,7 @@ TEST_F(RelayerTest, AsksNothingAboutPaymentsThatOnlyWaitForTheirDeadline) {
     EXPECT_EQ(queries[0].reports + queries[1].reports, 0U);
 }
 
-TEST_F(RelayerTest, AsksEachLedgerAsOftenHoweverManyThereAre) {
+TEST_F(RelayerTest, QueriesEachLedgerAsOftenHoweverManyThereAre) {
     for (uint64_t i = 2; i < 8; ++i) {
         all.push_back(std::make_unique<TestLedger>(make_ledger(2000 + i)));
         for (uint64_t other = 0; other < i; ++other) {

@@ -156,7 +156,7 @@ TEST_F(LogIndexTest, KnowsAnAddressFromATopic) {
     EXPECT_TRUE(index.find({.addresses = {Address{}}}, Height(1))->blocks.empty());
 }
 
-TEST_F(LogIndexTest, WhatIsDamagedIsMadeAnew) {
+TEST_F(LogIndexTest, WhatIsDamagedIsRebuilt) {
     grow(60);
     LogIndex before(folder_.path(), small);
     ASSERT_TRUE(before.open(chain_.reader()));

@@ -448,7 +448,7 @@ TEST(Mempool, LaterOnesMakeWayForWhatWasTakenBack) {
     EXPECT_TRUE(pool.find(made[3]->hash));
 }
 
-TEST(Mempool, WhoMinedWhatWasTakenBackIsLookedAtAnew) {
+TEST(Mempool, AMinerOfWhatWasTakenBackIsLookedAtAgain) {
     std::map<Address, chain::Account> accounts;
     Mempool pool({}, 30'000'000, [&](const Address& address) { return accounts[address]; });
     const auto spent = make({.sender = "miner", .tip = 1, .cap = 100});
@@ -463,7 +463,7 @@ TEST(Mempool, WhoMinedWhatWasTakenBackIsLookedAtAnew) {
 }
 
 // The first one leaves for the sender's share of the pool, the second for the pool's bytes.
-TEST(Mempool, EachLaterOneThatMakesWayIsToldItsOwnReason) {
+TEST(Mempool, EachLaterOneThatMakesWayGetsItsOwnReason) {
     const auto early = make({.sender = "a", .nonce = 0, .tip = 1, .cap = 100, .data_bytes = 1000});
     std::vector<TransactionPtr> later;
     for (uint64_t nonce = 1; nonce < 4; ++nonce)

@@ -209,7 +209,7 @@ TEST(Network, blocks_that_are_held_up_hold_up_no_vote) {
     EXPECT_TRUE(a.wait([&] { return a.last_from(b) == number + 1; }));
 }
 
-TEST(Network, a_message_over_the_limit_is_dropped_and_said_so) {
+TEST(Network, a_message_over_the_limit_is_dropped_and_reported) {
     TestNode a(1), b(2);
     a.start({b.as_peer("")});
     a.send(b, 1, session::message_bytes_max + 1);
@@ -241,12 +241,12 @@ TEST(Network, keys_change_under_traffic_both_ways) {
     exchange_under_changing_keys(1);
 }
 
-TEST(Network, keys_change_with_a_peer_that_never_asks_for_it) {
+TEST(Network, keys_change_with_a_peer_that_never_requests_it) {
     exchange_under_changing_keys(UINT64_MAX);
 }
 
 // A machine that is off does not answer at all, and the system waits longer for it each time.
-TEST(Network, a_call_that_nothing_answers_is_soon_made_again) {
+TEST(Network, a_call_that_gets_no_reply_is_soon_made_again) {
     using boost::asio::ip::tcp;
     boost::asio::io_context io;
     const tcp::endpoint loopback(boost::asio::ip::address_v4::loopback(), 0);

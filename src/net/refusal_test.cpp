@@ -69,7 +69,7 @@ void make_stranger(TestNode& node) {
     node.config.identity.self = number_of(crypto::NodeKey(node.config.transport_seed).public_key());
 }
 
-TEST(Open, whoever_calls_comes_in_while_there_is_room) {
+TEST(Open, a_caller_comes_in_while_there_is_capacity) {
     TestNode a(1), b(2), c(3);
     make_stranger(b);
     make_stranger(c);
@@ -144,7 +144,7 @@ TEST(Refusal, again_and_again_has_few_lines) {
     EXPECT_LT(a.lines_with("refused: "), 10U);
 }
 
-TEST(Refusal, a_key_that_nobody_named) {
+TEST(Refusal, a_key_that_no_setting_named) {
     TestNode a(1), b(2);
     a.start({b.as_peer("")});
     EXPECT_FALSE(RawClient(a, 77).greeted());
@@ -152,7 +152,7 @@ TEST(Refusal, a_key_that_nobody_named) {
     EXPECT_TRUE(RawClient(a, 2).greeted());
 }
 
-TEST(Refusal, an_endpoint_that_answers_with_another_key) {
+TEST(Refusal, an_endpoint_that_replies_with_another_key) {
     TestNode a(1), b(2), impostor(3);
     impostor.start({a.as_peer("")});
     a.start({b.as_peer(impostor.endpoint())});
@@ -264,7 +264,7 @@ TEST(Refusal, more_unfinished_handshakes_than_there_are_places) {
     EXPECT_TRUE(node_works(a, b)) << "an honest peer still comes in";
 }
 
-TEST(Refusal, more_connections_in_a_second_than_anybody_needs) {
+TEST(Refusal, more_connections_in_a_second_than_any_client_needs) {
     TestNode a(1), b(2);
     a.start({b.as_peer("")});
     boost::asio::io_context io;
@@ -287,7 +287,7 @@ TEST(OwnKey, a_copy_of_this_node_is_seen_from_both_ends) {
     EXPECT_TRUE(copy.wait([&] { return !copy.own_keys().empty(); }));
 }
 
-TEST(OwnKey, a_node_is_heard_again_after_its_copy_has_stopped) {
+TEST(OwnKey, a_node_is_reachable_again_after_its_copy_has_stopped) {
     TestNode a(1), b(2), copy(2);
     copy.config.identity.incarnation = 999;
     a.start({b.as_peer("")});

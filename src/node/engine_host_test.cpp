@@ -200,7 +200,7 @@ TEST_F(EngineHostTest, BlocksAreTakenBackInTheOrderOfDelivery) {
     EXPECT_FALSE(host_.holds_orders());
 }
 
-TEST_F(EngineHostTest, WhileTheLedgerMovesWithoutItAnEngineHearsNothing) {
+TEST_F(EngineHostTest, WhileTheLedgerMovesWithoutItAnEngineReceivesNothing) {
     script({{persist(1), send(2)}, {deliver(6)}}, Height(0));
     tick();
     host_.pause();

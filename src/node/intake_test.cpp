@@ -174,7 +174,7 @@ TEST_F(IntakeTest, WhoeverFindsNoCompanyIsOfferedSoon) {
     EXPECT_EQ(offered(), Sizes{1});
 }
 
-TEST_F(IntakeTest, WhatIsHeardWhileTheWorkersAreBusyIsRecoveredInOneList) {
+TEST_F(IntakeTest, WhatIsReceivedWhileTheWorkersAreBusyIsRecoveredInOneList) {
     Machine& receiver = machine(1);
     receiver.lanes.clear();
     for (uint64_t nonce = 0; nonce < 10; ++nonce) {

@@ -233,7 +233,7 @@ TEST_F(LateResponses, ANodeTakesOneSnapshotOfSeveralPiecesAfterAnother) {
 }
 
 // More than an answer has, than the pipeline holds, and than are repeated without a certificate.
-TEST_F(LateResponses, ANodeFetchesManyAnswersOfBlocksTwice) {
+TEST_F(LateResponses, ANodeFetchesManyResponsesOfBlocksTwice) {
     begin(0, 0);
     for (int times = 0; times < 2 && !HasFailure(); ++times) {
         leave_behind(600);

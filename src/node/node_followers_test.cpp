@@ -122,7 +122,7 @@ TEST_F(FollowerTest, BringsTransactionsOfItsClients) {
     EXPECT_EQ(read->error().code, errc::no_leader);
 }
 
-TEST_F(FollowerTest, HasNoVoice) {
+TEST_F(FollowerTest, HasNoVote) {
     bond(1);
     ByteWriter writer;
     writer.ordinal(machine(2).engine->next() + 100);
@@ -144,7 +144,7 @@ TEST_F(FollowerTest, HasNoVoice) {
     }
 }
 
-TEST_F(FollowerTest, GetsTheCertificateThatItAsksForByAnAttestation) {
+TEST_F(FollowerTest, GetsTheCertificateThatItRequestsByAnAttestation) {
     bond(1);
     const auto request_blocks = [&](Height height) {
         const crypto::NodeKey key(node_seed(4, 1));
@@ -243,7 +243,7 @@ TEST_F(FollowerTest, TakesASnapshotAndWhoTheMembersWere) {
     EXPECT_GE(machine(3).status().head + 4, machine(1).status().head);
 }
 
-TEST_F(FollowerTest, IsAskedWhenNoMemberThatIsKnownHasAnything) {
+TEST_F(FollowerTest, IsQueriedWhenNoMemberThatIsKnownHasAnything) {
     bond(1);
     pass(3s);
     const Height known = machine(3).status().head;

@@ -119,7 +119,7 @@ TEST_F(OpenNodeTest, TheLighterSideOfAForkGivesWayAndItsTransactionsWaitAgain) {
     EXPECT_EQ(machine(1).balance(account(9)), U256(5));
 }
 
-TEST_F(OpenNodeTest, ARestartGoesOnWhereTheLedgerStands) {
+TEST_F(OpenNodeTest, ARestartResumesWhereTheLedgerStands) {
     make_open(2);
     mine(1, 6);
     const Hash32 head = machine(2).status().head_hash;
@@ -171,7 +171,7 @@ TEST_F(OpenNodeTest, FetchedBlocksWaitForTheirTime) {
     EXPECT_GE(machine(3).status().head, Height(19));
 }
 
-TEST_F(OpenNodeTest, EachSearchForBlocksAsksAllPeersAgain) {
+TEST_F(OpenNodeTest, EachSearchForBlocksQueriesAllPeersAgain) {
     make_open(3, 1);
     cut_off(3);
     mine(1, 12);
@@ -192,7 +192,7 @@ TEST_F(OpenNodeTest, EachSearchForBlocksAsksAllPeersAgain) {
 
 // Both sides keep their final blocks. They have restarted since then, and have no block in memory
 // from before the last one that they share.
-TEST_F(OpenNodeTest, TheLighterSideOfALongCutHearsOfIt) {
+TEST_F(OpenNodeTest, TheLighterSideOfALongCutLearnsOfIt) {
     make_open(2);
     mine(1, 2);
     cut_off(2);
@@ -337,7 +337,7 @@ TEST_F(OpenNodeTest, MiningIsSwitched) {
     EXPECT_EQ(machine(1).status().agreement.role, "miner");
 }
 
-TEST_F(OpenNodeTest, WhereNobodyMinesNobodyIsReady) {
+TEST_F(OpenNodeTest, WhereNoNodeMinesNoNodeIsReady) {
     make_open(2);
     mine(1);
     cut_off(2);
@@ -358,7 +358,7 @@ TEST_F(OpenNodeTest, WhereNobodyMinesNobodyIsReady) {
     EXPECT_TRUE(machine(2).status().is_ready) << machine(2).status().problem;
 }
 
-TEST_F(NodeTest, NobodyMinesForAnEngineThatCountsVoices) {
+TEST_F(NodeTest, NoNodeMinesForAnEngineThatCountsVotes) {
     make(1);
     start_all();
     const auto response = machine(1).node->set_mining(true);

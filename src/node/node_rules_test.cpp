@@ -55,7 +55,7 @@ TEST_F(RulesTest, ABlockWithoutItsOwnCertificateComesWithWhatVouchesForIt) {
 }
 
 // By the old rules its fee went up, so that a transaction for nothing did not fit any more.
-TEST_F(RulesTest, WhatAnOldNodeLeftOutIsAskedOfOthers) {
+TEST_F(RulesTest, WhatAnOldNodeLeftOutIsRequestedFromOthers) {
     make(3, [](chain::Genesis& genesis) {
         genesis.fees.base_fee_initial = genesis.fees.base_fee_min = {};
         genesis.fees.elasticity = 3000;  // so that one transfer fills more than is wanted

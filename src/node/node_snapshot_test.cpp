@@ -160,7 +160,7 @@ TEST_P(SnapshotTest, AfterARecoveryBringsTheHistoryToo) {
     expect_snapshot_of_the_head();
 }
 
-TEST_P(SnapshotTest, AnInvalidHistoryBeforeARecoveryIsAskedForAgain) {
+TEST_P(SnapshotTest, AnInvalidHistoryBeforeARecoveryIsRequestedAgain) {
     recover_without({2});
     lies<HistoryReply>({1}, [&](HistoryReply& reply) {
         if (lies_ == 1) reply.changes.at(0).block.signatures.clear();
@@ -220,7 +220,7 @@ TEST_P(SnapshotTest, AGapInTheHistoryIsNotJumped) {
     EXPECT_GT(lies_, 0U);
 }
 
-TEST_P(SnapshotTest, WhoTellsNothingOfTheHistoryIsLeft) {
+TEST_P(SnapshotTest, APeerThatSendsNothingOfTheHistoryIsLeft) {
     lies<HistoryReply>({1, 2, 4, 5}, [](HistoryReply& reply) { reply.changes.clear(); });
     lies<SnapshotOffer>({4}, [](SnapshotOffer& offer) { offer.members = {}; });
     cut_.clear();

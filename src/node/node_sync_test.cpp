@@ -36,7 +36,7 @@ TEST_F(NodeTest, ANodeFarBehindIsNeverIdleWhileItFetches) {
     expect_same_heads();
 }
 
-TEST_F(NodeTest, ANodeThatHearsNoLeaderAsksItsPeers) {
+TEST_F(NodeTest, ANodeThatSeesNoLeaderQueriesItsPeers) {
     make(3);
     start_all();
     cut_.insert(3);
@@ -49,7 +49,7 @@ TEST_F(NodeTest, ANodeThatHearsNoLeaderAsksItsPeers) {
     EXPECT_EQ(machine(3).status().state, NodeState::running);
 }
 
-TEST_F(NodeTest, ANodeThatSeesALeaderButNoBlocksAsksItsPeers) {
+TEST_F(NodeTest, ANodeThatSeesALeaderButNoBlocksQueriesItsPeers) {
     make(3);
     start_all();
     machine(3).engine->leader_known = true;
@@ -59,7 +59,7 @@ TEST_F(NodeTest, ANodeThatSeesALeaderButNoBlocksAsksItsPeers) {
     EXPECT_EQ(machine(3).balance(account(9)), U256(77));
 }
 
-TEST_F(NodeTest, AJoinerThatKnowsNobodyAliveAsksThoseOfItsConfiguration) {
+TEST_F(NodeTest, AJoinerThatKnowsNoLiveNodeQueriesThoseOfItsConfiguration) {
     // Node 3 knows only node 1, which is gone.
     make(2);
     machines_.push_back(std::make_unique<Machine>(genesis_, 3, wire_, clock_));
@@ -138,7 +138,7 @@ TEST_F(NodeTest, ASnapshotIsToBeHadFromWhoHasNothingElse) {
     EXPECT_EQ(machine(3).balance(account(9)), U256(130));
 }
 
-TEST_F(NodeTest, BlocksThatNobodyCertifiedAreKept) {
+TEST_F(NodeTest, BlocksThatNoMemberCertifiedAreKept) {
     make(3);
     machine(1).start(16);
     cut_.insert(3);
@@ -225,7 +225,7 @@ TEST_F(HasLeft, StaysAPeerUntilTheEngineHasFollowed) {
     EXPECT_EQ(machine(1).membership->members.size(), 2U);
 }
 
-TEST_F(HasLeft, IsAskedForBlocksToo) {
+TEST_F(HasLeft, IsQueriedForBlocksToo) {
     std::set<NodeId> requested;
     tamper_ = [&](Wire::Item& item) {
         const auto message = decode_message(*item.bytes);

@@ -50,7 +50,7 @@ TEST_F(NodeTest, WhatAPeerOffersAgainIsOfferedOn) {
     EXPECT_EQ(machine(1).status().pending_transactions, 0U);
 }
 
-TEST_F(NodeTest, ARefusedTransactionSaysWhy) {
+TEST_F(NodeTest, ARefusedTransactionGivesTheReason) {
     make(1);
     start_all();
     EXPECT_TRUE(machine(1).node->submit(make_transaction(1, 0, account(9), 1)));
@@ -159,7 +159,7 @@ TEST_F(NodeTest, ANodeWhoseStateDiffersStopsAndNamesTheRepair) {
     EXPECT_FALSE(machine(3).node->submit(make_transaction(1, 1, account(9), 1)));
 }
 
-TEST_F(NodeTest, AStoppedNodeTellsClientsNoDetails) {
+TEST_F(NodeTest, AStoppedNodeGivesClientsNoDetails) {
     make(1);
     start_all();
     std::vector<Error> refusals;
@@ -205,7 +205,7 @@ TEST_F(NodeTest, ACrashedNodeTakesUpWhereItsDiskStands) {
     EXPECT_EQ(machine(2).balance(account(9)), U256(10));
 }
 
-TEST_F(NodeTest, ProposingStopsWhenNobodyCertifies) {
+TEST_F(NodeTest, ProposingStopsWhenNoMemberCertifies) {
     make(3, [](chain::Genesis& genesis) { genesis.parameters.certificate_lag_max = 4; });
     machine(1).start();
     machine(2).start();
@@ -220,7 +220,7 @@ TEST_F(NodeTest, ProposingStopsWhenNobodyCertifies) {
     EXPECT_EQ(machine(1).status().problem, "");
 }
 
-TEST_F(NodeTest, TheEngineHearsOfAChangeOfMembersOnceItIsCertified) {
+TEST_F(NodeTest, TheEngineLearnsOfAChangeOfMembersOnceItIsCertified) {
     make(3);
     start_all();
     const Bytes call = ledger::encode_add_member(member(4));
@@ -238,7 +238,7 @@ TEST_F(NodeTest, TheEngineHearsOfAChangeOfMembersOnceItIsCertified) {
 }
 
 // Members that leave may have the only other copies of that certificate.
-TEST_F(NodeTest, TheEngineHearsOfAChangeOfMembersOnlyOnceItsCertificateIsFlushed) {
+TEST_F(NodeTest, TheEngineLearnsOfAChangeOfMembersOnlyOnceItsCertificateIsFlushed) {
     make(3);
     start_all();
     const Bytes call = ledger::encode_remove_member(NodeId(3));

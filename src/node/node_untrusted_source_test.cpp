@@ -95,7 +95,7 @@ TEST_F(UntrustedSource, WhatOneAloneHasExecutedIsNot) {
     EXPECT_EQ(machine(4).balance(account(9)), U256(5));
 }
 
-TEST_F(UntrustedSource, AHeightThatALiarNamesIsNotWaitedFor) {
+TEST_F(UntrustedSource, AHeightThatAByzantineNodeNamesIsNotWaitedFor) {
     execute_each(0, 5);
     cut_.clear();
     ByteWriter far;

@@ -6,7 +6,7 @@
 namespace holdfast::node {
 namespace {
 
-TEST(ReaderEngine, SaysNothingAndKnowsWhereItIs) {
+TEST(ReaderEngine, SendsNothingAndKnowsWhereItIs) {
     const consensus::Base base{.applied = Height(7), .checkpoint = {}, .members = {}};
     const std::vector<consensus::JournalRecord> records;
     consensus::Effects effects;

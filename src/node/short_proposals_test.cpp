@@ -116,7 +116,7 @@ TEST_F(ShortProposalTest, a_lying_leader_gets_two_requests) {
     EXPECT_EQ(machine(3).engine->next(), Height(2));
 }
 
-TEST_F(ShortProposalTest, a_lying_member_gets_two_answers) {
+TEST_F(ShortProposalTest, a_byzantine_member_gets_two_replies) {
     propose();
     machine(1).node->on_message(
         NodeId(3), encode_message(MissingRequest{.number = 1, .indexes = {transactions}}));
@@ -124,14 +124,14 @@ TEST_F(ShortProposalTest, a_lying_member_gets_two_answers) {
     EXPECT_EQ(wire_.items.size(), 2U);
 }
 
-TEST_F(ShortProposalTest, a_stopped_leader_does_not_answer) {
+TEST_F(ShortProposalTest, a_stopped_leader_does_not_reply) {
     propose();
     machine(1).node->stop({.code = errc::stopped, .detail = {}});
     request_all();
     EXPECT_TRUE(wire_.items.empty());
 }
 
-TEST_F(ShortProposalTest, later_messages_wait_for_the_answer) {
+TEST_F(ShortProposalTest, later_messages_wait_for_the_reply) {
     leave_incomplete();
     propose(1);
     EXPECT_EQ(machine(3).engine->next(), Height(2));

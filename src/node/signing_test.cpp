@@ -52,7 +52,7 @@ class SigningTest : public ::testing::Test {
     std::vector<std::string> signed_;
 };
 
-TEST_F(SigningTest, KeyInMemoryAnswersAtOnce) {
+TEST_F(SigningTest, KeyInMemorySignsAtOnce) {
     key_ = crypto::VotingKey(crypto::NodeSeed{});
     request_signature("a");
     EXPECT_EQ(signed_, std::vector<std::string>{"a"});

@@ -37,7 +37,7 @@ double moved(const std::vector<Keeper>& before, const std::vector<Keeper>& after
     return static_cast<double>(count) / static_cast<double>(things * pieces);
 }
 
-TEST(Ring, NobodyHasTwoPiecesOfAThingWhileThereAreEnough) {
+TEST(Ring, NoMemberHasTwoPiecesOfAThingWhileThereAreEnough) {
     for (uint64_t count = 1; count <= 12; ++count)
         for (size_t pieces = 1; pieces <= count; ++pieces) {
             const Ring ring(keepers(count), pieces);
@@ -67,7 +67,7 @@ TEST(Ring, LoadsAreBounded) {
     }
 }
 
-TEST(Ring, WhoHasMoreRoomGetsMoreAndWhoHasNoneNothing) {
+TEST(Ring, MoreCapacityGetsMoreAndNoneGetsNothing) {
     auto all = keepers(12);
     all[0].weight = 0;
     all[1].weight = 2 * Keeper::weight_usual;

@@ -66,7 +66,7 @@ TEST(Frame, short_frames_come_back_as_they_were) {
     EXPECT_EQ(std::get<Keepalive>(*read_frame(body_of(encoded(Keepalive{13})))).ack, 13U);
 }
 
-TEST(Frame, another_version_is_told_apart_whatever_follows) {
+TEST(Frame, another_version_is_recognized_whatever_follows) {
     Bytes bytes = encoded(a_hello());
     bytes[kind_at + 1] = 2;
     EXPECT_EQ(refusal(body_of(bytes)), errc::wrong_version);

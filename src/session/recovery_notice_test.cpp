@@ -19,7 +19,7 @@ Bytes greeting_of(Session& session) {
     return *session.connected(at_once).frames.front();
 }
 
-TEST(RecoveryNoticeTest, who_was_away_is_told_how_the_ledger_went_on) {
+TEST(RecoveryNoticeTest, a_node_that_was_away_learns_how_the_ledger_recovered) {
     Identity newer = member_of(1, 10);
     newer.recoveries = make_buffer(Bytes(200'000, 9));
     Session one(newer, NodeId(2), {}), away(member_of(2, 9), NodeId(1), {});
@@ -31,7 +31,7 @@ TEST(RecoveryNoticeTest, who_was_away_is_told_how_the_ledger_went_on) {
     EXPECT_EQ(*after_greeting.recovery_notice, *newer.recoveries);
 }
 
-TEST(RecoveryNoticeTest, a_recovered_node_tells_a_missed_recovery_from_another_ledger) {
+TEST(RecoveryNoticeTest, a_recovered_node_distinguishes_a_missed_recovery_from_another_ledger) {
     Identity newer = member_of(1, 10);
     newer.recoveries = make_buffer(Bytes(100, 9));
     for (const auto& [ledger, expected] : {std::pair(uint8_t{9}, errc::other_recovery),
@@ -43,7 +43,7 @@ TEST(RecoveryNoticeTest, a_recovered_node_tells_a_missed_recovery_from_another_l
     }
 }
 
-TEST(RecoveryNoticeTest, among_those_who_know_nobody_needs_to_hear_of_it) {
+TEST(RecoveryNoticeTest, among_those_that_know_none_needs_to_be_notified) {
     Identity known = member_of(1, 10);
     known.recoveries = make_buffer(Bytes(200'000, 7));
     Session one(known, NodeId(2), {}), other(member_of(2, 10), NodeId(1), {});

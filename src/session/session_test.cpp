@@ -240,7 +240,7 @@ TEST_F(SessionTest, only_what_the_peer_has_not_got_is_sent_again) {
     EXPECT_EQ(one.counters().in_flight_bytes, 0U);
 }
 
-TEST_F(SessionTest, a_large_message_goes_on_where_the_connection_broke) {
+TEST_F(SessionTest, a_large_message_resumes_where_the_connection_broke) {
     connect();
     const Buffer large = filled(10 * fragment_bytes_max + 5);
     (void)one.send(now, Priority::bulk, large);

@@ -87,14 +87,14 @@ TEST_F(Dialers, NameEachAddressThatFailed) {
     EXPECT_EQ(dial({"127.0.0.2"}, {never, 1ms}), "127.0.0.2: no answer in time");
 }
 
-TEST_F(Dialers, BeginWithAnotherAddressWhenAsked) {
+TEST_F(Dialers, BeginWithAnotherAddressOnRequest) {
     const auto second = listen_at(io, {"127.0.0.2", open.port}, HostnameBinding::as_found);
     ASSERT_TRUE(second);
     EXPECT_EQ(dial({"127.0.0.1", "127.0.0.2"}, {never, never, 1}), "127.0.0.2");
     EXPECT_EQ(dial({"127.0.0.1", "127.0.0.2"}, {never, never, 2}), "127.0.0.1");
 }
 
-TEST_F(Dialers, ShareALookupAndUseItsLateAnswer) {
+TEST_F(Dialers, ShareALookupAndUseItsLateResult) {
     const SilentNames names;
     Dialer dialer(io, names.resolve);
     for (int i = 0; i < 2; ++i) start(dialer, "bank.example", {Duration{}, never});

@@ -70,7 +70,7 @@ TEST(Abi, RefusesWhatAContractWouldRefuse) {
     EXPECT_FALSE(decodes(words({1, 1, 128})));
 }
 
-TEST(Abi, TellsEventsApartByWhatIsIndexed) {
+TEST(Abi, DistinguishesEventsByWhatIsIndexed) {
     constexpr auto both =
         std::to_array<std::string_view>({"event Moved(address indexed to, uint256 amount)",
                                          "event Moved(address indexed to, uint256 indexed item)"});

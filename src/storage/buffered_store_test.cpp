@@ -150,7 +150,7 @@ TEST(BufferedStore, ThreadsFindEveryKeyOfTheBatchesThatTheyHaveSeen) {
     for (uint64_t i = 1; i <= 5000; ++i) write(i);
 }
 
-TEST(RememberingView, AsksOnceForASmallOrMissingValue) {
+TEST(RememberingView, QueriesOnceForASmallOrMissingValue) {
     struct Counting final : env::StateView {
         [[nodiscard]] std::optional<Bytes> get(Column column, ByteView key) const override {
             ++reads;

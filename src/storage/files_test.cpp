@@ -69,7 +69,7 @@ TEST(FolderLock, EndsWithAKilledProcess) {
     ::close(ready[1]);
 }
 
-TEST(FolderLock, WhoOnlyReadsNeedsNoneWhereNobodyCanWrite) {
+TEST(FolderLock, AReaderNeedsNoneWhereNoAccountCanWrite) {
     const TemporaryFolder folder;
     const test::ReadOnlyView view(folder.path());
     if (!view.is_there()) GTEST_SKIP() << "mounting needs root";

@@ -56,7 +56,7 @@ TEST(JournalFolder, AppendsComeBackWithNothingButZerosBehind) {
     EXPECT_TRUE(equal(without_padding(device->read(1)), expected));
 }
 
-TEST(JournalFolder, SyncedAppendsGoIntoRoomMadeAhead) {
+TEST(JournalFolder, SyncedAppendsGoIntoSpaceMadeAhead) {
     const TemporaryFolder folder;
     const auto device = device_in(folder);
     device->append(1, Bytes(10, 1));
@@ -163,7 +163,7 @@ TEST(JournalFolderDeathTest, AWriteThatFailsEndsTheProcessWithPathAndCause) {
                 "cannot write to .*00000001.journal: File too large.*restart");
 }
 
-TEST(JournalFolderDeathTest, AFullDiskSaysSo) {
+TEST(JournalFolderDeathTest, AFullDiskIsReported) {
     // The kernel's device that is always full.
     const TemporaryFolder folder;
     fs::create_symlink("/dev/full", folder.path() / "00000001.journal");

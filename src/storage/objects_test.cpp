@@ -115,7 +115,7 @@ std::string http(std::string_view status, std::string_view body) {
                        body.size(), body);
 }
 
-TEST(FolderObjects, AreMissingOnlyIfTheFolderSaysSo) {
+TEST(FolderObjects, AreMissingOnlyIfTheFolderShowsIt) {
     const test::TemporaryFolder folder;
     const auto objects = open_objects(folder.path()).value();
     EXPECT_EQ(objects->get("latest").value(), std::nullopt);

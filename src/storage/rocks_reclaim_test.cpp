@@ -142,7 +142,7 @@ uint64_t bytes_written() {
     return 0;
 }
 
-TEST(Reclaim, AStoreThatLosesALittleAtATimeIsNotWrittenAnewEachTime) {
+TEST(Reclaim, AStoreThatLosesALittleAtATimeIsNotRewrittenEachTime) {
     const TemporaryFolder folder;
     const auto store = open(folder);
     write_blocks(*store, 0, blocks);

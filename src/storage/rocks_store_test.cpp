@@ -76,7 +76,7 @@ TEST(RocksStore, EveryColumnIsItsOwnAndSurvivesReopening) {
     EXPECT_EQ(store->get(Column::code, view_of("gone")), std::nullopt);
 }
 
-TEST(RocksStore, ScanIsOrderedFromWhereAsked) {
+TEST(RocksStore, ScanIsOrderedFromWhereRequested) {
     const TemporaryFolder folder;
     const auto store = store_in(folder);
     for (const uint64_t height : {300U, 1U, 2U, 70000U, 255U, 256U})
@@ -106,7 +106,7 @@ TEST(RocksStore, SnapshotsSeeTheirMomentAndOutliveTheStore) {
     EXPECT_EQ(count(*before, Column::undo), 100u);
 }
 
-TEST(RocksStore, ErasingSparesASnapshotWhateverFilesItLivesIn) {
+TEST(RocksStore, ErasingSparesASnapshotWhateverFilesItIsIn) {
     const TemporaryFolder folder;
     const auto store = store_in(folder);
     for (uint64_t i = 0; i < 600; ++i)
@@ -175,7 +175,7 @@ TEST(RocksStore, MissingIsAnErrorUnlessInit) {
     EXPECT_NE(store.error().detail.find("holdfast init"), std::string::npos);
 }
 
-TEST(RocksStore, TwoProcessesAreToldApart) {
+TEST(RocksStore, TwoProcessesAreDistinguished) {
     const TemporaryFolder folder;
     const auto store = store_in(folder);
     const auto second = try_open(folder);
@@ -292,7 +292,7 @@ TEST(RocksStore, UnflushedEndMayBeLostButIsNotCalledDamage) {
 
 class RocksDamage : public testing::TestWithParam<int> {};
 
-TEST_P(RocksDamage, BelowTheLastFlushIsToldEachTime) {
+TEST_P(RocksDamage, BelowTheLastFlushIsReportedEachTime) {
     const TemporaryFolder folder;
     const auto state = folder.path() / "state";
     {

@@ -241,7 +241,7 @@ TEST(RocksWhole, AFailedStartNamesItsCauseWhateverTheFolderIsCalled) {
         << store.error().detail;
 }
 
-TEST(DiskSpace, IsAskedForAndNotKept) {
+TEST(DiskSpace, IsRequestedAndNotKept) {
     const TemporaryFolder folder;
     EXPECT_TRUE(check_free_space(folder.path(), 1 << 20));
     const auto refused = check_free_space(folder.path(), uint64_t{1} << 60);

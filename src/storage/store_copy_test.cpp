@@ -125,13 +125,13 @@ TEST_F(StoreCopyTest, RefusesWhatIsNoPieceOrOutOfOrder) {
     EXPECT_EQ((*copy)->add(ByteView(second).first(20)).error().code, errc::bad_copy);
 }
 
-TEST_F(StoreCopyTest, ACursorOfNobodyNamesAPlace) {
+TEST_F(StoreCopyTest, AMadeUpCursorNamesAPlace) {
     Bytes beyond = {static_cast<uint8_t>(env::column_count), 1};
     EXPECT_TRUE(read_records(*from, beyond, 1000).empty());
     EXPECT_TRUE(beyond.empty());
 }
 
-TEST_F(StoreCopyTest, TellsWhatACopyWillTake) {
+TEST_F(StoreCopyTest, ReportsWhatACopyWillTake) {
     EXPECT_GT(store_bytes(folder.path() / "from", UINT64_MAX), 0U);
     EXPECT_LE(store_bytes(folder.path() / "from", 0),
               store_bytes(folder.path() / "from", UINT64_MAX));

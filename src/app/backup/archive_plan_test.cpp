@@ -25,7 +25,7 @@ TEST(ArchivePlan, ANewcomerGetsHisShareAndLittleElseMoves) {
     EXPECT_EQ(shape.piece_bytes(), 1000U);
 }
 
-TEST(ArchivePlan, SaysWhySomebodyGetsNothing) {
+TEST(ArchivePlan, ReportsWhyAnAccountGetsNothing) {
     auto then = members({1, 2, 3, 4, 5, 6, 8});
     then[0].capacity_gb = 0;
     const ArchivePlan plan = plan_archive(shape, members({1, 2, 3, 4, 5, 6, 7}), then);

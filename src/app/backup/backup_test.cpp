@@ -84,7 +84,7 @@ TEST_F(Backup, IsNeverWrittenOverAnything) {
     EXPECT_EQ(back_up("file").error().code, errc::backup_not_empty);
 }
 
-TEST_F(Backup, SaysBeforeItBeginsThatThereIsNoRoom) {
+TEST_F(Backup, ReportsBeforeItBeginsThatThereIsNoSpace) {
     auto origin = origin_of(node).value();
     origin.store_bytes = uint64_t{1} << 60;
     const auto made = write_backup(folder / "backup", origin, [](uint64_t) {});
@@ -118,7 +118,7 @@ TEST_F(Backup, KnowsTheBlockThatItWasMadeOf) {
     EXPECT_EQ(verify_data(config).error().code, errc::backup_unfinished);
 }
 
-TEST_F(Backup, BesideOthersIsReadAgainThoughItsNodeWasAskedByAddress) {
+TEST_F(Backup, BesideOthersIsReadAgainThoughItsNodeWasQueriedByAddress) {
     auto origin = origin_of(node).value();
     origin.config = {.id = 2};
     origin.config.links.ledgers = {"bank=10.0.0.2:8545?pass=1.ab", "shop=10.0.0.3:8545"};

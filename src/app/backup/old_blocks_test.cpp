@@ -128,7 +128,7 @@ TEST_F(OldBlocks, ThatCannotBeHadAreNamedAndTheRestIsKept) {
     blocks_in(folder / "other");
 }
 
-TEST_F(OldBlocks, AreAskedForOnceByBackupsThatShare) {
+TEST_F(OldBlocks, AreRequestedOnceByBackupsThatShare) {
     chain.ledger().prune(Height(10));
     const std::shared_ptr<storage::Objects> vault = storage::open_objects(folder / "vault").value();
     out_of_reach = Height(1);
@@ -160,7 +160,7 @@ TEST_F(OldBlocks, AreAskedForOnceByBackupsThatShare) {
     EXPECT_EQ(blocks_in(folder / "restored"), 13U);
 }
 
-TEST_F(OldBlocks, AreCheckedBeforeAnybodyRestsOnThem) {
+TEST_F(OldBlocks, AreCheckedBeforeAnythingRestsOnThem) {
     chain.ledger().prune(Height(10));
     const std::shared_ptr<storage::Objects> vault = storage::open_objects(folder / "vault").value();
     Bytes& first = range_of[Height(1)].second;

@@ -32,7 +32,7 @@ TEST(Suggestion, NamesTheNearestOption) {
               std::string::npos);
 }
 
-TEST(Suggestion, SaysNothingOfWordsThatAreKnown) {
+TEST(Suggestion, ReportsNothingOfWordsThatAreKnown) {
     EXPECT_EQ(suggestion_for({"status", "--cluster", "folder"}), "");
     EXPECT_EQ(suggestion_for({"stake", "unbond", "--value=all"}), "");
 }

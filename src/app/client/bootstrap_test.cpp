@@ -22,7 +22,7 @@ Result<Config::Bootstrap> bootstrap_in(const json::value& sent) {
     return bootstrap_from(TRY(decode<MembersResponse>(sent, "the answer")));
 }
 
-TEST(Bootstrap, IsTakenFromANodesAnswer) {
+TEST(Bootstrap, IsTakenFromANodesResponse) {
     const auto found =
         bootstrap_in(response(6, {member(5, key_b, "b:1"), member(4, key_a, "a:1")}));
     ASSERT_TRUE(found) << describe(found.error());
@@ -39,7 +39,7 @@ TEST(Bootstrap, GenesisItselfNeedsNone) {
     EXPECT_TRUE(found->members.empty());
 }
 
-TEST(Bootstrap, RefusesAnAnswerThatMakesNoSense) {
+TEST(Bootstrap, RefusesAResponseThatMakesNoSense) {
     const json::value good = member(4, key_a, "a:1");
     EXPECT_TRUE(bootstrap_in(response(1, {good})));
     for (const json::value& bad :

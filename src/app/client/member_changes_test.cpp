@@ -15,7 +15,7 @@ chain::MemberSet members_of(std::initializer_list<uint64_t> weights) {
     return set;
 }
 
-TEST(MemberLosses, AreToldBeforeAChange) {
+TEST(MemberLosses, AreReportedBeforeAChange) {
     EXPECT_EQ(losses_text(members_of({1, 1, 1, 1}), members_of({1, 1, 1}), EngineKind::bft),
               "the ledger can lose any 1 of 4 members now, and none of 3 members after this "
               "change: if one more is away, the ledger may stop");

@@ -15,7 +15,7 @@
 namespace holdfast::app {
 namespace {
 
-TEST(ClientOfReaders, GivesUpWhereNobodySaysWhatToSign) {
+TEST(ClientOfReaders, GivesUpWhereNoNodeNamesWhatToSign) {
     const api::OwnMethod refuse = [](api::Service&, const api::Call&) -> api::RpcResult {
         return api::rpc_fail(Error{api::errc::pass_needed, {}});
     };

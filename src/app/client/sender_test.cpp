@@ -34,7 +34,7 @@ TEST(Amount, IsRefusedWhenItIsNone) {
     EXPECT_FALSE(parse_amount(std::string(80, '9'))) << "over 256 bits";
 }
 
-TEST(Amount, IsToldInTheUnitThatSuitsIt) {
+TEST(Amount, IsShownInTheUnitThatSuitsIt) {
     EXPECT_EQ(amount_text(U256(0)), "0 ether");
     EXPECT_EQ(amount_text(ether(12)), "12 ether");
     EXPECT_EQ(amount_text(*parse_amount("1.5ether")), "1.5 ether");
@@ -163,7 +163,7 @@ class LostResponse : public NonceRace {
     static constexpr Errc silent{"gateway.ledger_silent"};
 };
 
-TEST_F(LostResponse, ToAQuestionForTheReceiptIsNoRefusal) {
+TEST_F(LostResponse, ToARequestForTheReceiptIsNoRefusal) {
     offer("eth_sendRawTransaction", [](Params) { return std::string(R"("0x")"); });
     for (const Errc error : {silent, api::errc::overloaded}) {
         offer_late("eth_getTransactionReceipt", error, "{}");

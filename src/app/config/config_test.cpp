@@ -25,7 +25,7 @@ std::string read_document(const std::string& name) {
     return {std::istreambuf_iterator<char>(in), {}};
 }
 
-TEST(Config, TakesDefaultsForWhatIsNotSaid) {
+TEST(Config, TakesDefaultsForWhatIsNotGiven) {
     const auto config = parse_config(minimal());
     ASSERT_TRUE(config) << describe(config.error());
     EXPECT_EQ(config->id, 1U);
@@ -171,7 +171,7 @@ TEST(Config, AMistypedRecipientIsTakenAndWarnedOf) {
     ASSERT_EQ(warnings("0x5aAeb6053F3F94C9b9A09f33669435E7Ef1BeAed").size(), 1U);
 }
 
-TEST(Config, SaysWhereTheMistakeIs) {
+TEST(Config, ReportsWhereTheMistakeIs) {
     const auto config = parse_config(minimal() + "prots = 1\n");
     ASSERT_FALSE(config);
     EXPECT_NE(config.error().detail.find("line 4"), std::string::npos) << config.error().detail;

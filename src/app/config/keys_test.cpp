@@ -162,7 +162,7 @@ TEST(Membership, NewerKeysMayBeNamedLater) {
     EXPECT_FALSE(may_come_into_force(NodeId(1), mine, set));
 }
 
-TEST(NodeKeysTest, TheLedgerSaysWhichCount) {
+TEST(NodeKeysTest, TheLedgerDecidesWhichCount) {
     const TestFolder folder;
     Config config;
     config.voting_key = folder / "voting.key";

@@ -14,7 +14,7 @@ void acknowledge_some(Audit& audit, uint64_t count) {
         audit.acknowledge({}, height, height * 10, 1);
 }
 
-TEST(Audit, AsksAMemberOnlyForBlocksThatItHas) {
+TEST(Audit, RequestsFromAMemberOnlyBlocksThatItHas) {
     Audit audit({1, 2, 3});
     acknowledge_some(audit, 300);
     EXPECT_EQ(audit.queries(1, 0).transfers.size(), 0U);

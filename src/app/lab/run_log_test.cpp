@@ -16,7 +16,7 @@ std::vector<int64_t> numbers_in(const std::string& response) {
     return numbers;
 }
 
-TEST(RunLog, AnswersInPartsAfterACursor) {
+TEST(RunLog, RespondsInPartsAfterACursor) {
     RunLog log({}, {.response_events_max = 2});
     for (const int n : {0, 1, 2}) log.add({{"n", n}});
     EXPECT_EQ(numbers_in(log.read(0)), (std::vector<int64_t>{0, 1}));
@@ -38,7 +38,7 @@ TEST(RunLog, KeepsStatesBeyondItsLimitAndRepeatsNone) {
     EXPECT_EQ(numbers_in(log.read(2)), (std::vector<int64_t>{4, 5, 6}));
 }
 
-TEST(RunLog, ThreadsRestUntilAPageAsks) {
+TEST(RunLog, ThreadsRestUntilAPageSendsARequest) {
     RunLog log({}, {.rest_after = std::chrono::hours(1)});
     auto turn = std::async(std::launch::async, [&] { return log.wait_turn({}); });
     EXPECT_EQ(turn.wait_for(std::chrono::milliseconds(50)), std::future_status::timeout);

@@ -132,7 +132,7 @@ TEST_F(LinkedNodeTest, ACallThatWouldRevertUsesNoNonce) {
 }
 
 // The genesis can be large, and a busy node would get that question again and again.
-TEST_F(LinkedNodeTest, OnlyAnOlderNodeIsAskedForItsGenesis) {
+TEST_F(LinkedNodeTest, OnlyAnOlderNodeIsQueriedForItsGenesis) {
     respond("holdfast_genesis", "{}");
     respond("holdfast_recoveries", api::rpc_fail(Error{api::errc::overloaded, {}}));
     EXPECT_FALSE(connect()->has_gone_back().has_value());
@@ -144,7 +144,7 @@ TEST_F(LinkedNodeTest, AnOlderNodeNamesRecoveriesInItsGenesis) {
     EXPECT_EQ(connect()->has_gone_back(), false);
 }
 
-TEST_F(LinkedNodeTest, AsksOnceForTheStepsAfterGenesis) {
+TEST_F(LinkedNodeTest, QueriesOnceForTheStepsAfterGenesis) {
     std::atomic<int> requested = 0;
     offer("holdfast_memberSteps", [&requested](api::Service&, const api::Call&) -> api::RpcResult {
         ++requested;

@@ -83,7 +83,7 @@ TEST_F(BackupSourceTest, FreesThePlaceOfACopyThatIsGivenUp) {
     EXPECT_TRUE(piece(0));
 }
 
-TEST_F(BackupSourceTest, ForgetsWhatNobodyGoesOnWith) {
+TEST_F(BackupSourceTest, ForgetsWhatNoClientContinues) {
     ASSERT_TRUE(send_request(Height(3), 0));
     source.on_block();
     ASSERT_TRUE(send_request(Height(3), 1));

@@ -160,7 +160,7 @@ TEST(CoreLoop, IsIdleOnlyWhenNothingWaits) {
     EXPECT_EQ(handled_when_idle, 2);
 }
 
-TEST(CoreLoop, FlushesWhatEventsAndIdlenessHadToSay) {
+TEST(CoreLoop, FlushesWhatEventsAndIdlenessHadToSend) {
     const SystemClock clock;
     CoreLoop core(clock, {});
     std::string unsent, sent;
@@ -178,7 +178,7 @@ TEST(CoreLoop, FlushesWhatEventsAndIdlenessHadToSay) {
     EXPECT_EQ(sent, "abc");
 }
 
-TEST(CoreLoop, FinishesJournalWorkButCallsNobodyBackAfterTheEnd) {
+TEST(CoreLoop, FinishesJournalWorkButCallsNothingBackAfterTheEnd) {
     const SystemClock clock;
     bool written = false, called = false;
     {

@@ -20,7 +20,7 @@ consensus::Target target_of(uint8_t first_byte, uint8_t second_byte = 0xff) {
     return target;
 }
 
-TEST(ThreadMiner, FindsWhatSealsTheHeaderAndSaysSoOnce) {
+TEST(ThreadMiner, FindsWhatSealsTheHeaderAndReportsItOnce) {
     ThreadMiner miner({.threads = 2}, [](const std::function<void()>& call) { call(); });
     for (uint8_t i = 0; i < 20; ++i) {
         Bytes header(129, i);
@@ -48,7 +48,7 @@ TEST(ThreadMiner, LeavesOffAtOnce) {
     EXPECT_EQ(found, 0);
 }
 
-TEST(ThreadMiner, IsHeldBackWhereItIsTold) {
+TEST(ThreadMiner, IsHeldBackWhereItIsReported) {
     ThreadMiner miner({.threads = 2, .hashes_per_second_max = 20'000},
                       [](const std::function<void()>& call) { call(); });
     const auto start = std::chrono::steady_clock::now();

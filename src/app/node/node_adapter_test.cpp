@@ -14,7 +14,7 @@
 namespace holdfast::app {
 namespace {
 
-TEST(NodeAdapter, DoesNotGuessWhatThePoolHoldsWhenItCannotAsk) {
+TEST(NodeAdapter, DoesNotGuessWhatThePoolHoldsWhenItCannotQueryIt) {
     const SystemClock clock;
     CoreLoop full(clock, {.calls_max = 0});
     env::MemoryStore store;
@@ -77,7 +77,7 @@ TEST(NodeAdapter, ClientsGetNoZerosInPlaceOfItsStatus) {
     EXPECT_EQ(http.request("GET", "/live").status, 200);
 }
 
-TEST(NodeAdapter, ReadsTheAccountsOfGenesisAgainForWhoeverAsks) {
+TEST(NodeAdapter, ReadsTheAccountsOfGenesisAgainOnRequest) {
     const TestFolder folder;
     const Config config{.genesis = folder / "genesis.json"};
     ASSERT_TRUE(init_ledger({.out = folder / "", .nodes = 1, .dev = true, .alloc = {}}));

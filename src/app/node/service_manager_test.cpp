@@ -15,7 +15,7 @@
 namespace holdfast::app {
 namespace {
 
-TEST(ServiceManager, HearsWhatItsNodeSays) {
+TEST(ServiceManager, ReceivesWhatItsNodeSends) {
     const TestFolder folder;
     const std::string name = folder / "notify";
     sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};

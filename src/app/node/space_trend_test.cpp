@@ -8,7 +8,7 @@ namespace {
 
 constexpr uint64_t gigabyte = 1'000'000'000;
 
-TEST(SpaceTrend, TellsWhenTheDiskWillBeFull) {
+TEST(SpaceTrend, ReportsWhenTheDiskWillBeFull) {
     SpaceTrend trend;
     Instant now{1h};
     EXPECT_FALSE(trend.note(now, 100 * gigabyte, gigabyte));

@@ -25,7 +25,7 @@ TEST(SystemLimits, ALargeOneChangesNothing) {
     EXPECT_GT(config.threads.verify, 0U) << "as many as there are processors";
 }
 
-TEST(SystemLimits, ClientsGetTheFilesThatNobodyElseNeeds) {
+TEST(SystemLimits, ClientsGetTheFilesThatNothingElseNeeds) {
     for (const uint64_t files : {128U, 256U, 1024U, 4096U, 20'000U}) {
         SCOPED_TRACE(files);
         Config config;

@@ -34,7 +34,7 @@ TEST(EngineChoice, TakesNumbersNamesAndEnter) {
     EXPECT_EQ(response_to("5\nraaft\n0\n4\n"), "pow") << "asked again until it is one of them";
 }
 
-TEST(EngineChoice, ShowsWhatTheAskedNumberOfNodesBears) {
+TEST(EngineChoice, ShowsWhatTheRequestedNumberOfNodesBears) {
     std::istringstream in;
     std::ostringstream out;
     prompt_for_engine(in, out, 7);

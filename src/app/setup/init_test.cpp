@@ -67,7 +67,7 @@ TEST_F(Init, MakesALedgerThatVerifies) {
     }
 }
 
-TEST_F(Init, ANodeIsAnsweredForByItsOwnName) {
+TEST_F(Init, ANodeIsServedUnderItsOwnName) {
     InitOptions named = options(1);
     named.host = "node.example";
     ASSERT_TRUE(init_ledger(named));
@@ -149,7 +149,7 @@ TEST_F(Init, JoinKeepsTheGenesisOfAnotherLedger) {
     EXPECT_TRUE(init_join(join)) << "the same genesis may be there";
 }
 
-TEST_F(Init, FoundersPutUpWhatTheyAreAskedTo) {
+TEST_F(Init, FoundersPutUpWhatIsRequired) {
     for (const char* policy : {"pos", "dpos"}) {
         InitOptions stakes = options(2);
         stakes.out = folder / policy;
@@ -165,7 +165,7 @@ TEST_F(Init, FoundersPutUpWhatTheyAreAskedTo) {
     EXPECT_EQ(init_ledger(none).error().code, errc::init_invalid);
 }
 
-TEST_F(Init, WhereSeatsAreByStakeANewcomerIsToldTheLeast) {
+TEST_F(Init, WhereSeatsAreByStakeANewcomerLearnsTheLeast) {
     InitOptions stakes = options(1);
     stakes.policy = "pos";
     ASSERT_TRUE(init_ledger(stakes));
@@ -176,7 +176,7 @@ TEST_F(Init, WhereSeatsAreByStakeANewcomerIsToldTheLeast) {
     EXPECT_FALSE(joined.is_unreachable) << "all are on this machine";
 }
 
-TEST_F(Init, WhereWorkDecidesAnybodyJoinsWithAnAddress) {
+TEST_F(Init, WhereWorkDecidesAnyNodeJoinsWithAnAddress) {
     InitOptions pow = options();
     pow.engine = "pow";
     ASSERT_TRUE(init_ledger(pow));
@@ -210,7 +210,7 @@ TEST_F(Init, OutsideDevelopmentEveryOperatorHasAKeyOfItsOwn) {
     EXPECT_EQ(genesis.members.find(NodeId(2))->operator_account, account_of(*key));
 }
 
-TEST_F(Init, RejoinRefusesAWholeNodeAndMarksALostJournal) {
+TEST_F(Init, RejoinRefusesAWholeNodeAndFlagsALostJournal) {
     ASSERT_TRUE(init_ledger(options(1)));
     const Config node = config(1);
     EXPECT_EQ(init_rejoin(node, Discard::nothing).error().code, journal::errc::exists);
@@ -287,7 +287,7 @@ TEST_F(Init, JoinPreparesAMemberToBe) {
     EXPECT_EQ(init_join(join).error().code, errc::init_invalid);
 }
 
-TEST_F(Init, TellsWhoeverWroteItThatAGenesisIsTooLong) {
+TEST_F(Init, ReportsToItsAuthorThatAGenesisIsTooLong) {
     const fs::path file = folder / "genesis.json";
     ASSERT_TRUE(storage::write_file(file, {}, 0644));
     fs::resize_file(file, chain::genesis_bytes_max + 1);

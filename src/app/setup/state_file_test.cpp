@@ -79,7 +79,7 @@ TEST_F(StateFile, MayHaveARootThatCoversEmptyAccounts) {
         import(lines.substr(0, lines.rfind('\n'))).error().detail.contains("--cache.preimages"));
 }
 
-TEST_F(StateFile, SaysWhatIsWrongWithIt) {
+TEST_F(StateFile, ReportsWhatIsWrongWithIt) {
     const auto error_detail = [&](std::string_view text) {
         const auto imported = import(text);
         return imported ? "nothing" : describe(imported.error());

@@ -39,7 +39,7 @@ TEST(TypedHost, ProposesWhatWasMeant) {
     EXPECT_NE(host_of("[::1]:9000").find("--host ::1;"), std::string::npos);
 }
 
-TEST(TypedHost, RefusesWhatNobodyCanCall) {
+TEST(TypedHost, RefusesWhatNoAccountCanCall) {
     for (const char* typed :
          {"0.0.0.0", "::", "[::]", "0.0.0.0:8545", "224.0.0.1", "10.0.0.256", "10.0.0", "", " ",
           "a b", "a..b", ".a", "-a", "ä.example", "[", "[::1", "http://", "::1::2", "a\"b"})

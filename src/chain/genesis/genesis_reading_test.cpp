@@ -110,7 +110,7 @@ TEST(GenesisByHand, ProofOfWorkNeedsATimeForItsSchedule) {
     EXPECT_EQ(messages_of(mined(R"("timestamp": 1700000000, )")), "");
 }
 
-TEST(GenesisByHand, AllMistakesAreToldAtOnce) {
+TEST(GenesisByHand, AllMistakesAreReportedAtOnce) {
     std::string bad = hand_with("\"chainId\": 7001", "\"chainId\": true");
     bad = testing::replaced(bad, "\"balance\": \"1000\"", "\"balance\": \"a lot\"");
     bad = testing::replaced(bad, "\"id\": 1", "\"wight\": 1");
@@ -125,7 +125,7 @@ TEST(GenesisByHand, AllMistakesAreToldAtOnce) {
               "  holdfast.fees.elasticity: 0 is not between 1 and 1024\n");
 }
 
-TEST(GenesisByHand, OfManyMistakesTenAreTold) {
+TEST(GenesisByHand, OfManyMistakesTenAreReported) {
     std::string fields;
     for (int i = 0; i < 30; ++i) fields += fmt::format("\"field{}\": 1, ", i);
     const std::string messages = messages_of(hand_with("\"alloc\"", fields + "\"alloc\""));
@@ -134,14 +134,14 @@ TEST(GenesisByHand, OfManyMistakesTenAreTold) {
     EXPECT_TRUE(messages.ends_with("  and more\n")) << messages;
 }
 
-TEST(GenesisByHand, ASlipIsToldFromTheNameThatWasMeant) {
+TEST(GenesisByHand, ASlipIsDistinguishedFromTheNameThatWasMeant) {
     EXPECT_EQ(messages_of(hand_with("\"engine\"", "\"allow_unprotected\": true, \"engine\"")),
               "genesis.unknown_field: holdfast.allow_unprotected: is not a field of a genesis, but "
               "allowUnprotected is");
 }
 
 // As geth writes it, and with additional fields as in Besu's own examples.
-TEST(GenesisByHand, AnotherClientsIsToldWhatToDo) {
+TEST(GenesisByHand, AnotherClientsIsRefusedWithAdvice) {
     for (const std::string_view theirs :
          {R"({"config": {"chainId": 1337, "clique": {"period": 5}}, "difficulty": "0x1",
               "alloc": {"fe3b557e8fb62b89f4916b721be55ceb828dbd73": {"balance": "0x1"}}})",
@@ -155,7 +155,7 @@ TEST(GenesisByHand, AnotherClientsIsToldWhatToDo) {
             "--state FILE --chain-id 1337");
 }
 
-TEST(GenesisByHand, WithoutAnEngineItIsRaftAndSaysSo) {
+TEST(GenesisByHand, WithoutAnEngineItIsRaftAndReportsIt) {
     const std::string raft = hand_with("\"engine\": \"bft\",", "");
     EXPECT_EQ(parse_genesis(raft)->engine, EngineKind::raft);
     EXPECT_EQ(messages_of(raft),

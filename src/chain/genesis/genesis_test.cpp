@@ -337,7 +337,7 @@ TEST(Json, KeepsDigitsAndOrder) {
     EXPECT_EQ(items[4].text, "\xc3\xa9");
 }
 
-TEST(Json, SaysWhatPeopleLeaveInIt) {
+TEST(Json, ReportsWhatPeopleLeaveInIt) {
     const std::pair<std::string_view, std::string_view> cases[] = {
         {"", "the file is empty, line 1"},
         {" \n", "the file is empty, line 2"},

@@ -38,7 +38,7 @@ TEST_F(MemberHistoryTest, GoesFromSetToSet) {
     EXPECT_TRUE(history.check(proof.block));
 }
 
-TEST_F(MemberHistoryTest, GoesOnFromAnySet) {
+TEST_F(MemberHistoryTest, ContinuesFromAnySet) {
     MemberHistory later(world.sets[1], Height(7), genesis_hash(world.genesis),
                         QuorumRule::two_thirds);
     ASSERT_TRUE(later.follow(changes[1]));

@@ -22,7 +22,7 @@ Statement make_statement(StatementKind kind, uint8_t of = 0, uint64_t view = 7,
     return {.kind = kind, .epoch = epoch, .view = view, .digest = digest(of)};
 }
 
-TEST(Statement, WhatNoHonestNodeSaysTwice) {
+TEST(Statement, WhatNoHonestNodeSignsTwice) {
     EXPECT_TRUE(conflict(make_statement(propose, 1), make_statement(propose, 2)));
     EXPECT_TRUE(conflict(make_statement(notarize, 1), make_statement(notarize, 2)));
     EXPECT_TRUE(conflict(make_statement(finalize, 1), make_statement(finalize, 2)));
@@ -32,7 +32,7 @@ TEST(Statement, WhatNoHonestNodeSaysTwice) {
     EXPECT_TRUE(conflict(make_statement(finalize, 1), make_statement(skip)));
 }
 
-TEST(Statement, WhatAnHonestNodeMaySay) {
+TEST(Statement, WhatAnHonestNodeMaySign) {
     EXPECT_FALSE(conflict(make_statement(notarize, 1), make_statement(notarize, 1)));
     EXPECT_FALSE(conflict(make_statement(notarize, 1), make_statement(finalize, 1)));
     // A vote to notarize stays open after a skip: only finalizing is excluded. [Simplex]
@@ -53,7 +53,7 @@ class EvidenceTest : public ::testing::Test {
     const crypto::NodeKey key_{crypto::NodeSeed{}};
 };
 
-TEST_F(EvidenceTest, ProvesGuiltToWhoKnowsTheKey) {
+TEST_F(EvidenceTest, ProvesAnOffenceToAReaderThatKnowsTheKey) {
     const Evidence evidence{NodeId(4), sign(make_statement(notarize, 1)),
                             sign(make_statement(notarize, 2))};
     const Bytes bytes = encode(evidence);

@@ -86,7 +86,7 @@ TEST(Proof, ProvesReceipts) {
     }
 }
 
-TEST(Proof, EngineSaysHowManyAreEnough) {
+TEST(Proof, EngineDecidesHowManyAreEnough) {
     // Of the last set's weight 7, member 5 alone has 4: more than half, not more than two thirds.
     const ProofWorld raft(EngineKind::raft);
     for (const ProofWorld* any : {&raft, &world()}) {
@@ -390,7 +390,7 @@ TEST(ProofFile, NoByteOfItCanBeAnother) {
     }
 }
 
-TEST(ProofFile, SaysWhatIsWrong) {
+TEST(ProofFile, ReportsWhatIsWrong) {
     const std::string good = proof_to_json(account_proof());
     const auto with = [&good](std::string_view from, std::string_view to) {
         const auto parsed = parse_proof(testing::replaced(good, from, to), JsonStrictness::any);
@@ -417,7 +417,7 @@ TEST(ProofFile, SaysWhatIsWrong) {
 }
 
 // The one form is strict on purpose. But a change by an editor or git is no forgery.
-TEST(ProofFile, SaysWhatChangedItOnItsWay) {
+TEST(ProofFile, ReportsWhatChangedItOnItsWay) {
     const std::string good = proof_to_json(account_proof());
     std::string of_windows, in_utf16 = "\xff\xfe";
     for (const char c : good) {

@@ -313,7 +313,7 @@ TEST(Trie, ReadsOnlyTheWayToWhatChanges) {
     EXPECT_LE(store.read.size(), 8U);
 }
 
-TEST(Trie, ALeafWhoseItemIsToldIsNotRead) {
+TEST(Trie, ALeafWhoseItemIsGivenIsNotRead) {
     Store store;
     Changes many;
     for (uint8_t i = 0; i < 200; ++i) many[crypto::keccak256(Bytes{i})] = Bytes(40, 7);

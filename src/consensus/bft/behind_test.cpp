@@ -235,7 +235,7 @@ TEST_F(CheckpointOfARival, IsRefusedWhileTheNodeRuns) {
 }
 
 // The dishonest member answers first.
-TEST_F(CheckpointOfARival, IsRefusedAsAnAnswer) {
+TEST_F(CheckpointOfARival, IsRefusedAsAResponse) {
     restart_the_others();
     restart_with(far_ahead());
     cluster.feed(behind, consensus::Received{NodeId(3),
@@ -453,7 +453,7 @@ TEST_F(Latecomer, TakesPartAtOnce) {
 }
 
 // A message of the epoch before had just come from it, and a node that asks is helped rarely.
-TEST_F(Latecomer, TakesPartAtOnceAlthoughItHadAskedBefore) {
+TEST_F(Latecomer, TakesPartAtOnceAlthoughItHadSentARequestBefore) {
     run_until([&] { return epoch_of(NodeId(1)) == 1; });
     run_for(lag);
     for (const consensus::Packet& packet : old)

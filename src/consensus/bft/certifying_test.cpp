@@ -76,7 +76,7 @@ TEST_F(SlowWorkers, CheckOneCertificateOfMany) {
 }
 
 // A member that sends a bad vote must not keep the node from what the others have.
-TEST_F(SlowWorkers, GoOnWithTheCertificatesIfAVoteIsBad) {
+TEST_F(SlowWorkers, ContinueWithTheCertificatesIfAVoteIsBad) {
     bool is_first = true;
     hand_over<Vote>(StatementKind::notarize, [&](Vote& vote) {
         if (std::exchange(is_first, false)) vote.signed_statement.signature.bytes[0] ^= 1;

@@ -271,7 +271,7 @@ TEST(Chaos, ManySeedsOfTwoOrThree) {
     EXPECT_EQ(totals.accusations, 0U);
 }
 
-TEST(Chaos, ManySeedsWithALiar) {
+TEST(Chaos, ManySeedsWithAByzantineNode) {
     const consensus::Seeds seeds = consensus::seeds_or(50);
     const Totals totals = run_all(seeds, Chaos::DishonestMembers::some);
     if (seeds.count < 50 || HasFailure()) return;

@@ -7,7 +7,7 @@ namespace holdfast::bft {
 namespace {
 
 // A good statement replaces an unchecked one. Only the two together show the lie.
-TEST(Slot, GivesWhatWasSaidBeforeEvenIfItHasMadeRoom) {
+TEST(Slot, GivesWhatWasSignedBeforeEvenIfItHasMadeSpace) {
     SignedStatement first{.statement = {.kind = StatementKind::notarize, .epoch = 0, .view = 1},
                           .signature = {}};
     SignedStatement second = first;

@@ -75,7 +75,7 @@ TEST(Encoding, EachMessageHasOneEncoding) {
     consensus::expect_one_encoding(header, some_bodies(), decode);
 }
 
-TEST(Encoding, MessagesThatWouldLeadAstrayAreRefused) {
+TEST(Encoding, MessagesThatWouldMisleadAreRefused) {
     const auto refused = [](const Body& body) {
         return !decode(*encode(header, body)).has_value();
     };
@@ -112,7 +112,7 @@ TEST(Encoding, ConfigurationsAreAscendingAndNotEmpty) {
     EXPECT_FALSE(decoded<Configuration>(encoded(configuration)).has_value());
 }
 
-TEST(Encoding, MarksComeBackUnchanged) {
+TEST(Encoding, SuperblocksComeBackUnchanged) {
     Checkpoint checkpoint = some_checkpoint(5, 3);
     EXPECT_EQ(*decoded<Checkpoint>(encoded(checkpoint)), checkpoint);
     Bytes bytes = encoded(checkpoint);

@@ -41,14 +41,14 @@ std::string found(const std::vector<consensus::JournalRecords>& journals,
     return text;
 }
 
-TEST(Salvage, OfASlotTheHighestBallotGoesOn) {
+TEST(Salvage, OfASlotTheHighestBallotIsKept) {
     const auto older = journal({{1, 1, 'a'}, {2, 1, 'x'}});
     const auto newer = journal({{1, 1, 'a'}, {2, 2, 'b'}, {3, 2, 'c'}});
     EXPECT_EQ(found({older, newer}), "abc");
     EXPECT_EQ(found({newer, older}), "abc");
 }
 
-TEST(Salvage, ASlotThatIsNowhereIsTold) {
+TEST(Salvage, ASlotThatIsNowhereIsReported) {
     const auto with_a_hole = journal({{1, 1, 'a'}, {3, 1, 'c'}});
     EXPECT_EQ(found({with_a_hole}), "salvage.gap");
     EXPECT_EQ(found({with_a_hole}, GapPolicy::accept), "a");

@@ -103,7 +103,7 @@ class Attack {
 };
 
 // Not more often than the paper says, within three standard deviations.
-TEST(Attack, PaymentsAreUndoneAsOftenAsThePaperSays) {
+TEST(Attack, PaymentsAreUndoneAsOftenAsThePaperPredicts) {
     constexpr int attempts = 60;
     int undone_ever = 0;
     for (const auto& [percent, depth] : {std::pair<uint64_t, uint64_t>{10, 2}, {30, 3}, {45, 4}}) {

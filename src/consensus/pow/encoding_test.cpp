@@ -46,7 +46,7 @@ TEST(Encoding, EachMessageHasOneEncoding) {
     consensus::expect_one_encoding(Frame{}, some_messages(), decode_message);
 }
 
-TEST(Encoding, MessagesThatWouldLeadAstrayAreRefused) {
+TEST(Encoding, MessagesThatWouldMisleadAreRefused) {
     const auto refused = [](const Message& message) {
         return !decode(*encode(message)).has_value();
     };
@@ -90,7 +90,7 @@ TEST(Encoding, HashIsSha256Twice) {
               "5df6e0e2761359d30a8275058e299fcc0381534545f55cf43e41983f5d4c9456");
 }
 
-TEST(Encoding, MarksComeBackUnchangedAndFollowEachOther) {
+TEST(Encoding, SuperblocksComeBackUnchangedAndFollowEachOther) {
     const Rules rules = test_rules();
     const Chain chain(14);
     std::optional<Checkpoint> before;
@@ -146,7 +146,7 @@ TEST(Encoding, RecordsComeBackUnchangedAndProveThemselves) {
 }
 
 // Changed bytes of a checkpoint are refused, or encode another checkpoint.
-TEST(Encoding, FlippedMarksAreRefusedOrAnother) {
+TEST(Encoding, FlippedSuperblocksAreRefusedOrAnother) {
     const Chain chain(12);
     std::vector<Checkpoint> checkpoints;
     for (size_t height = 1; height <= 12; ++height) checkpoints.push_back(chain.checkpoint(height));

@@ -131,7 +131,7 @@ TEST(Engine, ABodyThatIsTooLargeIsBadByTheRules) {
     EXPECT_TRUE(node.journal().empty());
 }
 
-TEST(Engine, AMinerWhoTellsTwoTimesIsRefused) {
+TEST(Engine, AMinerThatGivesTwoTimesIsRefused) {
     const Rules rules = test_rules();
     const std::string text = "x@900";
     const Header header = sealed_header(rules, rules.genesis, genesis_header(rules), 1000,
@@ -144,7 +144,7 @@ TEST(Engine, AMinerWhoTellsTwoTimesIsRefused) {
     EXPECT_EQ(node.delivered(), 0U);
 }
 
-TEST(Engine, NothingIsTakenThatNobodyAskedFor) {
+TEST(Engine, NothingIsTakenThatWasNotRequested) {
     const Chain chain(3);
     Node node;
     node.wait(3s);  // the first requests have expired
@@ -181,7 +181,7 @@ TEST(Engine, ACrowdHasItsLimit) {
 }
 
 // No peer sends the bodies for these headers: another chain, lighter but complete, goes first.
-TEST(Engine, WithheldBodiesHoldUpNobody) {
+TEST(Engine, WithheldBodiesHoldUpNoNode) {
     const Chain withheld(5);
     const Chain open(3, 'b');
     Node node;

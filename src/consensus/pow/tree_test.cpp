@@ -160,7 +160,7 @@ TEST(Tree, WhatLeavesBelowFinalIsParted) {
     EXPECT_EQ(tree.add(heavy.header(5)).what, Added::orphan);
 }
 
-TEST(Tree, RoomIsForTheHeaviest) {
+TEST(Tree, SpaceIsForTheHeaviest) {
     const Chain main(20);
     Tree tree(test_rules(), std::nullopt, 25);
     add_whole(tree, main);

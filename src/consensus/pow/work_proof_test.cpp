@@ -33,7 +33,7 @@ class WorkProofTest : public ::testing::Test {
     chain::WorkProof work_;
 };
 
-TEST_F(WorkProofTest, WorkOnTopSpeaksForABlock) {
+TEST_F(WorkProofTest, WorkOnTopCountsForABlock) {
     const auto proven = check_work_proof(genesis_, block_, work_);
     ASSERT_TRUE(proven) << describe(proven.error());
     EXPECT_EQ(proven->blocks, 6U);
@@ -60,7 +60,7 @@ TEST_F(WorkProofTest, AndHangTogether) {
     expect_refused("no proof of work for");
 }
 
-TEST_F(WorkProofTest, ItIsOfTheBlockInQuestion) {
+TEST_F(WorkProofTest, ItIsOfTheBlockThatIsMeant) {
     work_.checkpoints.erase(work_.checkpoints.begin());
     expect_refused("of another block");
 }

@@ -87,7 +87,7 @@ TEST(Encoding, ConfigurationsAreAscendingAndNotEmpty) {
     EXPECT_FALSE(decoded<Change>(encoded(change)).has_value());
 }
 
-TEST(Encoding, MarksComeBackUnchanged) {
+TEST(Encoding, SuperblocksComeBackUnchanged) {
     const Checkpoint checkpoint{.index = Index(5),
                                 .term = Term(2),
                                 .position = Height(3),

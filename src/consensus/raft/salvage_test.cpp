@@ -39,13 +39,13 @@ std::string found(const std::vector<consensus::JournalRecords>& journals,
     return text;
 }
 
-TEST(RaftSalvage, TheLogThatAnElectionWouldPreferGoesOn) {
+TEST(RaftSalvage, TheLogThatAnElectionWouldPreferIsKept) {
     EXPECT_EQ(found({journal(0, 1, "abc"), journal(0, 2, "ab")}), "ab");
     EXPECT_EQ(found({journal(0, 1, "ab"), journal(0, 1, "abc")}), "abc");
 }
 
 // Like the journal of a member that lost its disk, and rejoined while this one was away.
-TEST(RaftSalvage, AJournalThatBeginsLaterIsTold) {
+TEST(RaftSalvage, AJournalThatBeginsLaterIsReported) {
     const auto later = journal(4, 1, "ef");
     EXPECT_EQ(found({journal(0, 1, "ab"), later}), "salvage.gap");
     EXPECT_EQ(found({journal(0, 1, "ab"), later}, GapPolicy::accept), "ab");

@@ -116,7 +116,7 @@ TEST_F(Explorer, WaitsForNoCertificateOnADevelopmentNetwork) {
     EXPECT_FALSE(page.frame.is_live || shows_text(page, "Certified") || shows_text(page, "Proof"));
 }
 
-TEST_F(Explorer, SaysWhyATransactionIsInNoBlock) {
+TEST_F(Explorer, ReportsWhyATransactionIsInNoBlock) {
     const auto late = led::send(0, 3, bob, {}, led::ether);
     const auto page = [&](const Unconfirmed& known) {
         return transaction_page(context(), late->hash, known);
@@ -216,19 +216,19 @@ TEST_F(Explorer, ShowsTheNameOfATokenAsTextNextToItsAddress) {
     }
 }
 
-TEST_F(Explorer, NeverSaysThatAnAccountPaidWhichDidNotSign) {
+TEST_F(Explorer, NeverReportsThatAnAccountPaidWhichDidNotSign) {
     const Address token = deploy(transferring(bob, alice));
     EXPECT_TRUE(
         shows_text(find(send(token, {1})), short_name(alice) + " moved 1,250 units of token"));
 }
 
-TEST_F(Explorer, GivesUpOnAContractThatNeverAnswers) {
+TEST_F(Explorer, GivesUpOnAContractThatNeverResponds) {
     const Address endless = deploy(led::assemble({Opcode::jumpdest, 0, Opcode::jump}));
     EXPECT_TRUE(shows_text(find(endless), "not verified"));
     EXPECT_TRUE(shows_text(find(send(endless, {1})), "It ran out of gas"));
 }
 
-TEST_F(Explorer, SaysWhyACallFailedAndWhere) {
+TEST_F(Explorer, ReportsWhyACallFailedAndWhere) {
     const Address inner =
         deploy(code_returning({}, ledger::abi::encode_revert("<b>no"), Opcode::revert));
     const Address outer = deploy(led::caller_of(Opcode::call));
@@ -262,7 +262,7 @@ TEST_F(Explorer, ShowsNoPaymentInCallsThatMadeNone) {
     EXPECT_TRUE(shows_text(page, short_name(bob) + " (delegated call)Details"));
 }
 
-TEST_F(Explorer, ShowsTheFateOfABundleNextToItsPayments) {
+TEST_F(Explorer, ShowsTheStatusOfABundleNextToItsPayments) {
     const Hash32 here = chain.reader().genesis();
     const chain::Bundle bundle{
         .deadline = chain.genesis().timestamp + 600,

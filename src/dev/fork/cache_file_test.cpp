@@ -45,7 +45,7 @@ TEST_F(CacheFileTest, KeepsValuesAndThatThereIsNone) {
     EXPECT_TRUE(problems.empty());
 }
 
-TEST_F(CacheFileTest, IgnoresWhatIsDamagedAndGoesOnFromThere) {
+TEST_F(CacheFileTest, IgnoresWhatIsDamagedAndContinuesFromThere) {
     {
         const auto file = open();
         for (const auto& [key, value] : all) file->add(key, value);

@@ -208,7 +208,7 @@ TEST_F(ForkedStoreTest, ABlockThatLackedStateIsNotStored) {
     EXPECT_EQ(balance(contract), U256(10));
 }
 
-TEST_F(ForkedStoreTest, SaysWhichSettingKeepsOldState) {
+TEST_F(ForkedStoreTest, ReportsWhichSettingKeepsOldState) {
     remote.is_gone = true;
     EXPECT_EQ(balance(contract), U256{});
     const auto failure = take_failure();

@@ -89,7 +89,7 @@ TEST(RemoteNode, GivesUpAndNamesTheNodeWithoutItsKeys) {
               "https://node.example:8443/...: no route to ... (retries: 2)");
 }
 
-TEST(RemoteNode, RetriesAnswersThatSayItIsBusy) {
+TEST(RemoteNode, RetriesResponsesThatReportItIsBusy) {
     FakeServer server;
     server.prepared = {HttpReply{
         .status = 200, .body = R"({"id":0,"error":{"code":-32005,"message":"slow down"}})"}};

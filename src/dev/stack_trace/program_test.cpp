@@ -96,7 +96,7 @@ TEST_F(ProgramTest, ReadsErrors) {
     EXPECT_FALSE(compilations.find_error(Bytes{1, 2, 3}));
 }
 
-TEST_F(ProgramTest, SaysWhatIsMissing) {
+TEST_F(ProgramTest, ReportsWhatIsMissing) {
     json::value output = make_output();
     const auto detail = [&] { return compilations.add(input, output).error().detail; };
     auto& evm = output.at("contracts").at("a/Safe.sol").at("Safe").at("evm").as_object();

@@ -54,7 +54,7 @@ std::string problem_of(const json::object& response, const Exchange& exchange) {
     return ours.kind() == wanted.kind() ? "" : "has another form";
 }
 
-TEST_F(PublicChain, IsAnsweredAsByOthers) {
+TEST_F(PublicChain, IsServedAsByOthers) {
     HOLDFAST_VECTORS_OR_SKIP(folder, "execution-apis-tests", "rpc-tests");
     ASSERT_NO_FATAL_FAILURE(begin(*folder));
     size_t held = 0;

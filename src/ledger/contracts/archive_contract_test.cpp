@@ -48,7 +48,7 @@ TEST_F(ArchiveContractTest, AQuorumSealsOneRangeAfterTheOther) {
     chain_.expect_sound();
 }
 
-TEST_F(ArchiveContractTest, PiecesArePlacedAnewWhenThereIsAReason) {
+TEST_F(ArchiveContractTest, PiecesArePlacedAgainWhenThereIsAReason) {
     ASSERT_TRUE(call(0, encode_place_pieces()));
     EXPECT_EQ(keepers(1).size(), 5U);
     EXPECT_FALSE(call(0, encode_place_pieces()));

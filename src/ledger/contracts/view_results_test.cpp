@@ -96,7 +96,7 @@ TEST(ViewResults, CandidatesAndWhatIsBehindThem) {
 }
 
 // The node that answered may be dishonest.
-TEST(ViewResults, WhatIsCutOrChangedIsNoAnswer) {
+TEST(ViewResults, WhatIsCutOrChangedIsNoResponse) {
     EpochChain chain(epoch_genesis(chain::Policy::poa));
     ASSERT_TRUE(approve(chain, 1, encode_add_member(make_member(5))));
     const Bytes good = view_output(chain, validators_address(), encode_proposals_call());

@@ -453,7 +453,7 @@ TEST(TakeBack, CodeGoesWithItsBlock) {
     EXPECT_TRUE(restore(Height(1)).empty());
 }
 
-TEST(Verify, FindsWhatSpeaksOfBlocksThatAreGone) {
+TEST(Verify, FindsWhatRefersToBlocksThatAreGone) {
     // With the last of them, one node of the trie has enough keys for a record.
     std::vector<uint64_t> many;
     for (uint64_t i = 1000; many.size() <= chain::few_keys_max; ++i)

@@ -91,7 +91,7 @@ TEST_F(FollowersTest, StandbysOfDelegatesFollow) {
     EXPECT_EQ(following(chain), Ids{2});
 }
 
-TEST_F(FollowersTest, ByAuthorityNobodyDoes) {
+TEST_F(FollowersTest, ByAuthorityNoMemberDoes) {
     EpochChain chain(epoch_genesis(chain::Policy::poa));
     chain.end_epoch();
     EXPECT_EQ(following(chain), Ids{});

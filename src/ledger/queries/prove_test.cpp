@@ -278,7 +278,7 @@ TEST(Prove, ASnapshotLeavesNoGap) {
     EXPECT_FALSE(next.reader().header(Height(4)));
 }
 
-TEST(Prove, TheHistoryGoesOnFromAnySetThatIsTrusted) {
+TEST(Prove, TheHistoryContinuesFromAnySetThatIsTrusted) {
     TestChain chain;
     grow_with_changes(chain);
     const LedgerView reader = chain.reader();

@@ -54,7 +54,7 @@ class RecoveryTest : public ::testing::Test {
     TestChain survivor_{make_genesis(8, members_count)}, late_{make_genesis(8, members_count)};
 };
 
-TEST_F(RecoveryTest, GoesOnFromItsNewestBlock) {
+TEST_F(RecoveryTest, ResumesFromItsNewestBlock) {
     grow(survivor_, 6);
     certify(survivor_, 1, 4);
     const auto next = after(survivor_, {3, 4, 5}, {1, 2, 3});
@@ -117,7 +117,7 @@ TEST_F(RecoveryTest, WhoIsBehindComesToTheSameBlockFirst) {
     late_.expect_sound();
 }
 
-TEST_F(RecoveryTest, GivesUpWhatNobodyCertified) {
+TEST_F(RecoveryTest, GivesUpWhatNoMemberCertified) {
     grow(survivor_, 4);
     grow(late_, 4);
     grow(late_, 7, 2);  // alone, with other blocks
@@ -130,7 +130,7 @@ TEST_F(RecoveryTest, GivesUpWhatNobodyCertified) {
     EXPECT_EQ(late_.ledger().head_block().hash, survivor_.ledger().head_block().hash);
 }
 
-TEST_F(RecoveryTest, NamesBothLedgersWhereBothWentOn) {
+TEST_F(RecoveryTest, NamesBothLedgersWhereBothRecovered) {
     grow(survivor_, 4);
     grow(late_, 6);
     certify(late_, 1, 5);

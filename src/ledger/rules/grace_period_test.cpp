@@ -75,7 +75,7 @@ TEST_P(GracePeriodTest, OnlyANewWordOfTheNodeCounts) {
 }
 
 // Their proposals come too late, but their votes in time: otherwise there would be no blocks.
-TEST_P(GracePeriodTest, ASlowNetworkCostsNobodyASeat) {
+TEST_P(GracePeriodTest, ASlowNetworkCostsNoMemberASeat) {
     ASSERT_TRUE(chain.stake(5, bond_of(5), ether));
     ASSERT_TRUE(arrive(chain, 5));
     chain.end_epoch();

@@ -159,7 +159,7 @@ TEST_F(RulesVoteTest, CountsUpToItsLastBlockOnly) {
     EXPECT_EQ(chain.execute({vote({1, 2})}).next_rules, first_rules);
 }
 
-TEST_F(RulesVoteTest, RulesThatNobodyKnowsStopTheLedgerByName) {
+TEST_F(RulesVoteTest, RulesThatNoMemberKnowsStopTheLedgerByName) {
     chain.execute({vote({1, 2}, 0, {99})});
     const auto opened = Ledger::open(*chain.store, chain.genesis());
     ASSERT_FALSE(opened);
@@ -231,7 +231,7 @@ TEST(RulesVoteByWork, ComesToTheNewestRulesInSteps) {
     EXPECT_EQ(now, chain::newest_rules);
 }
 
-TEST(RulesVoteByWork, AsksByTheTime) {
+TEST(RulesVoteByWork, QueriesByTheTime) {
     for (uint64_t at = 1'700'000'000'000; at < 1'700'000'000'200; ++at) {
         const WallMillis time_ms = signalling_time(at, second_rules);
         EXPECT_GE(time_ms, at);

@@ -105,7 +105,7 @@ TEST_F(SnapshotHistory, LeadsThroughSeveralChanges) {
     EXPECT_EQ(member_changes_after(target.reader(), Height(0), Height(13)).value(), history);
 }
 
-TEST_F(SnapshotHistory, GoesOnFromWhatIsKnown) {
+TEST_F(SnapshotHistory, ResumesFromWhatIsKnown) {
     EXPECT_EQ(early.ledger().head(), Height(5));
     // Changes below its own height are neither requested nor accepted.
     EXPECT_FALSE(take(early));

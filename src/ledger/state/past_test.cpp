@@ -116,7 +116,7 @@ TEST_F(AllStates, AreThoseOfTheBlocksThatStayed) {
     expect_all_from(Height(0));
 }
 
-TEST_F(AllStates, BeginWithWhatIsStillKnownAndGoWhenNobodyWantsThem) {
+TEST_F(AllStates, BeginWithWhatIsStillKnownAndGoWhenNoClientWantsThem) {
     grow(history_blocks + 30);
     EXPECT_EQ(kept_by_key(), 0U);
     chain.ledger().keep_past(true);
@@ -129,7 +129,7 @@ TEST_F(AllStates, BeginWithWhatIsStillKnownAndGoWhenNobodyWantsThem) {
     EXPECT_EQ(kept_by_key(), 0U);
 }
 
-TEST_F(AllStates, BeginAnewWithASnapshot) {
+TEST_F(AllStates, BeginAgainWithASnapshot) {
     TestChain behind;
     behind.ledger().keep_past(true);
     grow(20);

@@ -71,7 +71,7 @@ std::vector<std::string> problems_with(TestChain& chain, env::Batch hashes) {
     return verify(chain.reader(), chain.genesis(), {}).problems;
 }
 
-TEST(Verify, TellsHashesApartThatAreAllThereButStandForEachOther) {
+TEST(Verify, DistinguishesHashesThatAreAllThereButStandForEachOther) {
     using Problems = std::vector<std::string>;
     TestChain chain;
     const auto first = transfer(0), second = transfer(1), third = transfer(2);

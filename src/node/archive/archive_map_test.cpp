@@ -11,7 +11,7 @@ std::vector<NodeId> keepers_after(const ledger::testing::ArchiveChain& chain, Ar
     return map.ranges().at(0).keepers;
 }
 
-TEST(ArchiveMapTest, WhatIsToldAgainMovesNoPiece) {
+TEST(ArchiveMapTest, WhatIsReportedAgainMovesNoPiece) {
     ledger::testing::ArchiveChain chain;
     const archive::Manifest manifest{.number = 0,
                                      .from = Height(1),

@@ -158,7 +158,7 @@ TEST_F(ArchivedBlocks, AreRequestedOnlyFromConnectedFollowers) {
     EXPECT_GT(requests, 0U);
 }
 
-TEST_F(ArchivedBlocks, ADamagedPieceIsFoundAndMadeAnew) {
+TEST_F(ArchivedBlocks, ADamagedPieceIsFoundAndRebuilt) {
     Random random(1);
     ASSERT_TRUE(machine(2).pieces.damage_one(random));
     pass(30s);
@@ -181,7 +181,7 @@ TEST_F(ArchivedBlocks, UnreadablePiecesStayButDoNotCount) {
     }
 }
 
-TEST_F(ArchivedBlocks, WhoClaimsAPieceIsAskedForIt) {
+TEST_F(ArchivedBlocks, APieceIsRequestedFromTheNodeThatClaimsIt) {
     pass(60s);
     for (uint64_t id = 1; id <= 5; ++id) EXPECT_EQ(archive(id).suspected, 0U) << id;
     uint64_t suspected = 0;
@@ -203,7 +203,7 @@ TEST_F(ArchivedBlocks, WhoClaimsAPieceIsAskedForIt) {
     for (uint64_t id = 1; id <= 5; ++id) EXPECT_EQ(archive(id).suspected, 0U) << "it can after all";
 }
 
-TEST_F(ArchivedBlocks, NobodyIsTrustedWithAPiece) {
+TEST_F(ArchivedBlocks, NoPeerIsTrustedWithAPiece) {
     tamper_ = [](Wire::Item& item) {
         auto message = decode_message(*item.bytes);
         auto* reply = message ? std::get_if<PieceReply>(&*message) : nullptr;
@@ -252,7 +252,7 @@ TEST_F(ArchivedBlocks, WhoIsAwayForLongIsReplaced) {
 }
 
 // Such a placement has no keepers, which is no reason to delete the pieces that are there.
-TEST_F(ArchivedBlocks, StayWhenNoMemberHasRoom) {
+TEST_F(ArchivedBlocks, StayWhenNoMemberHasCapacity) {
     for (uint64_t id = 1; id <= 5; ++id) declare_capacity(id, 0);
     execute(40);
     pass(60s);
@@ -273,7 +273,7 @@ TEST_F(ArchivedBlocks, StayWhenNoMemberHasRoom) {
         EXPECT_EQ(archive(id).lacking + archive(id).at_risk + archive(id).out_of_reach, 0U) << id;
 }
 
-TEST_F(ArchivedBlocks, CountAsReadableWhereOthersHaveThemAndNobodyHasRoom) {
+TEST_F(ArchivedBlocks, CountAsReadableWhereOthersHaveThemAndNoMemberHasCapacity) {
     for (uint64_t id = 1; id <= 5; ++id) declare_capacity(id, 0);
     execute(40);
     pass(60s);
@@ -289,7 +289,7 @@ TEST_F(ArchivedBlocks, CountAsReadableWhereOthersHaveThemAndNobodyHasRoom) {
     EXPECT_GT(archive(3).out_of_reach, 0U);
 }
 
-TEST_F(ArchivedBlocks, StayWhileTheOnlyMemberWithRoomIsAway) {
+TEST_F(ArchivedBlocks, StayWhileTheOnlyMemberWithCapacityIsAway) {
     for (uint64_t id = 2; id <= 5; ++id) declare_capacity(id, 0);
     pass(60s);
     cut_.insert(1);
@@ -317,7 +317,7 @@ TEST_F(ArchiveNodeTest, WhoForgetsBlocksWritesItsPiecesFirst) {
     EXPECT_EQ(fetched(2, 5).value(), old);
 }
 
-TEST_F(ArchiveNodeTest, WhoHasNoRoomForItsPiecesForgetsNoBlocks) {
+TEST_F(ArchiveNodeTest, ANodeWithNoCapacityForItsPiecesForgetsNoBlocks) {
     begin(4, 0);
     machine(2).crash();
     machine(2).pieces.is_full = true;
@@ -358,7 +358,7 @@ TEST_F(ArchiveNodeTest, NamesOfPiecesThatNoNodeHasAreComputedFromTheBlocks) {
 }
 
 // It was away until the others had replaced it as a keeper, and let go of the blocks that it lacks.
-TEST_F(ArchivedBlocks, StayUntilThereIsRoomForTheirPieces) {
+TEST_F(ArchivedBlocks, StayUntilThereIsCapacityForTheirPieces) {
     cut_.insert(3);
     execute(60);
     pass(180s);

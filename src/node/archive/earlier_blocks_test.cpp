@@ -85,7 +85,7 @@ TEST_F(BeganWithASnapshot, PassesItOnThoughItHasAllBlocks) {
     EXPECT_EQ(machine(3).status().head, machine(4).status().head);
 }
 
-TEST_F(BeganWithASnapshot, TrustsNobodyWithABlock) {
+TEST_F(BeganWithASnapshot, TrustsNoPeerWithABlock) {
     begin();
     const Height before = lowest_at(4);
     const auto lie = [](const Wire::Item& /*item*/, EarlierReply& it) {
@@ -105,7 +105,7 @@ TEST_F(BeganWithASnapshot, TrustsNobodyWithABlock) {
     EXPECT_TRUE(ledger::verify(reader_of(4), genesis_, {}).problems.empty());
 }
 
-TEST_F(BeganWithASnapshot, AsksOthersThanThoseWhoSayNothing) {
+TEST_F(BeganWithASnapshot, QueriesOthersThanThoseThatSendNothing) {
     begin();
     // As a program does that knows no such question.
     on_the_way<EarlierRequest>([](const Wire::Item& item, EarlierRequest& it) {
@@ -116,7 +116,7 @@ TEST_F(BeganWithASnapshot, AsksOthersThanThoseWhoSayNothing) {
     EXPECT_EQ(lowest_at(4), Height{});
 }
 
-TEST_F(BeganWithASnapshot, DoesNotAskOnAndOnForWhatNobodyHas) {
+TEST_F(BeganWithASnapshot, DoesNotKeepRequestingWhatNoPeerHas) {
     begin();
     const Height before = lowest_at(4);
     on_the_way<EarlierRequest>([](const Wire::Item& /*item*/, EarlierRequest& /*it*/) {});
@@ -144,7 +144,7 @@ TEST_F(BeganWithASnapshot, GetsALargeBlockInParts) {
 }
 
 /// Five nodes of which three have lost everything, and came back by a snapshot.
-TEST_F(NodeTest, SealingGoesOnThoughMostBeganWithASnapshot) {
+TEST_F(NodeTest, SealingContinuesThoughMostBeganWithASnapshot) {
     make(5, [](chain::Genesis& genesis) {
         genesis.rules = chain::newest_rules;
         genesis.parameters.archive_range_bytes = 20'000;

@@ -79,7 +79,7 @@ TEST_F(UncertifiedPeersTest, TheBlockOfARecoveryVouchesAcrossEpochs) {
     EXPECT_EQ(examined_upto_11().hashes.size(), 1U);
 }
 
-TEST_F(UncertifiedPeersTest, AFlawIsNamed) {
+TEST_F(UncertifiedPeersTest, AProblemIsNamed) {
     certify(3, {1, 2});
     EXPECT_EQ(examined().error, "it sent a certificate that does not hold");
     blocks_[3].certificate.reset();

@@ -53,7 +53,7 @@ TEST_F(FaultReportsNodeTest, WhoeverStartsTakesTheLedgersWordForIt) {
     EXPECT_TRUE(machine(2).engine->silent.empty()) << "anything that it says gives it back";
 }
 
-TEST_F(FaultReportsNodeTest, UnderOlderRulesNobodyBothersTheLedger) {
+TEST_F(FaultReportsNodeTest, UnderOlderRulesNoNodeBothersTheLedger) {
     begin(3);
     cut_.insert(3);
     pass(60s);

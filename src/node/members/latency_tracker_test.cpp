@@ -95,7 +95,7 @@ TEST_F(DistancesTest, APauseIsNoDistance) {
     EXPECT_TRUE(tuned_.empty());
 }
 
-TEST_F(DistancesTest, AnswersThatAreTooLateOrToAnotherQuestionDoNotCount) {
+TEST_F(DistancesTest, RepliesThatAreTooLateOrToAnotherRequestDoNotCount) {
     round_trips_ = {{2, 2100ms}, {3, 2100ms}, {4, 2100ms}, {5, 2100ms}};
     run(15s);
     round_trips_ = {{2, 400ms}, {3, 400ms}, {4, 400ms}, {5, 400ms}};

@@ -56,7 +56,7 @@ TEST_F(ReadinessTest, NamesTheProblemThatItsTextDescribes) {
     EXPECT_EQ(machine(2).status().uptime - first.uptime, 5s);
 }
 
-TEST_F(ReadinessTest, WithoutAQuorumItSaysSoAndWhoIsMissing) {
+TEST_F(ReadinessTest, WithoutAQuorumItReportsThatAndWhoIsMissing) {
     begin(4);
     EXPECT_TRUE(machine(2).status().is_ready) << machine(2).status().problem;
     EXPECT_EQ(machine(2).status().members_in_touch, 4U);
@@ -151,7 +151,7 @@ TEST_F(ReadinessTest, ALedgerThatStandsStillIsNoticedWhateverTheReason) {
 }
 
 // As when processes hang, or a cable is cut and no TCP connection has noticed it yet.
-TEST_F(ReadinessTest, WhoIsNotHeardIsNotInTouchThoughTheLinkStands) {
+TEST_F(ReadinessTest, APeerThatIsSilentIsNotInTouchThoughTheLinkStands) {
     begin(3);
     cut_ = {1, 3};
     pass(4s);
@@ -162,7 +162,7 @@ TEST_F(ReadinessTest, WhoIsNotHeardIsNotInTouchThoughTheLinkStands) {
 }
 
 // With Raft, no member refuses a leader's time. So the leader uses the others' clocks.
-TEST_F(ReadinessTest, AClockThatIsOffIsToldAndCorrected) {
+TEST_F(ReadinessTest, AClockThatIsOffIsReportedAndCorrected) {
     constexpr WallMillis hour = 3'600'000;
     make(4);
     tamper_ = [](Wire::Item& item) {
@@ -201,7 +201,7 @@ TEST_F(ReadinessTest, WhatIsReadLateMakesNoClockWrong) {
     for (const uint64_t id : {1U, 2U, 3U}) EXPECT_EQ(machine(id).status().clock_ahead_ms, 0) << id;
 }
 
-TEST_F(ReadinessTest, WhoIsConnectedAndSaysNothingIsMissing) {
+TEST_F(ReadinessTest, APeerThatIsConnectedAndSendsNothingIsMissing) {
     begin(4);
     mute_ = {3};
     pass(20s);
@@ -226,7 +226,7 @@ TEST_F(ReadinessTest, ARemovedNodeMustRunUntilItsRemovalIsCertified) {
     EXPECT_TRUE(machine(3).status().problem.ends_with("stop this node"));
 }
 
-TEST_F(ReadinessTest, WhoWasRemovedSaysByWhichBlockAlsoAfterARestart) {
+TEST_F(ReadinessTest, ARemovedMemberReportsByWhichBlockAlsoAfterARestart) {
     begin(3);
     const Bytes call = ledger::encode_remove_member(NodeId(3));
     const Address contract = ledger::validators_address();
@@ -247,7 +247,7 @@ TEST_F(ReadinessTest, WhoWasRemovedSaysByWhichBlockAlsoAfterARestart) {
     EXPECT_TRUE(machine(1).status().is_ready);
 }
 
-TEST_F(ReadinessTest, WhoIsNotInYetSaysSo) {
+TEST_F(ReadinessTest, ANodeThatIsNotInYetReportsIt) {
     make(2);
     machines_.push_back(std::make_unique<Machine>(genesis_, 3, wire_, clock_));
     start_all();
@@ -258,7 +258,7 @@ TEST_F(ReadinessTest, WhoIsNotInYetSaysSo) {
         << machine(3).status().problem;
 }
 
-TEST_F(ReadinessTest, WhoComesOutOfABackupSaysWhatToDo) {
+TEST_F(ReadinessTest, ANodeOutOfABackupReportsWhatToDo) {
     make(3);
     machine(3).restore = reader_engine();
     start_all();
@@ -286,7 +286,7 @@ TEST_F(ReadinessTest, WhoIsFarBehindIsSyncingWhoeverBringsTheBlocks) {
     EXPECT_TRUE(status.problem.starts_with("catching up: 8")) << status.problem;
 }
 
-TEST_F(ReadinessTest, OneLiarMakesNobodyLookBehind) {
+TEST_F(ReadinessTest, OneByzantineNodeMakesNoOtherLookBehind) {
     begin(4, [](chain::Genesis& genesis) { genesis.engine = chain::EngineKind::bft; });
     machine(3).node->on_message(NodeId(2), claim(90'000));
     EXPECT_TRUE(machine(3).status().is_ready) << machine(3).status().problem;
@@ -361,7 +361,7 @@ TEST_F(ReadinessTest, WhoIsBackAtOnceWasNeverAway) {
     EXPECT_TRUE(lines_.empty()) << lines_.front().second;
 }
 
-TEST_F(ReadinessTest, TheLogSaysWhenAQuorumIsLostAndBack) {
+TEST_F(ReadinessTest, TheLogReportsWhenAQuorumIsLostAndBack) {
     begin(3);
     lines_.clear();
     cut_ = {1, 3};

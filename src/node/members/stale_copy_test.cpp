@@ -73,7 +73,7 @@ TEST_F(OldCopiesTest, ManyBootsCauseFewWritesAndTheLastIsKept) {
     EXPECT_EQ(response_to(boot(101, 1, 1)).value().boot, 100U);
 }
 
-TEST_F(OldCopiesTest, WhoIsAloneGoesOnFromItsStore) {
+TEST_F(OldCopiesTest, ANodeThatIsAloneResumesFromItsStore) {
     make(1);
     put_back_the_journal();
     EXPECT_EQ(machine(1).device.quarantined_files(), 0U);
@@ -120,7 +120,7 @@ TEST_F(OldCopiesTest, TheOthersKnowWhereTheStoreIsAsOldAsTheJournal) {
     EXPECT_EQ(machine(2).status().head, machine(1).status().head) << "it speaks as another";
 }
 
-TEST_F(OldCopiesTest, TheJournalIsSpokenOfBeforeTheFirstWordAndBeforeTheFirstPromise) {
+TEST_F(OldCopiesTest, TheJournalIsAnnouncedBeforeTheFirstMessageAndBeforeTheFirstPromise) {
     make(2);
     const Buffer content = make_buffer({1});
     machine(1).restore = [&](const RestoreArguments& arguments) {
@@ -181,7 +181,7 @@ TEST_F(OldCopiesTest, AFounderAcceptsAPeersEngineOnlyIfThatPeerKnowsNoEarlierJou
     EXPECT_TRUE(machine(1).is_to_start_again);
 }
 
-TEST_F(OldCopiesTest, WhatWasHeardOutlivesTheProcess) {
+TEST_F(OldCopiesTest, WhatWasReceivedOutlivesTheProcess) {
     make(3);
     start_all();
     cut_ = {1};
@@ -248,7 +248,7 @@ TEST_F(OldCopiesTest, ALifeThatIsInUseIsBelievedAgain) {
 }
 
 // The first notice of a new journal knows nothing of node 2 yet, and a late one looks the same.
-TEST_F(OldCopiesTest, AJournalIsReplacedOnceTheNewOneHasHeardOfThisNode) {
+TEST_F(OldCopiesTest, AJournalIsReplacedOnceTheNewOneKnowsOfThisNode) {
     make(3);
     start_all();
     EXPECT_TRUE(response_to(boot(1, 0, 10)));

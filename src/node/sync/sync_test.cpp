@@ -251,7 +251,7 @@ TEST_F(InsistentSource, IsLeftThoughItBeginsAgainAfterEachBadOffer) {
 
 // If the members have changed meanwhile, the present ones send nothing to a node that lost its seat
 // long ago. And all others that it knows may be of no use.
-TEST_F(SyncTest, AlsoAsksWhoSaysNothingByItself) {
+TEST_F(SyncTest, AlsoQueriesAPeerThatSendsNothingByItself) {
     make(5);
     start_all();
     run_until_idle();

@@ -32,7 +32,7 @@ TEST(GroupClient, members_find_the_same_order) {
     EXPECT_GE(group[1].blocks().back().time_ms, 1'000'000'000);
 }
 
-TEST(GroupClient, one_of_two_goes_on_alone) {
+TEST(GroupClient, one_of_two_continues_alone) {
     TestGroup group{1, 2};
     group.run(3);
     for (int i = 0; i < 5; ++i) {
@@ -232,7 +232,7 @@ TEST(GroupClient, reads_include_what_was_acknowledged) {
     EXPECT_EQ(group[2].reads.at(7), Height(1));
 }
 
-TEST(GroupClient, says_when_the_shared_ledger_is_out_of_reach) {
+TEST(GroupClient, reports_when_the_shared_ledger_is_out_of_reach) {
     TestGroup group{1, 2};
     group.run(3);
     EXPECT_EQ(group[1].status().leader, NodeId(1));
@@ -246,7 +246,7 @@ TEST(GroupClient, says_when_the_shared_ledger_is_out_of_reach) {
     EXPECT_EQ(group[1].status().leader, NodeId(1));
 }
 
-TEST(GroupClient, says_when_its_posts_are_refused) {
+TEST(GroupClient, reports_when_its_posts_are_refused) {
     TestGroup group{1, 2};
     group.run(3);
     group[1].host.refuses = true;
@@ -302,7 +302,7 @@ TEST(GroupClient, splits_words_that_exceed_the_whole_quota) {
     EXPECT_EQ(group[1].host.refusals, 1);
 }
 
-TEST(GroupClient, a_search_without_an_answer_skips_nothing) {
+TEST(GroupClient, a_search_without_a_response_skips_nothing) {
     TestGroup group{1, 2};
     group.run(3);
     group[2].submit("a");

@@ -86,7 +86,7 @@ TEST(Campaign, StopsAtTheFirstViolationWhateverTheNumberOfChildren) {
     }
 }
 
-TEST(Campaign, KeepsGoingIfAsked) {
+TEST(Campaign, ContinuesOnRequest) {
     const auto result = campaign(2, {.seeds = 40, .keep_going = true}, 5);
     ASSERT_TRUE(result);
     EXPECT_EQ(result->violated.size(), 4U);
@@ -113,7 +113,7 @@ TEST(Campaign, APlanThatCannotBeDrawnIsAnError) {
     EXPECT_EQ(result.error().code, errc::unknown_profile);
 }
 
-TEST(Campaign, TheTableSaysWhatWasNeverReached) {
+TEST(Campaign, TheTableShowsWhatWasNeverReached) {
     Tally tally;
     tally.add({.simulated = 3600s, .events = 1'234'567});
     tally.coverage = {{"common", 1}};

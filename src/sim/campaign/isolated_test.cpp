@@ -92,7 +92,7 @@ TEST(Isolated, OneChildRunsManyPlans) {
     EXPECT_EQ(pool.forked(), 1U);
 }
 
-TEST(Isolated, ACheckIsAnOutcomeWithWhatWasKnownAndAnotherChildGoesOn) {
+TEST(Isolated, ACheckIsAnOutcomeWithWhatWasKnownAndAnotherChildContinues) {
     Pool pool({.run = misbehave});
     const Finished finished = pool.run_one(request(100, true));
     EXPECT_EQ(finished.outcome.verdict, Verdict::crash);

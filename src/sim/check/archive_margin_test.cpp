@@ -232,7 +232,7 @@ TEST_F(ArchiveMarginTest, SeesWhatIsLostThoughTheLedgersThatAreLeftDoNotKnowOfIt
     EXPECT_NE(lost({}), "");
 }
 
-TEST_F(ArchiveMarginTest, SeesAPieceThatIsNotWhatItsNameSays) {
+TEST_F(ArchiveMarginTest, SeesAPieceThatIsNotWhatItsNamePromises) {
     checker_->on_piece_written(NodeId(1), cut_.manifest.pieces[0], cut_.pieces[1]);
     EXPECT_EQ(findings(), 1U);
 }

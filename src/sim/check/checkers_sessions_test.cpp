@@ -54,7 +54,7 @@ TEST_F(CertificateChecker, SeesTooFew) {
     flags("certificate");
 }
 
-TEST_F(CertificateChecker, SeesOneVoiceTwice) {
+TEST_F(CertificateChecker, SeesOneVoteTwice) {
     keeps(one, by({one, one}));
     flags("certificate");
 }
@@ -70,7 +70,7 @@ TEST_F(CertificateChecker, SeesTheWrongSet) {
     flags("certificate");
 }
 
-TEST_F(CertificateChecker, SeesAForgedVoice) {
+TEST_F(CertificateChecker, SeesAForgedVote) {
     chain::Certificate forged = by({one, two});
     forged.signatures[1].second = forged.signatures[0].second;
     sends(node::Certificates{{forged}});
@@ -170,7 +170,7 @@ TEST_F(SessionChecker, SeesAnotherOrder) {
     flags("session");
 }
 
-TEST_F(SessionChecker, SeesWhatNobodySaid) {
+TEST_F(SessionChecker, SeesWhatNoNodeSent) {
     send_message("a");
     receive("b");
     flags("session");
@@ -186,7 +186,7 @@ TEST_F(SessionChecker, LetsANewProcessMissWhatItsForerunnerWasSent) {
     holds();
 }
 
-TEST_F(SessionChecker, SeesANewProcessHearWhatItsForerunnerHeard) {
+TEST_F(SessionChecker, SeesANewProcessReceiveWhatItsForerunnerReceived) {
     send_message("a");
     send_message("b");
     receive("a");
@@ -197,7 +197,7 @@ TEST_F(SessionChecker, SeesANewProcessHearWhatItsForerunnerHeard) {
     flags("session");
 }
 
-TEST_F(SessionChecker, LetsWhatWasUnacknowledgedComeAgainToWhoBeganAnew) {
+TEST_F(SessionChecker, LetsWhatWasUnacknowledgedComeAgainToAPeerThatRestarted) {
     send_message("a");
     receive("a");
     begins(two, one);
@@ -206,7 +206,7 @@ TEST_F(SessionChecker, LetsWhatWasUnacknowledgedComeAgainToWhoBeganAnew) {
     holds();
 }
 
-TEST_F(SessionChecker, TellsALateConnectionFromTheNextSession) {
+TEST_F(SessionChecker, DistinguishesALateConnectionFromTheNextSession) {
     send_message("a");
     send_message("b");
     receive("a");

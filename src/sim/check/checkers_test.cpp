@@ -19,7 +19,7 @@ class Checkers : public testing::CheckerTest {
     }
 };
 
-TEST_F(Checkers, SayNothingOfAGoodHistory) {
+TEST_F(Checkers, ReportNothingOfAGoodHistory) {
     holds();
     // Node 2 restarts with its journal; node 3 catches up; a client gets its answer, and reads.
     h.notify([](Checker& it) { it.on_end(two, CrashCause::killed); });
@@ -78,7 +78,7 @@ TEST_F(Checkers, IntegritySeesASecondExecution) {
     flags("integrity");
 }
 
-TEST_F(Checkers, ValiditySeesWhatNobodyMade) {
+TEST_F(Checkers, ValiditySeesWhatNoClientMade) {
     h.block(one, h.execute(one, {transfer(0, 1, 0)}));
     flags("validity");
 }

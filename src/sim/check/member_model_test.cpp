@@ -223,7 +223,7 @@ TEST_P(MemberModelTest, AnotherOutcomeIsNoticed) {
 }
 
 // This takes a stolen key: the statements are signed, but the node is not a dishonest one.
-TEST_P(MemberModelTest, SomebodyHonestIsPunished) {
+TEST_P(MemberModelTest, AnHonestMemberIsPunished) {
     EXPECT_THAT(
         notify(execute({sign(reporter_number(NodeId(1)), accusation(lie(NodeId(4), 0, 1)))})),
         ::testing::IsEmpty());

@@ -50,7 +50,7 @@ TEST_P(Governance, BreaksNoRuleDespiteReplaysAndLies) {
 }
 INSTANTIATE_TEST_SUITE_P(Seeds, Governance, ::testing::Values(13U, 17U, 21U));
 
-TEST(Answers, CountAgainAfterAPrivateLedgerHasLostTheirBlock) {
+TEST(Responses, CountAgainAfterAPrivateLedgerHasLostTheirBlock) {
     expect_no_violation_in(24, {"recovery", "answer lost with its block", "answer changed"});
 }
 

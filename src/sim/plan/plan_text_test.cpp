@@ -183,7 +183,7 @@ TEST(PlanText, IsPleasantToRead) {
         "12.300001s clock-step 1 by -30000ms\n");
 }
 
-TEST(PlanText, SaysWhoDoesWhatToWhichStake) {
+TEST(PlanText, ReportsWhoDoesWhatToWhichStake) {
     const std::string_view lines =
         "1.000s stake 3 amount 1500 at 1\n"
         "2.000s move 3 to 4 by 2 amount 500 at 1\n"
@@ -243,7 +243,7 @@ TEST(PlanText, IsTheSameHoweverItsLinesEnd) {
     }
 }
 
-TEST(PlanText, AFileThatSaysNothingIsNoPlan) {
+TEST(PlanText, AFileWithoutContentIsNoPlan) {
     for (const std::string_view text : {"", "\n\n", "# nodes 5", "\xef\xbb\xbf"}) {
         const auto plan = parse_plan(text);
         ASSERT_FALSE(plan) << text;
@@ -305,7 +305,7 @@ TEST(PlanText, NamesLineAndWordOfWhatIsWrong) {
     }
 }
 
-TEST(PlanText, SaysEachFaultInASentence) {
+TEST(PlanText, DescribesEachFaultInASentence) {
     EXPECT_EQ(describe(Fault{.at = us(12'300'000),
                              .kind = FaultKind::power,
                              .duration = us(400'000),

@@ -32,7 +32,7 @@ TEST(Record, ChangesNoRun) {
     }
 }
 
-TEST(Record, EndsAtItsLimitAndSaysSo) {
+TEST(Record, EndsAtItsLimitAndReportsIt) {
     constexpr size_t events_max = 20;
     std::string json;
     const Runner run = recording(

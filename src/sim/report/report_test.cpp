@@ -80,7 +80,7 @@ bool has(std::string_view page, std::string_view text) {
     return page.find(text) != std::string_view::npos;
 }
 
-TEST(Report, SaysWhatMustBeSaid) {
+TEST(Report, ReportsWhatMustBeReported) {
     const std::string page = html(sample());
     for (const std::string_view text :
          {"A rule was broken: agreement", "height 7 has &#60;a&#62; &#38; &#34;b&#34;",

@@ -58,7 +58,7 @@ TEST(Ambushes, EachFaultWaitsForTheOneBefore) {
     EXPECT_EQ(ends, (std::vector<std::string>{"lost power", "killed", ""}));
 }
 
-TEST(Ambushes, PlansWaitOnlyForMarksThatExist) {
+TEST(Ambushes, PlansWaitOnlyForCoveragePointsThatExist) {
     const std::vector<std::string> known = CoveragePoint::all();
     std::set<std::string> awaited;
     for (uint64_t seed = 1; seed <= 200; ++seed) {
@@ -92,7 +92,7 @@ TEST(Habits, AnOperatorOfSeveralMembersHasOneVote) {
     expect_coverage(scenario, {"sim.lone_vote"});
 }
 
-TEST(Habits, PatientClientsLoseNothingWithABlock) {
+TEST(Habits, ClientsThatWaitLoseNothingWithABlock) {
     expect_coverage(
         "engine pow\nnodes 4\nrules 7\nblock-interval 200ms\nfinal-depth 30\n"
         "patient-percent 100\nslate-percent 50\nlasts 4s\n1s split off 1,2 for 2s\n",

@@ -11,7 +11,7 @@ namespace {
 
 class LostQuorum : public ::testing::TestWithParam<std::string> {};
 
-TEST_P(LostQuorum, TheLedgerGoesOn) {
+TEST_P(LostQuorum, TheLedgerKeepsWorking) {
     const char* wanted = std::getenv("HOLDFAST_DRILL_SEEDS");
     const uint64_t seeds = wanted == nullptr ? 12 : std::stoull(wanted);
     uint64_t tail = 0, diverged = 0, broken = 0, across_epochs = 0;

@@ -153,7 +153,7 @@ Seen selfish(uint64_t percent, uint64_t runs) {
 
 // Blocks at each depth are rolled back no more often than attacks on them would succeed. The chain
 // grows, and the others get their share of it.
-TEST(Mining, ASelfishMinerTakesBackNoMoreThanTheFormulasSay) {
+TEST(Mining, ASelfishMinerTakesBackNoMoreThanTheFormulasPredict) {
     for (const uint64_t percent : {uint64_t{10}, uint64_t{30}, uint64_t{45}}) {
         const double share = static_cast<double>(percent) / 100;
         // With almost half of the power, its leads last long, and one run has only few.

@@ -116,7 +116,7 @@ TEST(PlanDraw, ReachesWhatIsRare) {
     EXPECT_GT(greeted, seeds / 10);
 }
 
-TEST(PlanDraw, TroubleFindsTheLeaderAndTheBusy) {
+TEST(PlanDraw, FaultsFindTheLeaderAndTheBusy) {
     uint64_t leaders = 0, crowded = 0, dark = 0, upheavals = 0;
     for (uint64_t seed = 1; seed <= seeds; ++seed) {
         Plan plan = drawn(seed);
@@ -143,7 +143,7 @@ TEST(PlanDraw, TroubleFindsTheLeaderAndTheBusy) {
     EXPECT_GT(upheavals, seeds / 4);
 }
 
-TEST(PlanDraw, EachPolicyHasItsStakesAndItsLiars) {
+TEST(PlanDraw, EachPolicyHasItsStakesAndItsByzantineMembers) {
     std::map<std::string, uint64_t> policies, kinds;
     uint64_t unequal = 0, standbys = 0, strict = 0;
     for (uint64_t seed = 1; seed <= seeds; ++seed) {
@@ -249,7 +249,7 @@ TEST(World, AFaultFindsWhoeverLeads) {
     }
 }
 
-TEST(World, AHealedNodeLivesOn) {
+TEST(World, AHealedNodeKeepsRunning) {
     Plan plan;
     plan.duration = 2s;
     plan.faults = {{.at = 1s, .kind = FaultKind::kill, .duration = 9s, .node = NodeId(2)},

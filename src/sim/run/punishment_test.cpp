@@ -51,7 +51,7 @@ class Court final : public Checker {
 
 class Punishment : public ::testing::TestWithParam<std::string_view> {};
 
-TEST_P(Punishment, ALiarLosesItsSeat) {
+TEST_P(Punishment, AByzantineMemberLosesItsSeat) {
     Plan plan{.engine = "bft", .seed = 4, .nodes = 4, .duration = 20s};
     plan.policy = GetParam();
     plan.byzantine = 0b0100;

@@ -105,7 +105,7 @@ TEST_F(HttpClients, a_page_that_may_call_may_read_why_it_is_refused) {
     expect(503, request("GET /health", ""));
 }
 
-TEST_F(HttpClients, http_1_0_is_told_that_the_connection_stays) {
+TEST_F(HttpClients, http_1_0_is_informed_that_the_connection_stays) {
     Socket old(server->port());
     for (int i = 0; i < 2; ++i) {
         old.send("GET /health HTTP/1.0\r\nConnection: keep-alive\r\n\r\n");
@@ -191,7 +191,7 @@ TEST_F(HttpClients, who_waits_for_leave_is_refused_before_the_body) {
               200);
 }
 
-TEST_F(HttpClients, one_connection_too_many_is_told_so) {
+TEST_F(HttpClients, one_connection_too_many_gets_an_error) {
     start({.connections_max = 1});
     EXPECT_EQ(post(version_call).status, 200);
     Socket second(server->port());
@@ -211,7 +211,7 @@ TEST_F(HttpClients, one_connection_too_many_is_told_so) {
     EXPECT_EQ(operators.request("POST", "/", version_call).status, 200) << "they always get in";
 }
 
-TEST_F(HttpClients, monitors_ask_by_any_name) {
+TEST_F(HttpClients, monitors_call_by_any_name) {
     for (const std::string_view path : {"/health", "/live", "/metrics", "/health?verbose"})
         EXPECT_EQ(
             response_to(fmt::format("GET {} HTTP/1.1\r\nHost: node1:8545\r\n\r\n", path)).status,
@@ -243,7 +243,7 @@ struct LateBackend : TestBackend {
     std::promise<std::function<void(node::NodeStatus)>> held;
 };
 
-TEST_F(HttpClients, an_answer_that_comes_too_late_is_not_taken_for_that_to_the_next_request) {
+TEST_F(HttpClients, a_response_that_comes_too_late_is_not_taken_for_that_to_the_next_request) {
     LateBackend late;
     const auto own =
         Server::start({.listen = "127.0.0.1:0", .request_timeout_ms = 1}, late, {}).value();
@@ -271,7 +271,7 @@ TEST(AccessLists, entries_are_matched_as_people_write_them) {
     EXPECT_TRUE(origin_allowed("https://app.example", "app.example:443", {}));
 }
 
-TEST(AccessLists, entries_that_match_nothing_are_told_at_the_start) {
+TEST(AccessLists, entries_that_match_nothing_are_reported_at_the_start) {
     EXPECT_EQ(unmatchable_entries({"localhost", "127.0.0.1", "::1", "[::1]:80", "*", "node1:80"},
                                   {"https://a.example/", "*", "null", "chrome-extension://abc"}),
               std::vector<std::string>{});

@@ -98,7 +98,7 @@ TEST_F(Http, a_truncated_request_ends_quietly) {
     EXPECT_EQ(backend.submitted, 0);
 }
 
-TEST_F(Http, pipelined_requests_are_answered_in_order) {
+TEST_F(Http, pipelined_requests_are_served_in_order) {
     std::string requests;
     for (int i = 0; i < 50; ++i) {
         const std::string body =
@@ -128,7 +128,7 @@ TEST_F(Http, close_and_http_1_0_are_honoured) {
     EXPECT_TRUE(old.ended());
 }
 
-TEST_F(Http, leave_is_given_to_clients_that_ask_for_it) {
+TEST_F(Http, leave_is_given_to_clients_that_request_it) {
     http->send(
         fmt::format("POST / HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\n"
                     "Content-Length: {}\r\n\r\n",
@@ -138,7 +138,7 @@ TEST_F(Http, leave_is_given_to_clients_that_ask_for_it) {
     EXPECT_EQ(http->read_response().status, 200);
 }
 
-TEST_F(Http, stopping_ends_everything_even_with_requests_unanswered) {
+TEST_F(Http, stopping_ends_everything_even_with_requests_pending) {
     backend.mute = true;
     http->send(fmt::format("GET /health HTTP/1.1\r\nHost: localhost\r\n\r\n"));
     Socket rpc_socket(server->port());
@@ -154,7 +154,7 @@ TEST_F(Http, stopping_ends_everything_even_with_requests_unanswered) {
     server.reset();
 }
 
-TEST_F(Http, a_port_in_use_is_said) {
+TEST_F(Http, a_port_in_use_is_reported) {
     const auto second =
         Server::start({.listen = fmt::format("127.0.0.1:{}", server->port())}, backend, {});
     ASSERT_FALSE(second.has_value());

@@ -55,7 +55,7 @@ TEST_F(SeveralLoops, limits_hold_for_all_together) {
         EXPECT_EQ(Socket(server->port()).request("GET", "/").status, 503);
 }
 
-TEST_F(SeveralLoops, all_hear_of_a_pending_transaction) {
+TEST_F(SeveralLoops, all_learn_of_a_pending_transaction) {
     const std::string filter = id_in(rpc("eth_newPendingTransactionFilter"));
     for (WebSocket& client : clients) client.rpc("eth_subscribe", R"(["newPendingTransactions"])");
     EXPECT_TRUE(has_metric("rpc_subscriptions 3"));

@@ -107,7 +107,7 @@ class ReadAccess : public ServerTest {
     std::optional<PopulatedLedger> populated;
 };
 
-TEST_F(ReadAccess, TellReadersOnly) {
+TEST_F(ReadAccess, InformReadersOnly) {
     for (const GuardedCall& entry : guarded_calls) {
         const std::string to_reader = send_request(*reader, entry.name, entry.params);
         EXPECT_TRUE(reveals(to_reader, fill(entry.reader_marker)))
@@ -119,7 +119,7 @@ TEST_F(ReadAccess, TellReadersOnly) {
     }
 }
 
-TEST_F(ReadAccess, ThatAreOpenTellNothing) {
+TEST_F(ReadAccess, ThatAreOpenReportNothing) {
     for (const OpenCall& entry : open_calls) {
         EXPECT_FALSE(entry.why.empty()) << entry.name;
         const std::string to_reader = send_request(*reader, entry.name, entry.params);
@@ -202,7 +202,7 @@ class MinedBackend : public Backend {
     led::MinedLedger mined_{make_mined()};
 };
 
-TEST(ReadAccessWithPow, TellReadersOnly) {
+TEST(ReadAccessWithPow, InformReadersOnly) {
     MinedBackend backend;
     const auto server = Server::start({.listen = "127.0.0.1:0"}, backend, {});
     ASSERT_TRUE(server);

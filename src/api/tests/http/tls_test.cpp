@@ -145,7 +145,7 @@ class Https : public ServerTest {
 
 constexpr std::string_view ok_line = "HTTP/1.1 200 OK";
 
-TEST_F(Https, AnswersBothFormsWhereItMay) {
+TEST_F(Https, ServesBothFormsWhereItMay) {
     begin({});
     EXPECT_TRUE(get("/health").starts_with(ok_line));
     EXPECT_EQ(http->request("GET", "/health").status, 200) << "plain, from this machine";
@@ -199,7 +199,7 @@ TEST_F(Https, ResumesSessionsAndForgetsThemWithTheCertificate) {
     EXPECT_TRUE(second.get("/live").starts_with(ok_line)) << "older connections stay";
 }
 
-TEST_F(Https, AnswersWithNewKeysIfAsked) {
+TEST_F(Https, RespondsWithNewKeysOnRequest) {
     begin({});
     TlsClient client(server->port());
     ASSERT_TRUE(client.connect());
@@ -207,7 +207,7 @@ TEST_F(Https, AnswersWithNewKeysIfAsked) {
     EXPECT_TRUE(client.get("/live").starts_with(ok_line));
 }
 
-TEST_F(Https, SpeaksOnlyHttp1) {
+TEST_F(Https, UsesOnlyHttp1) {
     begin({});
     constexpr std::string_view h2_and_1 = "\x02h2\x08http/1.1", only_h2 = "\x02h2";
     for (const auto& [offer, is_accepted] : {std::pair{h2_and_1, true}, {only_h2, false}}) {

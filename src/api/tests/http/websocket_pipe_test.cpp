@@ -10,7 +10,7 @@ namespace {
 namespace asio = boost::asio;
 namespace beast = boost::beast;
 
-TEST(WebsocketPipe, many_answers_are_one_write_and_keep_their_order) {
+TEST(WebsocketPipe, many_replies_are_one_write_and_keep_their_order) {
     asio::io_context context;
     beast::test::stream client(context);
     WebsocketPipe<beast::test::stream> pipe(beast::test::connect(client));

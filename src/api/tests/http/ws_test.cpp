@@ -30,7 +30,7 @@ class Ws : public ServerTest {
     const Hash32 topic = crypto::sha256(to_bytes(std::string_view("topic")));
 };
 
-TEST_F(Ws, says_that_it_goes_away_when_the_server_stops) {
+TEST_F(Ws, announces_that_it_goes_away_when_the_server_stops) {
     WebSocket client(server->port());
     ASSERT_EQ(client.rpc("eth_chainId", "[]").at("result"), "0x1092");
     const std::jthread stopping([this] { server->stop(); });
@@ -69,7 +69,7 @@ TEST_F(Ws, serves_the_same_methods_and_keeps_many_in_flight) {
 
 // Their responses are ready at once, while the request is still in the buffer. A read that started
 // then would lose the following ones.
-TEST_F(Ws, requests_that_arrive_together_are_all_answered_rightly) {
+TEST_F(Ws, requests_that_arrive_together_are_all_served_rightly) {
     WebSocket client(server->port());
     std::string together;
     constexpr int count = 20;
@@ -85,7 +85,7 @@ TEST_F(Ws, requests_that_arrive_together_are_all_answered_rightly) {
     }
 }
 
-TEST_F(Ws, bad_messages_are_answered_and_bad_frames_end_it) {
+TEST_F(Ws, bad_messages_get_a_reply_and_bad_frames_end_it) {
     WebSocket client(server->port());
     client.send("nonsense");
     EXPECT_EQ(client.receive_json().at("error").at("code"), -32700);
@@ -147,7 +147,7 @@ TEST_F(Ws, heads_come_to_those_who_subscribed_until_they_unsubscribe) {
               "-32602 no \"weather\" subscription in eth namespace");
 }
 
-TEST_F(Ws, nobody_ends_the_subscription_of_another) {
+TEST_F(Ws, no_client_ends_the_subscription_of_another) {
     WebSocket one(server->port());
     WebSocket two(server->port());
     const std::string id(one.rpc("eth_subscribe", R"(["newHeads"])").at("result").as_string());
@@ -171,7 +171,7 @@ TEST_F(Ws, logs_and_pending_transactions_come_filtered) {
               json::value(json::string(hex(sent->hash))));
 }
 
-TEST_F(Ws, logs_of_blocks_rolled_back_are_told_as_removed) {
+TEST_F(Ws, logs_of_blocks_rolled_back_are_reported_as_removed) {
     WebSocket client(server->port());
     client.rpc("eth_subscribe", R"(["logs",{}])");
     const std::string blocks(result("eth_newBlockFilter").as_string());
@@ -267,7 +267,7 @@ TEST(WsPings, come_before_any_usual_proxy_gives_up) {
     EXPECT_LT(ServerConfig{}.websocket_ping_ms, 30'000U);
 }
 
-TEST_F(Ws, a_quiet_subscriber_stays_as_long_as_it_answers_pings) {
+TEST_F(Ws, a_quiet_subscriber_stays_as_long_as_it_replies_to_pings) {
     start({.websocket_ping_ms = 400});
     WebSocket client(server->port());
     client.rpc("eth_subscribe", R"(["newHeads"])");
@@ -279,7 +279,7 @@ TEST_F(Ws, a_quiet_subscriber_stays_as_long_as_it_answers_pings) {
     EXPECT_TRUE(client.receive().contains("eth_subscription"));
 }
 
-TEST_F(Ws, who_answers_no_ping_is_dropped) {
+TEST_F(Ws, a_client_that_replies_to_no_ping_is_dropped) {
     start({.websocket_ping_ms = 5});
     WebSocket client(server->port());
     client.replies_to_ping = [](int) { return false; };
@@ -287,7 +287,7 @@ TEST_F(Ws, who_answers_no_ping_is_dropped) {
     EXPECT_GE(client.pings, 1);
 }
 
-TEST_F(Ws, filters_tell_each_thing_once) {
+TEST_F(Ws, filters_report_each_thing_once) {
     const std::string blocks(result("eth_newBlockFilter").as_string());
     const std::string pending(result("eth_newPendingTransactionFilter").as_string());
     const std::string logs(result("eth_newFilter", "[{}]").as_string());

@@ -52,7 +52,7 @@ TEST_F(Contracts, AreCalledOnAStateAsOneWishesIt) {
               "-32000 stack underflow");
 }
 
-TEST_F(Contracts, TellWhatTheyNeed) {
+TEST_F(Contracts, ReportWhatTheyNeed) {
     const std::string contract = deploy(counter);
     const std::string params = fmt::format(R"([{{"to":"{}"}}])", contract);
     const auto list = result("eth_createAccessList", params);
@@ -67,7 +67,7 @@ TEST_F(Contracts, TellWhatTheyNeed) {
 }
 
 // It passes on 63/64 of its gas, so it needs more than it uses. The estimate is a little higher.
-TEST_F(Contracts, TellWhatAForwarderNeeds) {
+TEST_F(Contracts, ReportWhatAForwarderNeeds) {
     const std::string inner = deploy(counter);
     const Address target = fixed_from_hex<Address>(inner).value();
     const auto forwarder = [&](int end) {
@@ -143,7 +143,7 @@ TEST_F(Contracts, ShowWhoCalledWhom) {
     EXPECT_EQ(returned.at("error"), "execution reverted");
 }
 
-TEST_F(Contracts, RunByRulesThatAreTold) {
+TEST_F(Contracts, RunByRulesThatAreGiven) {
     const auto reported = result("eth_config").at("current");
     EXPECT_EQ(reported.at("precompiles").at("P256VERIFY"),
               "0x0000000000000000000000000000000000000100");

@@ -30,7 +30,7 @@ class Eth : public ServerTest {
     ledger::TransactionPtr first, second;
 };
 
-TEST_F(Eth, says_who_and_where_it_is) {
+TEST_F(Eth, reports_who_and_where_it_is) {
     EXPECT_EQ(result("eth_chainId"), "0x1092");
     EXPECT_EQ(result("net_version"), "4242");
     EXPECT_EQ(result("net_listening"), true);
@@ -343,7 +343,7 @@ TEST_F(Eth, the_synchronous_send_times_out_with_the_hash) {
             .starts_with("-32000 insufficient funds"));
 }
 
-TEST_F(Eth, fees_are_told_in_arrays_of_the_right_length) {
+TEST_F(Eth, fees_are_returned_in_arrays_of_the_right_length) {
     const json::value history = result("eth_feeHistory", R"([4,"latest",[0,50,100]])");
     EXPECT_EQ(history.at("oldestBlock"), "0x0");
     EXPECT_EQ(history.at("baseFeePerGas").as_array().size(), 3U);
@@ -414,7 +414,7 @@ TEST_F(Eth, proofs_lead_to_the_state_root) {
     EXPECT_EQ(proof.at("storageProof").at(0).at("value"), "0x0");
 }
 
-TEST_F(Eth, certificates_members_and_fates) {
+TEST_F(Eth, certificates_members_and_statuses) {
     EXPECT_TRUE(result("holdfast_certificate", R"(["0x1"])").is_null());
     backend.certify(Height(1));
     const json::value certificate = result("holdfast_certificate", R"(["0x1"])");

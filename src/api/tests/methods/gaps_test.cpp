@@ -67,7 +67,7 @@ TEST_F(Gaps, AFilterThatStartsFarBackCatchesUp) {
     EXPECT_EQ(logs, blocks);
 }
 
-TEST_F(Gaps, AFilterEndsIfItsChangesDoNotFitIntoOneAnswer) {
+TEST_F(Gaps, AFilterEndsIfItsChangesDoNotFitIntoOneResponse) {
     const auto logs = new_filter();
     for (size_t i = 0; i < OldBlocks::ranges_max + 2; ++i) emit_on(backend.history, 1);
     archive_while_serving(OldBlocks::ranges_max + 1);

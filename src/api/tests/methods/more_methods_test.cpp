@@ -70,7 +70,7 @@ TEST_F(MoreMethods, CompleteATransaction) {
     EXPECT_EQ(priced.at("tx").at("type"), "0x0");
 }
 
-TEST_F(MoreMethods, TellSubscribersOfEachChangeOfTheSyncState) {
+TEST_F(MoreMethods, NotifySubscribersOfEachChangeOfTheSyncState) {
     WebSocket client(server->port());
     client.rpc("eth_subscribe", R"(["syncing"])");
     const auto next = [&] { return client.receive_json().at("params").at("result"); };
@@ -81,7 +81,7 @@ TEST_F(MoreMethods, TellSubscribersOfEachChangeOfTheSyncState) {
     EXPECT_EQ(next(), false);
 }
 
-TEST_F(MoreMethods, TellSubscribersOfReceiptsAndOfCatchingUp) {
+TEST_F(MoreMethods, NotifySubscribersOfReceiptsAndOfCatchingUp) {
     WebSocket client(server->port());
     const auto subscribe = [&](const std::string& params) {
         return client.rpc("eth_subscribe", params).at("result");

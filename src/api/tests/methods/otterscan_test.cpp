@@ -30,7 +30,7 @@ class Otterscan : public ServerTest {
     const Address payee = led::plain_address(5);
 };
 
-TEST_F(Otterscan, TellsWhatHappenedInsideATransaction) {
+TEST_F(Otterscan, ReportsWhatHappenedInsideATransaction) {
     const Address inner = deploy(assemble({0, 0, revert}));
     // One wei to an account, one to a contract that rejects it, and a new contract without code.
     const Address outer = deploy(assemble(
@@ -147,7 +147,7 @@ TEST_F(Otterscan, FindsTransactionsByWhoHadToDoWithThem) {
     EXPECT_TRUE(by_nonce(4).is_null());
 }
 
-TEST_F(Otterscan, SearchesNoFurtherThanItMayAndSaysSo) {
+TEST_F(Otterscan, SearchesNoFurtherThanItMayAndReportsIt) {
     mine(led::make_transaction({.from = 3, .to = payee}));
     for (int i = 0; i < 10'000; ++i) backend.mine();
     EXPECT_EQ(error("ots_searchTransactionsBefore", fmt::format(R"(["{}",0,5])", hex(payee))),

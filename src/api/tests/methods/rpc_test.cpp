@@ -65,7 +65,7 @@ TEST_F(Rpc, refuses_bodies_and_requests_by_the_book) {
     }
 }
 
-TEST_F(Rpc, unknown_methods_are_said_in_the_words_that_ethers_knows) {
+TEST_F(Rpc, unknown_methods_are_reported_in_the_words_that_ethers_knows) {
     EXPECT_EQ(error("eth_nonsense"),
               "-32601 the method eth_nonsense does not exist/is not available");
     const std::string long_name(10'000, 'x');
@@ -78,7 +78,7 @@ TEST_F(Rpc, a_long_name_is_cut_between_characters) {
               "-32601 the method " + start + "账 does not exist/is not available");
 }
 
-TEST_F(Rpc, answers_every_request_of_a_batch) {
+TEST_F(Rpc, replies_to_every_request_of_a_batch) {
     const ReceivedResponse response = post(
         R"([{"jsonrpc":"2.0","id":1,"method":"eth_chainId"},5,{"jsonrpc":"2.0","id":"b","method":"nope"},)"
         R"({"jsonrpc":"2.0","method":"net_version"},{"jsonrpc":"2.0","id":3,"method":"eth_gasPrice"}])");
@@ -115,7 +115,7 @@ TEST_F(RpcWithContracts, the_data_of_reverts_counts_towards_the_size_of_a_respon
     EXPECT_EQ(std::ranges::count(all.as_array(), "-32000 response too large", &error_of), 2);
 }
 
-TEST_F(Rpc, notifications_run_and_are_not_answered) {
+TEST_F(Rpc, notifications_run_and_get_no_reply) {
     const std::string body =
         fmt::format(R"({{"jsonrpc":"2.0","method":"eth_sendRawTransaction","params":["{}"]}})",
                     raw({.from = 0, .to = led::plain_address(1)}));
@@ -145,7 +145,7 @@ TEST_F(Rpc, an_object_with_two_members_of_one_name_is_refused) {
     EXPECT_EQ(code(fmt::format(R"({{{},"x":"\":\"::","y":{{"x":{{"x":":"}}}}}})", one)), 0);
 }
 
-TEST_F(Rpc, what_never_comes_back_is_answered_with_a_timeout) {
+TEST_F(Rpc, what_never_comes_back_gets_a_timeout) {
     start({.request_timeout_ms = 1});
     backend.mute = true;
     EXPECT_EQ(error("holdfast_status"),
@@ -154,7 +154,7 @@ TEST_F(Rpc, what_never_comes_back_is_answered_with_a_timeout) {
     EXPECT_EQ(result("net_version"), "4242");
 }
 
-TEST_F(Rpc, a_server_has_methods_of_its_own_that_answer_when_they_can) {
+TEST_F(Rpc, a_server_has_methods_of_its_own_that_reply_when_they_can) {
     std::promise<Call> requested;
     OwnMethods own;
     own.by_name["eth_chainId"] = {
@@ -168,7 +168,7 @@ TEST_F(Rpc, a_server_has_methods_of_its_own_that_answer_when_they_can) {
     EXPECT_TRUE(http->request("GET", "/metrics").body.contains("eth_chainId"));
 }
 
-TEST_F(Rpc, reads_wait_for_their_point_in_the_order_if_asked_to) {
+TEST_F(Rpc, reads_wait_for_their_point_in_the_order_on_request) {
     const auto send_request = [&](std::string_view method, std::string_view wish) {
         return http->request("POST", "/",
                              fmt::format(R"({{"jsonrpc":"2.0","id":1,"method":"{}"}})", method),
@@ -249,7 +249,7 @@ TEST_F(Rpc, the_operator_starts_and_stops_mining) {
     EXPECT_EQ(result("holdfast_status").at("mining").at("finalDepth"), 6);
 }
 
-TEST_F(Rpc, the_operators_token_is_asked_for) {
+TEST_F(Rpc, the_operators_token_is_required) {
     start({.operator_token = "sesame"});
     const std::string body = R"({"jsonrpc":"2.0","id":1,"method":"net_version"})";
     const auto send_request = [&](std::string_view headers) {

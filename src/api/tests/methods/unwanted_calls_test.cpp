@@ -42,7 +42,7 @@ class UnwantedCalls : public ::testing::Test {
         std::make_shared<Service>(ServerConfig{.own_methods = &methods}, backend, Logger{}, loop);
 };
 
-TEST_F(UnwantedCalls, AreDoneWhileSomebodyWaits) {
+TEST_F(UnwantedCalls, AreDoneWhileACallerWaits) {
     send_request(1, [] { return false; });
     pass(5s);
     work();
@@ -78,7 +78,7 @@ TEST_F(UnwantedCalls, AreLeftOnceTheClientHasGone) {
     EXPECT_EQ(executed, 0U);
 }
 
-TEST_F(UnwantedCalls, AreLeftOnceTheAnswerIsFull) {
+TEST_F(UnwantedCalls, AreLeftOnceTheResponseIsFull) {
     send_request(10);
     work();
     EXPECT_EQ(executed, 2U) << "the second was the one too many";

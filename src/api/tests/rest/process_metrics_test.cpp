@@ -13,7 +13,7 @@ double value_of(const std::string& text, const std::string& name) {
     return at == std::string::npos ? -1 : std::stod(text.substr(at + name.size() + 10));
 }
 
-TEST(ProcessMetrics, TellWhatTheSystemSaysOfThisProcess) {
+TEST(ProcessMetrics, ReportWhatTheSystemKnowsOfThisProcess) {
     const std::string text = process_metrics();
     const double now = static_cast<double>(std::time(nullptr));
     EXPECT_GT(value_of(text, "start_time_seconds"), now - 86'400);

@@ -37,7 +37,7 @@ TEST_F(Rest, openapi_lists_exactly_the_served_routes) {
     EXPECT_EQ(listed, served);
 }
 
-TEST_F(Rest, health_says_why_not) {
+TEST_F(Rest, health_reports_why_not) {
     EXPECT_EQ(get("/health").at("status"), "running");
     backend.state = node::NodeState::stopped;
     backend.problem = "journal damaged: holdfast repair";
@@ -67,12 +67,12 @@ TEST_F(Rest, a_node_without_a_quorum_runs_and_is_not_ready) {
     EXPECT_TRUE(metrics.contains("\nholdfast_members_missing 2\n"));
 }
 
-TEST_F(Rest, whoever_reads_is_told_how_old_the_newest_block_is) {
+TEST_F(Rest, a_reader_learns_how_old_the_newest_block_is) {
     EXPECT_TRUE(http->request("GET", "/v1/chain").has("Holdfast-Head-Age-Ms: "));
     EXPECT_TRUE(http->request("POST", "/", "{}").has("Holdfast-Head-Age-Ms: "));
 }
 
-TEST_F(Rest, a_node_that_does_not_answer_is_not_waited_for_for_ever) {
+TEST_F(Rest, a_node_that_does_not_reply_is_not_waited_for_endlessly) {
     start({.request_timeout_ms = 1});
     backend.mute = true;
     EXPECT_EQ(code_of(get("/health", 503)), "node.timeout");
@@ -135,7 +135,7 @@ TEST_F(Rest, bad_transactions_are_named) {
     EXPECT_EQ(code_of(json::parse(empty.body)), "rlp.truncated");
 }
 
-TEST_F(Rest, wrong_routes_and_methods_are_said) {
+TEST_F(Rest, wrong_routes_and_methods_are_reported) {
     EXPECT_EQ(code_of(get("/v2/chain", 404)), "api.no_such_route");
     EXPECT_EQ(code_of(get("/v1/blocks/", 404)), "api.no_such_route");
     EXPECT_EQ(code_of(get("/v1/blocks/1/2", 404)), "api.no_such_route");

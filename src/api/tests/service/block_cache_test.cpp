@@ -15,7 +15,7 @@ BlockPtr block_of(uint64_t height, size_t transactions, size_t raw_bytes = 0) {
     return block;
 }
 
-TEST(OlderBlocks, ThoseThatNobodyAsksForGoFirst) {
+TEST(OlderBlocks, ThoseThatNoClientRequestsGoFirst) {
     OlderBlocks blocks;
     constexpr size_t third = older_transactions_max / 3;
     for (uint64_t height = 1; height <= 3; ++height) blocks.add(block_of(height, third));

@@ -117,7 +117,7 @@ TEST_F(ReadersOnly, lose_the_role_in_a_block_that_a_snapshot_skips) {
     EXPECT_EQ(readers.refuse(token(reader)).value_or(Error{}).code, ledger::errc::role_missing);
 }
 
-TEST_F(ReadersOnly, are_readers_for_as_long_as_the_ledger_says_so) {
+TEST_F(ReadersOnly, are_readers_for_as_long_as_the_ledger_allows_it) {
     const std::string pass = bearer(token(reader));
     EXPECT_EQ(send_request(pass), R"("0x0")");
     decide(ledger::encode_revoke(led::account_address(reader), ledger::reader_role));
@@ -130,7 +130,7 @@ TEST_F(ReadersOnly, are_readers_for_as_long_as_the_ledger_says_so) {
     EXPECT_EQ(send_request(""), needed);
 }
 
-TEST_F(ReadersOnly, are_not_asked_for_where_nothing_is_told) {
+TEST_F(ReadersOnly, are_not_requested_where_nothing_is_revealed) {
     EXPECT_EQ(result("eth_chainId"), "0x1092");
     EXPECT_EQ(result("holdfast_genesisHash").as_string(), hex(backend.genesis_hash()));
     const std::string sent = raw({.from = 1, .to = led::plain_address(1), .tip = {}, .cap = {}});
@@ -143,7 +143,7 @@ TEST_F(ReadersOnly, are_not_asked_for_where_nothing_is_told) {
 }
 
 // A contract can log all that it reads.
-TEST_F(ReadersOnly, are_told_more_of_what_they_send) {
+TEST_F(ReadersOnly, learn_more_of_what_they_send) {
     backend.mines_at_once = true;
     const auto sent = [&](uint64_t from) {
         return raw({.from = from, .to = led::plain_address(1), .tip = {}, .cap = {}});
@@ -160,7 +160,7 @@ TEST_F(ReadersOnly, are_told_more_of_what_they_send) {
     EXPECT_TRUE(json::parse(whole.body).as_object().contains("receipt")) << whole.body;
 }
 
-TEST_F(ReadersOnly, are_asked_for_by_rest) {
+TEST_F(ReadersOnly, are_requested_by_rest) {
     const auto get = [&](std::string_view target, std::string_view headers = {}) {
         return http->request("GET", target, "", headers);
     };
@@ -178,7 +178,7 @@ TEST_F(ReadersOnly, are_asked_for_by_rest) {
     EXPECT_EQ(http->request("POST", "/v1/transactions", "{}").status, 400) << "sending is open";
 }
 
-TEST_F(ReadersOnly, hear_no_more_once_they_are_none) {
+TEST_F(ReadersOnly, receive_no_more_once_they_are_none) {
     /// Returns the number of notifications after the change, and the reason of the close.
     const auto received_after = [&](const std::string& pass, const std::function<void()>& change) {
         WebSocket client(server->port(), "", "/?pass=" + pass);
@@ -203,7 +203,7 @@ TEST_F(ReadersOnly, hear_no_more_once_they_are_none) {
     EXPECT_EQ(run_out.second, 1008);
 }
 
-TEST_F(ReadersOnly, are_asked_for_within_a_websocket) {
+TEST_F(ReadersOnly, are_requested_within_a_websocket) {
     WebSocket client(server->port());
     EXPECT_EQ(result_or_error(client.rpc("eth_subscribe", R"(["newHeads"])")), needed);
     EXPECT_EQ(result_or_error(client.rpc("eth_blockNumber", "[]")), needed);

@@ -132,7 +132,7 @@ TEST_F(SafeRetries, ANonceWaitsForAcknowledgedBlocksAlsoDuringAnElection) {
     EXPECT_EQ(member.linearizable_calls, 4) << "only the first of them waits, and only once";
 }
 
-TEST_F(SafeRetries, WithoutTheSettingAnswersAreThoseOfGeth) {
+TEST_F(SafeRetries, WithoutTheSettingResponsesAreThoseOfGeth) {
     serve(false);
     member.is_cut_off = true;
     result(at_once, bytes_param(payment(0)));
@@ -183,7 +183,7 @@ TEST_F(SafeRetries, ACutOffMemberRefusesWhatItCannotKnow) {
             << method;
 }
 
-TEST_F(SafeRetries, ACutOffMemberStillTellsWhatItKnows) {
+TEST_F(SafeRetries, ACutOffMemberStillReportsWhatItKnows) {
     const auto old = paid(0);
     serve(true);
     member.is_cut_off = true;
@@ -219,7 +219,7 @@ TEST_F(SafeRetries, DeletedIsNotUnknown) {
         http->request("GET", "/console/find?q=" + hex(old->hash)).body.contains("is in block 1,"));
 }
 
-TEST_F(SafeRetries, AfterASnapshotTheNodeSaysWhereItsHistoryBegins) {
+TEST_F(SafeRetries, AfterASnapshotTheNodeReportsWhereItsHistoryBegins) {
     const auto skipped = paid(0);
     paid(1);
     member.first_block = 2;
@@ -240,7 +240,7 @@ TEST_F(SafeRetries, AfterASnapshotTheNodeSaysWhereItsHistoryBegins) {
               "0x2");
 }
 
-TEST_F(SafeRetries, EachAnswerNamesTheInstance) {
+TEST_F(SafeRetries, EachResponseNamesTheInstance) {
     const std::string name = hex(member.genesis_hash());
     EXPECT_TRUE(post("{}").has("Holdfast-Instance: " + name));
     EXPECT_TRUE(http->request("GET", "/nowhere").has("Holdfast-Instance: " + name));

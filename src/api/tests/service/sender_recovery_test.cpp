@@ -109,7 +109,7 @@ TEST_F(Senders, TwoGoToTwoWorkers) {
     EXPECT_EQ(reported_by_next(), 1U);
 }
 
-TEST_F(Senders, WhatWaitsGoesTogetherAndEachIsToldInOrderWhatItWouldBeAlone) {
+TEST_F(Senders, WhatWaitsGoesTogetherAndEachGetsInOrderWhatItWouldGetAlone) {
     std::vector<Bytes> sent;
     for (uint64_t nonce = 0; nonce < 12; ++nonce) sent.push_back(transfer(nonce));
     sent[2].clear();
@@ -124,7 +124,7 @@ TEST_F(Senders, WhatWaitsGoesTogetherAndEachIsToldInOrderWhatItWouldBeAlone) {
     EXPECT_TRUE(workers->jobs.empty());
 }
 
-TEST_F(Senders, AListIsToldInOneGo) {
+TEST_F(Senders, AListIsReportedAtOnce) {
     for (uint64_t nonce = 0; nonce < 12; ++nonce) send(transfer(nonce));
     EXPECT_EQ(reported_by_next(), 12U);
     EXPECT_EQ(together, (std::vector<size_t>{12}));
@@ -188,7 +188,7 @@ TEST_F(Senders, WhatComesWhileAllAreBusyIsTakenByWhoeverIsDoneFirst) {
     EXPECT_TRUE(workers->jobs.empty());
 }
 
-TEST_F(Senders, SoManyWaitAndTheNextIsToldAtOnce) {
+TEST_F(Senders, SoManyWaitAndTheNextIsRefusedAtOnce) {
     size_t responses = 0;
     std::vector<Error> refusals;
     const auto done = [&](const Result<ledger::TransactionPtr>& recovered) {
@@ -206,7 +206,7 @@ TEST_F(Senders, SoManyWaitAndTheNextIsToldAtOnce) {
     EXPECT_EQ(responses, worker_queue_max + 2);
 }
 
-TEST_F(Senders, WhereNobodyWorksAnyMoreNobodyIsLeftWaiting) {
+TEST_F(Senders, WhereNoNodeWorksAnyMoreNoClientIsLeftWaiting) {
     std::vector<Errc> errors;
     const auto done = [&](const Result<ledger::TransactionPtr>& recovered) {
         errors.push_back(recovered.error().code);

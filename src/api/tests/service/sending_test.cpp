@@ -65,7 +65,7 @@ TEST_F(Sending, AGapThatClosesMeanwhileIsNone) {
     EXPECT_EQ(json::parse(other.read_response().body).at("result").at("blockNumber"), "0x2");
 }
 
-TEST_F(Sending, WhoWaitsWithoutPayingTheBaseFeeIsToldAtOnce) {
+TEST_F(Sending, ASenderThatWaitsWithoutPayingTheBaseFeeIsRefusedAtOnce) {
     const auto base_fee = U256::parse(result("eth_baseFee").as_string().c_str()).value();
     const auto poor = led::make_transaction(
         {.from = 3, .to = led::plain_address(5), .tip = U256(1), .cap = base_fee - U256(1)});
@@ -76,7 +76,7 @@ TEST_F(Sending, WhoWaitsWithoutPayingTheBaseFeeIsToldAtOnce) {
     EXPECT_EQ(waiters(), "0");
 }
 
-TEST_F(Sending, WhatIsReplacedNamesItsSuccessorAndWhoWaitedForItIsTold) {
+TEST_F(Sending, WhatIsReplacedNamesItsSuccessorAndItsWaitersAreNotified) {
     Socket other(server->port());
     const auto first = transfer(0), better = transfer(0, 2, 200);
     const std::string body = sync(first);
@@ -94,7 +94,7 @@ TEST_F(Sending, WhatIsReplacedNamesItsSuccessorAndWhoWaitedForItIsTold) {
     EXPECT_EQ(rest.at("reason"), reason);
 }
 
-TEST_F(Sending, WhatWasExecutedIsAnsweredWithItsReceiptAgain) {
+TEST_F(Sending, WhatWasExecutedGetsItsReceiptAgain) {
     backend.mines_at_once = true;
     const ReceivedResponse first = post_and_wait(transfer(0));
     EXPECT_EQ(first.status, 200);
@@ -105,7 +105,7 @@ TEST_F(Sending, WhatWasExecutedIsAnsweredWithItsReceiptAgain) {
               json::parse(post(sync(transfer(0))).body).at("result"));
 }
 
-TEST_F(Sending, WhatWasExecutedWhenGasWasCheaperIsAnsweredWithItsReceipt) {
+TEST_F(Sending, WhatWasExecutedWhenGasWasCheaperGetsItsReceipt) {
     chain::Genesis genesis = led::make_genesis();
     genesis.gas_limit = 30'000;  // one transfer takes more than half of a block
     TestBackend dearer(genesis);

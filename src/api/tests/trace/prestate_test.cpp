@@ -76,7 +76,7 @@ TEST_F(Prestate, OrWhatItChanged) {
               "-32602 invalid argument 1: cannot use diffMode with includeEmpty");
 }
 
-TEST_F(Prestate, IsToldOfBlocksAndOfCallsAsWell) {
+TEST_F(Prestate, IsReportedOfBlocksAndOfCallsAsWell) {
     const std::string options = R"({"tracer":"prestateTracer"})";
     const json::value block =
         result("debug_traceBlockByNumber", fmt::format(R"(["latest",{}])", options));

@@ -44,7 +44,7 @@ TEST_F(Tracers, TheStepThatFailedHasItsPrice) {
     EXPECT_EQ(last_step_of(assemble({add}), 1).at("gasCost"), 3);
 }
 
-TEST_F(Tracers, StepsTellTheRefundSoFar) {
+TEST_F(Tracers, StepsReportTheRefundSoFar) {
     // Writes its input into slot 0.
     const Address keeping = deploy(assemble({0, calldataload, 0, sstore, stop}));
     mine(led::send(1, 0, keeping, Bytes(32, 1)));
@@ -108,7 +108,7 @@ TEST_F(Tracers, GiveTheCallsAsAListOrAsCounts) {
 }
 
 // [EIP-7562]
-TEST_F(Tracers, TellBundlersWhatAnOperationDependsOn) {
+TEST_F(Tracers, ShowBundlersWhatAnOperationDependsOn) {
     const Address other = deploy(assemble({timestamp}));
     // Reads a slot and the time, asks for code twice, looks at the gas, and calls the other.
     const Address wallet = deploy(assemble(

@@ -30,7 +30,7 @@ Sealed sealed_on(HeaderVerifier& header_verifier, uint64_t after_ms) {
     return next;
 }
 
-TEST(HeaderChain, AChainToldInShortIsTheSameChain) {
+TEST(HeaderChain, AChainGivenInShortIsTheSameChain) {
     const Rules rules = run_rules();
     HeaderVerifier header_verifier(rules, {});
     std::optional<Checkpoint> before;

@@ -21,7 +21,7 @@ class FaultsTest : public ::testing::Test {
     EpochChain stakes{epoch_genesis(chain::Policy::pos)};
 };
 
-TEST_F(FaultsTest, ByAuthorityTheGuiltyLeaves) {
+TEST_F(FaultsTest, ByAuthorityTheOffenderLeaves) {
     EXPECT_FALSE(was_proven(chain.chain.reader(), chain.lie(3, 0)));
     ASSERT_TRUE(chain.accuse(7, chain.lie(3, 0)));
     ASSERT_EQ(chain.last.receipts[0].logs.size(), 1u);
@@ -102,7 +102,7 @@ TEST_F(FaultsTest, WhatIsNoProofCostsTheAccuser) {
     EXPECT_EQ(chain.ids(), (Ids{1, 2, 3, 4}));
 }
 
-TEST_F(FaultsTest, OldGuiltIsForgiven) {
+TEST_F(FaultsTest, OldOffencesAreForgiven) {
     chain.end_epochs(2);
     EXPECT_EQ(chain.epoch(), 2u);
     chain.next();
@@ -113,7 +113,7 @@ TEST_F(FaultsTest, OldGuiltIsForgiven) {
     EXPECT_EQ(why_not(chain, chain.lie(3, 1)), "");
 }
 
-TEST_F(FaultsTest, WhoLeftIsAccusedLikeAnybody) {
+TEST_F(FaultsTest, AMemberThatLeftIsAccusedLikeAnyOther) {
     for (const uint64_t from : Ids{1, 2, 3})
         ASSERT_TRUE(chain.call(from, validators_address(), encode_remove_member(NodeId(4))));
     chain.end_epoch();
@@ -125,7 +125,7 @@ TEST_F(FaultsTest, WhoLeftIsAccusedLikeAnybody) {
     EXPECT_EQ(chain.changes(), 1u);  // no member left to remove
 }
 
-TEST_F(FaultsTest, SomebodyStaysHoweverGuilty) {
+TEST_F(FaultsTest, OneMemberStaysWhateverItsOffences) {
     for (const uint64_t id : Ids{1, 2, 3, 4}) ASSERT_TRUE(chain.accuse(7, chain.lie(id, 0)));
     EXPECT_EQ(chain.chain.ledger().head(), Height(4));
     EXPECT_EQ(chain.ids(), (Ids{4}));
@@ -163,7 +163,7 @@ TEST_F(FaultsTest, AStakeIsSlashedAndBurnt) {
     stakes.chain.expect_sound();
 }
 
-TEST_F(FaultsTest, RepeatedGuiltBarsForEver) {
+TEST_F(FaultsTest, RepeatedOffencesBarPermanently) {
     ASSERT_TRUE(stakes.stake(3, encode_bond_more(NodeId(3)), ether * U256(9)));
     ASSERT_TRUE(stakes.accuse(7, stakes.lie(3, 0, 1)));
     ASSERT_TRUE(stakes.accuse(7, stakes.lie(3, 0, 2)));
@@ -206,7 +206,7 @@ TEST_F(FaultsTest, WhatLeavesCanStillBeSlashed) {
     stakes.chain.expect_sound();
 }
 
-TEST(Accusers, GetTheirShareIfGenesisSaysSo) {
+TEST(Accusers, GetTheirShareIfGenesisGrantsIt) {
     auto genesis = epoch_genesis(chain::Policy::pos);
     genesis.bft.accuser_per_mille = 250;
     EpochChain chain(genesis);

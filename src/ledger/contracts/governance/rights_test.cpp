@@ -13,7 +13,7 @@ using namespace testing;  // NOLINT(google-build-using-namespace)
 const std::string no_sender = "transaction.role_missing: sender";
 const std::string no_deployer = "transaction.role_missing: deployer";
 
-TEST(Rights, WhoLacksARoleIsToldWhich) {
+TEST(Rights, ASenderThatLacksARoleLearnsWhich) {
     RightsChain one;
     EXPECT_EQ(one.pay(stranger), no_sender);
     ASSERT_EQ(one.call(administrator, encode_grant(account_address(stranger), sender_role)), "");
@@ -29,7 +29,7 @@ TEST(Rights, WhoLacksARoleIsToldWhich) {
     one.chain.expect_sound();
 }
 
-TEST(Rights, AreOffUntilSomebodyDemandsThem) {
+TEST(Rights, AreOffUntilTheyAreDemanded) {
     RightsChain one(free_genesis());
     EXPECT_EQ(one.pay(stranger), "");
     EXPECT_TRUE(one.chain.account(rights_address()).is_empty());
@@ -88,7 +88,7 @@ TEST(Rights, TheLastAdministratorStaysAndOperatorsAppointAnother) {
               (std::vector<uint64_t>{sender_role | deployer_role, 0, 0, 0, 2, 2, 2}));
 }
 
-TEST(Rights, TheContractTellsWhoHasWhich) {
+TEST(Rights, TheContractReportsWhoHasWhich) {
     RightsChain one;
     ASSERT_EQ(one.call(administrator, encode_grant(account_address(other), reader_role)), "");
     ASSERT_EQ(one.call(administrator, encode_allow(account_address(stranger), 7)), "");

@@ -109,7 +109,7 @@ TEST_F(HomesTest, AnAccountKeepsItsStorageWhenItsMoneyLeaves) {
 }
 
 // Any ledger can create bundles, and its members can be dishonest.
-TEST_F(HomesTest, ALedgerThatIsNoPartMovesNobody) {
+TEST_F(HomesTest, ALedgerThatIsNoPartMovesNoAccount) {
     spread_all({128, 128, 128});
     const uint64_t who = account_of_part(0);
     chain::Genesis genesis = make_part(0, {});

@@ -103,7 +103,7 @@ TEST_F(HomesTest, WhoHasSentFromHereStaysUntilHeIsMoved) {
     EXPECT_EQ(pay(*parts[1], 1, plain_address(1), {}), "transaction.home_elsewhere");
 }
 
-TEST_F(HomesTest, NobodyElseTakesAnythingAnywhereElse) {
+TEST_F(HomesTest, NoOtherAccountTakesAnythingAnywhereElse) {
     spread_all({128, 128, 128});
     const uint64_t who = account_of_part(1);
     const MisplacedAccount one{

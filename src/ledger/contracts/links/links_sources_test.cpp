@@ -201,7 +201,7 @@ TEST(LinkSources, ALostDecisionTakesNothingFromAReserve) {
 }
 
 // The judge's members sign two histories, one for each of the others.
-TEST(LinkSources, AJudgeThatSaysTwoThingsMovesNoMoneyOfOthers) {
+TEST(LinkSources, AJudgeThatSignsTwoThingsMovesNoMoneyOfOthers) {
     for (const bool bank_pays : {false, true}) {
         SCOPED_TRACE(bank_pays);
         Three three;

@@ -173,7 +173,7 @@ TEST_P(ThreeLedgersFromRules6, AStatementCreditsOnlyWhatComesHereAndCanWaitForSp
     EXPECT_EQ(second.tokens(third.id, bob), U256(7));
 }
 
-TEST_P(ThreeLedgers, ASupplyDoesNotWrapAround) {
+TEST_P(ThreeLedgers, ASupplyDoesNotOverflow) {
     hold(second, begin({first.pays(second, 1)}));
     const Bundle bundle{.deadline = due, .moves = {first.pays(second, U256{} - 1)}};
     const auto begun = first.statement(bundle, {.status = BundleStatus::preparing}, due);

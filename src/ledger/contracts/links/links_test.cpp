@@ -171,7 +171,7 @@ TEST_F(LinksTest, ARefusalEndsItAtOnce) {
 }
 
 // As an escrow needs it: it keeps something for one of two accounts, and the ledgers decide which.
-TEST_F(LinksTest, WhoGivesOnlyHisConsentIsToldWhatBecameOfIt) {
+TEST_F(LinksTest, AnOperatorThatGivesOnlyItsConsentLearnsWhatBecameOfIt) {
     const auto with_consent = [&] {
         Bundle bundle = payment(ether);
         bundle.moves.push_back(from_bob(second, bob, {}));
@@ -241,7 +241,7 @@ TEST_F(LinksTest, AStrangersLedgerTakesNothing) {
 }
 
 // An announcement costs nothing, so no money is reserved for it.
-TEST_F(LinksTest, WhatNobodyPaysIsInNobodysWay) {
+TEST_F(LinksTest, WhatNoAccountPaysBlocksNoOther) {
     const U256 all = (U256(1) << 255) - 1;
     Bundle announced{.deadline = deadline() + 100 * soon,
                      .salt = 7,

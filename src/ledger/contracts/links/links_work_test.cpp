@@ -289,7 +289,7 @@ TEST_F(LinksWorkTest, WhatIsKnownOfAHeavierChainWasKnownBefore) {
     EXPECT_EQ(final(), known) << "this causes no delay";
 }
 
-TEST_F(LinksWorkTest, NobodyCanMakeAnythingUp) {
+TEST_F(LinksWorkTest, NothingCanBeMadeUp) {
     mined.mine_many(5);
     pow::HeaderChain forged = mined.run();
     forged.headers.back().payload.bytes[0] ^= 1;
@@ -332,7 +332,7 @@ TEST_F(LinksWorkTest, AWordIsOfTheBlockThatWorkWasDoneOn) {
     EXPECT_EQ(prepare(proof), "");
 }
 
-TEST_F(LinksWorkTest, WhoeverFollowsKeepsLittleHoweverOftenHeIsTold) {
+TEST_F(LinksWorkTest, AFollowerKeepsLittleHoweverOftenItIsUpdated) {
     for (int i = 0; i < 60; ++i) {
         mined.mine_many(1 + static_cast<uint64_t>(i) % 4, 200);
         ASSERT_EQ(follow(mined.run(tracked().milestones.back().height)), "");

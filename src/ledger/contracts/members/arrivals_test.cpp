@@ -50,7 +50,7 @@ class ArrivalsTest : public ::testing::Test {
     TestChain chain_{genesis_of_today()};
 };
 
-TEST_F(ArrivalsTest, AMemberCountsOnceItHasSpoken) {
+TEST_F(ArrivalsTest, AMemberCountsOnceItHasSentAMessage) {
     decide(encode_add_member(make_member(4)));
     EXPECT_EQ(members(), 3U);
     EXPECT_EQ(waiting(), 1U);

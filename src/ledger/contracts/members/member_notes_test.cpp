@@ -45,7 +45,7 @@ TEST_F(MemberNotesTest, AZoneIsAName) {
     EXPECT_EQ(notes().at(1).zone, "");
 }
 
-TEST_F(MemberNotesTest, WhoSaidSoIsNotJailedForItsAbsence) {
+TEST_F(MemberNotesTest, AMemberThatAnnouncedItIsNotJailedForItsAbsence) {
     ASSERT_TRUE(send_note(2, encode_set_away(NodeId(2), now() + 1000)));
     EXPECT_TRUE(notes().at(1).is_away(now()));
     chain.end_epoch();
@@ -54,7 +54,7 @@ TEST_F(MemberNotesTest, WhoSaidSoIsNotJailedForItsAbsence) {
     EXPECT_EQ(chain.ids(), (Ids{1, 2, 4}));
 }
 
-TEST_F(MemberNotesTest, NobodyIsAwayForEver) {
+TEST_F(MemberNotesTest, NoNodeIsAwayPermanently) {
     EXPECT_EQ(why_not(2, encode_set_away(NodeId(2), now() + 2 * away_seconds_max)),
               "too long an absence");
     ASSERT_TRUE(send_note(2, encode_set_away(NodeId(2), now() + 100)));

@@ -69,7 +69,7 @@ Bytes new_keys(uint64_t id) {
                               chain::prove_keys(NodeId(id), voting, transport));
 }
 
-TEST(ChangeKeys, OnlyForKeysThatSomebodyHolds) {
+TEST(ChangeKeys, OnlyForKeysThatAreHeld) {
     chain::Genesis genesis = make_genesis();
     genesis.rules = chain::newest_rules;
     TestChain chain(std::move(genesis));

@@ -314,7 +314,7 @@ bool give_keys_to_2(EpochChain& chain, uint64_t key) {
                                          chain::prove_keys(NodeId(2), voting, transport)));
 }
 
-TEST(UntidyMembers, AnswerForEachKeyInTheEpochsThatItWasInForce) {
+TEST(UntidyMembers, AreLiableForEachKeyInTheEpochsThatItWasInForce) {
     chain::Genesis genesis = epoch_genesis(chain::Policy::poa);
     genesis.rules = chain::newest_rules;
     genesis.bft.evidence_epochs_max = 9;
@@ -340,7 +340,7 @@ TEST(UntidyMembers, AnswerForEachKeyInTheEpochsThatItWasInForce) {
 }
 
 // Member 2 loses its seat after epoch 0.
-TEST(UntidyMembers, DoNotAnswerForAKeyThatTheyReplacedWithoutASeat) {
+TEST(UntidyMembers, AreNotLiableForAKeyThatTheyReplacedWithoutASeat) {
     for (const chain::RuleSet rules : {chain::RuleSet{7}, chain::RuleSet{8}}) {
         for (const uint64_t changed_in : {0U, 1U}) {
             chain::Genesis genesis = epoch_genesis(chain::Policy::pos);

@@ -92,7 +92,7 @@ TEST_F(AuthorityTest, AnAddAndARemoveAreOneChange) {
     chain.chain.expect_sound();
 }
 
-TEST_F(AuthorityTest, SomebodyStays) {
+TEST_F(AuthorityTest, OneMemberStays) {
     chain.end_epoch();
     decide(encode_remove_member(NodeId(2)));
     decide(encode_remove_member(NodeId(3)));

@@ -36,7 +36,7 @@ TEST(StakePool, EarningsAndLossesAreShared) {
     EXPECT_EQ(worth_of(pool, one), ether);
 }
 
-TEST(StakePool, NobodyEarnsNothing) {
+TEST(StakePool, NoAccountEarnsNothing) {
     Pool pool;
     EXPECT_FALSE(earn(pool, ether));
     const U256 all = join(pool, ether).value();

@@ -177,7 +177,7 @@ TEST_F(StakingTest, WhatLeavesIsPaidOutAfterItsTime) {
     chain.chain.expect_sound();
 }
 
-TEST_F(StakingTest, SomebodyStays) {
+TEST_F(StakingTest, OneMemberStays) {
     for (const uint64_t id : Ids{1, 2, 3, 4}) {
         ASSERT_TRUE(chain.stake(id, unbond(id, all)));
         if (id == 3) chain.end_epoch();

@@ -190,7 +190,7 @@ TEST_F(BftCheckers, RecordsSeeNonsenseAndAnOldToken) {
     flags("bft-records");
 }
 
-TEST_F(BftCheckers, OneVoiceSeesWhatExcludesItself) {
+TEST_F(BftCheckers, OneVoteSeesWhatExcludesItself) {
     const bft::Candidate a = candidate(1, "a"), b = candidate(1, "b");
     sign_durably({one}, a);
     holds();
@@ -202,7 +202,7 @@ TEST_F(BftCheckers, OneVoiceSeesWhatExcludesItself) {
     flags("bft-one-voice");
 }
 
-TEST_F(BftCheckers, OneVoiceSeesAStrangerAndAnEpochTooEarly) {
+TEST_F(BftCheckers, OneVoteSeesAStrangerAndAnEpochTooEarly) {
     Statement early = of(skip, 1);
     early.epoch = 1;
     sign_durably({one}, early);
@@ -212,7 +212,7 @@ TEST_F(BftCheckers, OneVoiceSeesAStrangerAndAnEpochTooEarly) {
     flags("bft-one-voice");
 }
 
-TEST_F(BftCheckers, PromiseSeesWhatIsNotOnThePlatter) {
+TEST_F(BftCheckers, PromiseSeesWhatIsNotDurable) {
     const SignedStatement voted = signed_by(one, of(skip, 1));
     write(one, {.floor = {}, .statements = {voted}}, true);
     holds();
@@ -234,7 +234,7 @@ TEST_F(BftCheckers, QuorumsSeeTwoThatCanBe) {
     flags("bft-quorums");
 }
 
-TEST_F(BftCheckers, QuorumsLetALiarSupportEverything) {
+TEST_F(BftCheckers, QuorumsLetAByzantineNodeSupportEverything) {
     begin(0b0001);
     const bft::Candidate a = candidate(1, "a"), b = candidate(1, "b");
     sign_durably({two, three}, a);
@@ -335,7 +335,7 @@ TEST_F(BftCheckers, EvidenceMustProveALie) {
     flags("bft-evidence");
 }
 
-TEST_F(BftCheckers, GuiltIsNamedWhenAgreementBreaks) {
+TEST_F(BftCheckers, OffencesAreNamedWhenAgreementBreaks) {
     begin(0b0110);
     const bft::Candidate a = candidate(1, "a"), b = candidate(1, "b");
     for (const NodeId byzantine_node : {two, three})
@@ -354,7 +354,7 @@ TEST_F(BftCheckers, GuiltIsNamedWhenAgreementBreaks) {
     EXPECT_THAT(finding_texts(), ::testing::HasSubstr("the guilt of 2, 3: a weight of 2 of 4"));
 }
 
-TEST_F(BftCheckers, AccountabilitySeesTooFewGuilty) {
+TEST_F(BftCheckers, AccountabilitySeesTooFewOffenders) {
     begin(0b0110);
     const bft::Candidate a = candidate(1, "a"), b = candidate(1, "b");
     send(two, bft::Vote{signed_by(two, of(notarize, 1, a.digest))}, true);

@@ -175,7 +175,7 @@ TEST_F(PowCheckers, SeeTwoFinalBlocksAtAHeight) {
     flags("pow-final");
 }
 
-TEST_F(PowCheckers, SeeSomebodyWorkOnLessThanHeHad) {
+TEST_F(PowCheckers, SeeAMinerWorkOnLessThanItHad) {
     const pow::Checkpoint first = mine(nullptr, 10), second = mine(&first, 10),
                           other = mine(nullptr, 11);
     const consensus::NeedPayload need{.request_id = consensus::RequestId(1), .ancestors = {}};

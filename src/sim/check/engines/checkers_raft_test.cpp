@@ -50,7 +50,7 @@ TEST_F(RaftCheckers, OneVoteSeesTwo) {
     flags("raft-one-vote");
 }
 
-TEST_F(RaftCheckers, PromiseSeesWhatIsNotOnThePlatter) {
+TEST_F(RaftCheckers, PromiseSeesWhatIsNotDurable) {
     h.on_send(three, one, raft::VoteReply{}, 5);
     flags("raft-promise");
     h.promise(three, 1, 0);
@@ -116,7 +116,7 @@ TEST_F(RaftCheckers, MatchIndexSeesWhatAPeerHasNot) {
     flags("raft-match-index");
 }
 
-TEST_F(RaftCheckers, MatchIndexSeesWhatWasSaidInAnEarlierTerm) {
+TEST_F(RaftCheckers, MatchIndexSeesWhatWasSentInAnEarlierTerm) {
     h.promise(three, 1, 0);
     h.write(three, 1, {no_op(1, 0)});
     h.send(three, one, raft::AppendReply{.accepted = true, .index = raft::Index(1), .hint = {}});
@@ -151,7 +151,7 @@ TEST_F(RaftCheckers, ReadIndexSeesAnOldPlace) {
     flags("raft-read-index");
 }
 
-TEST_F(RaftCheckers, InvariantsPassOnWhatAnEngineSays) {
+TEST_F(RaftCheckers, InvariantsPassOnWhatAnEngineReports) {
     Models models{.stage = h, .interpreter = {}};
     const auto healthy = make_raft_invariants(
         models, [](const consensus::Engine&) { return std::vector<std::string>{}; });

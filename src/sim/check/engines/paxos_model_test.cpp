@@ -96,7 +96,7 @@ TEST_F(PaxosModelTest, AnotherJournalsAcceptanceIsNoVotersOwn) {
     EXPECT_EQ(found()[2], 1U);
 }
 
-TEST_F(PaxosModelTest, APromiseIsOnThePlatterAndIsKept) {
+TEST_F(PaxosModelTest, APromiseIsDurableAndIsKept) {
     const paxos::Promise empty{.granted = true, .first = paxos::Slot(1)};
     send_message(two, ballot(2, three), empty);
     EXPECT_EQ(found()[0], 1U) << "not written";
@@ -121,7 +121,7 @@ TEST_F(PaxosModelTest, APromiseKeepsNothingBack) {
     EXPECT_EQ(found()[0], 1U);
 }
 
-TEST_F(PaxosModelTest, WhatIsSaidToBeAcceptedIsOnThePlatter) {
+TEST_F(PaxosModelTest, WhatIsReportedAsAcceptedIsDurable) {
     accept(two, ballot(1, one), 1, "a");
     send_message(two, ballot(1, one),
                  paxos::Accepted{.granted = true, .first = paxos::Slot(1), .count = 1});
