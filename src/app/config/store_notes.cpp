@@ -10,6 +10,7 @@
 #include "node/members/recovery.h"
 #include "node/shared/journal_sync_point.h"
 #include "storage/files.h"
+#include "storage/posix.h"
 
 namespace holdfast::app {
 namespace {
@@ -72,8 +73,11 @@ Status write_store_notes(const std::filesystem::path& data, const StoreNotes& no
     const Bytes content = out.take();
     Bytes file = to_bytes(crypto::sha256(content).view());
     file.insert(file.end(), content.begin(), content.end());
-    // A node calls this every few seconds, and each write costs two syncs.
-    if (storage::read_file(data / store_notes_name, file.size()) == file) return {};
+    // A node calls this every few seconds. An earlier write may have ended before its last sync,
+    // and syncing an unchanged folder costs almost nothing.
+    if (storage::read_file(data / store_notes_name, file.size()) == file &&
+        storage::sync_folder(data))
+        return {};
     return storage::write_file(data / store_notes_name, file, 0644);
 }
 

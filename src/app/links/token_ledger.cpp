@@ -290,7 +290,10 @@ Result<U256> TokenLedger::deliver(const token_link::Token& token, const Address&
 
 Result<U256> TokenLedger::withdraw(const token_link::Token& token) {
     auto delivered = deliver(token, account_);
-    if (!delivered && is_installed_ && delivered.error().code == errc::token_refused) {
+    // If only the estimate has failed, it is not known whether the token or the node has refused.
+    const bool is_refused = !delivered && (delivered.error().code == errc::token_refused ||
+                                           delivered.error().code == errc::rpc_refused);
+    if (is_refused && is_installed_) {
         // A mailbox is paid out whole or not at all. A balance can leave in parts.
         TRY(take_step("collected the mailbox",
                       {.to = token_link::address(),

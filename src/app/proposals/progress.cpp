@@ -223,9 +223,10 @@ Result<VoteProgress> fetch_progress(const LedgerClients& clients, const Subject&
     const auto change = change_of(subject);
     const auto* removal = change ? std::get_if<chain::RemoveMember>(&*change) : nullptr;
     if (removal == nullptr || all.state != ProposalState::passed) return all;
-    const auto pending = TRY(fetch_pending_removals(*clients.at(0).rpc));
-    if (pending.contains(removal->id))
-        all.reason = removal_text(removal->id, pending.at(removal->id));
+    // The removal is decided, so a failed query only leaves out when it takes effect.
+    const auto pending = fetch_pending_removals(*clients.at(0).rpc);
+    if (pending && pending->contains(removal->id))
+        all.reason = removal_text(removal->id, pending->at(removal->id));
     return all;
 }
 
