@@ -223,14 +223,14 @@ Reason LinkAccounts::receive(const chain::Bundle& bundle, const Hash32& source, 
     return std::nullopt;
 }
 
-Reason LinkAccounts::take_back(const chain::Bundle& bundle, const Hash32& receiver) {
+Reason LinkAccounts::take_back(const chain::Bundle& bundle, const Hash32& destination) {
     for (const chain::Move& move : bundle.moves) {
-        if (!is_here(move.from_ledger) || move.to_ledger != receiver) continue;
+        if (!is_here(move.from_ledger) || move.to_ledger != destination) continue;
         chain::Move back = move;
         std::swap(back.from_ledger, back.to_ledger);
         if (const Reason why = reserve_credit(back)) return why;
         pay(move.asset, move.from, move.amount);
-        store_.add_total(receiver, move.asset, Total::sent, U256{} - move.amount);
+        store_.add_total(destination, move.asset, Total::sent, U256{} - move.amount);
     }
     return std::nullopt;
 }

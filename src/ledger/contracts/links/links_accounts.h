@@ -54,9 +54,9 @@ class LinkAccounts {
                    uint64_t total_keepers);
     /// Call it if money from `source` was reserved, and will not come.
     void free_reservations(const chain::Bundle& bundle, const Hash32& source);
-    /// Returns to the payers what they sent to `receiver`, which has proven that it never credits
-    /// it.
-    Reason take_back(const chain::Bundle& bundle, const Hash32& receiver);
+    /// Returns to the payers what they sent to the ledger `destination`, which has proven that it
+    /// never credits it.
+    Reason take_back(const chain::Bundle& bundle, const Hash32& destination);
     /// Whether the move is settled later than the others.
     [[nodiscard]] bool has_own_source(const chain::Bundle& bundle, const chain::Move& move,
                                       uint64_t total_keepers) const;

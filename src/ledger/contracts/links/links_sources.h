@@ -36,7 +36,7 @@ bool has_own_source(const chain::Bundle& bundle, const chain::Move& move, const 
 /// matters.
 uint64_t sources_of(const chain::Bundle& bundle, const Hash32& here, bool is_committed,
                     uint64_t total_keepers = 0);
-/// Whether another participant can need the statement of `source`.
+/// Whether another ledger of the bundle, also its coordinator, can need the statement of `source`.
 bool is_source(const chain::Bundle& bundle, const Hash32& source, uint64_t total_keepers = 0);
 
 }  // namespace holdfast::ledger

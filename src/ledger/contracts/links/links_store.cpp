@@ -60,8 +60,8 @@ bool is_forgotten_in(const U256& slot, uint64_t deadline) {
 Hash32 released_at_slot() {
     return slot_key(globals_area, 0, released_field);
 }
-Hash32 window_end_slot(const Hash32& instance, const Hash32& payer) {
-    return slot_of_both(window_area, instance, payer);
+Hash32 window_end_slot(const Hash32& instance, const Hash32& source) {
+    return slot_of_both(window_area, instance, source);
 }
 
 Hash32 remote_balance_slot(const Hash32& ledger, const Hash32& asset) {
@@ -207,11 +207,11 @@ void LinksStore::put_released_at(uint64_t time) {
     storage_.write(released_at_slot(), time);
 }
 
-uint64_t LinksStore::window_end(const Hash32& instance, const Hash32& payer) {
-    return storage_.read(window_end_slot(instance, payer)).low64();
+uint64_t LinksStore::window_end(const Hash32& instance, const Hash32& source) {
+    return storage_.read(window_end_slot(instance, source)).low64();
 }
-void LinksStore::put_window_end(const Hash32& instance, const Hash32& payer, uint64_t time) {
-    storage_.write(window_end_slot(instance, payer), time);
+void LinksStore::put_window_end(const Hash32& instance, const Hash32& source, uint64_t time) {
+    storage_.write(window_end_slot(instance, source), time);
 }
 
 Consent LinksStore::consent(const Hash32& bundle, const Address& account) {

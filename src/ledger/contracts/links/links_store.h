@@ -171,10 +171,11 @@ class LinksStore {
     /// The time of the last `release`, in seconds, or 0 if there was none.
     uint64_t released_at();
     void put_released_at(uint64_t time);
-    /// From this time on, lost payments of the ledger `payer` need a release if they are past their
-    /// deadline. It is 0 until the first lost payment of that ledger arrives in this instance.
-    uint64_t window_end(const Hash32& instance, const Hash32& payer);
-    void put_window_end(const Hash32& instance, const Hash32& payer, uint64_t time);
+    /// From this time on, lost payments of the ledger `source` need a release if they are past
+    /// their deadline. It is 0 until the first lost payment of that ledger arrives in this
+    /// instance.
+    uint64_t window_end(const Hash32& instance, const Hash32& source);
+    void put_window_end(const Hash32& instance, const Hash32& source, uint64_t time);
 
     Consent consent(const Hash32& bundle, const Address& account);
     void put_consent(const Hash32& bundle, const Address& account, Consent consent);
