@@ -469,7 +469,7 @@ NodeStatus Node::status() const {
         status.agreement.note = problem;
     status.head = context_.head.number;
     status.head_hash = context_.head_hash;
-    status.head_time_ms = chain::extra_of(context_.head).value_or(chain::Extra{}).time_ms;
+    status.head_time_ms = chain::block_time_ms(context_.head);
     status.sync_target = finality_->is_fetching() ? finality_->target() : context_.head.number;
     status.pending_transactions = intake_.pool().size();
     status.ready_transactions = intake_.pool().ready();

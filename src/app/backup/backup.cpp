@@ -93,7 +93,7 @@ Result<Manifest> settle(const fs::path& folder, BackupOrigin& origin, Config& co
     if (ledger::past_from(*store)) config.store.old_states = true;
     return Manifest{.height = head.header.number,
                     .hash = head.hash,
-                    .time_ms = chain::extra_of(head.header).value_or(chain::Extra{}).time_ms,
+                    .time_ms = chain::block_time_ms(head.header),
                     .genesis = chain::genesis_hash(origin.genesis),
                     .engine = std::string(chain::to_string(origin.genesis.engine)),
                     .store_bytes = storage::store_bytes(folder, UINT64_MAX)};

@@ -30,10 +30,6 @@ constexpr Duration work_least = 30s;
 constexpr std::string_view height_unknown =
     "starting: no peer has reported the ledger's height yet";
 
-WallMillis time_of(const chain::Header& header) {
-    return chain::extra_of(header).value_or(chain::Extra{}).time_ms;
-}
-
 /// Engines have one note for each case that a command repairs.
 ProblemKind kind_of_note(std::string_view note) {
     const bool must_rejoin =
@@ -172,7 +168,7 @@ void Readiness::look_at_clock() {
 // the last time until the clocks have reached it.
 std::string Readiness::time_ahead_text() const {
     const WallMillis now = context_.ports.clock.wall_millis();
-    const WallMillis there = time_of(context_.head);
+    const WallMillis there = chain::block_time_ms(context_.head);
     if (context_.is_clock_off() || there <= now + context_.genesis.parameters.clock_ahead_max_ms)
         return {};
     return fmt::format(
@@ -258,7 +254,7 @@ bool Readiness::may_have_missed_blocks() const {
     if (!cut_off_at_ && !context_.has_run) return false;
     const Duration since_return = context_.now() - cut_off_at_.value_or(started_.at);
     if (since_return >= start_max) return false;
-    const WallMillis made_ms = time_of(context_.head);
+    const WallMillis made_ms = chain::block_time_ms(context_.head);
     return made_ms + static_cast<WallMillis>(since_return / 1ms) < context_.common_time();
 }
 
@@ -341,7 +337,7 @@ Readiness::Verdict Readiness::judge_observer(const Facts& facts) const {
                                    contact_.count_text())};
     if (!has_moved_ && contact_.others_at() == Height{})
         return {.reason = NotReadyReason::starting, .why = std::string(height_unknown)};
-    const WallMillis made_ms = time_of(context_.head);
+    const WallMillis made_ms = chain::block_time_ms(context_.head);
     const auto age_max_ms = standstill_after() / 1ms + Context::clock_apart_max_ms;
     if (std::cmp_less(made_ms, context_.wall_ms() - age_max_ms))
         return {.reason = NotReadyReason::catching_up,
