@@ -189,8 +189,12 @@ Result<BackupOrigin> begin_running(const OperatorAccess& access, const Config* c
     const auto node = TRY(client->fetch<StatusResponse>("holdfast_status")).facts;
     if (config != nullptr)
         origin.config = *config;
+    else if (node)
+        origin.config.id = std::max<uint64_t>(1, node->self.value);
     else
-        origin.config.id = node ? std::max<uint64_t>(1, node->self.value) : 1;
+        return fail(
+            errc::rpc_refused,
+            client->url() + ": it is too busy to report its id; try again, or give --config");
     if (!node || node->state != "running")
         origin.note = fmt::format(
             "this node is {}, so the others may be further: see `holdfast "
