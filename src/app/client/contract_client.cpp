@@ -2,6 +2,7 @@
 #include "app/client/contract_client.h"
 
 #include "app/config/keys.h"
+#include "ledger/contracts/links/links.h"
 
 namespace holdfast::app {
 namespace {
@@ -27,6 +28,19 @@ Result<std::vector<Bytes>> query_contract(RpcClient& client, const Address& cont
     for (const auto& one : responses)
         outputs.push_back(TRY(decode_response<Bytes>("eth_call", one)));
     return outputs;
+}
+
+CallResult<std::vector<LogResponse>> fetch_link_logs(RpcClient& client,
+                                                     const std::vector<Hash32>& topics,
+                                                     std::optional<Height> from,
+                                                     std::optional<Height> upto) {
+    json::array wanted;
+    for (const Hash32& topic : topics) wanted.emplace_back(to_hex0x(topic.view()));
+    json::object filter{{"address", to_hex0x(ledger::links_address().view())},
+                        {"topics", std::move(wanted)},
+                        {"fromBlock", from ? U256(from->value).to_hex_quantity() : "earliest"}};
+    if (upto) filter["toBlock"] = U256(upto->value).to_hex_quantity();
+    return client.fetch<std::vector<LogResponse>>("eth_getLogs", {filter});
 }
 
 json::object Executed::to_json() const {

@@ -13,6 +13,14 @@ CallResult<Bytes> query_contract(RpcClient& client, const Address& contract, con
 Result<std::vector<Bytes>> query_contract(RpcClient& client, const Address& contract,
                                           const std::vector<Bytes>& calls);
 
+/// The logs of the links contract whose topics begin with `topics`, in the blocks from `from` up to
+/// `upto`. Without `from` they start at the earliest block, and without `upto` they end at the
+/// newest.
+CallResult<std::vector<LogResponse>> fetch_link_logs(RpcClient& client,
+                                                     const std::vector<Hash32>& topics,
+                                                     std::optional<Height> from = {},
+                                                     std::optional<Height> upto = {});
+
 struct ContractSend {
     Address to;
     U256 value;

@@ -177,19 +177,6 @@ bool is_failed_execution(const CallError& error) {
     return error.rpc_code != 0 && error.http_status == 0 && error.name.empty();
 }
 
-CallResult<std::vector<LogResponse>> fetch_link_logs(RpcClient& client,
-                                                     const std::vector<Hash32>& topics,
-                                                     std::optional<Height> from,
-                                                     std::optional<Height> upto) {
-    json::array wanted;
-    for (const Hash32& topic : topics) wanted.emplace_back(to_hex0x(topic.view()));
-    json::object filter{{"address", to_hex0x(ledger::links_address().view())},
-                        {"topics", std::move(wanted)},
-                        {"fromBlock", from ? U256(from->value).to_hex_quantity() : "earliest"}};
-    if (upto) filter["toBlock"] = U256(upto->value).to_hex_quantity();
-    return client.fetch<std::vector<LogResponse>>("eth_getLogs", {filter});
-}
-
 LinkedNode::LinkedNode(const LedgerEndpoint& place)
     : place_(place), client_(place.endpoint, timeout_ms) {
     if (place.key) client_.read_as(*place.key);
@@ -244,7 +231,8 @@ Status LinkedNode::confirm_newest() {
     return fail(read.error().code,
                 fmt::format("the node of {} cannot confirm that it has the newest block, so name "
                             "another member's: {}",
-                            name(), read.error().detail));
+                            name(), read.error().detail),
+                read.error().repair);
 }
 
 Result<bool> LinkedNode::has_gone_back() {

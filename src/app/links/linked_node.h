@@ -39,14 +39,6 @@ Status check_links_rules(std::string_view where, chain::RuleSet rules);
 /// itself gives its error a name, and a failed execution has none.
 bool is_failed_execution(const CallError& error);
 
-/// The logs of the links contract whose topics begin with `topics`, in the blocks from `from` up to
-/// `upto`. Without `from` they start at the earliest block, and without `upto` they end at the
-/// newest.
-CallResult<std::vector<LogResponse>> fetch_link_logs(RpcClient& client,
-                                                     const std::vector<Hash32>& topics,
-                                                     std::optional<Height> from = {},
-                                                     std::optional<Height> upto = {});
-
 class LinkedNode final : public links::LinkedLedger {
   public:
     /// holdfast_home: the state of an account on this ledger.

@@ -16,7 +16,6 @@
 namespace holdfast::app {
 namespace {
 
-namespace json = boost::json;
 using ledger::ProposalState;
 
 constexpr size_t history_pages_max = 100;
@@ -147,13 +146,7 @@ Result<VoteProgress> progress_at(RpcClient& rpc, const SpreadSubject& subject) {
 Result<bool> is_shown_as_paid(RpcClient& rpc, const ReleaseSubject& subject) {
     constexpr std::string_view event = "Released(bytes32,bytes32,address,uint256)";
     const ledger::Correction& it = subject.correction;
-    json::array topics;
-    for (const Hash32& topic : {ledger::abi::topic(event), it.ledger, it.asset})
-        topics.emplace_back(to_hex0x(topic.view()));
-    const auto logs = rpc.fetch<std::vector<LogResponse>>(
-        "eth_getLogs", {json::object{{"address", to_hex0x(ledger::links_address().view())},
-                                     {"topics", std::move(topics)},
-                                     {"fromBlock", "earliest"}}});
+    const auto logs = fetch_link_logs(rpc, {ledger::abi::topic(event), it.ledger, it.asset});
     if (!logs && logs.error().code != errc::rpc_refused) return std::unexpected(logs.error());
     if (!logs) return false;
     const Bytes data = ledger::abi::Encoder().address(subject.to).word(it.amount).take();
