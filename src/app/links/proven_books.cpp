@@ -96,7 +96,8 @@ Result<std::vector<U256>> ProvenBooks::slots(std::span<const Hash32> keys) {
     for (size_t i = 0; i < lacking.size(); i += proofs_at_once) {
         const size_t count = std::min(proofs_at_once, lacking.size() - i);
         if (const Status proven = prove_slots(std::span(lacking).subspan(i, count)); !proven)
-            return fail(proven.error().code, fmt::format("{}: {}", name_, proven.error().detail));
+            return fail(proven.error().code, fmt::format("{}: {}", name_, proven.error().detail),
+                        proven.error().repair);
     }
     std::vector<U256> values;
     for (const Hash32& key : keys) values.push_back(slots_.at(key));

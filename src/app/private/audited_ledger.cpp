@@ -60,7 +60,7 @@ class RpcServer final : public auditor::Server {
         if (why.is(ledger::errc::history_unknown)) return fail(group::errc::pruned, why.detail);
         if (why.is(RpcFailure::unknown_method))
             return fail(why.code, "its program is too old to prove blocks to an auditor");
-        return fail(why.code, why.detail);
+        return fail(why.code, why.detail, why.repair);
     }
     template <class Proof>
     Result<Proof> fetch(std::string_view method, boost::json::array params) {

@@ -72,7 +72,8 @@ Status add_all(imported::Import& import, const std::string& path) {
         const auto block = file.next();
         if (!block)
             return fail(block.error().code,
-                        fmt::format("{}, after block {}", block.error().detail, import.head()));
+                        fmt::format("{}, after block {}", block.error().detail, import.head()),
+                        block.error().repair);
         if (block->empty()) return {};
         const Height before = import.head();
         TRY(import.add(*block));
