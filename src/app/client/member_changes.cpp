@@ -114,7 +114,7 @@ Result<MemberChanges> fetch_changes(RpcClient& client) {
     // Only under newer rules does the ledger wait for new members.
     changes.expected =
         TRY(query_if_offered(client, ledger::encode_expected_call(), ledger::read_members)).members;
-    changes.zones = fetch_zones(client);
+    changes.zones = TRY(fetch_zones(client));
     return changes;
 }
 
@@ -132,16 +132,14 @@ std::string removal_text(NodeId member, Height last_block) {
                        last_block);
 }
 
-std::vector<ledger::MemberNote> fetch_notes(RpcClient& client) {
-    const auto response =
-        query_contract(client, ledger::validators_address(), ledger::encode_notes_call());
-    if (!response) return {};
-    return ledger::read_notes(*response).value_or(std::vector<ledger::MemberNote>{});
+Result<std::vector<ledger::MemberNote>> fetch_notes(RpcClient& client) {
+    return query_if_offered(client, ledger::encode_notes_call(), ledger::read_notes);
 }
 
-chain::Zones fetch_zones(RpcClient& client) {
+Result<chain::Zones> fetch_zones(RpcClient& client) {
+    const auto notes = TRY(fetch_notes(client));
     chain::Zones zones;
-    for (const ledger::MemberNote& note : fetch_notes(client))
+    for (const ledger::MemberNote& note : notes)
         if (!note.zone.empty()) zones.emplace(note.id, note.zone);
     return zones;
 }

@@ -31,8 +31,8 @@ Result<std::map<NodeId, Height>> fetch_pending_removals(RpcClient& client);
 /// "member 4 leaves after block 256, the last of this epoch".
 std::string removal_text(NodeId member, Height last_block);
 /// Empty if the ledger has none.
-std::vector<ledger::MemberNote> fetch_notes(RpcClient& client);
-chain::Zones fetch_zones(RpcClient& client);
+Result<std::vector<ledger::MemberNote>> fetch_notes(RpcClient& client);
+Result<chain::Zones> fetch_zones(RpcClient& client);
 
 /// One change a line; empty if there are none.
 std::string changes_text(const MemberChanges& changes);

@@ -61,14 +61,6 @@ CliCommand& CliCommand::backup_name(std::string& name) {
     return option("--name", name, "Name of the backup (default: the newest)");
 }
 
-void add_key_option(CLI::App& command, std::string& key, const std::string& owner) {
-    CliCommand(command).key(key, owner, opt::required);
-}
-
-void add_wait_option(CLI::App& command, uint64_t& wait_ms) {
-    CliCommand(command).wait_ms(wait_ms);
-}
-
 ExitCode print_json(const boost::json::value& value) {
     print_out("{}\n", boost::json::serialize(value));
     return ExitCode::ok;

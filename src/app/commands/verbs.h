@@ -114,6 +114,15 @@ class CliCommand {
     CliCommand& id(auto& number, std::string_view node, auto... rules) {
         return option("--id", number, fmt::format("Id of {}", node), rules...);
     }
+    /// For verbs that need a quorum of operators.
+    CliCommand& approvals(auto& typed) {
+        return option("--key", typed.keys, "Key of an operator; repeat it for each operator",
+                      opt::required)
+            .option("--approval", typed.approvals,
+                    "Approval that --print-approval printed for another operator; may be repeated")
+            .option("--print-approval,--word", typed.prints_approval,
+                    "Only print the approvals, for the operator who sends them");
+    }
     /// --recipient, to write an encrypted file.
     CliCommand& recipients(std::vector<std::string>& values);
     /// Where a backup is, as the positional argument `name`, and --identity to decrypt it.
@@ -134,28 +143,13 @@ class CliCommand {
     bool is_runnable_ = false;
 };
 
-/// For verbs that need a quorum of operators.
-template <class Options>
-void add_approval_options(CLI::App& verb, Options& options) {
-    CliCommand(verb)
-        .option("--key", options.keys, "Key of an operator; repeat it for each operator",
-                opt::required)
-        .option("--approval", options.approvals,
-                "Approval that --print-approval printed for another operator; may be repeated")
-        .option("--print-approval,--word", options.prints_approval,
-                "Only print the approvals, for the operator who sends them");
-}
-
-// The same as `runs`, `key` and `wait_ms`, for commands that are declared without CliCommand.
-
+/// The same as `runs`, for a command that is declared without CliCommand.
 template <class Options>
 void on_verb(CLI::App& command, Run& chosen, const std::shared_ptr<Options>& options,
              Result<ExitCode> (*act)(const std::type_identity_t<Options>&)) {
     command.callback(
         [options, act, &chosen] { chosen = [options, act] { return act(*options); }; });
 }
-void add_key_option(CLI::App& command, std::string& key, const std::string& owner);
-void add_wait_option(CLI::App& command, uint64_t& wait_ms);
 
 /// Prints the value on one line, and returns `ok`, for commands that end with it.
 ExitCode print_json(const boost::json::value& value);

@@ -118,7 +118,7 @@ void print_plan(const ArchivePlan& plan, const ArchiveShape& shape) {
 Result<ExitCode> plan(const ArchiveArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
     const auto archive = TRY(fetch_archive(*client));
-    const auto now = fetch_notes(*client);
+    const auto now = TRY(fetch_notes(*client));
     const ArchiveShape shape = archive.shape();
     if (now.empty() || shape.ranges == 0) {
         print_archive(archive.facts);

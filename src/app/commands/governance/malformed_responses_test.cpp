@@ -124,12 +124,22 @@ TEST_F(MalformedResponses, OfAPieceOfABackup) {
 
 TEST_F(MalformedResponses, ABusyNodeDoesNotReportThatNothingIsPending) {
     EXPECT_TRUE(fetch_pending_removals(*ledger_.rpc));
+    EXPECT_TRUE(fetch_zones(*ledger_.rpc));
     const api::RpcResult busy = api::rpc_fail(Error{api::errc::overloaded, {}});
     replace("eth_call", busy);
     EXPECT_FALSE(fetch_pending_removals(*ledger_.rpc));
     EXPECT_FALSE(fetch_observers(*ledger_.rpc));
+    EXPECT_FALSE(fetch_zones(*ledger_.rpc));
     replace("holdfast_rules", busy);
     EXPECT_FALSE(fetch_expected(*ledger_.rpc));
+}
+
+TEST_F(MalformedResponses, ABackupDoesNotGuessTheIdOfABusyNode) {
+    replace("holdfast_status", R"({"trouble": "node.overloaded"})");
+    const auto origin = origin_running({.endpoint = endpoint_});
+    ASSERT_FALSE(origin);
+    EXPECT_TRUE(origin.error().detail.contains("too busy to report its id"))
+        << describe(origin.error());
 }
 
 TEST_F(MalformedResponses, AHostedNodeWithoutAStatusMayNotStop) {

@@ -173,45 +173,42 @@ Result<ExitCode> add_member(const MemberArguments& options) {
 
 void add_member_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<MemberArguments>();
-    CLI::App* command =
-        app.add_subcommand("member", "Show the members, and propose or approve changes");
-    command->require_subcommand(1);
-    CLI::App* list =
-        command->add_subcommand("list", "List members and observers; --json adds their keys");
-    CLI::App* proposals =
-        command->add_subcommand("proposals", "List open proposals about members only");
-    CLI::App* add =
-        command->add_subcommand("add", "Propose a new member, or approve that proposal");
-    CLI::App* remove =
-        command->add_subcommand("remove", "Propose to remove a member, or approve that");
-    CLI::App* approve = command->add_subcommand("approve", "Approve an open proposal");
-    for (CLI::App* verb : {list, proposals, add, remove, approve}) {
-        add_rpc_option(*verb, options->connection);
-        verb->add_flag("--json", options->json, "Print JSON");
-    }
-    approve
-        ->add_option("proposal", options->proposal,
-                     "First digits of the proposal's hash, or the id of its member")
-        ->required();
-    add_new_node_options(*add, options->member);
-    add_member_id_option(*remove, options->member);
-    for (CLI::App* verb : {add, remove, approve}) {
-        add_key_option(*verb, options->key, "an operator");
-        add_wait_option(*verb, options->wait_ms);
-    }
-    for (CLI::App* verb : {remove, approve})
-        verb->add_flag("--force", options->force, "Remove the member even if the ledger may stop");
-    add->add_flag("--observer", options->is_observer, "Admit it as a node without a vote")
-        ->excludes(add_weight_option(*add, options->member));
-    on_verb(*list, chosen, options, list_members);
-    on_verb(*proposals, chosen, options, list_proposals);
-    on_verb(*add, chosen, options, add_member);
-    on_verb(*approve, chosen, options, approve_open);
-    on_verb(*remove, chosen, options, [](const MemberArguments& given) {
+    CliCommand command(app, "member", "Show the members, and propose or approve changes");
+    const auto verb = [&](const char* name, const char* about,
+                          Result<ExitCode> (*act)(const MemberArguments&)) {
+        return command.verb(name, about)
+            .runs(chosen, options, act)
+            .rpc(options->connection)
+            .json(options->json);
+    };
+    const auto remove_member = [](const MemberArguments& given) {
         return propose(given, {ledger::Action::remove,
                                chain::Member{.id = NodeId(given.member.id), .weight = 0}});
-    });
-    add_own_member_commands(*command, chosen);
+    };
+    constexpr const char* force_help = "Remove the member even if the ledger may stop";
+    verb("list", "List members and observers; --json adds their keys", list_members);
+    verb("proposals", "List open proposals about members only", list_proposals);
+    verb("add", "Propose a new member, or approve that proposal", add_member)
+        .with(add_new_node_options, options->member)
+        .key(options->key, "an operator", opt::required)
+        .wait_ms(options->wait_ms)
+        .option("--observer", options->is_observer, "Admit it as a node without a vote")
+        .with(add_weight_option, options->member)
+        .app()
+        .get_option("--weight")
+        ->excludes("--observer");
+    verb("remove", "Propose to remove a member, or approve that", remove_member)
+        .with(add_member_id_option, options->member)
+        .key(options->key, "an operator", opt::required)
+        .wait_ms(options->wait_ms)
+        .option("--force", options->force, force_help);
+    verb("approve", "Approve an open proposal", approve_open)
+        .option("proposal", options->proposal,
+                "First digits of the proposal's hash, or the id of its member", opt::required)
+        .key(options->key, "an operator", opt::required)
+        .wait_ms(options->wait_ms)
+        .option("--force", options->force, force_help);
+    add_own_member_commands(command.app(), chosen);
 }
 
 }  // namespace holdfast::app

@@ -9,26 +9,24 @@
 namespace holdfast::app {
 
 void add_member_id_option(CLI::App& verb, TypedMember& typed) {
-    verb.add_option("--id", typed.id, "Id of the member or observer")->required();
+    CliCommand(verb).id(typed.id, "the member or observer", opt::required);
 }
 
-CLI::Option* add_weight_option(CLI::App& verb, TypedMember& typed) {
-    return verb.add_option("--weight", typed.weight, "Weight of the member's vote")
-        ->capture_default_str();
+void add_weight_option(CLI::App& verb, TypedMember& typed) {
+    CliCommand(verb).option("--weight", typed.weight, "Weight of the member's vote",
+                            opt::shows_default);
 }
 
 void add_new_node_options(CLI::App& verb, TypedMember& typed) {
-    add_member_id_option(verb, typed);
-    verb.add_option("--voting-key", typed.voting_key,
-                    "Public voting key, from `holdfast init --join`")
-        ->required();
-    verb.add_option("--transport-key", typed.transport_key,
-                    "Public transport key, from the same output")
-        ->required();
-    verb.add_option("--account", typed.account, "Account of the member's operator")->required();
-    verb.add_option("--endpoint", typed.endpoint,
-                    "Address where other members reach the node, as host:port")
-        ->required();
+    CliCommand(verb)
+        .with(add_member_id_option, typed)
+        .option("--voting-key", typed.voting_key, "Public voting key, from `holdfast init --join`",
+                opt::required)
+        .option("--transport-key", typed.transport_key,
+                "Public transport key, from the same output", opt::required)
+        .option("--account", typed.account, "Account of the member's operator", opt::required)
+        .option("--endpoint", typed.endpoint,
+                "Address where other members reach the node, as host:port", opt::required);
 }
 
 Result<ExitCode> with_typed_member(const TypedMember& typed,

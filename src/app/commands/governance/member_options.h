@@ -11,7 +11,7 @@ struct TypedMember {
     std::string voting_key, transport_key, account, endpoint;
 };
 void add_member_id_option(CLI::App& verb, TypedMember& typed);
-CLI::Option* add_weight_option(CLI::App& verb, TypedMember& typed);
+void add_weight_option(CLI::App& verb, TypedMember& typed);
 /// All but the weight.
 void add_new_node_options(CLI::App& verb, TypedMember& typed);
 

@@ -159,17 +159,18 @@ Result<ExitCode> set_zone(const OwnArguments& options) {
                     : fmt::format("member {} is in zone {}", options.id, options.zone));
 }
 
-/// Empty if enough members keep old blocks after this change.
+/// Empty if enough members keep old blocks after this change, or if the node cannot tell.
 std::string capacity_warning(RpcClient& client, const OwnArguments& options) {
     const auto status = client.fetch<StatusResponse>("holdfast_status");
     auto notes = fetch_notes(client);
-    const auto own = std::ranges::find(notes, NodeId(options.id), &ledger::MemberNote::id);
     const auto members = fetch_members(client);
-    if (!status || !status->facts || !members || own == notes.end()) return {};
+    if (!status || !status->facts || !members || !notes) return {};
+    const auto own = std::ranges::find(*notes, NodeId(options.id), &ledger::MemberNote::id);
+    if (own == notes->end()) return {};
     own->capacity_gb = options.gigabytes;
     const auto engine = chain::engine_kind_from(status->facts->engine);
     const auto code = engine ? archive::code_for(*members, *engine) : std::nullopt;
-    return code ? low_capacity_warning(*code, notes) : "";
+    return code ? low_capacity_warning(*code, *notes) : "";
 }
 
 Result<ExitCode> set_capacity(const OwnArguments& options) {
@@ -250,57 +251,47 @@ Result<ExitCode> come_back(const OwnArguments& options) {
 
 void add_own_member_commands(CLI::App& member, Run& chosen) {
     auto options = std::make_shared<OwnArguments>();
-    const auto add = [&](const char* name, const char* about,
-                         Result<ExitCode> (*act)(const OwnArguments&)) {
-        CLI::App* verb = member.add_subcommand(name, about);
-        add_rpc_option(*verb, options->connection);
-        verb->add_flag("--json", options->json, "Print JSON");
-        verb->add_option("--id", options->id, "Id of the member");
-        verb->add_option("--key", options->key,
-                         "Key of its operator: a file, a PKCS#11 URI, 0x..., or dev:0 to dev:9");
-        add_wait_option(*verb, options->wait_ms);
-        on_verb(*verb, chosen, options, act);
-        return verb;
+    const auto verb = [&](const char* name, const char* about,
+                          Result<ExitCode> (*act)(const OwnArguments&),
+                          auto... rules_of_id_and_key) {
+        return CliCommand(member, name, about)
+            .runs(chosen, options, act)
+            .rpc(options->connection)
+            .json(options->json)
+            .id(options->id, "the member", rules_of_id_and_key...)
+            .key(options->key, "its operator", rules_of_id_and_key...)
+            .wait_ms(options->wait_ms);
     };
-    CLI::App* moving = add("move", "Change the address of a member", move);
-    CLI::App* rekeying = add("rekey", "Change the keys of a member", rekey);
-    CLI::App* placing = add("zone", "Set the building, region or provider of a member", set_zone);
-    CLI::App* leaving = add("away", "Announce an absence, so that it has no penalty", leave);
-    CLI::App* returning = add("back", "End an announced absence", come_back);
-    CLI::App* filling =
-        add("capacity", "Set the disk space that a member has for old blocks", set_capacity)
-            ->alias("room");
-    for (CLI::App* verb : {moving, placing, filling, leaving, returning}) {
-        verb->get_option("--id")->required();
-        verb->get_option("--key")->required();
-    }
-    moving
-        ->add_option("--endpoint", options->endpoint,
-                     "New address for the other members, as host:port")
-        ->required();
-    rekeying->add_option("--config", options->config,
-                         "config.toml of the node, on its own machine: create new keys");
-    rekeying->add_option("--voting-key", options->voting_key,
-                         "New public voting key, as printed there");
-    rekeying->add_option("--transport-key", options->transport_key,
-                         "New public transport key, as printed there");
-    rekeying->add_option("--proof", options->proof, "Signature by both new keys, as printed there");
-    placing->add_option("--zone", options->zone, "Name of the zone, such as north-1; empty: none")
-        ->required();
-    filling
-        ->add_option("--gigabytes", options->gigabytes,
-                     "Space for old blocks, in gigabytes; 0: none")
-        ->required();
-    leaving->add_flag("--force", options->force,
-                      "Announce it even if the ledger may have no quorum without this member");
+    verb("move", "Change the address of a member", move, opt::required)
+        .option("--endpoint", options->endpoint, "New address for the other members, as host:port",
+                opt::required);
+    verb("rekey", "Change the keys of a member", rekey)
+        .config(options->config, "the node, on its own machine: create new keys")
+        .option("--voting-key", options->voting_key, "New public voting key, as printed there")
+        .option("--transport-key", options->transport_key,
+                "New public transport key, as printed there")
+        .option("--proof", options->proof, "Signature by both new keys, as printed there");
+    verb("zone", "Set the building, region or provider of a member", set_zone, opt::required)
+        .option("--zone", options->zone, "Name of the zone, such as north-1; empty: none",
+                opt::required);
     const std::map<std::string, int64_t> units{{"m", 60}, {"h", 3'600}, {"d", 86'400}};
-    leaving
-        ->add_option_function<int64_t>(
+    verb("away", "Announce an absence, so that it has no penalty", leave, opt::required)
+        .option("--force", options->force,
+                "Announce it even if the ledger may have no quorum without this member")
+        .app()
+        .add_option_function<int64_t>(
             "--for",
             [options](int64_t seconds) { options->duration = std::chrono::seconds(seconds); },
             "Maximum duration, such as 90m, 36h or 3d; up to a week")
         ->required()
         ->transform(CLI::AsNumberWithUnit(units, CLI::AsNumberWithUnit::UNIT_REQUIRED, "TIME"));
+    verb("back", "End an announced absence", come_back, opt::required);
+    verb("capacity", "Set the disk space that a member has for old blocks", set_capacity,
+         opt::required)
+        .option("--gigabytes", options->gigabytes, "Space for old blocks, in gigabytes; 0: none",
+                opt::required)
+        .app()
+        .alias("room");
 }
 
 }  // namespace holdfast::app

@@ -57,27 +57,24 @@ Result<ExitCode> change(const ParametersArguments& options) {
 
 void add_parameters_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<ParametersArguments>();
-    CLI::App* command = app.add_subcommand(
-        "parameters", "Show gas limit, fees and time-outs, and change them by a vote");
-    command->require_subcommand(1);
-    CLI::App* shown = command->add_subcommand("show", "Show what applies now, and what comes");
-    CLI::App* changed = command->add_subcommand("change", "Change parameters, as operators");
-    for (CLI::App* verb : {shown, changed}) {
-        add_rpc_option(*verb, options->connection);
-        verb->add_flag("--json", options->json, "Print JSON");
-    }
-    changed
-        ->add_option("changes", options->changes,
-                     "NAME=VALUE, such as gasLimit=60000000; one or more")
-        ->required();
-    changed->add_option("--from", options->from,
-                        fmt::format("First block with the new values (default: the one after the "
-                                    "decision; under rules 7, {} blocks from now)",
-                                    parameters_blocks_ahead));
-    add_approval_options(*changed, options->vote);
-    add_wait_option(*changed, options->vote.wait_ms);
-    on_verb(*shown, chosen, options, show);
-    on_verb(*changed, chosen, options, change);
+    CliCommand command(app, "parameters",
+                       "Show gas limit, fees and time-outs, and change them by a vote");
+    command.verb("show", "Show what applies now, and what comes")
+        .runs(chosen, options, show)
+        .rpc(options->connection)
+        .json(options->json);
+    command.verb("change", "Change parameters, as operators")
+        .runs(chosen, options, change)
+        .rpc(options->connection)
+        .json(options->json)
+        .option("changes", options->changes, "NAME=VALUE, such as gasLimit=60000000; one or more",
+                opt::required)
+        .option("--from", options->from,
+                fmt::format("First block with the new values (default: the one after the "
+                            "decision; under rules 7, {} blocks from now)",
+                            parameters_blocks_ahead))
+        .approvals(options->vote)
+        .wait_ms(options->vote.wait_ms);
 }
 
 }  // namespace holdfast::app

@@ -222,11 +222,12 @@ Result<ExitCode> merge_proposal_files(const ProposalsArguments& options) {
 }  // namespace
 
 void add_force_option(CLI::App& verb, ProposalsArguments& options) {
-    verb.add_flag("--force", options.force, "Continue although the trial has an objection");
+    CliCommand(verb).option("--force", options.force,
+                            "Continue although the trial has an objection");
 }
 
 void add_without_option(CLI::App& verb, ProposalsArguments& options) {
-    verb.add_option(
+    CliCommand(verb).option(
         "--without", options.without,
         "Id of a node that does not know the new rules, and will stop; may be repeated");
 }
@@ -277,55 +278,53 @@ Result<ExitCode> respond_online(const ProposalsArguments& options, const LedgerC
 
 void add_proposals_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<ProposalsArguments>();
-    CLI::App* command =
-        app.add_subcommand("proposals", "Propose a change, and answer proposals, as operators");
-    command->require_subcommand(1);
-    add_new_proposal_command(*command, chosen);
-    const auto add = [&](const char* name, const char* about,
-                         Result<ExitCode> (*act)(const ProposalsArguments&)) {
-        CLI::App* verb = command->add_subcommand(name, about);
-        verb->add_flag("--json", options->json, "Print JSON");
-        on_verb(*verb, chosen, options, act);
-        return verb;
+    CliCommand command(app, "proposals", "Propose a change, and answer proposals, as operators");
+    using Act = Result<ExitCode> (*)(const ProposalsArguments&);
+    constexpr const char* proposal_help =
+        "Its id, or a file, which needs no network. Except to approve, 0x and 8 digits are enough";
+    constexpr const char* files_help = "One or more copies of a proposal";
+    constexpr const char* reader_help = "Key of a reader, if the ledger demands that role";
+    const auto verb = [&](const char* name, const char* about, Act act) {
+        return command.verb(name, about).runs(chosen, options, act).json(options->json);
     };
-    CLI::App* list = add("list", "List the open proposals", list_decisions);
-    CLI::App* show = add("show", "Show a proposal with its trial and its answers", show_proposal);
-    CLI::App* approve =
-        add("approve", "Approve a proposal", respond_to_proposal<chain::Verdict::approve>);
-    CLI::App* reject =
-        add("reject", "Reject a proposal", respond_to_proposal<chain::Verdict::reject>);
-    CLI::App* withdraw = add("withdraw", "Take back your answer, or close your own proposal",
-                             respond_to_proposal<chain::Verdict::withdraw>);
-    CLI::App* send = add("send", "Send the answers in files to the ledger", send_proposal_files);
-    CLI::App* merge = add("merge", "Join the answers in copies of a file", merge_proposal_files);
-
-    for (CLI::App* verb : {show, approve, reject, withdraw})
-        verb->add_option("proposal", options->proposal,
-                         "Its id, or a file, which needs no network. Except to approve, 0x and 8 "
-                         "digits are enough")
-            ->required();
-    for (CLI::App* verb : {send, merge})
-        verb->add_option("files", options->files, "One or more copies of a proposal")->required();
-    for (CLI::App* verb : {approve, reject, withdraw})
-        add_key_option(*verb, options->key, "an operator");
-    add_key_option(*send, options->key, "the account that pays the fees");
-    for (CLI::App* verb : {list, show})
-        verb->add_option("--key", options->key, "Key of a reader, if the ledger demands that role");
-    for (CLI::App* verb : {list, show, approve, reject, withdraw, send})
-        add_rpc_option(*verb, options->connection);
-    for (CLI::App* verb : {show, send}) add_ledgers_option(*verb, options->links);
-    for (CLI::App* verb : {approve, reject, withdraw, send})
-        add_wait_option(*verb, options->wait_ms);
-    for (CLI::App* verb : {approve, send}) {
-        add_force_option(*verb, *options);
-        add_without_option(*verb, *options);
-    }
-    CLI::Option* all = list->add_flag("--all", options->with_closed, "Also list closed ones");
-    list->add_flag("--waiting", options->only_waiting,
-                   "Only those that wait for the operator of --key, or else of the node")
-        ->excludes(all);
-    show->add_option("--out", options->out, "Write it to this file, with a new trial by the node");
-    merge->add_option("--out", options->out, "File for the result")->required();
+    const auto operator_verb = [&](const char* name, const char* about, Act act) {
+        return verb(name, about, act)
+            .option("proposal", options->proposal, proposal_help, opt::required)
+            .key(options->key, "an operator", opt::required)
+            .rpc(options->connection)
+            .wait_ms(options->wait_ms);
+    };
+    add_new_proposal_command(command.app(), chosen);
+    verb("list", "List the open proposals", list_decisions)
+        .option("--key", options->key, reader_help)
+        .rpc(options->connection)
+        .option("--all", options->with_closed, "Also list closed ones")
+        .option("--waiting", options->only_waiting,
+                "Only those that wait for the operator of --key, or else of the node",
+                opt::excludes("--all"));
+    verb("show", "Show a proposal with its trial and its answers", show_proposal)
+        .option("proposal", options->proposal, proposal_help, opt::required)
+        .option("--key", options->key, reader_help)
+        .rpc(options->connection)
+        .with(add_ledgers_option, options->links)
+        .option("--out", options->out, "Write it to this file, with a new trial by the node");
+    operator_verb("approve", "Approve a proposal", respond_to_proposal<chain::Verdict::approve>)
+        .with(add_force_option, *options)
+        .with(add_without_option, *options);
+    operator_verb("reject", "Reject a proposal", respond_to_proposal<chain::Verdict::reject>);
+    operator_verb("withdraw", "Take back your answer, or close your own proposal",
+                  respond_to_proposal<chain::Verdict::withdraw>);
+    verb("send", "Send the answers in files to the ledger", send_proposal_files)
+        .option("files", options->files, files_help, opt::required)
+        .key(options->key, "the account that pays the fees", opt::required)
+        .rpc(options->connection)
+        .with(add_ledgers_option, options->links)
+        .wait_ms(options->wait_ms)
+        .with(add_force_option, *options)
+        .with(add_without_option, *options);
+    verb("merge", "Join the answers in copies of a file", merge_proposal_files)
+        .option("files", options->files, files_help, opt::required)
+        .option("--out", options->out, "File for the result", opt::required);
 }
 
 }  // namespace holdfast::app

@@ -140,90 +140,79 @@ Result<ExitCode> on_linked_ledgers(const ProposalsArguments& options) {
     return propose_subject(options, clients, subject);
 }
 
-CLI::App& add_proposal_kind(CLI::App& command, const char* name, const char* about,
-                            ProposalsArguments& options) {
-    CLI::App& kind = *command.add_subcommand(name, about);
-    kind.add_option("--key", options.key,
-                    "Key of an operator, who approves and pays; with --out, only of a reader");
-    kind.add_option("--out", options.out, "Sign nothing, and write the proposal to this file");
-    kind.add_flag("--json", options.json, "Print JSON");
-    add_wait_option(kind, options.wait_ms);
-    return kind;
+CliCommand add_proposal_kind(CliCommand& command, const char* name, const char* about,
+                             ProposalsArguments& options) {
+    return command.verb(name, about)
+        .option("--key", options.key,
+                "Key of an operator, who approves and pays; with --out, only of a reader")
+        .option("--out", options.out, "Sign nothing, and write the proposal to this file")
+        .json(options.json)
+        .wait_ms(options.wait_ms);
 }
 
-void add_change_kinds(CLI::App& command, Run& chosen) {
+void add_change_kinds(CliCommand& command, Run& chosen) {
     auto options = std::make_shared<NewProposalArguments>();
-    const auto add = [&](const char* name, const char* about,
-                         Result<ExitCode> (*act)(const NewProposalArguments&)) -> CLI::App& {
-        CLI::App& kind = add_proposal_kind(command, name, about, options->common);
-        kind.add_option(
+    const auto kind = [&](const char* name, const char* about,
+                          Result<ExitCode> (*act)(const NewProposalArguments&)) {
+        return add_proposal_kind(command, name, about, options->common)
+            .runs(chosen, options, act)
+            .option(
                 "--proposer", options->proposer,
-                "Id of the member whose operator proposes (default: that of --key, or of the node)")
-            ->needs("--out");
-        kind.add_option("--note", options->terms.note,
-                        "Text for the other operators; it stays on the ledger");
-        kind.add_option("--days", options->terms.days, "Days until the deadline")
-            ->check(CLI::Range(uint64_t{1}, chain::proposal_days_max))
-            ->capture_default_str();
-        add_force_option(kind, options->common);
-        add_rpc_option(kind, options->common.connection);
-        on_verb(kind, chosen, options, act);
-        return kind;
+                "Id of the member whose operator proposes (default: that of --key, or of the node)",
+                opt::needs("--out"))
+            .option("--note", options->terms.note,
+                    "Text for the other operators; it stays on the ledger")
+            .option("--days", options->terms.days, "Days until the deadline",
+                    CLI::Range(uint64_t{1}, chain::proposal_days_max), opt::shows_default)
+            .with(add_force_option, options->common)
+            .rpc(options->common.connection);
     };
-    CLI::App& member = add("add-member", "Admit a member", on_one_ledger<propose_member>);
-    CLI::App& removal =
-        add("remove-member", "Remove a member or an observer", on_one_ledger<propose_removal>);
-    CLI::App& observer =
-        add("add-observer", "Admit a node without a vote", on_one_ledger<propose_observer>);
-    CLI::App& promotion =
-        add("promote", "Make an observer a member", on_one_ledger<propose_promotion>);
-    for (CLI::App* kind : {&member, &observer}) add_new_node_options(*kind, options->member);
-    for (CLI::App* kind : {&removal, &promotion}) add_member_id_option(*kind, options->member);
-    for (CLI::App* kind : {&member, &promotion}) add_weight_option(*kind, options->member);
-
-    CLI::App& parameters =
-        add("parameters", "Change gas limit, fees or time-outs", on_one_ledger<propose_parameters>);
-    parameters
-        .add_option("changes", options->values,
-                    "NAME=VALUE, such as gasLimit=60000000; one or more")
-        ->required();
-    parameters.add_option("--from", options->from,
-                          "First block with the new values (default: the one after the decision)");
-    CLI::App& rules = add("rules", "Adopt newer rules of execution", on_one_ledger<propose_rules>);
-    rules.add_option("--number", options->rules, "Number of the rules")->capture_default_str();
-    add_without_option(rules, options->common);
-    add("administrator", "Appoint an administrator of roles", on_one_ledger<propose_administrator>)
-        .add_option("account", options->account, "Address of the account")
-        ->required();
+    kind("add-member", "Admit a member", on_one_ledger<propose_member>)
+        .with(add_new_node_options, options->member)
+        .with(add_weight_option, options->member);
+    kind("remove-member", "Remove a member or an observer", on_one_ledger<propose_removal>)
+        .with(add_member_id_option, options->member);
+    kind("add-observer", "Admit a node without a vote", on_one_ledger<propose_observer>)
+        .with(add_new_node_options, options->member);
+    kind("promote", "Make an observer a member", on_one_ledger<propose_promotion>)
+        .with(add_member_id_option, options->member)
+        .with(add_weight_option, options->member);
+    kind("parameters", "Change gas limit, fees or time-outs", on_one_ledger<propose_parameters>)
+        .option("changes", options->values, "NAME=VALUE, such as gasLimit=60000000; one or more",
+                opt::required)
+        .option("--from", options->from,
+                "First block with the new values (default: the one after the decision)");
+    kind("rules", "Adopt newer rules of execution", on_one_ledger<propose_rules>)
+        .option("--number", options->rules, "Number of the rules", opt::shows_default)
+        .with(add_without_option, options->common);
+    kind("administrator", "Appoint an administrator of roles", on_one_ledger<propose_administrator>)
+        .option("account", options->account, "Address of the account", opt::required);
 }
 
-void add_link_kinds(CLI::App& command, Run& chosen) {
+void add_link_kinds(CliCommand& command, Run& chosen) {
     auto options = std::make_shared<ProposalsArguments>();
-    const auto add = [&](const char* name, const char* about,
-                         Result<ExitCode> (*act)(const ProposalsArguments&),
-                         void (*add_own_options)(CLI::App&, LinkArguments&)) {
-        CLI::App& kind = add_proposal_kind(command, name, about, *options);
-        add_ledgers_option(kind, options->links);
-        add_own_options(kind, options->links);
-        on_verb(kind, chosen, options, act);
+    const auto kind = [&](const char* name, const char* about,
+                          Result<ExitCode> (*act)(const ProposalsArguments&)) {
+        return add_proposal_kind(command, name, about, *options)
+            .runs(chosen, options, act)
+            .with(add_ledgers_option, options->links);
     };
-    add("spread", "Spread accounts over several ledgers", on_linked_ledgers<draft_spread>,
-        add_spread_options);
-    add("release", "Credit payments that a restart has lost", on_linked_ledgers<draft_release>,
-        add_release_options);
-    add("reopen", "Follow another ledger's restart", on_linked_ledgers<draft_reopen>,
-        add_reopen_options);
+    kind("spread", "Spread accounts over several ledgers", on_linked_ledgers<draft_spread>)
+        .with(add_spread_options, options->links);
+    kind("release", "Credit payments that a restart has lost", on_linked_ledgers<draft_release>)
+        .with(add_release_options, options->links);
+    kind("reopen", "Follow another ledger's restart", on_linked_ledgers<draft_reopen>)
+        .with(add_reopen_options, options->links);
 }
 
 }  // namespace
 
 void add_new_proposal_command(CLI::App& proposals, Run& chosen) {
-    CLI::App& command = *proposals.add_subcommand("new", "Propose a change");
-    command.require_subcommand(1);
+    CliCommand command = CliCommand(proposals).verb("new", "Propose a change");
     add_change_kinds(command, chosen);
     add_link_kinds(command, chosen);
-    add_recovery_plan(*command.add_subcommand("recovery", "Continue without members that are lost"),
-                      chosen);
+    command.verb("recovery", "Continue without members that are lost")
+        .with(add_recovery_plan, chosen);
 }
 
 }  // namespace holdfast::app

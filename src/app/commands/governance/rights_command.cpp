@@ -182,68 +182,54 @@ Result<ExitCode> print_alloc(const RightsArguments& options) {
 
 void add_rights_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<RightsArguments>();
-    CLI::App* command = app.add_subcommand("rights", "Control who may send, deploy and read");
-    command->require_subcommand(1);
-    const auto verb = [&](const char* name, const char* about,
-                          Result<ExitCode> (*act)(const RightsArguments&)) {
-        CLI::App* one = command->add_subcommand(name, about);
-        add_rpc_option(*one, options->connection);
-        on_verb(*one, chosen, options, act);
-        return one;
+    CliCommand command(app, "rights", "Control who may send, deploy and read");
+    using Act = Result<ExitCode> (*)(const RightsArguments&);
+    const auto verb = [&](const char* name, const char* about, Act act) {
+        return command.verb(name, about).runs(chosen, options, act).rpc(options->connection);
     };
-    const auto with_account = [&](CLI::App* one) {
-        one->add_option("account", options->account, "Address of the account")->required();
-        return one;
+    const auto administrator_verb = [&](const char* name, const char* about, Act act) {
+        return verb(name, about, act)
+            .key(options->key, "an administrator", opt::required)
+            .wait_ms(options->wait_ms)
+            .json(options->json);
     };
-    const auto with_key = [&](CLI::App* one) {
-        add_key_option(*one, options->key, "an administrator");
-        add_wait_option(*one, options->wait_ms);
-        one->add_flag("--json", options->json, "Print JSON");
-        return one;
-    };
-    const auto with_roles = [&](CLI::App* one, const char* which) {
-        one->add_option("roles", options->roles, which)->required();
-        return one;
-    };
-    constexpr const char* all = "One or more of administrator, deployer, sender, reader";
-    verb("list", "List demanded roles, the quota, and role holders", list)
-        ->add_flag("--json", options->json, "Print JSON");
-    with_roles(with_account(with_key(verb("grant", "Grant roles to an account",
-                                          [](const RightsArguments& given) {
-                                              return change_roles(given, ledger::encode_grant);
-                                          }))),
-               all);
-    with_roles(with_account(with_key(verb("revoke", "Revoke roles of an account",
-                                          [](const RightsArguments& given) {
-                                              return change_roles(given, ledger::encode_revoke);
-                                          }))),
-               all);
-    with_roles(with_key(verb("demand", "Demand roles: without them, accounts are refused", demand)),
-               "One or more of deployer, sender, reader; or none, to demand no role");
-    CLI::App* limited = with_key(verb("limit", "Limit the gas that accounts may use", limit));
-    limited->add_option("--gas", options->quota.gas, "Gas in each period; 0: no limit")->required();
-    limited->add_option("--period", options->quota.period_s, "Length of a period, in seconds");
-    limited->add_option(
-        "--hashes", options->quota.hashes_per_gas,
-        "Hashes that a stamp needs for each gas above the limit (default: 0, no stamps)");
-    limited->add_option("--account", options->account,
-                        "Set only the limit of this account; --gas 0: the same as for all");
-    CLI::App* appointed =
-        with_account(verb("appoint", "Appoint an administrator, as operators", appoint));
-    add_approval_options(*appointed, options->vote);
-    add_wait_option(*appointed, options->vote.wait_ms);
-    CLI::App* begun =
-        command->add_subcommand("alloc", "Print an account for `alloc` of a new genesis");
-    begun
-        ->add_option("administrators", options->administrators,
-                     "Administrators of the new ledger, which will demand roles from the start")
-        ->required();
-    on_verb(*begun, chosen, options, print_alloc);
-    CLI::App* stamped =
-        with_account(verb("stamp", "Create a stamp for a transaction above the quota", stamp));
-    stamped->add_option("--gas", options->gas, "Highest gas limit of the transaction")->required();
-    stamped->add_option("--nonce", options->nonce,
-                        "Nonce of the transaction (default: the next one)");
+    constexpr const char* account_help = "Address of the account";
+    constexpr const char* roles_help = "One or more of administrator, deployer, sender, reader";
+    verb("list", "List demanded roles, the quota, and role holders", list).json(options->json);
+    administrator_verb(
+        "grant", "Grant roles to an account",
+        [](const RightsArguments& given) { return change_roles(given, ledger::encode_grant); })
+        .option("account", options->account, account_help, opt::required)
+        .option("roles", options->roles, roles_help, opt::required);
+    administrator_verb(
+        "revoke", "Revoke roles of an account",
+        [](const RightsArguments& given) { return change_roles(given, ledger::encode_revoke); })
+        .option("account", options->account, account_help, opt::required)
+        .option("roles", options->roles, roles_help, opt::required);
+    administrator_verb("demand", "Demand roles: without them, accounts are refused", demand)
+        .option("roles", options->roles,
+                "One or more of deployer, sender, reader; or none, to demand no role",
+                opt::required);
+    administrator_verb("limit", "Limit the gas that accounts may use", limit)
+        .option("--gas", options->quota.gas, "Gas in each period; 0: no limit", opt::required)
+        .option("--period", options->quota.period_s, "Length of a period, in seconds")
+        .option("--hashes", options->quota.hashes_per_gas,
+                "Hashes that a stamp needs for each gas above the limit (default: 0, no stamps)")
+        .option("--account", options->account,
+                "Set only the limit of this account; --gas 0: the same as for all");
+    verb("appoint", "Appoint an administrator, as operators", appoint)
+        .option("account", options->account, account_help, opt::required)
+        .approvals(options->vote)
+        .wait_ms(options->vote.wait_ms);
+    command.verb("alloc", "Print an account for `alloc` of a new genesis")
+        .runs(chosen, options, print_alloc)
+        .option("administrators", options->administrators,
+                "Administrators of the new ledger, which will demand roles from the start",
+                opt::required);
+    verb("stamp", "Create a stamp for a transaction above the quota", stamp)
+        .option("account", options->account, account_help, opt::required)
+        .option("--gas", options->gas, "Highest gas limit of the transaction", opt::required)
+        .option("--nonce", options->nonce, "Nonce of the transaction (default: the next one)");
 }
 
 }  // namespace holdfast::app

@@ -120,35 +120,30 @@ Result<ExitCode> adopt(const RulesArguments& options) {
 
 void add_rules_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<RulesArguments>();
-    CLI::App* command =
-        app.add_subcommand("rules", "Show the rules of execution, and vote for new ones");
-    command->require_subcommand(1);
-    CLI::App* show =
-        command->add_subcommand("show", "Show the current rules, and those each node knows");
-    CLI::App* approve_verb =
-        command->add_subcommand("approve", "Print an operator's approval of newer rules");
-    CLI::App* adopt_verb =
-        command->add_subcommand("adopt", "Send the vote, with the approvals of a quorum");
-    for (CLI::App* verb : {show, approve_verb, adopt_verb})
-        add_rpc_option(*verb, options->connection);
-    show->add_flag("--json", options->json, "Print JSON");
-    for (CLI::App* verb : {approve_verb, adopt_verb}) {
-        add_key_option(*verb, options->key, "an operator");
-        verb->add_option("--number", options->number, "Number of the rules")->capture_default_str();
-        verb->add_option("--until", options->until,
-                         "Last block in which the vote counts, the same for all operators "
-                         "(default: the same for approvals within 100,000 blocks)");
-    }
-    adopt_verb->add_option("--approval", options->approvals,
-                           "Approval that `rules approve` printed; may be repeated");
-    adopt_verb->add_option(
-        "--without", options->without,
-        "Id of a node that does not know the new rules, and will stop; may be repeated");
-    adopt_verb->add_flag("--json", options->json, "Print JSON");
-    add_wait_option(*adopt_verb, options->wait_ms);
-    on_verb(*show, chosen, options, show_rules);
-    on_verb(*approve_verb, chosen, options, approve);
-    on_verb(*adopt_verb, chosen, options, adopt);
+    CliCommand command(app, "rules", "Show the rules of execution, and vote for new ones");
+    const auto operator_verb = [&](const char* name, const char* about,
+                                   Result<ExitCode> (*act)(const RulesArguments&)) {
+        return command.verb(name, about)
+            .runs(chosen, options, act)
+            .rpc(options->connection)
+            .key(options->key, "an operator", opt::required)
+            .option("--number", options->number, "Number of the rules", opt::shows_default)
+            .option("--until", options->until,
+                    "Last block in which the vote counts, the same for all operators "
+                    "(default: the same for approvals within 100,000 blocks)");
+    };
+    command.verb("show", "Show the current rules, and those each node knows")
+        .runs(chosen, options, show_rules)
+        .rpc(options->connection)
+        .json(options->json);
+    operator_verb("approve", "Print an operator's approval of newer rules", approve);
+    operator_verb("adopt", "Send the vote, with the approvals of a quorum", adopt)
+        .option("--approval", options->approvals,
+                "Approval that `rules approve` printed; may be repeated")
+        .option("--without", options->without,
+                "Id of a node that does not know the new rules, and will stop; may be repeated")
+        .json(options->json)
+        .wait_ms(options->wait_ms);
 }
 
 }  // namespace holdfast::app

@@ -178,50 +178,42 @@ Result<ExitCode> redelegate(const StakeArguments& options) {
 
 void add_stake_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<StakeArguments>();
-    CLI::App* command =
-        app.add_subcommand("stake", "Manage stakes and candidates (policies pos, dpos)");
-    command->require_subcommand(1);
-    const auto verb = [&](const char* name, const char* description,
-                          Result<ExitCode> (*act)(const StakeArguments&)) {
-        CLI::App* made = command->add_subcommand(name, description);
-        add_rpc_option(*made, options->connection);
-        made->add_flag("--json", options->json, "Print JSON");
-        on_verb(*made, chosen, options, act);
-        return made;
+    CliCommand command(app, "stake", "Manage stakes and candidates (policies pos, dpos)");
+    using Act = Result<ExitCode> (*)(const StakeArguments&);
+    const auto verb = [&](const char* name, const char* about, Act act) {
+        return command.verb(name, about)
+            .runs(chosen, options, act)
+            .rpc(options->connection)
+            .json(options->json);
     };
-    const auto paid = [&](const char* name, const char* description,
-                          Result<ExitCode> (*act)(const StakeArguments&), const char* value) {
-        CLI::App* made = verb(name, description, act);
-        made->add_option("--id", options->id, "Id of the candidate")->required();
-        add_key_option(*made, options->key, "the account");
-        if (value != nullptr) {
-            made->add_option("--value", options->value, value)->required();
-            made->add_flag("--force", options->force,
-                           "Move the stake even if the ledger then has no quorum");
-        }
-        add_wait_option(*made, options->wait_ms);
-        return made;
+    const auto paid = [&](const char* name, const char* about, Act act, const char* value_help) {
+        CliCommand made = verb(name, about, act);
+        made.id(options->id, "the candidate", opt::required)
+            .key(options->key, "the account", opt::required);
+        if (value_help != nullptr)
+            made.option("--value", options->value, value_help, opt::required)
+                .option("--force", options->force,
+                        "Move the stake even if the ledger then has no quorum");
+        return made.wait_ms(options->wait_ms);
     };
     constexpr const char* amount = "Amount, such as 1.5ether";
     constexpr const char* amount_or_all = "Amount, such as 1.5ether, or all";
     verb("list", "List all candidates, the highest stake first", list_candidates);
     verb("show", "Show the stake and withdrawals of an account", show_holdings)
-        ->add_option("account", options->account, "Address of the account")
-        ->required();
-    CLI::App* bonding = paid("bond", "Add a new candidate, or add stake to your own", bond, amount);
-    bonding->add_option("--voting-key", options->voting_key,
-                        "For a new candidate: public voting key, from `holdfast init --join`");
-    bonding->add_option("--transport-key", options->transport_key,
-                        "For a new candidate: public transport key, from the same output");
-    bonding->add_option("--endpoint", options->endpoint,
-                        "For a new candidate: address of its node for peers, as host:port");
+        .option("account", options->account, "Address of the account", opt::required);
+    paid("bond", "Add a new candidate, or add stake to your own", bond, amount)
+        .option("--voting-key", options->voting_key,
+                "For a new candidate: public voting key, from `holdfast init --join`")
+        .option("--transport-key", options->transport_key,
+                "For a new candidate: public transport key, from the same output")
+        .option("--endpoint", options->endpoint,
+                "For a new candidate: address of its node for peers, as host:port");
     paid("unbond", "Take back stake, which is paid out later", unbond, amount_or_all);
     paid("withdraw", "Pay out stake that was taken back", withdraw, nullptr);
     paid("unjail", "Let a candidate return after its time in jail", unjail, nullptr);
     paid("delegate", "With dpos: delegate stake to a candidate", delegate, amount);
     paid("redelegate", "With dpos: move stake to another candidate", redelegate, amount_or_all)
-        ->add_option("--to", options->to, "Id of the other candidate")
-        ->required();
+        .option("--to", options->to, "Id of the other candidate", opt::required);
 }
 
 }  // namespace holdfast::app

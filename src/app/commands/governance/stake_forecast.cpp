@@ -131,10 +131,10 @@ Result<StakeForecast> fetch_forecast(RpcClient& client, const Address& account, 
     if (expected && is_new) waiting.insert(*move.to);
     const chain::MemberSet then =
         seats_by_stake(moved(std::move(candidates), move), genesis.bft, waiting);
-    StakeForecast forecast{
-        .before = now,
-        .after = then,
-        .text = losses_text(now, then, chain::EngineKind::bft, fetch_zones(client))};
+    const auto zones = TRY(fetch_zones(client));
+    StakeForecast forecast{.before = now,
+                           .after = then,
+                           .text = losses_text(now, then, chain::EngineKind::bft, zones)};
     if (expected || forecast.text.empty()) return forecast;
     const auto members = TRY(fetch_members(client));
     std::set<NodeId> absent = ids_of(then);

@@ -153,58 +153,45 @@ Result<ExitCode> audit_again(const AuditorArguments& options) {
     return ExitCode::ok;
 }
 
-void add_auditor_join_options(CLI::App& verb, AuditorArguments& options) {
-    verb.add_option("--shared", options.servers,
-                    "Nodes or observers of the shared ledger, as URL,URL")
-        ->delimiter(',')
-        ->required();
-    verb.add_option("--genesis", options.genesis, "Genesis hash of the shared ledger")->required();
-    CLI::Option* ledger = verb.add_option(
-        "--ledger", options.ledger, "Genesis hash of the private ledger (default: find its name)");
-    verb.add_option("--from", options.first_block,
-                    "Shared block with its first post, as `add` printed it (default: search all)")
-        ->needs(ledger);
-    verb.add_option("--inbox", options.inbox,
-                    "Contract that takes its posts (default: search all)");
-    verb.add_option("--port", options.port,
-                    "First of three ports on this machine (default: free ones from 8600 on)");
-}
-
 }  // namespace
 
 void add_auditor_command(CLI::App& parent, Run& chosen) {
-    CLI::App* command =
-        parent.add_subcommand("auditor", "Read a private ledger without a seat on the shared one");
-    command->require_subcommand(1);
     auto options = std::make_shared<AuditorArguments>();
-    const auto add = [&](const char* name, const char* about,
-                         Result<ExitCode> (*act)(const AuditorArguments&)) {
-        CLI::App* verb = command->add_subcommand(name, about);
-        on_verb(*verb, chosen, options, act);
-        return verb;
-    };
-    CLI::App* creating = add("new", "Create an auditor's keys and card", new_auditor);
-    CLI::App* adding = add("add", "Approve an auditor's card, as an operator", add_auditor);
-    CLI::App* joining = add("join", "Create the node of an admitted auditor", join_auditor);
-    CLI::App* again = add("again", "Continue after the shared ledger has lost blocks", audit_again);
-    for (CLI::App* verb : {adding, joining})
-        verb->add_option("name", options->name, "Name of the private ledger")->required();
-    for (CLI::App* verb : {creating, joining})
-        verb->add_option("--folder", options->folder, "The auditor's folder for this ledger")
-            ->capture_default_str();
-    creating->add_flag("--encrypt", options->encrypts, "Encrypt the keys with a passphrase");
-    adding->add_option("--card", options->card, "File that the auditor has sent")->required();
-    adding->add_option("--fingerprint", options->fingerprint, "As the auditor has read it to you")
-        ->required();
-    adding
-        ->add_option("--config", options->config,
-                     "Settings of this member's node on the shared ledger")
-        ->capture_default_str();
-    adding->add_option("--key", options->key,
-                       "Key of this member's operator there (default: private/keys/operator.key)");
-    add_auditor_join_options(*joining, *options);
-    again->add_option("--config", options->config, "Settings of the auditor's node")
-        ->capture_default_str();
+    constexpr const char* folder_help = "The auditor's folder for this ledger";
+    CliCommand auditor = CliCommand(parent).verb(
+        "auditor", "Read a private ledger without a seat on the shared one");
+    auditor.verb("new", "Create an auditor's keys and card")
+        .runs(chosen, options, new_auditor)
+        .option("--folder", options->folder, folder_help, opt::shows_default)
+        .option("--encrypt", options->encrypts, "Encrypt the keys with a passphrase");
+    auditor.verb("add", "Approve an auditor's card, as an operator")
+        .runs(chosen, options, add_auditor)
+        .option("name", options->name, "Name of the private ledger", opt::required)
+        .option("--card", options->card, "File that the auditor has sent", opt::required)
+        .option("--fingerprint", options->fingerprint, "As the auditor has read it to you",
+                opt::required)
+        .option("--config", options->config, "Settings of this member's node on the shared ledger",
+                opt::shows_default)
+        .option("--key", options->key,
+                "Key of this member's operator there (default: private/keys/operator.key)");
+    auditor.verb("join", "Create the node of an admitted auditor")
+        .runs(chosen, options, join_auditor)
+        .option("name", options->name, "Name of the private ledger", opt::required)
+        .option("--folder", options->folder, folder_help, opt::shows_default)
+        .option("--shared", options->servers, "Nodes or observers of the shared ledger, as URL,URL",
+                opt::comma_list, opt::required)
+        .option("--genesis", options->genesis, "Genesis hash of the shared ledger", opt::required)
+        .option("--ledger", options->ledger,
+                "Genesis hash of the private ledger (default: find its name)")
+        .option("--from", options->first_block,
+                "Shared block with its first post, as `add` printed it (default: search all)",
+                opt::needs("--ledger"))
+        .option("--inbox", options->inbox, "Contract that takes its posts (default: search all)")
+        .option("--port", options->port,
+                "First of three ports on this machine (default: free ones from 8600 on)");
+    auditor.verb("again", "Continue after the shared ledger has lost blocks")
+        .runs(chosen, options, audit_again)
+        .option("--config", options->config, "Settings of the auditor's node", opt::shows_default);
 }
 
 }  // namespace holdfast::app

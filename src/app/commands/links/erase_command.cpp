@@ -93,22 +93,21 @@ Result<ExitCode> erase_ledger(const EraseArguments& options) {
 }  // namespace
 
 void add_erase_command(CLI::App& parent, Run& chosen) {
-    CLI::App* verb =
-        parent.add_subcommand("erase", "Destroy this member's keys and data of a private ledger");
     auto options = std::make_shared<EraseArguments>();
-    verb->add_option("name", options->name, "Name of the private ledger")->required();
-    verb->add_option("--config", options->config,
-                     "Settings of this member's node on the shared ledger, or of an auditor")
-        ->capture_default_str();
-    verb->add_option("--installed", options->installed,
-                     "Settings of the private node, if `holdfast install` has moved it");
-    verb->add_option("--rpc", options->rpc,
-                     "Read old posts from this node of the shared ledger, as host:port (default: "
-                     "the member's own)");
-    verb->add_flag("--yes", options->is_confirmed, "Do not ask for confirmation");
-    verb->add_flag("--force", options->is_forced,
-                   "Erase even if that can lock money, or if something cannot be checked");
-    on_verb(*verb, chosen, options, erase_ledger);
+    CliCommand(parent, "erase", "Destroy this member's keys and data of a private ledger")
+        .runs(chosen, options, erase_ledger)
+        .option("name", options->name, "Name of the private ledger", opt::required)
+        .option("--config", options->config,
+                "Settings of this member's node on the shared ledger, or of an auditor",
+                opt::shows_default)
+        .option("--installed", options->installed,
+                "Settings of the private node, if `holdfast install` has moved it")
+        .option("--rpc", options->rpc,
+                "Read old posts from this node of the shared ledger, as host:port (default: "
+                "the member's own)")
+        .option("--yes", options->is_confirmed, "Do not ask for confirmation")
+        .option("--force", options->is_forced,
+                "Erase even if that can lock money, or if something cannot be checked");
 }
 
 }  // namespace holdfast::app

@@ -149,7 +149,8 @@ Result<ExitCode> list(const LinkArguments& options) {
         "name only those with --ledger"));
     if (differences) return ExitCode::ok;
     return fail(differences.error().code,
-                "debts are not known without an old block: " + differences.error().detail);
+                "debts are not known without an old block: " + differences.error().detail,
+                differences.error().repair);
 }
 
 /// Finds the bundle with this name on one of the ledgers.
@@ -313,58 +314,55 @@ Result<ExitCode> cancel(const LinkArguments& options) {
 
 void add_link_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<LinkArguments>();
-    CLI::App* command =
-        app.add_subcommand("link", "Link ledgers, and manage payments between them");
-    command->require_subcommand(1);
+    CliCommand command(app, "link", "Link ledgers, and manage payments between them");
     const auto verb = [&](const char* name, const char* about,
                           Result<ExitCode> (*act)(const LinkArguments&)) {
-        CLI::App* one = command->add_subcommand(name, about);
-        add_ledgers_option(*one, *options);
-        on_verb(*one, chosen, options, act);
-        return one;
+        return command.verb(name, about)
+            .runs(chosen, options, act)
+            .with(add_ledgers_option, *options);
     };
-    const auto with_key = [&](CLI::App* one) {
-        add_key_option(*one, options->key, "the account that pays the fees");
-        return one;
-    };
-    const auto with_bundle = [&](CLI::App* one) {
-        one->add_option("bundle", options->bundle, "Name of the bundle, 0x...")->required();
-        return one;
-    };
-    with_key(verb("add", "Link these ledgers with each other", add))
-        ->add_option("--allowance", options->allowance,
-                     "Add this to the family's money that the other ledger may send (default: 0)");
-    CLI::App* listing = verb("list", "List unfinished bundles, and debts", list);
-    add_assets_option(*listing, options->assets_max);
-    listing->add_flag("--json", options->json, "Print JSON");
-    add_link_audit_verb(*command, chosen);
-    add_token_verbs(*command, chosen);
-    with_bundle(verb("show", "Show the state of a bundle, and the next step", show))
-        ->add_flag("--json", options->json, "Print JSON");
-    with_key(verb("relay", "Relay proofs between these ledgers, until Ctrl-C", run_relay))
-        ->alias("carry")
-        ->add_flag("--once", options->once, "Stop after one round");
+    constexpr const char* payer = "the account that pays the fees";
+    constexpr const char* bundle_help = "Name of the bundle, 0x...";
+    verb("add", "Link these ledgers with each other", add)
+        .key(options->key, payer, opt::required)
+        .option("--allowance", options->allowance,
+                "Add this to the family's money that the other ledger may send (default: 0)");
+    verb("list", "List unfinished bundles, and debts", list)
+        .with(add_assets_option, options->assets_max)
+        .json(options->json);
+    add_link_audit_verb(command.app(), chosen);
+    add_token_verbs(command.app(), chosen);
+    verb("show", "Show the state of a bundle, and the next step", show)
+        .option("bundle", options->bundle, bundle_help, opt::required)
+        .json(options->json);
+    verb("relay", "Relay proofs between these ledgers, until Ctrl-C", run_relay)
+        .key(options->key, payer, opt::required)
+        .option("--once", options->once, "Stop after one round")
+        .app()
+        .alias("carry");
     verb("parts", "Show which ledgers the accounts are spread over", show_parts)
-        ->add_flag("--json", options->json, "Print JSON");
-    CLI::App* spread =
-        verb("spread", "Spread accounts over these ledgers, as operators", spread_accounts);
-    add_spread_options(*spread, *options);
-    add_approval_options(*spread, *options);
-    with_key(verb("home", "Move an account, with its money, to another ledger", move_home))
-        ->add_option("to", options->to, "Name of the ledger")
-        ->required();
-    with_key(with_bundle(verb("agree", "Agree to what this account pays in a bundle", agree)));
-    with_key(with_bundle(verb("cancel", "Cancel a bundle in which this account pays", cancel)));
-    CLI::App* repay = verb("repay", "Pay a debt that a restart from a backup has left", repay_debt);
-    add_repay_options(*repay, *options);
-    add_key_option(*repay, options->key, "the account that pays the debt");
-    CLI::App* release =
-        verb("release", "Credit payments that a restart has lost, as operators", release_missing);
-    add_release_options(*release, *options);
-    add_approval_options(*release, *options);
-    CLI::App* reopen = verb("reopen", "Follow another ledger's restart, as operators", reopen_link);
-    add_reopen_options(*reopen, *options);
-    add_approval_options(*reopen, *options);
+        .json(options->json);
+    verb("spread", "Spread accounts over these ledgers, as operators", spread_accounts)
+        .with(add_spread_options, *options)
+        .approvals(*options);
+    verb("home", "Move an account, with its money, to another ledger", move_home)
+        .key(options->key, payer, opt::required)
+        .option("to", options->to, "Name of the ledger", opt::required);
+    verb("agree", "Agree to what this account pays in a bundle", agree)
+        .option("bundle", options->bundle, bundle_help, opt::required)
+        .key(options->key, payer, opt::required);
+    verb("cancel", "Cancel a bundle in which this account pays", cancel)
+        .option("bundle", options->bundle, bundle_help, opt::required)
+        .key(options->key, payer, opt::required);
+    verb("repay", "Pay a debt that a restart from a backup has left", repay_debt)
+        .with(add_repay_options, *options)
+        .key(options->key, "the account that pays the debt", opt::required);
+    verb("release", "Credit payments that a restart has lost, as operators", release_missing)
+        .with(add_release_options, *options)
+        .approvals(*options);
+    verb("reopen", "Follow another ledger's restart, as operators", reopen_link)
+        .with(add_reopen_options, *options)
+        .approvals(*options);
 }
 
 }  // namespace holdfast::app

@@ -179,9 +179,10 @@ std::string next_step_text(const ListedDebt& debt, uint64_t number) {
 void add_assets_option(CLI::App& verb, uint64_t& assets_max) {
     constexpr uint64_t usual = 10'000;
     assets_max = usual;
-    verb.add_option("--assets-max", assets_max,
-                    "Most tokens to compare for a link, and most NFTs; the oldest come first")
-        ->capture_default_str();
+    CliCommand(verb).option(
+        "--assets-max", assets_max,
+        "Most tokens to compare for a link, and most NFTs; the oldest come first",
+        opt::shows_default);
 }
 
 Result<FoundDebts> find_debts(const LinkedNodes& nodes, uint64_t assets_max) {
@@ -247,20 +248,18 @@ Result<uint64_t> next_correction(LinkedNode& debtor, const Hash32& other, const 
 
 void add_link_audit_verb(CLI::App& link, Run& chosen) {
     const auto options = std::make_shared<LinkAuditArguments>();
-    CLI::App& verb =
-        *link.add_subcommand("audit", "Check from proofs that ledgers agree about every asset");
-    add_ledgers_option(verb, options->links);
-    verb.add_option("--genesis", options->hashes,
-                    "Hash that you trust, as NAME=HASH; repeat it for each ledger")
-        ->delimiter(',')
-        ->required();
-    verb.add_option("--age-max", options->limits.age_max_s, "Seconds that a block may be old")
-        ->capture_default_str();
-    verb.add_option("--work-min", options->work_min,
-                    "With proof of work: hashes that must be on top of a block");
-    add_assets_option(verb, options->limits.assets_max);
-    verb.add_flag("--json", options->links.json, "Print JSON");
-    on_verb(verb, chosen, options, audit_links);
+    CliCommand(link, "audit", "Check from proofs that ledgers agree about every asset")
+        .runs(chosen, options, audit_links)
+        .with(add_ledgers_option, options->links)
+        .option("--genesis", options->hashes,
+                "Hash that you trust, as NAME=HASH; repeat it for each ledger", opt::comma_list,
+                opt::required)
+        .option("--age-max", options->limits.age_max_s, "Seconds that a block may be old",
+                opt::shows_default)
+        .option("--work-min", options->work_min,
+                "With proof of work: hashes that must be on top of a block")
+        .with(add_assets_option, options->limits.assets_max)
+        .json(options->links.json);
 }
 
 }  // namespace holdfast::app

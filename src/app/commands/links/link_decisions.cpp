@@ -8,59 +8,61 @@ namespace holdfast::app {
 namespace {
 
 void add_correction_options(CLI::App& verb, LinkArguments& options) {
-    verb.add_option("debtor", options.here, "Name of the ledger that has lost blocks")->required();
-    verb.add_option("other", options.other, "Name of the other ledger")->required();
-    verb.add_option("--money-of", options.money_of, "Name of the ledger whose money it is");
-    verb.add_option("--asset", options.asset, "Instead, name of a token's asset, 0x...")
-        ->excludes("--money-of");
-    verb.add_option("--value", options.value,
-                    "Amount, such as 5ether; of a token, in its smallest unit")
-        ->required();
-    verb.add_option("--number", options.number,
-                    "Number of this payment, as `link list` prints it; each pays once (required)");
+    CliCommand(verb)
+        .option("debtor", options.here, "Name of the ledger that has lost blocks", opt::required)
+        .option("other", options.other, "Name of the other ledger", opt::required)
+        .option("--money-of", options.money_of, "Name of the ledger whose money it is")
+        .option("--asset", options.asset, "Instead, name of a token's asset, 0x...",
+                opt::excludes("--money-of"))
+        .option("--value", options.value,
+                "Amount, such as 5ether; of a token, in its smallest unit", opt::required)
+        .option("--number", options.number,
+                "Number of this payment, as `link list` prints it; each pays once (required)");
 }
 
 }  // namespace
 
 void add_ledgers_option(CLI::App& verb, LinkArguments& options) {
     options.ledgers = ledgers_in_environment();
-    verb.add_option("--ledger", options.ledgers,
-                    "Node of a ledger, as NAME=HOST:PORT; repeat it for each ledger (default: "
-                    "HOLDFAST_LEDGERS)")
-        ->delimiter(',');
+    CliCommand(verb).option(
+        "--ledger", options.ledgers,
+        "Node of a ledger, as NAME=HOST:PORT; repeat it for each ledger (default: "
+        "HOLDFAST_LEDGERS)",
+        opt::comma_list);
 }
 
 void add_spread_options(CLI::App& verb, LinkArguments& options) {
-    verb.add_option(
+    CliCommand(verb).option(
         "parts", options.parts,
         "Ledgers, as NAME or NAME:WEIGHT; weight 0 moves all accounts away (default: all ledgers)");
 }
 
 void add_repay_options(CLI::App& verb, LinkArguments& options) {
-    add_correction_options(verb, options);
-    verb.add_option("--token", options.token,
-                    "Address of the token to deposit, if no ledger knows it")
-        ->needs("--asset");
-    verb.add_option("--item", options.item, "Number of its item, for an ERC-721")->needs("--token");
+    CliCommand(verb)
+        .with(add_correction_options, options)
+        .option("--token", options.token, "Address of the token to deposit, if no ledger knows it",
+                opt::needs("--asset"))
+        .option("--item", options.item, "Number of its item, for an ERC-721",
+                opt::needs("--token"));
 }
 
 void add_release_options(CLI::App& verb, LinkArguments& options) {
-    add_correction_options(verb, options);
-    verb.add_option(
-            "--to", options.to,
-            "Address of the account that gets it; or `debt`, to pay the debt in the same asset")
-        ->required();
-    verb.add_flag(
-        "--unchecked", options.is_unchecked,
-        "Take --value as given, where `link list` cannot show it. Too much creates money");
-    verb.add_flag("--force", options.is_forced,
-                  "Release although an account may have lost nothing, or a relayer can still "
-                  "restore payments");
+    CliCommand(verb)
+        .with(add_correction_options, options)
+        .option("--to", options.to,
+                "Address of the account that gets it; or `debt`, to pay the debt in the same asset",
+                opt::required)
+        .option("--unchecked", options.is_unchecked,
+                "Take --value as given, where `link list` cannot show it. Too much creates money")
+        .option("--force", options.is_forced,
+                "Release although an account may have lost nothing, or a relayer can still "
+                "restore payments");
 }
 
 void add_reopen_options(CLI::App& verb, LinkArguments& options) {
-    verb.add_option("here", options.here, "Name of the operators' ledger")->required();
-    verb.add_option("other", options.other, "Name of the ledger that has restarted")->required();
+    CliCommand(verb)
+        .option("here", options.here, "Name of the operators' ledger", opt::required)
+        .option("other", options.other, "Name of the ledger that has restarted", opt::required);
 }
 
 Result<LedgerClients> connect_deciding(const LinkedNodes& nodes, const Subject& subject) {

@@ -281,103 +281,85 @@ Result<ExitCode> join(const PrivateArguments& options, PrivateMember& member) {
     return ExitCode::ok;
 }
 
-void add_join_options(CLI::App& joining, PrivateArguments& options) {
-    joining.add_option("--id", options.id,
-                       "New id of a member that returns, as `private add` printed it");
-    joining.add_option("--installed", options.installed,
-                       "Settings of its private node, if `holdfast install` has moved it");
-    joining.add_option("--inbox", options.inbox,
-                       "Contract that the ledger has moved to, if it is not a plain inbox");
-}
-
 void add_loss_options(CLI::App& again, PrivateArguments& options) {
-    again.add_option("--installed", options.installed,
-                     "Settings of the private node, if `holdfast install` has moved it");
-    CLI::Option* send = again.add_flag(
-        "--send", options.send, "Approve the restart, and send the transactions that were lost");
-    again
-        .add_flag("--alone", options.is_alone,
-                  "Do not wait for other operators; the node signs no block until they approve")
-        ->needs(send);
-    again
-        .add_option("--key", options.again_key,
-                    "Key of this member's operator there (default: private/keys/operator.key)")
-        ->needs(send);
-    again
-        .add_option("--inbox", options.inbox,
-                    "If its inbox is lost: the address of another one, or `new` to create one")
-        ->excludes(send);
+    CliCommand(again)
+        .option("--installed", options.installed,
+                "Settings of the private node, if `holdfast install` has moved it")
+        .option("--send", options.send,
+                "Approve the restart, and send the transactions that were lost")
+        .option("--alone", options.is_alone,
+                "Do not wait for other operators; the node signs no block until they approve",
+                opt::needs("--send"))
+        .option("--key", options.again_key,
+                "Key of this member's operator there (default: private/keys/operator.key)",
+                opt::needs("--send"))
+        .option("--inbox", options.inbox,
+                "If its inbox is lost: the address of another one, or `new` to create one",
+                opt::excludes("--send"));
 }
 
 }  // namespace
 
 void add_private_command(CLI::App& app, Run& chosen) {
-    CLI::App* command = app.add_subcommand(
-        "private", "Private ledgers, which only some members of this ledger can read");
-    command->require_subcommand(1);
     auto options = std::make_shared<PrivateArguments>();
-    const auto add = [&](const char* name, const char* about,
-                         Result<ExitCode> (*act)(const PrivateArguments&)) {
-        CLI::App* verb = command->add_subcommand(name, about);
-        verb->add_option("--config", options->config,
-                         "Settings of this member's node on the shared ledger")
-            ->capture_default_str();
-        on_verb(*verb, chosen, options, act);
-        return verb;
+    CliCommand command(app, "private",
+                       "Private ledgers, which only some members of this ledger can read");
+    const auto verb = [&](const char* name, const char* about,
+                          Result<ExitCode> (*act)(const PrivateArguments&)) {
+        return command.verb(name, about)
+            .runs(chosen, options, act)
+            .option("--config", options->config,
+                    "Settings of this member's node on the shared ledger", opt::shows_default);
     };
-    const auto add_name = [&](CLI::App* verb) {
-        verb->add_option("name", options->name, "Name of the private ledger")->required();
-        verb->add_option("--port", options->port,
-                         "First of three ports on this machine (default: free ones from 8600 on)");
-    };
-    CLI::App* publishing = add("on", "Publish this member's keys for private ledgers", turn_on);
-    CLI::Option* key = publishing->add_option(
-        "--key", options->key,
-        "Key of the member's operator: a file, a PKCS#11 URI, 0x..., or dev:0 to dev:9 (default: "
-        "the one on the node)");
-    CLI::Option* card =
-        publishing
-            ->add_option("--card", options->card, "Publish what this command printed on the node")
-            ->needs(key);
-    publishing
-        ->add_option("--rpc", options->rpc,
-                     fmt::format("With --card: node's API, as host:port (default: {}, or this "
-                                 "machine's)",
-                                 rpc_variable))
-        ->needs(card);
-    CLI::App* creating =
-        add("new", "Create a private ledger with other members", as_member<create>);
-    add_name(creating);
-    creating->add_option("--with", options->others, "Ids of the other members, as 2,7")
-        ->delimiter(',');
-    creating->add_option("--chain-id", options->chain_id, "Chain id (default: a free one)");
-    creating->add_option("--alloc", options->alloc,
-                         "Money for an account, as 0x...=100ether; may be repeated");
-    creating->add_option("--inbox", options->inbox,
-                         "Contract that takes its posts, such as a supervisor's (default: a new "
-                         "one)");
-    CLI::App* listing =
-        add("list", "Show the private ledgers that this member can open", as_member<list>);
-    CLI::App* inviting =
-        add("add", "Let another member take part, or approve that", as_member<invite>);
-    inviting->add_option("name", options->name, "Name of the private ledger")->required();
-    inviting->add_option("--id", options->id, "Id of that member")->required();
-    inviting->add_flag("--auditor", options->only_reads,
-                       "It reads everything, and neither writes nor decides");
-    CLI::App* again =
-        add("again", "Begin again after the shared ledger has lost blocks", start_again);
-    again->add_option("name", options->name, "Name of the private ledger")->required();
-    add_loss_options(*again, *options);
-    CLI::App* joining =
-        add("join", "Take part in a private ledger that another member created", as_member<join>);
-    add_name(joining);
-    add_join_options(*joining, *options);
-    for (CLI::App* verb : {creating, listing, inviting, joining})
-        verb->add_option("--rpc", options->rpc,
-                         "Read old posts from this node of the shared ledger, as host:port "
-                         "(default: the member's own)");
-    add_erase_command(*command, chosen);
-    add_auditor_command(*command, chosen);
+    constexpr const char* name_help = "Name of the private ledger";
+    constexpr const char* port_help =
+        "First of three ports on this machine (default: free ones from 8600 on)";
+    constexpr const char* rpc_help =
+        "Read old posts from this node of the shared ledger, as host:port (default: the member's "
+        "own)";
+    verb("on", "Publish this member's keys for private ledgers", turn_on)
+        .option("--key", options->key,
+                "Key of the member's operator: a file, a PKCS#11 URI, 0x..., or dev:0 to dev:9 "
+                "(default: the one on the node)")
+        .option("--card", options->card, "Publish what this command printed on the node",
+                opt::needs("--key"))
+        .option(
+            "--rpc", options->rpc,
+            fmt::format("With --card: node's API, as host:port (default: {}, or this machine's)",
+                        rpc_variable),
+            opt::needs("--card"));
+    verb("new", "Create a private ledger with other members", as_member<create>)
+        .option("name", options->name, name_help, opt::required)
+        .option("--port", options->port, port_help)
+        .option("--with", options->others, "Ids of the other members, as 2,7", opt::comma_list)
+        .option("--chain-id", options->chain_id, "Chain id (default: a free one)")
+        .option("--alloc", options->alloc,
+                "Money for an account, as 0x...=100ether; may be repeated")
+        .option("--inbox", options->inbox,
+                "Contract that takes its posts, such as a supervisor's (default: a new one)")
+        .option("--rpc", options->rpc, rpc_help);
+    verb("list", "Show the private ledgers that this member can open", as_member<list>)
+        .option("--rpc", options->rpc, rpc_help);
+    verb("add", "Let another member take part, or approve that", as_member<invite>)
+        .option("name", options->name, name_help, opt::required)
+        .id(options->id, "that member", opt::required)
+        .option("--auditor", options->only_reads,
+                "It reads everything, and neither writes nor decides")
+        .option("--rpc", options->rpc, rpc_help);
+    verb("again", "Begin again after the shared ledger has lost blocks", start_again)
+        .option("name", options->name, name_help, opt::required)
+        .with(add_loss_options, *options);
+    verb("join", "Take part in a private ledger that another member created", as_member<join>)
+        .option("name", options->name, name_help, opt::required)
+        .option("--port", options->port, port_help)
+        .option("--id", options->id, "New id of a member that returns, as `private add` printed it")
+        .option("--installed", options->installed,
+                "Settings of its private node, if `holdfast install` has moved it")
+        .option("--inbox", options->inbox,
+                "Contract that the ledger has moved to, if it is not a plain inbox")
+        .option("--rpc", options->rpc, rpc_help);
+    add_erase_command(command.app(), chosen);
+    add_auditor_command(command.app(), chosen);
 }
 
 }  // namespace holdfast::app

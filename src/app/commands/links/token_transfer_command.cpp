@@ -166,29 +166,24 @@ Result<ExitCode> run_token_transfer(const TokenArguments& options, const TokenRo
 }
 
 void add_token_options(CLI::App& transfer, TokenArguments& options) {
-    CLI::Option* token = transfer.add_option(
-        "--token", options.contract,
-        "Address of an ERC-20 or ERC-721 on the payer's ledger; or `money`, which "
-        "arrives as an ERC-20");
-    CLI::Option* amount = transfer
-                              .add_option("--amount", options.amount,
-                                          "Amount of an ERC-20 as wallets show it, such as 12.5")
-                              ->needs(token);
-    transfer
-        .add_option(
-            "--decimals", options.decimals,
-            "Decimals with which --amount counts; needed only if the token has changed them")
-        ->needs(amount);
-    transfer.add_option("--item", options.item, "Token id of an ERC-721")
-        ->needs(token)
-        ->excludes(amount);
-    transfer
-        .add_option("--reference", options.reference,
-                    "Any text, such as an invoice's number: equal transfers with the same one "
-                    "happen only once (default: none)")
-        ->needs(token)
-        // A script's unset variable would make all its payments the same one.
-        ->check([](const std::string& text) { return text.empty() ? "it is empty" : ""; });
+    // A script's unset variable would make all its payments the same one.
+    const auto not_empty =
+        opt::checked_by([](const std::string& text) { return text.empty() ? "it is empty" : ""; });
+    CliCommand(transfer)
+        .option("--token", options.contract,
+                "Address of an ERC-20 or ERC-721 on the payer's ledger; or `money`, which "
+                "arrives as an ERC-20")
+        .option("--amount", options.amount, "Amount of an ERC-20 as wallets show it, such as 12.5",
+                opt::needs("--token"))
+        .option("--decimals", options.decimals,
+                "Decimals with which --amount counts; needed only if the token has changed them",
+                opt::needs("--amount"))
+        .option("--item", options.item, "Token id of an ERC-721", opt::needs("--token"),
+                opt::excludes("--amount"))
+        .option("--reference", options.reference,
+                "Any text, such as an invoice's number: equal transfers with the same one "
+                "happen only once (default: none)",
+                opt::needs("--token"), not_empty);
 }
 
 }  // namespace holdfast::app

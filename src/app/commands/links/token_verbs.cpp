@@ -157,27 +157,24 @@ Result<ExitCode> cancel_token_transfer(const LinkedNodes& nodes, const chain::Bu
 void add_token_verbs(CLI::App& link, Run& chosen) {
     constexpr int newest_max = 1'000'000;
     auto options = std::make_shared<HoldingArguments>();
-    CLI::App* balances = link.add_subcommand("balance", "Show what an account has on each ledger");
-    add_ledgers_option(*balances, options->link);
-    balances->add_option("account", options->link.account, "Address of the account")->required();
-    balances->add_option("--newest", options->newest, "Assets to examine of each list of a ledger")
-        ->capture_default_str()
-        ->check(CLI::Range(1, newest_max));
-    balances->add_flag("--json", options->link.json, "Print JSON");
-    on_verb(*balances, chosen, options, show_link_balances);
-
-    CLI::App* verb =
-        link.add_subcommand("withdraw", "Turn a balance in the links contract into its token");
-    add_ledgers_option(*verb, options->link);
-    verb->add_option("here", options->link.here, "Name of the ledger with the balance")->required();
-    verb->add_option("asset", options->asset,
-                     "As `link balance` prints it, 0x...; or a ledger's name, for its money")
-        ->required();
-    add_key_option(*verb, options->link.key, "the account that pays the fees");
-    verb->add_option("--for", options->link.account,
-                     "Deliver what was sent to this account (default: that of the key)");
-    add_wait_option(*verb, options->link.wait_ms);
-    on_verb(*verb, chosen, options, withdraw_token);
+    CliCommand(link, "balance", "Show what an account has on each ledger")
+        .runs(chosen, options, show_link_balances)
+        .with(add_ledgers_option, options->link)
+        .option("account", options->link.account, "Address of the account", opt::required)
+        .option("--newest", options->newest, "Assets to examine of each list of a ledger",
+                opt::shows_default, CLI::Range(1, newest_max))
+        .json(options->link.json);
+    CliCommand(link, "withdraw", "Turn a balance in the links contract into its token")
+        .runs(chosen, options, withdraw_token)
+        .with(add_ledgers_option, options->link)
+        .option("here", options->link.here, "Name of the ledger with the balance", opt::required)
+        .option("asset", options->asset,
+                "As `link balance` prints it, 0x...; or a ledger's name, for its money",
+                opt::required)
+        .key(options->link.key, "the account that pays the fees", opt::required)
+        .option("--for", options->link.account,
+                "Deliver what was sent to this account (default: that of the key)")
+        .wait_ms(options->link.wait_ms);
 }
 
 }  // namespace holdfast::app
