@@ -7,7 +7,6 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include "app/client/operator_token.h"
 #include "app/config/config.h"
 #include "app/config/data_folder.h"
 #include "rpc_client/https_caller.h"

@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "app/client/call_node.h"
+#include "app/client/rpc_client.h"
 #include "chain/members/recovery.h"
 
 namespace holdfast::app {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <functional>
 #include <optional>
 #include <utility>
 
@@ -104,5 +105,18 @@ Result<api::Pass> make_pass(RpcClient& client, const crypto::AccountKey& key,
                             std::chrono::seconds valid);
 /// Null until the transaction is in a block.
 Result<std::optional<ReceiptResponse>> fetch_receipt(RpcClient& client, const Hash32& hash);
+
+// A call to a node, for code that does not care how the node is reached.
+
+/// Errors: rpc.*.
+using CallNode = std::function<RpcResponse(std::string_view method, boost::json::array params)>;
+
+/// `client` has `call`, like RpcClient, and must outlive the result.
+template <class Client>
+CallNode calls_of(Client& client) {
+    return [&client](std::string_view method, boost::json::array&& params) {
+        return client.call(method, std::move(params));
+    };
+}
 
 }  // namespace holdfast::app

@@ -4,10 +4,24 @@
 
 #include <functional>
 #include <memory>
+#include <string>
 
-#include "app/lab/guards.h"
+#include "base/result.h"
 
 namespace holdfast::app {
+
+// Which requests the lab takes: those of its own page, and of programs on this machine. A page of
+// any other origin can link to it, and nothing more.
+
+struct LabRequest {
+    std::string method = "GET", path = "/", query = {};
+    // Headers; empty: absent.
+    std::string host = {}, origin = {}, fetch_site = {}, content_type = {};
+    std::string body = {};
+};
+
+/// Errors: errc::lab_forbidden, errc::lab_not_json.
+Status check_guards(const LabRequest& request);
 
 inline constexpr size_t lab_connections_max = 64;
 inline constexpr size_t lab_body_bytes_max = 4 << 10;

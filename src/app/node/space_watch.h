@@ -3,6 +3,8 @@
 #pragma once
 
 #include <condition_variable>
+#include <cstdint>
+#include <deque>
 #include <filesystem>
 #include <functional>
 #include <optional>
@@ -10,12 +12,31 @@
 #include <vector>
 
 #include "app/node/core_loop.h"
-#include "app/node/space_trend.h"
 #include "base/mutex.h"
 #include "base/result.h"
+#include "base/time.h"
 #include "node/shared/status.h"
 
 namespace holdfast::app {
+
+inline constexpr uint64_t day_seconds = 24 * 60 * 60;
+/// Early enough to warn the operator.
+inline constexpr uint64_t disk_soon_full_seconds = 7 * day_seconds;
+
+/// Predicts when a disk will be full, from how it has filled so far.
+class SpaceTrend {
+  public:
+    /// Records the free space. Returns the seconds until only `reserve` is left, at the pace of the
+    /// last day. Null in the first ten minutes, and if the disk does not fill.
+    std::optional<uint64_t> note(Instant now, uint64_t free_bytes, uint64_t reserve);
+
+  private:
+    struct Sample {
+        Instant at;
+        uint64_t free_bytes = 0;
+    };
+    std::deque<Sample> samples_;
+};
 
 class SpaceWatch {
   public:

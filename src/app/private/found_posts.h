@@ -5,7 +5,6 @@
 #include <optional>
 #include <vector>
 
-#include "app/client/call_node.h"
 #include "app/client/rpc_client.h"
 #include "base/bytes.h"
 #include "base/result.h"

@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include "app/client/parameter_effects.h"
 #include "app/client/parameters_client.h"
 #include "ledger/contracts/governance/decision_risks.h"
 

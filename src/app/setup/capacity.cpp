@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "app/client/parameter_effects.h"
+#include "app/client/parameters_client.h"
 #include "app/setup/init.h"
 #include "chain/block.h"
 

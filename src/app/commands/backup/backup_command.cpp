@@ -14,7 +14,7 @@
 #include "app/backup/backup_origin.h"
 #include "app/backup/vault.h"
 #include "app/backup/verify.h"
-#include "app/client/operator_token.h"
+#include "app/client/connection.h"
 #include "app/commands/verbs.h"
 #include "app/config/clocks.h"
 #include "app/config/keys.h"

@@ -2,8 +2,8 @@
 #include "app/commands/doctor/doctor.h"
 
 #include <algorithm>
+#include <chrono>
 #include <list>
-#include <optional>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -18,7 +18,6 @@
 #include "app/client/member_changes.h"
 #include "app/client/operators_line.h"
 #include "app/client/own_endpoint.h"
-#include "app/commands/doctor/try_machine.h"
 #include "app/config/clocks.h"
 #include "app/config/data_folder.h"
 #include "app/config/development.h"
@@ -30,15 +29,56 @@
 #include "app/node/restored.h"
 #include "app/private/own_keys.h"
 #include "app/setup/founder.h"
+#include "base/result.h"
 #include "ledger/ledger.h"
 #include "ledger/ledger_view.h"
 #include "node/members/readiness.h"
 #include "sockets/listen.h"
+#include "storage/files.h"
 #include "storage/placed_folder.h"
+#include "storage/posix.h"
 #include "storage/rocks_store.h"
 
 namespace holdfast::app {
 namespace {
+
+// What `holdfast doctor` tries on the machine: its disk.
+
+// Measured in the place where the node would work.
+
+namespace fs = std::filesystem;
+using Milliseconds = std::chrono::duration<double, std::milli>;
+
+constexpr size_t syncs = 7;
+constexpr size_t sync_bytes = 4096;
+
+/// The folder itself, or its nearest parent folder that exists.
+fs::path present(fs::path folder) {
+    std::error_code error;
+    folder = fs::absolute(folder);
+    while (!fs::exists(folder, error) && folder.has_relative_path()) folder = folder.parent_path();
+    return folder;
+}
+
+/// How long a sync of the journal takes: the median of several. Errors:
+/// storage::errc::cannot_write.
+Result<double> sync_ms(const fs::path& folder) {
+    const auto refuse = [&] { return storage::fail_at(storage::errc::cannot_write, folder); };
+    std::string name = (folder / "doctor-XXXXXX").string();
+    const storage::FileHandle file(::mkstemp(name.data()));
+    if (!file) return refuse();
+    ::unlink(name.c_str());
+    const Bytes block(sync_bytes);
+    std::vector<double> taken;
+    for (size_t i = 0; i < syncs; ++i) {
+        const auto began = std::chrono::steady_clock::now();
+        if (!storage::write_all(file.fd(), block, i * sync_bytes) || ::fdatasync(file.fd()) != 0)
+            return refuse();
+        taken.push_back(Milliseconds(std::chrono::steady_clock::now() - began).count());
+    }
+    std::ranges::nth_element(taken, taken.begin() + syncs / 2);
+    return taken[syncs / 2];
+}
 
 namespace fs = std::filesystem;
 

@@ -1,7 +1,7 @@
 // Finds out whether the limits of blocks cap the ledger, although this node could execute more.
 #pragma once
 
-#include "app/client/parameter_effects.h"
+#include "app/client/parameters_client.h"
 #include "app/commands/doctor/doctor.h"
 
 namespace holdfast::app {

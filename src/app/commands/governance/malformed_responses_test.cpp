@@ -7,7 +7,7 @@
 #include "api/testing/test_backend.h"
 #include "api/wire/rpc_error.h"
 #include "app/backup/backup_origin.h"
-#include "app/client/parameter_effects.h"
+#include "app/client/parameters_client.h"
 #include "app/commands/governance/can_stop.h"
 #include "app/commands/governance/stake_forecast.h"
 #include "app/config/testing/test_folder.h"

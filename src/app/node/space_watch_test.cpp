@@ -1,7 +1,7 @@
 // The trend shows days in advance when a disk will be full.
-#include "app/node/space_trend.h"
-
 #include <gtest/gtest.h>
+
+#include "app/node/space_watch.h"
 
 namespace holdfast::app {
 namespace {
