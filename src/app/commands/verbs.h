@@ -143,14 +143,6 @@ class CliCommand {
     bool is_runnable_ = false;
 };
 
-/// The same as `runs`, for a command that is declared without CliCommand.
-template <class Options>
-void on_verb(CLI::App& command, Run& chosen, const std::shared_ptr<Options>& options,
-             Result<ExitCode> (*act)(const std::type_identity_t<Options>&)) {
-    command.callback(
-        [options, act, &chosen] { chosen = [options, act] { return act(*options); }; });
-}
-
 /// Prints the value on one line, and returns `ok`, for commands that end with it.
 ExitCode print_json(const boost::json::value& value);
 /// Prints why the command line is wrong, and returns `usage`.

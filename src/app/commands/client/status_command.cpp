@@ -101,6 +101,8 @@ bool is_voting(const PolledNode& polled) {
 
 struct StatusArguments {
     Connection connection;
+    std::vector<std::string> endpoints;
+    std::vector<Error> unread;  ///< about folders of --cluster whose settings are not readable
     std::string config, key;
     bool json = false, voting = false, ready = false, can_stop = false;
 };
@@ -223,37 +225,33 @@ ExitCode show_status(const std::vector<std::string>& endpoints, const StatusArgu
     return std::ranges::all_of(all, is_good) ? ExitCode::ok : ExitCode::failed;
 }
 
+ExitCode run_status(const StatusArguments& options) {
+    const ExitCode shown = show_status(options.endpoints, options);
+    for (const Error& error : options.unread) report(error);
+    return options.unread.empty() ? shown : ExitCode::failed;
+}
+
 }  // namespace
 
 void add_status_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<StatusArguments>();
-    CLI::App* command = app.add_subcommand("status", "Show the state of running nodes");
-    add_nodes_options(*command, options->connection);
-    command
-        ->add_option("--config", options->config,
-                     "Ask the operator's listener of the node with this config.toml")
-        ->excludes("--rpc")
-        ->excludes("--cluster");
-    command->add_option("--key", options->key, "Key of a reader, if the ledger demands that role");
-    command->add_flag("--json", options->json, "Print JSON, with all details");
-    command->add_flag("--voting", options->voting,
-                      "Exit with 1 unless each node is ready, and votes");
-    command->add_flag("--ready", options->ready, "Exit with 1 unless each node is ready");
-    command
-        ->add_flag("--can-stop", options->can_stop,
-                   "Exit with 0 only if the ledger keeps its quorum without these nodes; with 1 if "
-                   "it does not, and with 2 if that is unknown")
-        ->excludes("--voting")
-        ->excludes("--ready");
-    command->callback([options, &chosen] {
-        std::vector<Error> unread;
-        const auto endpoints = endpoints_of(options->connection, &unread);
-        chosen = [endpoints, unread, options] {
-            const ExitCode shown = show_status(endpoints, *options);
-            for (const Error& error : unread) report(error);
-            return unread.empty() ? shown : ExitCode::failed;
-        };
-    });
+    CliCommand(app, "status", "Show the state of running nodes")
+        .runs(chosen, options, run_status,
+              [options](CLI::App&) {
+                  options->endpoints = endpoints_of(options->connection, &options->unread);
+              })
+        .rpc_or_cluster(options->connection)
+        .option("--config", options->config,
+                "Ask the operator's listener of the node with this config.toml",
+                opt::excludes("--rpc"), opt::excludes("--cluster"))
+        .option("--key", options->key, "Key of a reader, if the ledger demands that role")
+        .json(options->json, "Print JSON, with all details")
+        .option("--voting", options->voting, "Exit with 1 unless each node is ready, and votes")
+        .option("--ready", options->ready, "Exit with 1 unless each node is ready")
+        .option("--can-stop", options->can_stop,
+                "Exit with 0 only if the ledger keeps its quorum without these nodes; with 1 if "
+                "it does not, and with 2 if that is unknown",
+                opt::excludes("--voting"), opt::excludes("--ready"));
 }
 
 }  // namespace holdfast::app

@@ -40,18 +40,16 @@ Result<ExitCode> run_doctor(const DoctorArguments& options) {
 
 void add_doctor_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<DoctorArguments>();
-    CLI::App* command = app.add_subcommand("doctor", "Diagnose a node and suggest repairs");
-    command->add_option("--config", options->config, "config.toml of the node, running or stopped")
-        ->required();
-    command->add_option(
-        "--rpc", options->rpc,
-        "Another running node, as host:port of its API, to compare ledger and clock with");
-    command->add_option(
-        "--key", options->key,
-        "Key of a reader, if the ledger demands that role and listen.operator is off");
-    command->add_flag("--json", options->json, "Print JSON");
-    command->footer("Changes nothing. Exit code 1 means that something is wrong.");
-    on_verb(*command, chosen, options, run_doctor);
+    CliCommand(app, "doctor", "Diagnose a node and suggest repairs")
+        .runs(chosen, options, run_doctor)
+        .config(options->config, "the node, running or stopped", opt::required)
+        .option("--rpc", options->rpc,
+                "Another running node, as host:port of its API, to compare ledger and clock with")
+        .option("--key", options->key,
+                "Key of a reader, if the ledger demands that role and listen.operator is off")
+        .json(options->json)
+        .app()
+        .footer("Changes nothing. Exit code 1 means that something is wrong.");
 }
 
 }  // namespace holdfast::app
