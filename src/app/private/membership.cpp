@@ -22,6 +22,7 @@
 #include "app/private/publish_card.h"
 #include "app/private/restart_files.h"
 #include "crypto/typed_address.h"
+#include "diagnosis/installation.h"
 #include "ledger/contracts/members/member_guards.h"
 #include "ledger/contracts/members/validators.h"
 #include "private/group/errors.h"
@@ -509,7 +510,7 @@ Result<PrivateMember::Published> PrivateMember::publish(const std::string& opera
             warnings_.push_back(fmt::format(
                 "the node's voting key is in a device, but the keys for private ledgers are plain "
                 "text. Encrypt them: holdfast key encrypt {}/*.key",
-                keys().string()));
+                diagnosis::shell_quoted(keys().string())));
     }
     const auto offers = TRY(own_offers());
     TRY(keys_.change_stock([&](sealing::KeyStock& stock) { stock.follow(offers); }));

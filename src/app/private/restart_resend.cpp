@@ -22,6 +22,7 @@
 #include "app/private/private_restart.h"
 #include "app/private/restart_files.h"
 #include "app/private/shared_node.h"
+#include "diagnosis/installation.h"
 #include "ledger/contracts/links/links.h"
 #include "ledger/contracts/members/member_guards.h"
 #include "ledger/contracts/members/validators.h"
@@ -135,12 +136,14 @@ Status follow_shared_ledger(const Config& config, const chain::Genesis& genesis,
         }
         // Two restarts from one backup have the same members.
         if (TRY(closed_link(*own, *shared)))
-            return fail(errc::rpc_refused,
-                        fmt::format("this ledger has followed blocks that the shared one has "
-                                    "discarded, so nothing was sent. Its operators run `holdfast "
-                                    "link reopen private shared --ledger private={} --ledger "
-                                    "shared={}`. Then repeat the command",
-                                    node.address(), without_password(nodes.address())));
+            return fail(
+                errc::rpc_refused,
+                fmt::format(
+                    "this ledger has followed blocks that the shared one has "
+                    "discarded, so nothing was sent. Its operators run `holdfast "
+                    "link reopen private shared --ledger {} --ledger {}`. Then repeat the command",
+                    diagnosis::shell_quoted("private=" + node.address()),
+                    diagnosis::shell_quoted("shared=" + without_password(nodes.address()))));
         if (link->members == TRY(shared->members()).hash()) return {};
         const auto steps = TRY(shared->member_steps(*link));
         for (const chain::MemberStep& step : steps)

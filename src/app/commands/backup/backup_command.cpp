@@ -19,6 +19,7 @@
 #include "app/config/clocks.h"
 #include "app/config/keys.h"
 #include "base/time.h"
+#include "diagnosis/installation.h"
 #include "storage/disk_space.h"
 #include "storage/store_copy.h"
 
@@ -108,8 +109,8 @@ void print_result(const BackupArguments& options, const Manifest& made,
         "check    holdfast verify --config {0}/config.toml\n"
         "read     holdfast node --config {0}/config.toml\n"
         "restore  holdfast restore {0} --config config.toml, on node {5}'s machine\n",
-        options.folder, made.height, to_hex0x(made.hash.view()), utc_text(made.time_ms),
-        size_text(made.store_bytes), config.id);
+        diagnosis::shell_quoted(options.folder), made.height, to_hex0x(made.hash.view()),
+        utc_text(made.time_ms), size_text(made.store_bytes), config.id);
 }
 
 Result<ExitCode> back_up(const BackupArguments& options) {
@@ -206,7 +207,7 @@ ExitCode print_added(const BackupArguments& options, const AddedBackup& added,
             "backup {0} is in {1}: up to block {2}, {3}, of which {4} are new\n"
             "check    holdfast backup check {1}{5}\n"
             "restore  holdfast restore {1}{6} --config config.toml, on the node's machine\n",
-            made.name, options.folder, made.height, size_text(made.bytes),
+            made.name, diagnosis::shell_quoted(options.folder), made.height, size_text(made.bytes),
             size_text(added.new_bytes), is_backup_file(options.folder) ? identity_option : "",
             options.recipients.empty() ? "" : identity_option);
     return ExitCode::ok;

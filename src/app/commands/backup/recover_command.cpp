@@ -20,6 +20,7 @@
 #include "app/config/keys.h"
 #include "app/setup/other_copies.h"
 #include "chain/members/recovery.h"
+#include "diagnosis/installation.h"
 #include "env/overlay_store.h"
 #include "ledger/queries/followers.h"
 #include "ledger/recovery/recoveries.h"
@@ -213,7 +214,7 @@ Result<ExitCode> plan(const RecoverArguments& options) {
         "  holdfast recover approve {0} --key OPERATOR_KEY\n"
         "Then apply it at each remaining node:\n"
         "  holdfast recover apply {0} --config {1}\n",
-        options.file, options.config);
+        diagnosis::shell_quoted(options.file), diagnosis::shell_quoted(options.config));
     return ExitCode::ok;
 }
 
@@ -276,7 +277,7 @@ Result<ExitCode> apply(const RecoverArguments& options) {
         "  holdfast node --config {}\n"
         "On the other remaining nodes do the same, or only start them: they receive the plan from "
         "this one.\n",
-        config.id, file.decision().height, options.config);
+        config.id, file.decision().height, diagnosis::shell_quoted(options.config));
     return ExitCode::ok;
 }
 

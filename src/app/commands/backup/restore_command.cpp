@@ -14,6 +14,7 @@
 #include "app/config/genesis_file.h"
 #include "app/config/node_keys.h"
 #include "app/setup/replace_store.h"
+#include "diagnosis/installation.h"
 #include "storage/files.h"
 #include "storage/placed_folder.h"
 
@@ -105,7 +106,7 @@ Result<ExitCode> restore(const RestoreArguments& options) {
         "start it: holdfast node --config {}\n"
         "If too many members have lost their journals, start none yet: follow \"All disks are "
         "lost\" in docs/operate/recover.md\n",
-        config.id, made->height, *placed, options.config);
+        config.id, made->height, *placed, diagnosis::shell_quoted(options.config));
     return ExitCode::ok;
 }
 

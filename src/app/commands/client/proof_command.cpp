@@ -15,6 +15,7 @@
 #include "app/config/genesis_file.h"
 #include "consensus/pow/work_proof.h"
 #include "crypto/typed_address.h"
+#include "diagnosis/installation.h"
 #include "ledger/contracts/links/links_store.h"
 #include "ledger/queries/prove.h"
 #include "ledger/recovery/recoveries.h"
@@ -157,8 +158,8 @@ Result<ExitCode> write_proof(const ProofArguments& options, ProofQuery::Kind kin
                                        {"genesis", to_hex0x(genesis.view())}});
     print_out("{}: {} bytes, block {}, {} changes of the members\n", options.out, text.size(),
               proven.height, proven.changes);
-    print_out("check it anywhere: holdfast verify-proof {} --genesis {}\n", options.out,
-              to_hex0x(genesis.view()));
+    print_out("check it anywhere: holdfast verify-proof {} --genesis {}\n",
+              diagnosis::shell_quoted(options.out), to_hex0x(genesis.view()));
     return ExitCode::ok;
 }
 

@@ -7,6 +7,7 @@
 #include "app/commands/verbs.h"
 #include "app/config/data_folder.h"
 #include "app/config/genesis_file.h"
+#include "diagnosis/installation.h"
 #include "imported/import.h"
 #include "storage/files.h"
 #include "storage/rocks_store.h"
@@ -102,7 +103,8 @@ Result<ExitCode> run_import(const ImportArguments& options) {
     print_out(
         "Blocks 0 to {} are in {}; the hash of the last one is {}.\n"
         "To read them: holdfast explore {}\n",
-        import->head(), options.out, to_hex0x(import->head_hash().view()), options.out);
+        import->head(), options.out, to_hex0x(import->head_hash().view()),
+        diagnosis::shell_quoted(options.out));
     return ExitCode::ok;
 }
 

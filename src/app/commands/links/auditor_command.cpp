@@ -11,6 +11,7 @@
 #include "app/private/private_restart.h"
 #include "app/private/restart_files.h"
 #include "crypto/typed_address.h"
+#include "diagnosis/installation.h"
 #include "ledger/contracts/members/member_guards.h"
 #include "ledger/contracts/members/validators.h"
 #include "private/auditor/errors.h"
@@ -140,7 +141,7 @@ Result<ExitCode> join_auditor(const AuditorArguments& options) {
     print_out(
         "start its node:  holdfast node --config {}\n"
         "its URL:         http://{}\n",
-        config.path("config.toml").string(), config.listen.api);
+        diagnosis::shell_quoted(config.path("config.toml").string()), config.listen.api);
     return ExitCode::ok;
 }
 

@@ -15,6 +15,7 @@
 #include "app/private/restart_files.h"
 #include "app/setup/typed.h"
 #include "crypto/typed_address.h"
+#include "diagnosis/installation.h"
 
 namespace holdfast::app {
 namespace {
@@ -54,7 +55,7 @@ void print_start(const PrivateMember::Joined& joined) {
     print_out(
         "start its node:  holdfast node --config {}\n"
         "its URL:         http://{}\n",
-        joined.config.string(), joined.api);
+        diagnosis::shell_quoted(joined.config.string()), joined.api);
 }
 
 /// Runs `Act` for the member, and prints the warnings even if it fails.
@@ -264,8 +265,9 @@ Result<ExitCode> start_again(const PrivateArguments& options) {
         "start the node, which answers no clients until you approve the restart and send what was "
         "lost:\n"
         "  holdfast private again {} --send --config {}{}\n",
-        options.name, options.config,
-        options.installed.empty() ? "" : " --installed " + options.installed);
+        options.name, diagnosis::shell_quoted(options.config),
+        options.installed.empty() ? ""
+                                  : " --installed " + diagnosis::shell_quoted(options.installed));
     return ExitCode::ok;
 }
 

@@ -23,6 +23,7 @@
 #include "chain/genesis/terms.h"
 #include "chain/members/tolerance.h"
 #include "crypto/typed_address.h"
+#include "diagnosis/installation.h"
 #include "storage/files.h"
 
 namespace holdfast::app {
@@ -232,7 +233,7 @@ void print_genesis(const chain::Genesis& genesis, const ImportedState& imported,
         "  holdfast init --found --config node1/config.toml --genesis {}\n"
         "Then start the node:\n"
         "  holdfast node --config node1/config.toml\n",
-        hash, fs::path(options.out).filename().string());
+        hash, diagnosis::shell_quoted(fs::path(options.out).filename().string()));
 }
 
 /// Warns of members that other machines cannot reach, unless all are on one machine.

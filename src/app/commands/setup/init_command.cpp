@@ -21,6 +21,7 @@
 #include "app/setup/init_refound.h"
 #include "app/setup/new_node.h"
 #include "crypto/typed_address.h"
+#include "diagnosis/installation.h"
 
 namespace holdfast::app {
 namespace {
@@ -101,7 +102,7 @@ Result<ExitCode> create_ledger(const InitArguments& options) {
     print_out(
         "Created {0}/genesis.json and a folder for each node. Start each node with its own file:\n"
         "  holdfast node --config {0}/node1/config.toml\n",
-        options.out);
+        diagnosis::shell_quoted(options.out));
     return ExitCode::ok;
 }
 
@@ -125,7 +126,7 @@ void print_next_steps(const Joined& joined, const InitArguments& options) {
             "Start the node at any time; it waits for that:\n"
             "  holdfast node --config {}\n",
             options.out, keys, to_hex0x(member.operator_account.view()), member.endpoint,
-            joined.config.string());
+            diagnosis::shell_quoted(joined.config.string()));
         return;
     }
     if (!joined.stake) {
@@ -135,7 +136,7 @@ void print_next_steps(const Joined& joined, const InitArguments& options) {
             "Then start the node:\n"
             "  holdfast node --config {}\n",
             options.out, keys, to_hex0x(member.operator_account.view()), member.endpoint,
-            joined.config.string());
+            diagnosis::shell_quoted(joined.config.string()));
         return;
     }
     print_out(
@@ -147,7 +148,7 @@ void print_next_steps(const Joined& joined, const InitArguments& options) {
         options.out, crypto::with_checksum(member.operator_account), keys, member.endpoint,
         option_value(*joined.stake),
         options.rpc.empty() ? "" : " --rpc " + without_password(options.rpc),
-        joined.config.string());
+        diagnosis::shell_quoted(joined.config.string()));
 }
 
 Result<ExitCode> create_member(const InitArguments& options) {
@@ -174,7 +175,7 @@ Result<ExitCode> create_member(const InitArguments& options) {
         print_out(
             "Created {0}. Any node may join this ledger. Start the node:\n"
             "  holdfast node --config {1}\n",
-            options.out, joined.config.string());
+            options.out, diagnosis::shell_quoted(joined.config.string()));
         if (!options.observer.on)
             print_out("Then start mining:\n  holdfast mine on --operator 127.0.0.1:{}\n",
                       options.ledger.port_base + 2);
@@ -202,7 +203,8 @@ Result<ExitCode> create_founder(const InitArguments& options) {
         "  holdfast genesis new member*.json\n"
         "Then each founder runs, with the genesis.json that this creates,\n"
         "  holdfast init --found --config {3} --genesis genesis.json\n",
-        options.out, founder.member.endpoint, founder.file.string(), founder.config.string());
+        options.out, founder.member.endpoint, founder.file.string(),
+        diagnosis::shell_quoted(founder.config.string()));
     return ExitCode::ok;
 }
 
@@ -218,7 +220,7 @@ Result<ExitCode> found_node(const InitArguments& options) {
         "  {}\n"
         "Compare it with the other founders: all must have the same. Then start the node:\n"
         "  holdfast node --config {}\n",
-        config.id, text, options.config);
+        config.id, text, diagnosis::shell_quoted(options.config));
     return ExitCode::ok;
 }
 
@@ -253,7 +255,8 @@ Result<ExitCode> restart_from_backup(const InitArguments& options) {
     print_out("node {} restarts from block {}.\n", config.id, done->head);
     const std::string file = done->file.string();
     if (done->file.empty()) {
-        print_out("Start it:\n  holdfast node --config {}\n", options.config);
+        print_out("Start it:\n  holdfast node --config {}\n",
+                  diagnosis::shell_quoted(options.config));
         return ExitCode::ok;
     }
     print_out("The other members will connect to it at {}; it listens at {}.\n", done->endpoint,
@@ -262,14 +265,14 @@ Result<ExitCode> restart_from_backup(const InitArguments& options) {
         print_out(
             "{} is complete. Run this command for every remaining member, then start them all:\n"
             "  holdfast node --config {}\n",
-            file, options.config);
+            file, diagnosis::shell_quoted(options.config));
     else
         print_out(
             "{0} is not complete: {1}. Run this command for the next member. If that is on another "
             "machine, first copy {0} there, next to its genesis.json.\n"
             "If an operator's key is elsewhere:\n"
             "  holdfast recover approve {0} --key OPERATOR_KEY\n",
-            file, done->missing);
+            diagnosis::shell_quoted(file), done->missing);
     return ExitCode::ok;
 }
 

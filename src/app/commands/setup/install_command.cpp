@@ -5,6 +5,7 @@
 
 #include "app/commands/verbs.h"
 #include "app/setup/install_node.h"
+#include "diagnosis/installation.h"
 
 namespace holdfast::app {
 namespace {
@@ -34,7 +35,7 @@ Result<ExitCode> install(const std::string& folder, const std::string& name) {
         print_out(
             "It has no ledger yet. A founder first runs\n"
             "  runuser -u holdfast -- holdfast init --found --config {}\n",
-            installed.config.string());
+            diagnosis::shell_quoted(installed.config.string()));
     print_out(
         "Start it now, and whenever the machine starts:\n"
         "  systemctl enable --now {}\n",
