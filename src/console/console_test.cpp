@@ -144,7 +144,7 @@ TEST_F(Console, DistinguishesAFullDiskOfAnotherMember) {
     EXPECT_TRUE(page().contains("The disk of member 3 is full"));
     EXPECT_EQ(commands(), (Commands{largest, "holdfast node --config /srv/bank/node.toml"}));
     report.leaving = node::StopReason::failed;
-    EXPECT_EQ(commands(), Commands{"holdfast doctor --config /srv/bank/node.toml"});
+    EXPECT_EQ(commands(), (Commands{"holdfast doctor --config /srv/bank/node.toml", largest}));
     contacts.back().received_ms -=
         3'600'000;  // it has run since, with a program that reports nothing
     EXPECT_EQ(overview().members[2].absence->kind, ProblemKind::member_away);

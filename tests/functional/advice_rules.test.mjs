@@ -96,7 +96,9 @@ describe("the doctor asks for a vote, and knows who cannot follow it", { skip },
             }
             await until("all to say which rules they know", async () => {
                 const { known, members } = await witness.rpc.call("holdfast_rules");
-                return members.filter((one) => one.known === known).length === few - 1;
+                const has_announced = release === "daa9130" || members.every((one) => one.known);
+                const upgraded = members.filter((one) => one.known === known);
+                return has_announced && upgraded.length === few - 1;
             });
             await vote(cluster, witness, old);
             await load.more(10);

@@ -86,9 +86,11 @@ const appointed = {
 const brought_back = (end, diagnose) =>
     async ({ cluster }) => {
         const [first, second] = cluster.nodes;
-        await until("member 2 to have reported its files", async () =>
-            (await first.rpc.call("holdfast_overview")).members.every(({ api }) => api),
-        );
+        // A node reports why it ends only to members from which it has had a report itself.
+        for (const node of [first, second])
+            await until("the members to have exchanged reports", async () =>
+                (await node.rpc.call("holdfast_overview")).members.every(({ api }) => api),
+            );
         await end(second);
         await start_by((await diagnose(cluster, first)).commandThere, second);
         assert.deepEqual(await ask_doctor(cluster, second), [], "it has just started");
