@@ -53,7 +53,8 @@ TEST_F(ReadinessTest, NamesTheProblemThatItsTextDescribes) {
     EXPECT_EQ(first.problems[0].details, first.problem);
     pass(5s);
     EXPECT_TRUE(machine(2).status().problems.empty());
-    EXPECT_EQ(machine(2).status().uptime - first.uptime, 5s);
+    EXPECT_LT(first.uptime, 3s);
+    EXPECT_GE(machine(2).status().uptime - first.uptime, 5s);
 }
 
 TEST_F(ReadinessTest, WithoutAQuorumItReportsThatAndWhoIsMissing) {

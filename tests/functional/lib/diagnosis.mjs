@@ -41,7 +41,8 @@ export async function diagnosed(cluster, node, name, { console_port = node.rpc_p
         }
         return ill;
     };
-    return until(`node ${node.id} to have ${name}`, same_everywhere, { within: 60_000, every: 200 });
+    const limits = { within: 60_000, every: 200 };
+    return until(`node ${node.id} to have ${name}`, same_everywhere, limits);
 }
 
 /** Starts the node by a printed command line. */
