@@ -16,6 +16,12 @@
 namespace holdfast::app {
 namespace {
 
+std::string some_receipt() {
+    return fmt::format(R"({{"transactionHash": "{0}", "blockHash": "{0}", "blockNumber": "0x1",
+                           "gasUsed": "0x5208", "status": "0x1", "logs": []}})",
+                       to_hex0x(Hash32{}.view()));
+}
+
 TEST(Amount, IsWholeWeiInAnyUnit) {
     EXPECT_EQ(parse_amount("1"), U256(1));
     EXPECT_EQ(parse_amount("1gwei"), U256(1'000'000'000));
@@ -69,7 +75,7 @@ class NonceRace : public ::testing::Test {
         for (const char* name : {"eth_chainId", "eth_gasPrice", "eth_estimateGas"})
             offer(name, [](Params) { return quantity(development_chain_id); });
         offer("eth_getTransactionCount", [this](Params) { return quantity(next_nonce_); });
-        offer("eth_getTransactionReceipt", [](Params) { return std::string("{}"); });
+        offer("eth_getTransactionReceipt", [](Params) { return some_receipt(); });
         offer("ots_getTransactionBySenderAndNonce",
               [](Params) { return '"' + to_hex0x(Hash32{}.view()) + '"'; });
         offer("eth_getRawTransactionByHash",
@@ -144,7 +150,7 @@ TEST_F(NonceRace, IsNotLostBeforeTheRivalIsFinal) {
         return quantity(*call.params().at(1) == "finalized" ? 0 : next_nonce_);
     });
     offer("eth_getTransactionReceipt", [&](Params) {
-        return std::string(has_counted && ++receipts_after_count > 1 ? "{}" : "null");
+        return has_counted && ++receipts_after_count > 1 ? some_receipt() : "null";
     });
     ASSERT_TRUE(pay());
     EXPECT_EQ(accepted, 1);
@@ -166,9 +172,18 @@ class LostResponse : public NonceRace {
 TEST_F(LostResponse, ToARequestForTheReceiptIsNoRefusal) {
     offer("eth_sendRawTransaction", [](Params) { return std::string(R"("0x")"); });
     for (const Errc error : {silent, api::errc::overloaded}) {
-        offer_late("eth_getTransactionReceipt", error, "{}");
+        offer_late("eth_getTransactionReceipt", error, some_receipt());
         EXPECT_TRUE(pay()) << error.name;
     }
+}
+
+TEST_F(LostResponse, AMalformedReceiptLeavesTheOutcomeOpen) {
+    offer("eth_sendRawTransaction", [](Params) { return std::string(R"("0x")"); });
+    offer("eth_getTransactionReceipt", [](Params) { return std::string("{}"); });
+    const auto sent = pay(1);
+    ASSERT_FALSE(sent);
+    EXPECT_EQ(sent.error().code, errc::no_receipt);
+    EXPECT_TRUE(sent.error().detail.starts_with("0x")) << sent.error().detail;
 }
 
 TEST_F(LostResponse, ToThePaymentEndsWithItsHashAndTheCause) {
@@ -190,7 +205,7 @@ TEST_F(LostResponse, MakesTheSameBytesGoOutAgain) {
         return api::rpc_fail(Error{seen.size() < 3 ? silent : mempool::errc::already_known, {}});
     });
     offer("eth_getTransactionReceipt",
-          [&](Params) { return std::string(seen.size() < 3 ? "null" : "{}"); });
+          [&](Params) { return seen.size() < 3 ? "null" : some_receipt(); });
     const auto sent = pay();
     ASSERT_TRUE(sent) << describe(sent.error());
     EXPECT_EQ(seen, std::vector(3, to_hex0x(sent->transaction.raw)));
