@@ -174,6 +174,15 @@ std::string plan_to_keep_blocks(const Problem& problem, const Installation& ther
     return there.stop_and_run(plan);
 }
 
+bool discards(Remedy remedy) {
+    return remedy == Remedy::rejoin_without_store || remedy == Remedy::rejoin_without_data;
+}
+
+bool stops_node(Remedy remedy) {
+    return discards(remedy) || remedy == Remedy::stop || remedy == Remedy::rejoin ||
+           remedy == Remedy::plan_recovery;
+}
+
 struct Action {
     std::string_view step;  ///< see Step::code; empty: there is nothing to run
     std::string command;
@@ -295,7 +304,15 @@ std::vector<Diagnosis> diagnose(std::span<const Problem> problems, const Install
         const Installation there = Installation::at(problem.config, problem.data);
         Installation known = is_own && !here.config.empty() ? here : there;
         if (known.data.empty()) known.data = there.data;
-        (is_own ? one.command : one.command_there) = action_for(problem, known).command;
+        std::string& command = is_own ? one.command : one.command_there;
+        // Services have the same paths on all machines, so on the wrong one a command would stop a
+        // healthy node. And without a quorum, the data of this node may be the newest copy.
+        if (stops_node(row.remedy) && here.config.empty())
+            command = there.run("doctor");
+        else if (!is_standstill || problem.kind != must_rejoin)
+            command = action_for(problem, known).command;
+        else
+            one.repair = "keep its data, and first restore the quorum";
         if (is_standstill && row.finding == Finding::weakened) {
             one.health = bad;
         } else if (is_expected(problem)) {
@@ -316,8 +333,12 @@ std::vector<Step> steps_of(std::span<const Problem> problems, NodeId self) {
         const NodeId id = problem.member == NodeId{} ? self : problem.member;
         const Installation there = Installation::at(problem.config, problem.data);
         auto [code, command] = action_for(problem, there);
-        // On the node's own machine, the doctor knows its process and the repair of each error.
-        if (command.empty() && (problem.kind == stopped || problem.kind == removed))
+        // On the node's own machine, the doctor knows its process and the repair of each error. A
+        // page has too little space to say what a command discards.
+        const Finding finding = finding_of(problem);
+        const bool is_own_case =
+            problem.kind == stopped || finding == Finding::outsider || problem.kind == noted;
+        if (discards(row_of(problem.kind).remedy) || (command.empty() && is_own_case))
             steps.push_back({"doctor", {id}, there.run("doctor"), id});
         else if (!code.empty())
             steps.push_back({code, {id}, std::move(command), id, problem.bytes});
@@ -325,8 +346,9 @@ std::vector<Step> steps_of(std::span<const Problem> problems, NodeId self) {
         if (unexplained == nullptr && (code == "start" || code == "reach")) unexplained = &problem;
     }
     if (unexplained != nullptr) add_later_steps(*unexplained, steps);
-    const auto standstill = std::ranges::find(problems, Finding::standstill, finding_of);
-    if (standstill != problems.end()) add_standstill_steps(problems, *standstill, self, steps);
+    // A node that starts or is behind must not give up members: they may have the blocks it lacks.
+    if (!problems.empty() && finding_of(problems.front()) == Finding::standstill)
+        add_standstill_steps(problems, problems.front(), self, steps);
     return steps;
 }
 

@@ -79,7 +79,7 @@ struct Diagnosis {
     std::string_view name = {};      ///< of the problem; empty for other checks of the doctor
 };
 /// One for each problem. `here`: what the caller knows of this node's own installation, if it runs
-/// on that machine.
+/// on that machine. Without it, the doctor takes the place of any command that stops the node.
 std::vector<Diagnosis> diagnose(std::span<const Problem> problems, const Installation& here = {});
 
 /// One item of the console's list "What to do".

@@ -97,7 +97,9 @@ TEST_F(Diagnose, AcceptsAnAnnouncedAbsenceOnlyWhileTheLedgerWorks) {
 TEST_F(Diagnose, StopsTheNodeFirstIfItKnowsHow) {
     stop("node.diverged: block 9");
     const std::string repair = "holdfast init --rejoin --discard-store --config ";
-    EXPECT_EQ(diagnose(problems()).at(0).command, repair + "'/a b/node1/c.toml'");
+    EXPECT_EQ(diagnose(problems()).at(0).command, "holdfast doctor --config '/a b/node1/c.toml'")
+        << "the reader may be on another machine";
+    EXPECT_FALSE(offers("refetch"));
     EXPECT_EQ(diagnose(problems(), {.config = "c.toml", .pid = 7}).at(0).command,
               "kill 7 && tail --pid=7 -f /dev/null && " + repair + "c.toml");
     EXPECT_EQ(
@@ -109,12 +111,34 @@ TEST_F(Diagnose, NeverDiscardsBlocksThatOnlyThisNodeHas) {
     stop(
         "ledger.went_both_ways: To keep this node's blocks, stop the other nodes and begin with "
         "`holdfast recover plan --lost 3,4 --without-journal 1,2`, which changes nothing");
-    EXPECT_EQ(diagnose(problems()).at(0).command, "") << "the words of this release mean nothing";
+    EXPECT_EQ(diagnose(problems(), {.config = "c"}).at(0).command, "")
+        << "the words of this release mean nothing";
     status.problems = problems_in_text(status);
     const auto plan = [&] { return diagnose(problems(), {.config = "c"}).at(0).command; };
     EXPECT_EQ(plan(), "holdfast recover plan --lost 3,4 --without-journal 1,2 --config c");
     status.engine = "raft";
     EXPECT_EQ(plan(), "holdfast recover plan --lost 3,4,2 --config c");
+}
+
+TEST_F(Diagnose, DiscardsNoDataWhileTheLedgerHasNoQuorum) {
+    const auto command = [this] {
+        const auto all = diagnose(problems(), {.config = "c"});
+        return std::ranges::find(all, "node.must_rejoin", &Diagnosis::name)->command;
+    };
+    status.problems = {{.kind = ProblemKind::must_rejoin}};
+    EXPECT_EQ(command(), "holdfast init --rejoin --discard --config c");
+    lose_quorum("timeout");
+    status.problems.push_back({.kind = ProblemKind::must_rejoin});
+    EXPECT_EQ(command(), "");
+}
+
+TEST_F(Diagnose, OffersNoRecoveryAtANodeThatIsBehind) {
+    lose_quorum("refused", true);
+    status.uptime = 60s;
+    ASSERT_TRUE(offers("recover"));
+    status.state = node::NodeState::syncing;
+    status.problems = {{.kind = ProblemKind::catching_up}};
+    EXPECT_FALSE(offers("recover"));
 }
 
 TEST_F(Diagnose, ReadsTheWordsOfOlderNodes) {

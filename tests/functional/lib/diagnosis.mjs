@@ -33,11 +33,13 @@ export async function diagnosed(cluster, node, name, { console_port = node.rpc_p
         // Only the doctor knows the node's process, so only its command begins by stopping that.
         assert.ok(ill.command.endsWith(shown.command), shown.command);
         const command = shown.commandThere ?? shown.command;
-        const texts = [(await holdfast(status)).out];
-        if (console_port !== null) texts.push(await console_text(console_port));
-        for (const text of texts) {
+        const texts = [[(await holdfast(status)).out, command]];
+        // The console leaves it to the doctor to print a command that discards data.
+        const on_page = command.includes("--discard") ? "holdfast doctor --config" : command;
+        if (console_port !== null) texts.push([await console_text(console_port), on_page]);
+        for (const [text, expected] of texts) {
             assert.ok(text.toLowerCase().includes(cause.toLowerCase()), `${cause}: ${text}`);
-            assert.ok(text.includes(command), `${command}: ${text}`);
+            assert.ok(text.includes(expected), `${expected}: ${text}`);
         }
         return ill;
     };

@@ -113,7 +113,8 @@ PolledNode poll_node(RpcClient& client, const StatusArguments& options) {
                       .status = decode_response<StatusResponse>("holdfast_status", whole)};
     if (!polled.status) return polled;
     polled.whole_status = *whole;
-    polled.diagnoses = diagnose_node(fetch_problems(client, *polled.status, options.config));
+    polled.diagnoses = diagnose_node(fetch_problems(client, *polled.status, options.config),
+                                     diagnosis::Installation::at(options.config, ""));
     if (polled.status->certificate)
         if (Diagnosis found = examine_certificate(*polled.status); found.health != Health::good)
             polled.diagnoses.push_back(std::move(found));

@@ -314,7 +314,17 @@ void examine_running(const RunningExamination& node, std::vector<Diagnosis>& all
         });
     std::vector<Diagnosis> found =
         diagnose_node(problems, installation_of(config, file, process.pid));
-    if (std::ranges::count(found, "node", &Diagnosis::subject) == 0 && status.facts)
+    // An overloaded node reports no facts, and a newer one may have a problem that is not known
+    // here.
+    using diagnosis::Finding;
+    const Finding first =
+        problems.empty() ? Finding::well : diagnosis::finding_of(problems.front());
+    const bool is_explained = first == Finding::starting || first == Finding::behind ||
+                              std::ranges::count(found, Health::bad, &Diagnosis::health) != 0;
+    if ((is_stopped || !status.is_ready.value_or(true)) && !is_explained)
+        all.push_back({"node", Health::bad, "it accepts no transactions: " + status.problem,
+                       "see the other lines, and the node's log"});
+    else if (std::ranges::count(found, "node", &Diagnosis::subject) == 0 && status.facts)
         all.push_back({"node", Health::good, status.phase.value_or(status.facts->state)});
     for (Diagnosis& one : found) {
         one.repair = with_config_file(config, file, std::move(one.repair));
