@@ -66,8 +66,9 @@ CallResult<ProofEvidence> wait_evidence(RpcClient& client, const ProofQuery& que
 
 /// All changes of the members up to `upto`, the oldest first. Pages of different nodes fit
 /// together.
-Result<json::array> fetch_history(const std::vector<RpcClient*>& clients, Height upto) {
-    json::array newest_first;
+Result<std::vector<json::value>> fetch_history(const std::vector<RpcClient*>& clients,
+                                               Height upto) {
+    std::vector<json::value> newest_first;
     size_t client_index = 0, history_bytes = 0;
     while (true) {
         const auto page = clients[client_index]->fetch<std::vector<ProofPart>>(
@@ -79,7 +80,7 @@ Result<json::array> fetch_history(const std::vector<RpcClient*>& clients, Height
         if (page->empty()) break;
         for (const ProofPart& change : *page) {
             history_bytes += json::serialize(change.whole).size();
-            newest_first.push_back(change.whole);
+            newest_first.emplace_back(change.whole);
         }
         if (history_bytes > chain::proof_bytes_max)
             return fail(chain::errc::proof_too_large, "the history of the members");
@@ -131,7 +132,8 @@ Result<chain::Proof> fetch_proof(const std::vector<RpcClient*>& clients, ProofQu
     if (proof && !is_about(*proof, query))
         return fail(errc::rpc_malformed, "the node returned a proof of something else");
     if (!proof || height == Height(0) || !proof->genesis.traits().members_sign) return proof;
-    file["history"] = TRY(fetch_history(clients, height.previous()));
+    const auto history = TRY(fetch_history(clients, height.previous()));
+    file["history"] = json::array(history.begin(), history.end());
     if (const auto before = chain::before(TRY(recoveries_in(genesis.recoveries)), height);
         !before.empty())
         file["continuations"] = to_hex0x(chain::encode_recoveries(before));
