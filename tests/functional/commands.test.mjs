@@ -13,7 +13,7 @@ import { describe, it } from "node:test";
 import { encodeErrorResult, parseAbi } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { filter_api, refusal } from "./lib/proxy.mjs";
-import { find_binary, holdfast, holdfast_ok } from "./lib/binary.mjs";
+import { find_binary, holdfast, holdfast_ok, type } from "./lib/binary.mjs";
 import { Cluster, has_stakes } from "./lib/cluster.mjs";
 import { start_dev } from "./lib/dev_network.mjs";
 import { sign_transfer } from "./lib/load.mjs";
@@ -399,4 +399,12 @@ describe("text that others have chosen", () => {
             assert.ok(error_out.includes(String.raw`x\n\u001b[2Kdone`), error_out);
         }
     });
+});
+
+it("the command that init prints finds a node whose folder has a space", async (t) => {
+    const folder = mkdtempSync(path.join(tmpdir(), "holdfast-"));
+    t.after(() => rmSync(folder, { recursive: true, force: true }));
+    const created = await holdfast_ok(["init", "--out", `${folder}/my ledger`, "--nodes", "1"]);
+    const [, settings] = /^ {2}holdfast node (--config .*)$/m.exec(created);
+    assert.match(await type(`holdfast config ${settings}`), /^id = 1\b/m);
 });
