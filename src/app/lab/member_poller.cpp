@@ -6,7 +6,6 @@
 #include "app/config/data_folder.h"
 #include "app/config/development.h"
 #include "chain/block.h"
-#include "consensus/proof_of_work.h"
 
 namespace holdfast::app {
 namespace {
@@ -175,7 +174,9 @@ void MemberPoller::take_facts(uint64_t id, const StatusResponse& status) {
     const uint64_t before = std::exchange(member.taken_back, taken_back).value_or(taken_back);
     if (taken_back > before) fact("taken_back", "blocks", taken_back - before, false);
     const std::string& note = status.facts->agreement.note;
-    const bool is_split = note.contains(consensus::outweighed_note);
+    const bool is_split =
+        status.problems && std::ranges::count(*status.problems, node::ProblemKind::must_rejoin,
+                                              &node::Problem::kind) != 0;
     if (!std::exchange(member.is_split, is_split) && is_split)
         fact("split", "note", boost::json::string(note), false);
 }
