@@ -34,7 +34,7 @@ target_link_libraries(holdfast_archive_speed PRIVATE holdfast_archive PkgConfig:
 
 add_executable(holdfast_evm_speed evm.cpp)
 target_compile_options(holdfast_evm_speed PRIVATE ${HOLDFAST_WARNINGS})
-target_link_libraries(holdfast_evm_speed PRIVATE holdfast_evm)
+target_link_libraries(holdfast_evm_speed PRIVATE holdfast_evm holdfast_ledger_state)
 
 add_executable(holdfast_long_ledger long_ledger.cpp)
 target_compile_options(holdfast_long_ledger PRIVATE ${HOLDFAST_WARNINGS})
