@@ -159,7 +159,7 @@ TEST_F(DevMethods, TheTerminalNamesTheLineOfAFailure) {
     EXPECT_EQ(rpc("hardhat_addCompilationResult", input + "," + output), "true");
     const std::string call = given_code("5f5ffd");
     const std::string lines =
-        "  Reverted without a reason\n    at A.<unrecognized-selector> (\\x1bA.sol:3)\n";
+        "  Reverted without a reason\n    at A.<unrecognized-selector> (\\u001bA.sol:3)\n";
     shown();
     rpc("eth_call", call);
     EXPECT_EQ(shown(), "eth_call\n" + lines);

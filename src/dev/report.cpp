@@ -88,8 +88,9 @@ void Report::look_at(ByteView code) {
 
 void Report::write(std::string_view text) {
     if (!is_read()) return;
-    std::string shown(cut_text(text, text_bytes_max));
-    std::ranges::replace(shown, '\t', ' ');  // contracts align their logs with tabs
+    std::string shown;
+    for (const char c : cut_text(text, text_bytes_max))  // contracts align their logs with tabs
+        shown.append(c == '\t' ? 4 : 1, c == '\t' ? ' ' : c);
     if (!shown.ends_with('\n')) shown.push_back('\n');
     write_(shown_lines(shown));
 }

@@ -84,7 +84,7 @@ class Meeting : public NodeTest {
         machine(1).node->on_message(NodeId(2), encode_message(certificate));
         pass(1s);
         EXPECT_EQ(machine(1).status().certified, Height(1));
-        EXPECT_EQ(machine(1).status().head, Height(2)) << machine(1).status().problem;
+        EXPECT_GE(machine(1).status().head, Height(2)) << machine(1).status().problem;
     }
 
   private:

@@ -125,7 +125,7 @@ TEST(PublicFields, AreThoseOfTheManual) {
 TEST(UnknownValues, OfAnOverloadedNodeAreLeftOut) {
     const BodyByRoute all = walk_routes({.problem = "node.overloaded", .sheds = {"reads"}}, true);
     EXPECT_EQ(sorted_keys(json::parse(all.at("holdfast_status")).at("result")),
-              "instance overloaded phase ready recoveries trouble");
+              "instance overloaded phase problems ready recoveries trouble");
     EXPECT_EQ(sorted_keys(json::parse(all.at("/health"))), "overloaded phase ready reason");
     EXPECT_EQ(sorted_keys(json::parse(all.at("holdfast_overview")).at("result")),
               "level reason text verdict");
