@@ -1,8 +1,9 @@
 // Which requests and commands the lab refuses, and under which name.
+#include "app/lab/server.h"
+
 #include <gtest/gtest.h>
 
 #include "app/lab/command.h"
-#include "app/lab/server.h"
 
 namespace holdfast::app {
 namespace {

@@ -1,7 +1,7 @@
 // The trend shows days in advance when a disk will be full.
-#include <gtest/gtest.h>
-
 #include "app/node/space_watch.h"
+
+#include <gtest/gtest.h>
 
 namespace holdfast::app {
 namespace {

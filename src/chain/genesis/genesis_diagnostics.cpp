@@ -76,10 +76,13 @@ std::optional<Error> GenesisDiagnostics::error() const {
     const Problem& first = problems_.front();
     if (problems_.size() == 1)
         return Error{.code = first.code, .detail = fmt::format("{}: {}", first.place, first.why)};
-    std::string text = "several things are wrong:\n";
+    std::string text = "several things are wrong:";
     for (size_t i = 0; i < std::min(problems_.size(), reported_max); ++i)
-        text += fmt::format("  {}: {}\n", problems_[i].place, problems_[i].why);
-    if (is_full()) text += "  and more\n";
+        text += fmt::format(" ({}) {}: {};", i + 1, problems_[i].place, problems_[i].why);
+    if (is_full())
+        text += " and more";
+    else
+        text.pop_back();
     return Error{.code = first.code, .detail = std::move(text)};
 }
 

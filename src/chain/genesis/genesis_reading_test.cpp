@@ -116,13 +116,13 @@ TEST(GenesisByHand, AllMistakesAreReportedAtOnce) {
     bad = testing::replaced(bad, "\"id\": 1", "\"wight\": 1");
     bad = testing::replaced(bad, "\"engine\"", "\"fees\": {\"elasticity\": 0}, \"engine\"");
     EXPECT_EQ(messages_of(bad),
-              "genesis.malformed: several things are wrong:\n"
-              "  config.chainId: wants a number, not a boolean\n"
-              "  alloc.0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed.balance: \"a lot\" is not an "
-              "integer below 2^256\n"
-              "  holdfast.members[0].id: is missing\n"
-              "  holdfast.members[0].wight: is not a field of a genesis\n"
-              "  holdfast.fees.elasticity: 0 is not between 1 and 1024\n");
+              "genesis.malformed: several things are wrong: "
+              "(1) config.chainId: wants a number, not a boolean; "
+              "(2) alloc.0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed.balance: \"a lot\" is not an "
+              "integer below 2^256; "
+              "(3) holdfast.members[0].id: is missing; "
+              "(4) holdfast.members[0].wight: is not a field of a genesis; "
+              "(5) holdfast.fees.elasticity: 0 is not between 1 and 1024");
 }
 
 TEST(GenesisByHand, OfManyMistakesTenAreReported) {
@@ -131,7 +131,7 @@ TEST(GenesisByHand, OfManyMistakesTenAreReported) {
     const std::string messages = messages_of(hand_with("\"alloc\"", fields + "\"alloc\""));
     EXPECT_NE(messages.find("field9: "), std::string::npos) << messages;
     EXPECT_EQ(messages.find("field10: "), std::string::npos) << messages;
-    EXPECT_TRUE(messages.ends_with("  and more\n")) << messages;
+    EXPECT_TRUE(messages.ends_with("; and more")) << messages;
 }
 
 TEST(GenesisByHand, ASlipIsDistinguishedFromTheNameThatWasMeant) {

@@ -115,40 +115,42 @@ std::string option_value(const U256& wei) {
 /// Prints the commands that make the new node a member, as complete as possible.
 void print_next_steps(const Joined& joined, const InitArguments& options) {
     const chain::Member& member = joined.member;
-    const std::string keys =
-        fmt::format("--id {} --voting-key {} \\\n    --transport-key {} \\\n", member.id,
-                    to_hex0x(member.voting_key.view()), to_hex0x(member.transport_key.view()));
+    const std::string start =
+        "holdfast node --config " + diagnosis::shell_quoted(joined.config.string());
+    const auto print_command = [&](std::string_view verb, const std::string& last_options) {
+        print_out("  holdfast {} --id {} --voting-key {} \\\n    --transport-key {} \\\n    {}\n",
+                  verb, member.id, to_hex0x(member.voting_key.view()),
+                  to_hex0x(member.transport_key.view()), last_options);
+    };
+    const std::string approval =
+        fmt::format("--account {} --endpoint {} --key OPERATOR_KEY",
+                    to_hex0x(member.operator_account.view()), member.endpoint);
     if (options.observer.on) {
         print_out(
-            "Created {}. A member's operator proposes this observer, and more than half approve:\n"
-            "  holdfast proposals new add-observer {}    --account {} --endpoint {} --key "
-            "OPERATOR_KEY\n"
-            "Start the node at any time; it waits for that:\n"
-            "  holdfast node --config {}\n",
-            options.out, keys, to_hex0x(member.operator_account.view()), member.endpoint,
-            diagnosis::shell_quoted(joined.config.string()));
-        return;
-    }
-    if (!joined.stake) {
+            "Created {}. A member's operator proposes this observer, and more than half approve:\n",
+            options.out);
+        print_command("proposals new add-observer", approval);
+        print_out("Start the node at any time; it waits for that:\n  {}\n", start);
+    } else if (!joined.stake) {
+        print_out("Created {}. More than half of the members' operators must run:\n", options.out);
+        print_command("member add", approval);
+        print_out("Then start the node:\n  {}\n", start);
+    } else {
         print_out(
-            "Created {}. More than half of the members' operators must run:\n"
-            "  holdfast member add {}    --account {} --endpoint {} --key OPERATOR_KEY\n"
-            "Then start the node:\n"
-            "  holdfast node --config {}\n",
-            options.out, keys, to_hex0x(member.operator_account.view()), member.endpoint,
-            diagnosis::shell_quoted(joined.config.string()));
-        return;
+            "Created {}. Start the node first; it waits for its stake:\n  {}\n"
+            "Members are chosen by stake: its operator {} needs the stake,\n"
+            "and some money for fees. Then run:\n",
+            options.out, start, crypto::with_checksum(member.operator_account));
+        const std::string rpc =
+            options.rpc.empty()
+                ? ""
+                : " --rpc " + diagnosis::shell_quoted(without_password(options.rpc));
+        print_command(
+            "stake bond",
+            fmt::format("--endpoint {} --value {} --key {}{}", member.endpoint,
+                        option_value(*joined.stake),
+                        diagnosis::shell_quoted(options.out + "/keys/operator.key"), rpc));
     }
-    print_out(
-        "Created {0}. Start the node first; it waits for its stake:\n"
-        "  holdfast node --config {6}\n"
-        "Members are chosen by stake: its operator {1} needs the stake,\n"
-        "and some money for fees. Then run:\n"
-        "  holdfast stake bond {2}    --endpoint {3} --value {4} --key {0}/keys/operator.key{5}\n",
-        options.out, crypto::with_checksum(member.operator_account), keys, member.endpoint,
-        option_value(*joined.stake),
-        options.rpc.empty() ? "" : " --rpc " + without_password(options.rpc),
-        diagnosis::shell_quoted(joined.config.string()));
 }
 
 Result<ExitCode> create_member(const InitArguments& options) {

@@ -1,12 +1,11 @@
 // Checks proof of work: the work in headers, and which blocks are final.
-#include "consensus/pow/pow.h"
-
 #include <cmath>
 #include <set>
 
 #include <fmt/format.h>
 
 #include "consensus/pow/headers/header.h"
+#include "consensus/pow/pow.h"
 #include "consensus/pow/records.h"
 #include "ledger/ledger_view.h"
 #include "sim/check/checkers.h"
