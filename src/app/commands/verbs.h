@@ -63,7 +63,7 @@ class CliCommand {
     /// `act(*options)`. `after_parsing` comes first. It may complete the options, or refuse them by
     /// throwing a CLI::ParseError. The default for `Act` selects among functions of the same name.
     template <class Options, class Act = Result<ExitCode> (*)(const Options&)>
-    CliCommand& runs(Run& chosen, std::shared_ptr<Options> options, Act act,
+    CliCommand& runs(Run& chosen, const std::shared_ptr<Options>& options, Act act,
                      std::function<void(CLI::App&)> after_parsing = {}) {
         return runs(
             chosen, [options, act]() -> Result<ExitCode> { return act(*options); },
@@ -73,7 +73,8 @@ class CliCommand {
 
     /// A bool makes it a flag. A name without dashes makes it a positional argument.
     template <class Value, class... Rules>
-    CliCommand& option(const char* name, Value& value, const std::string& help, Rules... rules) {
+    CliCommand& option(const char* name, Value& value, const std::string& help,
+                       const Rules&... rules) {
         [[maybe_unused]] CLI::Option* added = nullptr;
         if constexpr (std::is_same_v<Value, bool>)
             added = app_->add_flag(name, value, help);
@@ -95,23 +96,24 @@ class CliCommand {
     CliCommand& rpc(Connection& connection);
     CliCommand& rpc_or_cluster(Connection& connection);
     CliCommand& operator_listener(OperatorConnection& connection);
-    CliCommand& wait_ms(uint64_t& wait, std::string_view awaited = "the receipt", auto... rules) {
+    CliCommand& wait_ms(uint64_t& wait, std::string_view awaited = "the receipt",
+                        const auto&... rules) {
         return option("--wait-ms", wait, fmt::format("Milliseconds to wait for {}", awaited),
                       opt::shows_default, rules...);
     }
     /// `owner` is for example "an operator".
-    CliCommand& key(std::string& source, std::string_view owner, auto... rules) {
+    CliCommand& key(std::string& source, std::string_view owner, const auto&... rules) {
         return option(
             "--key", source,
             fmt::format("Key of {}: a file, a PKCS#11 URI, 0x..., or dev:0 to dev:9", owner),
             rules...);
     }
     /// `node` is for example "the stopped node".
-    CliCommand& config(std::string& file, std::string_view node, auto... rules) {
+    CliCommand& config(std::string& file, std::string_view node, const auto&... rules) {
         return option("--config", file, fmt::format("config.toml of {}", node), rules...);
     }
     /// `node` is for example "the candidate".
-    CliCommand& id(auto& number, std::string_view node, auto... rules) {
+    CliCommand& id(auto& number, std::string_view node, const auto&... rules) {
         return option("--id", number, fmt::format("Id of {}", node), rules...);
     }
     /// For verbs that need a quorum of operators.

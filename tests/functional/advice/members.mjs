@@ -1,5 +1,6 @@
 // What the ledger refuses about its members where operators approve them, and how the advice that
 // is printed is followed: see Person.follows.
+import assert from "node:assert/strict";
 import { commands_in, fill_in, with_option } from "../lib/advice.mjs";
 import { voter_again } from "../lib/cluster.mjs";
 import { to_be_a_voter } from "../lib/operators.mjs";
