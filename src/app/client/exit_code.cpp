@@ -377,7 +377,7 @@ constexpr std::array advices{
            "run `holdfast link list`: repay the debt, or wait if the bundle is still held; another "
            "reference can pay the receiver twice"},
     Advice{"proposal.file_too_large", ExitCode::failed, "the file is too large to be a proposal",
-           "name the file that `holdfast proposals` wrote with --out"},
+           "give the file that the proposer has sent, which has about a kilobyte"},
     Advice{"transfer.missing", ExitCode::failed,
            "the tokens were sent, but the receiver's ledger has lost them in a restart",
            "run `holdfast link list`: its operators must release them, unless they have done so"},

@@ -201,7 +201,6 @@ constexpr std::array link_repairs{
     Repair{"two ledgers have the same number of a part",
            "create the new ledger again with another number: holdfast init --out FOLDER --part "
            "NUMBER --family HASH --chain-id ID"},
-    Repair{"too many parts", "the maximum is 64"},
 };
 
 constexpr std::array rights_repairs{

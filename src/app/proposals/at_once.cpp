@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "app/client/operator_approvals.h"
+#include "app/client/refusals.h"
 #include "app/config/keys.h"
 #include "app/config/print.h"
 #include "crypto/typed_address.h"
@@ -51,9 +52,9 @@ Status decide_at_once(const LedgerClients& clients, const Subject& subject,
     }
     for (const LedgerClient& client : clients)
         if (const auto missing = missing_approvals(client, subject, approvals); !missing.empty())
-            return fail(errc::rpc_refused,
-                        fmt::format("{}. With `holdfast proposals new {}`, they can answer later",
-                                    missing, kind_of(subject)));
+            return fail_with_reason(
+                fmt::format("{}. With `holdfast proposals new {}`, they can answer later", missing,
+                            kind_of(subject)));
     const Delivery delivery{.payer = keys.at(0), .wait_ms = typed.wait_ms};
     for (const LedgerClient& client : clients)
         on_decided(client, TRY(send_approvals(client, subject, approvals, delivery)));
