@@ -25,6 +25,8 @@ using JournalRecords = std::vector<JournalRecord>;
 struct Ordered {
     Buffer payload;
     Origin origin;
+    /// Signatures of a quorum prove that it was decided. Only engines for dishonest members set it.
+    bool is_final = false;
 };
 
 /// The payloads after `base.applied`, one for each height: all that may have been decided with the
