@@ -407,6 +407,10 @@ void Node::on_neighbours(std::vector<NodeId> reachable) {
     short_proposals_.on_neighbours();
 }
 
+void Node::on_backed_up(const BackupReach& reach) {
+    if (!context_.stopped()) finality_->on_backed_up(reach);
+}
+
 Status Node::set_mining(bool on) {
     if (context_.stopped()) return fail(errc::stopped, context_.problem);
     return finality_->set_mining(on);

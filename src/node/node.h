@@ -62,6 +62,9 @@ class Node final : private EngineClient {
     /// All peers that this node can reach. Call it after opening, and after each change. Until the
     /// first call, all peers count as reachable.
     void on_neighbours(std::vector<NodeId> reachable);
+    /// The backup's place has confirmed this much, and also the base. Call it after opening, and
+    /// after each change. Without Config::backup_before_signing, it has no effect.
+    void on_backed_up(const BackupReach& reach);
     /// Sends a call from this node's own account. Errors: those of Payer::pay.
     Status pay(PaidCall call) { return payer_.pay(std::move(call)); }
     /// Errors: errc::stopped, errc::no_work.

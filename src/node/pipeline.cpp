@@ -8,6 +8,7 @@
 #include "base/sometimes.h"
 #include "crypto/hash.h"
 #include "ledger/history/certificates.h"
+#include "node/shared/sync_block.h"
 
 namespace holdfast::node {
 namespace {
@@ -50,7 +51,6 @@ void Pipeline::deliver(const consensus::Deliver& delivered) {
 void Pipeline::deliver_synced(const SyncBlock& block,
                               std::shared_ptr<const chain::MemberSet> signers) {
     auto item = std::make_shared<PipelineItem>();
-    const auto extra = chain::extra_of(block.header).value_or(chain::Extra{});
     item->payload = std::make_shared<KnownPayload>();
     KnownPayload& payload = *item->payload;
     payload.raw = block.transactions;
@@ -60,12 +60,7 @@ void Pipeline::deliver_synced(const SyncBlock& block,
     // No proposal names this block as an ancestor. So it needs no payload bytes, only a unique
     // buffer.
     payload.bytes = make_buffer({});
-    item->ordered.height = block.header.number;
-    item->ordered.time_ms = extra.time_ms;
-    item->ordered.fee_recipient = block.header.beneficiary;
-    item->ordered.payload_hash = extra.payload_hash;
-    item->ordered.origin = extra.origin;
-    item->ordered.checkpoint = block.checkpoint;
+    item->ordered = payload_without_transactions(block);
     item->expected_hash = chain::header_hash(block.header);
     item->by_first_rules = block.header.extra_preimage.empty();
     item->certificate = block.certificate;

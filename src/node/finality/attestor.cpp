@@ -30,17 +30,6 @@ bool is_signed(const chain::Attestation& one) {
     return !one.signature.is_zero();
 }
 
-/// Without a signature if a device has the key.
-chain::Attestation attest(const Context& context, const chain::MemberSet& set, Height height,
-                          const Hash32& block) {
-    const auto signature = context.key_in(set).sign_at_once(
-        chain::attestation_bytes(context.instance, set.epoch, height, block));
-    return {.height = height,
-            .block_hash = block,
-            .signer = context.config.self,
-            .signature = signature.value_or(crypto::NodeSignature{})};
-}
-
 }  // namespace
 
 Attestor::Attestor(const Context& context, Hooks hooks)
@@ -57,8 +46,54 @@ Attestor::Attestor(const Context& context, Hooks hooks)
         Slot& slot = slots_[height];
         slot.certified = reader.certificate(height).has_value();
         slot.attesting = *attesting;
-        slot.own = attest(context_, *attesting, height, *hash);
+        slot.own = attest(*attesting, height, *hash);
     }
+}
+
+bool Attestor::may_sign(Height height) const {
+    return !context_.config.backup_before_signing || height <= backed_up_;
+}
+
+chain::Attestation Attestor::attest(const chain::MemberSet& set, Height height,
+                                    const Hash32& block) const {
+    chain::Attestation own{
+        .height = height, .block_hash = block, .signer = context_.config.self, .signature = {}};
+    if (!may_sign(height)) return own;
+    const Bytes bytes = chain::attestation_bytes(context_.instance, set.epoch, height, block);
+    own.signature = context_.key_in(set).sign_at_once(bytes).value_or(crypto::NodeSignature{});
+    return own;
+}
+
+// A block's hash covers all blocks before it. And where the backup has certified blocks of this
+// instance, no other block can get a certificate: that frees a node whose store is behind it.
+void Attestor::on_backed_up(const BackupReach& reach) {
+    if (!context_.config.backup_before_signing) return;
+    newest_in_backup_ = reach.newest;
+    if (context_.reader().block_hash(reach.newest.height) == reach.newest.hash)
+        sign_upto(reach.newest.height);
+    else if (reach.instance == context_.instance)
+        sign_upto(reach.certified.height);
+}
+
+void Attestor::sign_upto(Height backed_up) {
+    if (backed_up <= backed_up_) return;
+    const Height before = std::exchange(backed_up_, backed_up);
+    for (auto next = slots_.upper_bound(before); next != slots_.upper_bound(backed_up); ++next) {
+        auto& [height, slot] = *next;
+        if (!slot.own || slot.certified || !context_.can_sign_in(slot.attesting)) continue;
+        slot.own = attest(slot.attesting, height, slot.own->block_hash);
+        if (is_signed(*slot.own)) broadcast_own(*slot.own);
+        try_certify(height, slot);
+    }
+    if (!unsent_.empty()) send_own();
+    finish_batch();
+    sign_next();
+}
+
+bool Attestor::waits_for_backup() const {
+    const auto oldest = slots_.find(certified_.next());
+    return oldest != slots_.end() && oldest->second.own && !may_sign(oldest->first) &&
+           context_.can_sign_in(oldest->second.attesting);
 }
 
 std::vector<Height> Attestor::open_heights(const ledger::LedgerView& reader) const {
@@ -93,7 +128,8 @@ void Attestor::start() {
 }
 
 void Attestor::on_executed(Height height, const Hash32& block, const chain::MemberSet& attesting) {
-    const chain::Attestation own = attest(context_, attesting, height, block);
+    if (newest_in_backup_ == BlockId{.height = height, .hash = block}) sign_upto(height);
+    const chain::Attestation own = attest(attesting, height, block);
     Slot& slot = slots_[own.height];
     slot.own = own;
     slot.attesting = attesting;
@@ -128,7 +164,7 @@ void Attestor::sign_next() {
     if (is_signing_) return;
     const auto next = std::ranges::find_if(slots_, [this](const auto& entry) {
         const Slot& slot = entry.second;
-        return slot.own && !slot.certified && !is_signed(*slot.own) &&
+        return slot.own && !slot.certified && !is_signed(*slot.own) && may_sign(entry.first) &&
                context_.can_sign_in(slot.attesting);
     });
     if (next == slots_.end()) return;
@@ -404,7 +440,10 @@ void Attestor::repeat_own() {
     next_repeat_ =
         context_.now() +
         (context_.genesis.traits().members_vote ? repeat_interval : repeat_interval_by_post);
-    if (slots_.size() > portion(repeats_max, 8)) request_certificates();
+    // A repeated attestation also requests the certificate, but one that waits cannot be sent.
+    if (slots_.size() > portion(repeats_max, 8) ||
+        (waits_for_backup() && certified_ < head_at_repeat_))
+        request_certificates();
     size_t repeated = 0;
     for (auto& [height, slot] : slots_) {
         // The attestations of the newest blocks may still arrive.

@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 
+#include "node/shared/backup_reach.h"
 #include "node/shared/context.h"
 
 namespace holdfast::node {
@@ -37,6 +38,8 @@ class Attestor {
     void on_certificates(NodeId from, const Certificates& message);
     /// A snapshot has replaced the ledger: all blocks up to here are certified.
     void on_snapshot(Height height);
+    /// Signs the attestations that have waited for the backup.
+    void on_backed_up(const BackupReach& reach);
     void on_tick();
     [[nodiscard]] std::optional<Instant> deadline() const;
 
@@ -47,6 +50,8 @@ class Attestor {
     /// A block without a certificate whose attestations differ so much that no quorum is left.
     /// The dispute ends when the block gets a certificate after all, from repaired members.
     [[nodiscard]] std::optional<Height> disputed() const;
+    /// This node would attest the oldest block without a certificate, but its backup lacks it.
+    [[nodiscard]] bool waits_for_backup() const;
     [[nodiscard]] size_t pending() const { return slots_.size(); }
 
   private:
@@ -69,6 +74,11 @@ class Attestor {
         std::vector<bool> valid;
     };
 
+    [[nodiscard]] bool may_sign(Height height) const;
+    /// Without a signature if a device has the key, or if the block waits for the backup.
+    [[nodiscard]] chain::Attestation attest(const chain::MemberSet& set, Height height,
+                                            const Hash32& block) const;
+    void sign_upto(Height backed_up);
     void claim(NodeId from, const chain::Attestation& attestation);
     /// Blocks that may still get a certificate, by ascending height.
     [[nodiscard]] std::vector<Height> open_heights(const ledger::LedgerView& reader) const;
@@ -91,6 +101,8 @@ class Attestor {
     const Context& context_;
     Hooks hooks_;
     Height certified_;
+    Height backed_up_;          ///< the backup has this node's blocks up to here
+    BlockId newest_in_backup_;  ///< after a crash, it can be above the head
     std::map<Height, Slot> slots_;
     std::vector<VerifyBatch> due_;               ///< to be checked by the next job on the workers
     std::vector<chain::Certificate> unwritten_;  ///< empty between two events

@@ -249,9 +249,10 @@ std::string CertifiedFinality::hold() const {
     const uint64_t lag = context_.head.number - attestor_.certified();
     if (context_.genesis.traits().members_vote &&
         lag > context_.genesis.parameters.certificate_lag_max)
-        return fmt::format(
-            "the newest certified block is {} behind the head; start the members that are down",
-            lag);
+        return fmt::format("the newest certified block is {} behind the head; {}", lag,
+                           attestor_.waits_for_backup()
+                               ? "this node signs only what its backup has, so repair the backup"
+                               : "start the members that are down");
     return {};
 }
 

@@ -17,6 +17,7 @@ class CertifiedFinality final : public Finality {
     [[nodiscard]] bool accepts_from(NodeId from, const Message& message) const override;
     void on_message(NodeId from, Message& message) override;
     void on_neighbours() override;
+    void on_backed_up(const BackupReach& reach) override { attestor_.on_backed_up(reach); }
     void on_catch_up(const consensus::CatchUp& wanted) override { sync_.on_catch_up(wanted); }
     void on_executed(PipelineItem& item) override;
     [[nodiscard]] bool is_busy() const override;

@@ -13,6 +13,7 @@
 #include "node/pipeline.h"
 #include "node/proposer.h"
 #include "node/reads.h"
+#include "node/shared/backup_reach.h"
 #include "node/sync/sync_server.h"
 
 namespace holdfast::node {
@@ -52,6 +53,7 @@ class Finality {
     /// About blocks, their certificates, and snapshots.
     virtual void on_message(NodeId from, Message& message) = 0;
     virtual void on_neighbours() {}
+    virtual void on_backed_up(const BackupReach& /*reach*/) {}
 
     virtual void on_catch_up(const consensus::CatchUp& wanted) = 0;
     virtual void on_final(Height /*upto*/) {}

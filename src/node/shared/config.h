@@ -84,6 +84,8 @@ struct Config {
     uint64_t catch_up_blocks_max = 0;
     bool old_states = false;               ///< all are kept, not only the newest
     size_t state_cache_bytes = 384 << 20;  ///< for accounts, slots and their tries
+    /// It attests a block only when Node::on_backed_up has reported it: node/backup/README.md.
+    bool backup_before_signing = false;
     EngineFactory engine;
     /// The newest that this node knows. The simulator gives some nodes fewer.
     chain::RuleSet newest_rules = chain::newest_rules;

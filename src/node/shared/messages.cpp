@@ -1,6 +1,8 @@
 // The codec of node messages.
 #include "node/shared/messages.h"
 
+#include "node/shared/sync_block.h"
+
 namespace holdfast::node {
 namespace {
 
@@ -20,13 +22,6 @@ void fields(auto& codec, Like<Attestations> auto& it) {
 }
 void fields(auto& codec, Like<BlocksRequest> auto& it) {
     codec(it.from);
-}
-void fields(auto& codec, Like<SyncBlock> auto& it) {
-    codec(it.header);
-    codec.bytes(it.checkpoint, checkpoint_bytes_max);
-    codec(it.certificate);
-    codec.list(it.transactions, chain::payload_transactions_max,
-               [&](auto& raw) { codec.bytes(raw, chain::transaction_bytes_max); });
 }
 void fields(auto& codec, Like<BlocksReply> auto& it) {
     codec(it.lowest, it.head);

@@ -4,12 +4,12 @@
 #include "archive/range.h"
 #include "base/portion.h"
 #include "env/limits.h"
-#include "ledger/history/block_records.h"
 #include "ledger/queries/prove.h"
 #include "ledger/rules/rules_vote.h"
 #include "ledger/snapshot/snapshot.h"
 #include "ledger/state/store_layout.h"
 #include "node/shared/deadlines.h"
+#include "node/shared/sync_block.h"
 
 namespace holdfast::node {
 namespace {
@@ -33,15 +33,6 @@ static_assert(2 * framing_bytes + chain::header_bytes_max + checkpoint_bytes_max
 static_assert(framing_bytes + history_bytes_max <= env::sent_bytes_max);
 static_assert(2 * chunk_bytes + chain::code_bytes_most <= env::sent_bytes_max);
 
-/// An upper bound on the size of the block's encoding.
-size_t bytes_in_reply(const SyncBlock& block) {
-    size_t bytes = framing_bytes + chain::header_bytes_max + block.checkpoint.size();
-    if (block.certificate) bytes += block.certificate->signatures.size() * signer_bytes;
-    for (const Bytes& raw : block.transactions)
-        bytes += chain::payload_transaction_overhead_bytes + raw.size();
-    return bytes;
-}
-
 /// The first block from which a peer can continue. A peer needs each block's checkpoint, and the
 /// old blocks that this node fetched after a snapshot have none.
 Height lowest_served(const ledger::LedgerView& reader) {
@@ -52,21 +43,6 @@ Height lowest_served(const ledger::LedgerView& reader) {
         return false;
     });
     return lowest;
-}
-
-/// All that a peer needs to execute the block again.
-std::optional<SyncBlock> read_sync_block(const ledger::LedgerView& reader, Height height) {
-    const Bytes key = keys::block_part(keys::BlockPart::body, height);
-    const auto body = reader.view().get(env::Column::blocks, key);
-    const auto transactions = body ? ledger::body_transactions(*body) : std::nullopt;
-    auto header = reader.header(height);
-    auto checkpoint = reader.checkpoint(height);
-    if (!transactions || !header || !checkpoint) return std::nullopt;
-    SyncBlock result{.header = std::move(*header),
-                     .checkpoint = std::move(*checkpoint),
-                     .certificate = reader.certificate(height)};
-    for (const ByteView raw : *transactions) result.transactions.push_back(to_bytes(raw));
-    return result;
 }
 
 BlocksReply read_blocks(const ledger::LedgerView& reader, Height from) {
@@ -119,7 +95,7 @@ std::vector<SyncBlock> read_sync_blocks(const ledger::LedgerView& reader, Height
             block->header.extra_preimage.empty() != blocks.back().header.extra_preimage.empty() &&
             !reader.vouched_for(height.previous()))
             break;
-        bytes += bytes_in_reply(*block);
+        bytes += encoded_bytes_max(*block);
         if (bytes > env::sent_bytes_max) break;
         blocks.push_back(std::move(*block));
     }
