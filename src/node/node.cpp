@@ -213,6 +213,8 @@ void Node::on_message(NodeId from, const Buffer& bytes) {
                              describe(message.error()));
         return;
     }
+    // Only an operator can make a node take part in a recovery, by stopping it.
+    if (std::holds_alternative<RecoveryMessage>(*message)) return;
     // The node of a private ledger reads its earlier posts again.
     if (from == context_.config.self) {
         if (std::holds_alternative<Attestations>(*message)) dispatch(from, *message);

@@ -14,6 +14,7 @@
 #include "node/members/observing.h"
 #include "node/members/recovery_restart.h"
 #include "node/shared/engine_view.h"
+#include "node/shared/sync_block.h"
 
 namespace holdfast::node {
 namespace {
@@ -113,6 +114,8 @@ Status execute_tail(ledger::Ledger& ledger, const env::StateView& store,
         if (index >= plan.tail.size()) break;
         TRY(execute_next(ledger, plan.tail[index], genesis));
     }
+    for (const SyncBlock& block : plan.blocks)
+        if (block.header.number == ledger.head().next()) TRY(execute_sync_block(ledger, block));
     return {};
 }
 
@@ -210,7 +213,7 @@ Status apply_recovery(env::StateStore& store, const chain::Genesis& genesis,
                       const RecoveryPlan& plan) {
     // A plan that is refused must leave none of its payloads in the store: they may never have been
     // decided.
-    if (!plan.tail.empty()) {
+    if (!plan.tail.empty() || !plan.blocks.empty()) {
         env::OverlayStore scratch(store);
         TRY(execute_and_adopt(scratch, genesis, plan));
     }

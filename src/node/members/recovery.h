@@ -8,6 +8,7 @@
 #include "consensus/salvage.h"
 #include "env/state_store.h"
 #include "journal/journal.h"
+#include "node/shared/messages.h"
 
 namespace holdfast::node {
 
@@ -26,6 +27,8 @@ struct RecoveryPlan {
     /// No store may have executed them, so the plan carries them to each member. Some may never
     /// have been decided: only the approval makes them final.
     std::vector<consensus::Ordered> tail;
+    /// The same as blocks, in a plan of `holdfast recover`. No file has them.
+    std::vector<SyncBlock> blocks = {};
     [[nodiscard]] chain::Recovery& newest() { return recoveries.back(); }
     [[nodiscard]] const chain::Recovery& newest() const { return recoveries.back(); }
 };

@@ -131,6 +131,9 @@ void fields(auto& codec, Like<MissingRequest> auto& it) {
     codec(it.number);
     codec.list(it.indexes, chain::payload_transactions_max);
 }
+void fields(auto& codec, Like<RecoveryMessage> auto& it) {
+    codec.rest(it.bytes);
+}
 
 Result<Message> decode_message(ByteView bytes) {
     ByteReader in(bytes);

@@ -208,6 +208,11 @@ struct MissingRequest {
     std::vector<uint32_t> indexes;  ///< empty: all
 };
 
+/// Between the participants of `holdfast recover`: see node/recover/report.h. A node ignores it.
+struct RecoveryMessage {
+    ByteView bytes;  ///< aliases the message
+};
+
 using Message =
     std::variant<EngineMessage, Transactions, Attestations, chain::Certificate, BlocksRequest,
                  BlocksReply, SnapshotRequest, SnapshotOffer, ChunkRequest, ChunkReply,
@@ -215,7 +220,7 @@ using Message =
                  RulesKnown, health::Heartbeat, FaultVote, ArrivalNotice, SealVote, PieceInventory,
                  PieceRequest, PieceReply, PieceChallenge, ChallengeReply, EarlierRequest,
                  EarlierReply, JournalNotice, Echo, FeedRequest, FeedReply, ReadRequest, ReadReply,
-                 ShortWelcome, ShortProposal, MissingRequest>;
+                 ShortWelcome, ShortProposal, MissingRequest, RecoveryMessage>;
 
 /// The sender repeats this message, or asks another peer. So it is dropped first under load.
 bool can_be_missed(ByteView message);
