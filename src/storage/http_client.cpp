@@ -119,11 +119,12 @@ Result<FetchedResponse> HttpClient::send_request(const char* method, const std::
     curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
     // At the deadline, libcurl would wait for a lookup that is still running.
     curl_easy_setopt(curl, CURLOPT_QUICK_EXIT, 1L);
-    curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, 10L);
+    const long stall_s = settings_.stall_timeout.count();
+    curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, std::min(stall_s, 10L));
     curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, static_cast<long>(settings_.timeout / 1ms));
     if (settings_.timeout == Duration{}) {
         curl_easy_setopt(curl, CURLOPT_LOW_SPEED_LIMIT, 100L);  // bytes a second
-        curl_easy_setopt(curl, CURLOPT_LOW_SPEED_TIME, 60L);
+        curl_easy_setopt(curl, CURLOPT_LOW_SPEED_TIME, stall_s);
     }
     FetchedResponse response;
     Receiving receiving{.body = response.body, .bytes_max = settings_.response_bytes_max};

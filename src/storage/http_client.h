@@ -24,8 +24,9 @@ inline constexpr Errc http_too_large{"http.too_large"};
 
 struct HttpSettings {
     size_t response_bytes_max = 0;
-    /// For a whole request. Zero: it ends only if the connection stalls for a minute.
+    /// For a whole request. Zero: it ends only if the connection stalls for `stall_timeout`.
     Duration timeout = {};
+    std::chrono::seconds stall_timeout = 60s;
     /// Variables that name files with authorities to trust, in addition to the system's, and to
     /// those of HOLDFAST_CA and CURL_CA_BUNDLE.
     std::vector<const char*> ca_variables = {};
