@@ -99,6 +99,19 @@ constexpr auto rows = std::to_array<ProblemRow>({
      "restart it, unless you still want to send transactions that were left"},
     {noted, "node.noted", Finding::noted, warning, Remedy::decide,
      "this node reports something unusual", "read its message"},
+    {backup_behind, "backup.behind", Finding::noted, warning, Remedy::provide,
+     "the backup lacks the newest blocks, so the loss of all disks would lose them",
+     "make the place in backup.to reachable and writable. The node then catches up by itself"},
+    {backup_delays_certificates, "backup.delays_certificates", Finding::noted, bad, Remedy::provide,
+     "this node signs no certificates until its backup has the blocks. If too many members wait "
+     "like this, the ledger stops",
+     "make the place in backup.to reachable and writable. To sign without a backup, set "
+     "backup.before_signing to false, and restart the node"},
+    {backup_upkeep_failed, "backup.upkeep_failed", Finding::noted, warning, Remedy::provide,
+     "the backup has the newest blocks, but the node could not renew it, check it, or delete an "
+     "old month",
+     "give the node the space and the rights that it needs at the place in backup.to. It tries "
+     "again by itself"},
     {archive_unreadable, "archive.unreadable", Finding::well, warning, Remedy::follow_up,
      "old blocks cannot be read, because too many of their pieces are missing",
      "bring back the members that keep the pieces"},

@@ -57,6 +57,16 @@ void write_archive(JsonOut& out, const node::NodeStatus& status) {
     out.end_object();
 }
 
+void write_backup(JsonOut& out, const node::BackupStatus& backup) {
+    out.object();
+    if (backup.lag) {
+        out.key("lagMs").number(static_cast<uint64_t>(*backup.lag / std::chrono::milliseconds(1)));
+        out.key("upto").number(backup.upto.value);
+    }
+    out.key("takesBase").boolean(backup.is_taking_base);
+    out.key("beforeSigning").boolean(backup.before_signing).end_object();
+}
+
 std::string work_json(const node::WorkStatus& work) {
     JsonOut out;
     out.object().key("on").boolean(work.mines);
@@ -197,6 +207,7 @@ void write_node_details(JsonOut& out, Service& service, const node::NodeStatus& 
     write_observers(out.key("observers"), observers_of(service, status));
     if (status.work) out.key("mining").raw(work_json(*status.work));
     if (status.archive.ranges != 0) write_archive(out.key("archive"), status);
+    if (status.backup) write_backup(out.key("backup"), *status.backup);
     write_counters(out.key("counters"), status.counters);
     out.key("queues").object();
     for (const auto& [name, depth] : status.queues) out.key(name).number(depth);

@@ -11,7 +11,6 @@
 #include "app/backup/old_blocks.h"
 #include "app/client/responses.h"
 #include "app/config/data_folder.h"
-#include "app/node/restored.h"
 #include "base/time.h"
 #include "ledger/ledger.h"
 #include "ledger/state/past.h"
@@ -186,6 +185,7 @@ Config without_passes(Config config) {
     };
     std::ranges::for_each(config.links.ledgers, remove_pass);
     std::ranges::for_each(config.shared.nodes, remove_pass);
+    config.backup = {};
     return config;
 }
 

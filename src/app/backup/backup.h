@@ -44,7 +44,8 @@ struct BackupOrigin {
     std::function<Result<Bytes>(Height height)> old_blocks;
 };
 
-/// Without the passes to other ledgers, which any reader of the settings could use.
+/// Without the passes to other ledgers, which any reader of the settings could use. And without
+/// the section `backup`, so that no node that starts from a copy changes the original's backups.
 Config without_passes(Config config);
 
 /// Takes all pieces, up to the first error.

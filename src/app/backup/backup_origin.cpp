@@ -11,7 +11,6 @@
 #include "app/config/data_folder.h"
 #include "app/config/genesis_file.h"
 #include "app/config/keys.h"
-#include "app/node/restored.h"
 #include "base/retry.h"
 #include "ledger/ledger_view.h"
 #include "ledger/state/meta.h"

@@ -14,7 +14,6 @@
 #include "app/backup/verify.h"
 #include "app/config/data_folder.h"
 #include "app/config/testing/test_folder.h"
-#include "app/node/restored.h"
 #include "app/setup/init.h"
 #include "app/setup/init_refound.h"
 #include "ledger/state/store_layout.h"

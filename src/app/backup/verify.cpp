@@ -8,7 +8,6 @@
 #include "app/backup/vault.h"
 #include "app/config/data_folder.h"
 #include "app/config/genesis_file.h"
-#include "app/node/restored.h"
 #include "ledger/recovery/recoveries.h"
 #include "node/shared/journal_sync_point.h"
 #include "storage/files.h"

@@ -35,6 +35,11 @@ void StatusResponse::Archive::read(Fields& json) {
     json("heldUpBy", held_up_by).if_present("lacksRoom", lacks_capacity);
 }
 
+void StatusResponse::Backup::read(Fields& json) {
+    json("lagMs", lag_ms)("upto", upto);
+    json("takesBase", is_taking_base)("beforeSigning", before_signing);
+}
+
 void StatusResponse::Mining::Reversal::read(Fields& json) {
     json("attackerPercent", attacker_percent)("probability", probability);
 }
@@ -56,7 +61,8 @@ void StatusResponse::Details::read(Fields& json) {
     json("pool", pool)("journalBytes", journal_bytes)("members", members);
     json("membersEpoch", members_epoch).if_present("observers", observers)("follows", follows);
     json("diskFreeBytes", disk_free_bytes)("diskFullInSeconds", disk_full_in_seconds);
-    json("mining", mining)("archive", archive)("counters", counters)("queues", queues);
+    json("mining", mining)("archive", archive)("backup", backup);
+    json("counters", counters)("queues", queues);
 }
 
 void StatusResponse::Recovery::read(Fields& json) {

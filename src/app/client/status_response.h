@@ -65,6 +65,13 @@ struct StatusResponse {
         bool lacks_capacity = false;
         void read(Fields& json);
     };
+    /// See node::BackupStatus.
+    struct Backup {
+        std::optional<uint64_t> lag_ms;
+        std::optional<Height> upto;
+        bool is_taking_base = false, before_signing = false;
+        void read(Fields& json);
+    };
     struct Mining {
         struct Reversal {
             uint64_t attacker_percent = 0;
@@ -95,6 +102,7 @@ struct StatusResponse {
         std::optional<uint64_t> disk_free_bytes, disk_full_in_seconds;
         std::optional<Mining> mining;
         std::optional<Archive> archive;
+        std::optional<Backup> backup;
         std::map<std::string, uint64_t> counters, queues;
         void read(Fields& json);
     };

@@ -9,6 +9,7 @@
 #include <fmt/ranges.h>
 #include <toml++/toml.h>
 
+#include "age/keys.h"
 #include "api/service/server_tls.h"
 #include "app/config/config_fields.h"
 #include "app/config/oidc_settings.h"
@@ -18,6 +19,7 @@
 #include "console/api_url.h"
 #include "crypto/typed_address.h"
 #include "storage/files.h"
+#include "storage/objects.h"
 
 namespace holdfast::app {
 namespace {
@@ -251,6 +253,26 @@ Status check_tls(const Config::Tls& tls) {
     return {};
 }
 
+Status check_backup_settings(const Config::Backup& backup) {
+    if (backup.to.empty() && (!backup.recipients.empty() || backup.before_signing))
+        return fail(errc::config_invalid,
+                    "backup.recipients and backup.before_signing need backup.to");
+    const bool has_no_bucket = backup.to == "s3://" || backup.to.starts_with("s3:///");
+    const bool is_url = backup.to.contains(":/") && !storage::is_bucket(backup.to);
+    if (has_no_bucket || is_url)
+        return fail(errc::config_invalid,
+                    fmt::format("backup.to = \"{}\" is neither \"s3://BUCKET/PREFIX\" nor a folder",
+                                without_password(backup.to)));
+    // The message leaves out the text, because it may be a secret key.
+    for (size_t i = 0; i < backup.recipients.size(); ++i)
+        if (!age::parse_recipient(backup.recipients[i]))
+            return fail(errc::config_invalid,
+                        fmt::format("backup.recipients: entry {} is no public key of X25519, "
+                                    "\"age1...\"; `age-keygen -y FILE` prints that of an identity",
+                                    i + 1));
+    return {};
+}
+
 /// Whether clients must prove that they are the operator.
 bool guards_operators(const Config& config) {
     return !config.listen.operator_token.empty() ||
@@ -273,6 +295,7 @@ Status check_config(const Config& config) {
                                 config.id));
     TRY(check_tls(config.tls));
     TRY(check_oidc(config));
+    TRY(check_backup_settings(config.backup));
     if (!config.api.public_url.empty() && !console::host_of_url(config.api.public_url))
         return fail(errc::config_invalid,
                     fmt::format("api.public_url = \"{}\": write it as \"https://host:port\", "
@@ -309,6 +332,11 @@ Status check_config(const Config& config) {
 }
 
 }  // namespace
+
+std::string Config::backup_place() const {
+    return backup.to.empty() || storage::is_bucket(backup.to) ? backup.to
+                                                              : path(backup.to).string();
+}
 
 Result<Endpoint> parse_endpoint(std::string_view text) {
     auto endpoint = sockets::parse_endpoint(text);

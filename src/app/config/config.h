@@ -114,6 +114,14 @@ struct Config {
         uint64_t write_buffer_bytes = 32 << 20;
     } store;
 
+    /// The continuous backup.
+    struct Backup {
+        std::string to;                       ///< a folder or "s3://BUCKET/PREFIX"; empty: none
+        std::vector<std::string> recipients;  ///< each "age1..."; empty: it is not encrypted
+        uint64_t months_kept = 3;             ///< with the current month; 0: all
+        bool before_signing = false;
+    } backup;
+
     struct Mining {
         bool on = false;
         uint64_t threads = 1;                ///< 0: one for each processor
@@ -157,6 +165,8 @@ struct Config {
     [[nodiscard]] std::filesystem::path path(const std::string& relative) const {
         return (folder / relative).lexically_normal();
     }
+    /// `backup.to` as storage::open_objects takes it. Empty: there is no continuous backup.
+    [[nodiscard]] std::string backup_place() const;
     /// Of a key: the path of its file, or the URI of a key in a device.
     [[nodiscard]] std::string key_source(const std::string& key) const {
         return is_in_device(key) ? key : path(key).string();

@@ -154,6 +154,22 @@ void visit_oidc(AnyConfig& c, Visitor& v) {
     v.field("ca", c.oidc.ca, "The only CAs for the issuer's HTTPS, in PEM. Empty: the system's.");
 }
 
+/// The continuous backup.
+template <class AnyConfig, class Visitor>
+void visit_backup(AnyConfig& c, Visitor& v) {
+    v.section("backup", !c.backup.to.empty());
+    v.field("to", c.backup.to,
+            "Copy each new block there within two seconds: \"s3://BUCKET/PREFIX\", or a folder on\n"
+            "another disk. Recommended. Each node needs a place of its own. Empty: no backup.");
+    v.field("recipients", c.backup.recipients,
+            "Encrypt the backup for these public keys, each \"age1...\". Empty: not encrypted.");
+    v.field("months_kept", c.backup.months_kept, Bounds{0, 1200},
+            "How many months of backups stay there, with the current one; 0: all.");
+    v.field("before_signing", c.backup.before_signing,
+            "Sign a block's certificate only when the backup has the block. If all members do,\n"
+            "the loss of all disks loses no certified block, but failed backups stop the ledger.");
+}
+
 /// Store, mining, links, queues, threads and the log.
 template <class AnyConfig, class Visitor>
 void visit_machine(AnyConfig& c, Visitor& v) {
@@ -235,6 +251,7 @@ void visit_config(AnyConfig& c, Visitor& visitor) {
     visit_bootstrap(c, visitor);
     visit_clients(c, visitor);
     visit_oidc(c, visitor);
+    visit_backup(c, visitor);
     visit_machine(c, visitor);
 }
 

@@ -84,6 +84,35 @@ TEST(Config, NamesEveryKindOfMistake) {
     EXPECT_EQ(name_of_error(with("fee_recipient = \"0x12\"\n")), "config.invalid");
 }
 
+TEST(Config, HasASectionForTheBackupOnlyIfItHasAPlace) {
+    Config config = parse_config(minimal()).value();
+    EXPECT_FALSE(config_to_toml(config).contains("\n[backup]"));
+    EXPECT_EQ(config.backup_place(), "");
+    config.backup = {.to = "../copies", .months_kept = 12, .before_signing = true};
+    config = parse_config(config_to_toml(config)).value();
+    EXPECT_EQ(config.backup.months_kept, 12U);
+    EXPECT_TRUE(config.backup.before_signing);
+    config.folder = "/etc/holdfast";
+    EXPECT_EQ(config.backup_place(), "/etc/copies");
+    config.backup.to = "s3://bucket/node1";
+    EXPECT_EQ(config.backup_place(), "s3://bucket/node1");
+}
+
+TEST(Config, NamesMistakesInTheSettingsOfTheBackup) {
+    const std::string section = minimal() + "[backup]\n";
+    const std::string placed = section + "to = \"s3://bucket\"\n";
+    const auto recipient = [](const std::string& key) { return "recipients = [\"" + key + "\"]"; };
+    const std::string key = "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";
+    EXPECT_EQ(name_of_error(placed + recipient(key)), "none");
+    for (const std::string& wrong :
+         {section + recipient(key), section + "before_signing = true", section + "to = \"s3://\"",
+          section + "to = \"s3:/bucket\"", section + "to = \"https://host/bucket\"",
+          placed + recipient(key.substr(0, 30)), placed + "months_kept = -1"})
+        EXPECT_EQ(name_of_error(wrong), "config.invalid") << wrong;
+    EXPECT_FALSE(
+        parse_config(placed + recipient("AGE-SECRET-KEY-1Q")).error().detail.contains("1Q"));
+}
+
 TEST(Config, CertificatesAreCompleteAndHaveRights) {
     const std::string pair = "[tls]\ncertificate = \"a\"\nkey = \"b\"\n";
     const std::string authority = pair + "client_ca = \"c\"\n";

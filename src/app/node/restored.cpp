@@ -42,6 +42,7 @@ Result<RestoredNode> make_restored_node(Config& config, const chain::Genesis& ge
     }
     config.mining.on = false;
     config.observer = {};
+    config.backup = {};  // the original may still run, and write to that place
     config.report_key.clear();
     // With proof of work there are no attestations, and the engine needs the node's own id.
     result.self = genesis.traits().is_mined

@@ -53,6 +53,18 @@ struct FreeSpace {
     std::optional<uint64_t> full_in_seconds;
 };
 
+/// The continuous backup. The program around the node makes it.
+struct BackupStatus {
+    /// How long the oldest transaction that the backup lacks has waited; zero: it lacks none.
+    /// Null: not known, or the place has no complete backup yet.
+    std::optional<Duration> lag;
+    Height upto;                  ///< the newest block that it has, if `lag` is known
+    bool is_taking_base = false;  ///< it copies the whole store
+    bool before_signing = false;
+    std::string error;         ///< why new blocks do not reach the place; empty: they do
+    std::string upkeep_error;  ///< why a later base, a check or a deletion has failed
+};
+
 /// A member that is not in contact with this node.
 struct MissingMember {
     NodeId id;
@@ -148,7 +160,8 @@ struct NodeStatus {
     std::optional<WorkStatus> work;
     ArchiveStatus archive;
     Counters counters;
-    std::optional<FreeSpace> space;  ///< null: not known
+    std::optional<FreeSpace> space;      ///< null: not known
+    std::optional<BackupStatus> backup;  ///< null: the node makes none
     /// What it has refused recently, because it is overloaded.
     std::vector<std::string_view> sheds;
     /// Depth of each named queue, for the metrics.
