@@ -136,7 +136,7 @@ class FolderObjects final : public Objects {
 class ObjectsInFolder final : public Objects {
   public:
     ObjectsInFolder(Objects& whole, std::string folder)
-        : whole_(whole), prefix_(std::move(folder) + "/") {}
+        : whole_(whole), prefix_(folder.empty() ? "" : std::move(folder) + "/") {}
     Status put(const std::string& name, ByteView bytes) override {
         return whole_.put(prefix_ + name, bytes);
     }

@@ -68,16 +68,21 @@ Status copy_records(const fs::path& store, BackupOrigin& origin,
     return copy->finish();
 }
 
-/// Rolls back the blocks above the newest final one: they have no certificate yet or, with proof of
-/// work, may be replaced. Then adds the blocks that had left the store for the archive.
+/// Executes later blocks, and rolls back those above the newest final one: they have no certificate
+/// yet or, with proof of work, may be replaced. Then adds the blocks that had left the store for
+/// the archive.
 Result<Manifest> settle(const fs::path& folder, BackupOrigin& origin, Config& config,
                         const std::function<void(uint64_t)>& progress) {
     const uint64_t copied = storage::store_bytes(folder, UINT64_MAX);
-    const auto store = TRY(storage::open_rocks_store(
-        folder, {.cache_bytes = spare_bytes, .write_buffer_bytes = spare_bytes / 2}));
+    const storage::RocksOptions small{.cache_bytes = spare_bytes,
+                                      .write_buffer_bytes = spare_bytes / 2};
+    const auto store =
+        TRY(storage::open_rocks_store(folder, origin.add_blocks ? storage::RocksOptions{} : small));
+    if (origin.add_blocks) TRY(origin.add_blocks(*store, folder.parent_path() / "scratch"));
     auto ledger = TRY(ledger::Ledger::open(*store, origin.genesis));
     const Height settled = ledger::LedgerView(store->snapshot()).settled();
-    TRY(ledger->roll_back(settled));
+    if (origin.end == TailEnd::certified || origin.genesis.traits().may_roll_back)
+        TRY(ledger->roll_back(settled));
     const uint64_t lacking = archived_ranges(*store).bytes_missing();
     TRY(check_free_space(folder, lacking, "more are"));
     origin.store_bytes = std::max(origin.store_bytes, copied + lacking);

@@ -10,6 +10,7 @@
 
 #include "app/config/config.h"
 #include "chain/genesis/genesis.h"
+#include "env/state_store.h"
 
 namespace holdfast::app {
 
@@ -30,6 +31,12 @@ struct Manifest {
 /// Errors: errc::backup_unfinished if the file is incomplete or damaged.
 Result<Manifest> read_manifest(const std::filesystem::path& data);
 
+/// The newest block of a restored ledger.
+enum class TailEnd : uint8_t {
+    certified,  ///< the newest that a quorum has signed
+    executed,   ///< the newest of all; only a recovery may use blocks without a certificate
+};
+
 /// Where the records come from: a running node, or the folder of a stopped one.
 struct BackupOrigin {
     std::string name;  ///< for messages
@@ -42,6 +49,14 @@ struct BackupOrigin {
     /// For blocks that are not in the pieces: the archive's range with this block, as
     /// archive::decode_range takes it. Errors: the reason why it is missing, for messages.
     std::function<Result<Bytes>(Height height)> old_blocks;
+    /// Lets `next` continue at this cursor of storage::read_records, if it lies further ahead.
+    /// Null: all pieces are read.
+    std::function<void(const Bytes& cursor)> skip_to = {};
+    /// Executes the blocks that follow the pieces, in the store that was made of them. It may use
+    /// the name `scratch` for a folder meanwhile. Null: there are none.
+    std::function<Status(env::StateStore& store, const std::filesystem::path& scratch)> add_blocks =
+        {};
+    TailEnd end = TailEnd::certified;
 };
 
 /// Without the passes to other ledgers, which any reader of the settings could use. And without

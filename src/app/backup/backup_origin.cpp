@@ -96,6 +96,7 @@ class RunningPieces {
         if (!waiting_) TRY(send_request({copy_, to_hex0x(place_)}));
         return std::exchange(waiting_, std::nullopt);
     }
+    void skip_to(const Bytes& cursor) { place_ = std::max(place_, cursor); }
 
   private:
     Status send_request(json::array params) {
@@ -203,6 +204,7 @@ Result<BackupOrigin> begin_running(const OperatorAccess& access, const Config* c
     const auto pieces = std::make_shared<RunningPieces>(client);
     origin.store_bytes = TRY(pieces->begin());
     origin.next = [pieces] { return pieces->next(); };
+    origin.skip_to = [pieces](const Bytes& cursor) { pieces->skip_to(cursor); };
     origin.old_blocks = [client](Height height) { return fetch_old_blocks(*client, height); };
     return origin;
 }
@@ -251,6 +253,10 @@ Result<BackupOrigin> origin_stopped(const Config& config, storage::FolderLock lo
         .old_blocks =
             [reading, is_backup = is_restored(config.path(config.data))](Height height) {
                 return fail_old_blocks(*reading->view, height, is_backup);
+            },
+        .skip_to =
+            [reading](const Bytes& cursor) {
+                reading->cursor = std::max(reading->cursor, cursor);
             }};
 }
 

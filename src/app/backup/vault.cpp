@@ -78,6 +78,14 @@ Result<std::optional<VaultBackup>> find_known(storage::Objects& vault,
     return newest;
 }
 
+/// The full backup that `backup` is or needs: only that has parts to share. Null: it is lost.
+Result<std::optional<VaultBackup>> find_full(storage::Objects& vault, const VaultBackup& backup) {
+    auto needed = backups_needed_by(vault, backup);
+    if (needed) return std::optional(std::move(needed->front()));
+    if (is_damage(needed.error())) return std::optional<VaultBackup>();
+    return std::unexpected(needed.error());
+}
+
 /// Whether the next backup can be written to a vault with this newest one. An encrypted vault
 /// starts with its marker: even after an interruption, no other backup is written there.
 Status prepare(storage::Objects& vault, const VaultBackup* newest, const PartCipher* cipher) {
@@ -160,12 +168,21 @@ Result<std::unique_ptr<storage::Objects>> open_location(const std::string& place
 Result<AddedBackup> add_backup(storage::Objects& vault, BackupOrigin& origin, WallMillis now_ms,
                                const std::function<void(uint64_t)>& progress,
                                const PartCipher* cipher) {
+    VaultBackup draft;
+    draft.time_ms = now_ms;
+    return add_full_backup(vault, origin, std::move(draft), progress, cipher);
+}
+
+Result<AddedBackup> add_full_backup(storage::Objects& vault, BackupOrigin& origin,
+                                    VaultBackup draft,
+                                    const std::function<void(uint64_t)>& progress,
+                                    const PartCipher* cipher) {
     auto found = find_backup(vault, {});
     if (!found && found.error().code != errc::no_backup) return std::unexpected(found.error());
     std::optional<VaultBackup> last;
     if (found) last = std::move(*found);
     TRY(prepare(vault, last ? &*last : nullptr, cipher));
-    AddedBackup added;
+    AddedBackup added{.backup = std::move(draft)};
     added.backup.previous = last ? last->name : "";
     const Hash32 genesis = chain::genesis_hash(origin.genesis);
     bool is_other = last && !cipher && chain::genesis_hash(last->genesis) != genesis;
@@ -179,7 +196,7 @@ Result<AddedBackup> add_backup(storage::Objects& vault, BackupOrigin& origin, Wa
         added.backup.encrypted = {.key = cipher->key_name(), .ledger = cipher->label(genesis)};
     }
     if (is_other) return fail(errc::backup_not_empty, "the backups there belong to another ledger");
-    added.backup.time_ms = now_ms;
+    if (last) last = TRY(find_full(vault, *last));
     added.backup.genesis = origin.genesis;
     added.backup.config = without_passes(origin.config);
     VaultParts parts(vault, last ? &*last : nullptr, cipher, added);
@@ -194,12 +211,16 @@ Result<AddedBackup> add_backup(storage::Objects& vault, BackupOrigin& origin, Wa
     TRY(copied);
     TRY(parts.end_records());
     TRY(parts.add_old_blocks(origin, progress));
-    added.backup.name = name_for(now_ms, added.backup.height);
-    TRY(put_list(vault, added.backup, cipher));
-    TRY(vault.put(std::string(latest), view_of(added.backup.name)));
-    TRY(read_back_latest(vault, added.backup.name));
+    TRY(publish_backup(vault, added.backup, cipher));
     parts.finish();
     return added;
+}
+
+Status publish_backup(storage::Objects& vault, VaultBackup& backup, const PartCipher* cipher) {
+    backup.name = name_for(backup.time_ms, backup.height);
+    TRY(put_list(vault, backup, cipher));
+    TRY(vault.put(std::string(latest), view_of(backup.name)));
+    return read_back_latest(vault, backup.name);
 }
 
 Result<VaultBackup> find_backup(storage::Objects& vault, const std::string& name,
@@ -219,6 +240,26 @@ Result<VaultBackup> find_backup(storage::Objects& vault, const std::string& name
     auto backup = TRY(read_backup(wanted, *bytes));
     if (!backup.is_locked || identities.empty()) return backup;
     return unlock(vault, std::move(backup), identities);
+}
+
+Result<std::vector<VaultBackup>> backups_needed_by(storage::Objects& vault,
+                                                   const VaultBackup& backup,
+                                                   const age::Identities& identities) {
+    std::vector<VaultBackup> needed{backup};
+    std::set<std::string> seen{"", backup.name};
+    while (needed.back().is_increment) {
+        const std::string name = needed.back().previous;
+        if (!seen.insert(name).second)
+            return fail(errc::backup_damaged, "backups/" + name + " is listed twice");
+        auto earlier = find_backup(vault, name, identities);
+        if (!earlier && earlier.error().code == errc::no_backup)
+            return fail(
+                errc::backup_damaged,
+                fmt::format("backups/{} is missing, which backup {} needs", name, backup.name));
+        needed.push_back(TRY(std::move(earlier)));
+    }
+    std::ranges::reverse(needed);
+    return needed;
 }
 
 Result<BackupList> list_backups(storage::Objects& vault) {

@@ -53,11 +53,23 @@ struct AddedBackup {
 Result<AddedBackup> add_backup(storage::Objects& vault, BackupOrigin& origin, WallMillis now_ms,
                                const std::function<void(uint64_t read)>& progress,
                                const PartCipher* cipher = nullptr);
+/// The same, for an entry that begins as `draft`, which has its time.
+Result<AddedBackup> add_full_backup(storage::Objects& vault, BackupOrigin& origin,
+                                    VaultBackup draft,
+                                    const std::function<void(uint64_t read)>& progress,
+                                    const PartCipher* cipher);
+/// Names the backup, writes its list, and makes it the newest. Errors: errc::backup_damaged if the
+/// place does not return them.
+Status publish_backup(storage::Objects& vault, VaultBackup& backup, const PartCipher* cipher);
 
 /// By its name, or the newest if that is empty. Without identities, an encrypted one is locked.
 /// Errors: errc::no_backup, errc::backup_damaged, age::errc::wrong_identity.
 Result<VaultBackup> find_backup(storage::Objects& vault, const std::string& name,
                                 const age::Identities& identities = {});
+/// The full backup, and then each increment up to `backup` itself. Errors: as above.
+Result<std::vector<VaultBackup>> backups_needed_by(storage::Objects& vault,
+                                                   const VaultBackup& backup,
+                                                   const age::Identities& identities = {});
 struct BackupList {
     std::vector<VaultBackup> backups;  ///< the newest first
     std::set<std::string> problems;    ///< missing and damaged entries
@@ -65,12 +77,13 @@ struct BackupList {
 /// Errors: errc::no_backup; errc::backup_damaged if no entry can be read, or if one is missing in a
 /// bucket.
 Result<BackupList> list_backups(storage::Objects& vault);
-/// The backup as a source for write_backup. Errors: errc::backup_locked; of its pieces:
-/// errc::backup_damaged.
+/// The backup's own parts, as a source for write_backup. Errors: errc::backup_locked; of its
+/// pieces: errc::backup_damaged.
 Result<BackupOrigin> origin_in_vault(std::shared_ptr<storage::Objects> vault,
                                      const VaultBackup& backup,
                                      const age::Identities& identities = {});
-/// Reads all of it. Locked parts are compared with their hashes. Errors: errc::backup_damaged.
+/// Reads all its own parts. Locked parts are compared with their hashes. Errors:
+/// errc::backup_damaged.
 Status check_backup(storage::Objects& vault, const VaultBackup& backup,
                     const std::function<void(uint64_t read)>& progress,
                     const age::Identities& identities = {});

@@ -23,11 +23,24 @@ json::object json_of(const VaultRange& range) {
 
 /// What both texts start with.
 json::object json_of(const VaultBackup& backup) {
-    return {{"previous", backup.previous},
-            {"height", backup.height.value},
-            {"timeMs", backup.time_ms},
-            {"bytes", backup.bytes}};
+    json::object text{{"previous", backup.previous},
+                      {"height", backup.height.value},
+                      {"timeMs", backup.time_ms},
+                      {"bytes", backup.bytes}};
+    if (backup.is_increment) text["increment"] = true;
+    if (backup.end)
+        text["end"] = json::object{{"certified", backup.end->certified.value},
+                                   {"history", to_hex(backup.end->history.view())}};
+    if (backup.first_segment) {
+        text["firstSegment"] = *backup.first_segment;
+        text["tailBytes"] = backup.tail_bytes;
+    }
+    return text;
 }
+
+struct SavedEnd : BackupEnd {
+    void read(Fields& json) { json("certified", certified)("history", history); }
+};
 
 struct SavedRange : VaultRange {
     void read(Fields& json) {
@@ -47,12 +60,15 @@ struct SavedBackup {
     VaultBackup backup;
     std::vector<SavedRange> ranges;
     std::optional<Encrypted> encrypted;
+    std::optional<SavedEnd> end;
     std::string genesis, config;
     void read(Fields& json) {
         json("previous", backup.previous)("height", backup.height)("timeMs", backup.time_ms);
         json("bytes", backup.bytes)("chunks", backup.chunks)("encrypted", encrypted);
         // The earliest backups have neither of these two.
         json.if_present("ranges", ranges)("firstBlock", backup.first_block);
+        json.if_present("increment", backup.is_increment)("end", end);
+        json("firstSegment", backup.first_segment).if_present("tailBytes", backup.tail_bytes);
         if (!encrypted) json("genesis", genesis)("config", config);
     }
 };
@@ -156,6 +172,7 @@ Result<VaultBackup> read_backup(const std::string& name, ByteView bytes) {
     auto saved = TRY(decode_text<SavedBackup>(text_of(bytes), place, errc::backup_damaged));
     VaultBackup backup = std::move(saved.backup);
     backup.name = name;
+    backup.end = saved.end;
     backup.ranges.assign(saved.ranges.begin(), saved.ranges.end());
     if (saved.encrypted) {
         const std::vector<Hash32>& labels = saved.encrypted->labels;

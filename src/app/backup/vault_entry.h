@@ -31,6 +31,12 @@ struct EncryptedBackup {
 };
 /// The parts of a backup that a later one may use again.
 Bytes sealed_text(const EncryptedBackup& backup);
+/// Where an increment can continue a backup.
+struct BackupEnd {
+    Height certified;
+    Hash32 history;  ///< identifies that block and the recoveries; if encrypted, as a label
+    bool operator==(const BackupEnd&) const = default;
+};
 struct VaultBackup {
     std::string name;      ///< when it was made, and the height
     std::string previous;  ///< the one before it; empty: it is the first
@@ -44,6 +50,13 @@ struct VaultBackup {
     /// Earlier blocks are missing; 0: none are; null: an earlier program did not check.
     std::optional<Height> first_block;
     std::optional<EncryptedBackup> encrypted;
+    /// An increment has only the blocks after the previous backup: see increment.h.
+    bool is_increment = false;
+    std::optional<BackupEnd> end;  ///< null: the next backup must be a full one
+    /// Only in a base of a continuous backup: the first segment that may have later blocks, and the
+    /// size of the segments before it.
+    std::optional<uint64_t> first_segment;
+    uint64_t tail_bytes = 0;
     /// Encrypted, and read without an identity: genesis and settings are unknown, and the parts are
     /// in any order.
     bool is_locked = false;

@@ -47,6 +47,17 @@ Result<Bytes> fetch_from_origin(const archive::Manifest& range, const BackupOrig
 
 }  // namespace
 
+void HistoryRecords::look_at(ByteView key, ByteView value) {
+    namespace keys = ledger::keys;
+    const std::string_view name = text_of(key);
+    if (name == keys::certified) certified_ = Height(ByteReader(value).u64());
+    if (name == keys::recoveries || name == keys::recoveries_reached) append(recoveries_, value);
+}
+
+Hash32 HistoryRecords::hash_with(ByteView header) const {
+    return crypto::sha256(ledger::keys::joined(header, recoveries_));
+}
+
 VaultParts::VaultParts(storage::Objects& vault, const VaultBackup* before, const PartCipher* cipher,
                        AddedBackup& made)
     : vault_(vault), cipher_(cipher), made_(made) {
@@ -119,10 +130,15 @@ Status VaultParts::add(ByteView piece) {
                 return fail(errc::backup_unfinished,
                             "the node has not finished installing a snapshot: let it run first");
             archived_.look_at(key, value);
+            history_.look_at(key, value);
             if (equal(key, view_of(ledger::keys::head)))
                 if (const auto head = ledger::decode_head(value))
                     made_.backup.height = head->height;
         }
+        if (column == env::Column::blocks &&
+            equal(key, block_part(ledger::keys::BlockPart::header, history_.certified())))
+            made_.backup.end = {.certified = history_.certified(),
+                                .history = label_of(history_.hash_with(value))};
         const size_t size = before - in.left();
         append(chunk_, piece.subspan(piece.size() - before, size));
         if (chunk_.size() >= chunk_bytes_max ||

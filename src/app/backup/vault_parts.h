@@ -13,6 +13,19 @@ namespace holdfast::app {
 /// The object that lists the parts of an interrupted backup; empty after a complete one.
 inline constexpr std::string_view unfinished_parts = "unfinished";
 
+/// Collects what identifies a store's history from its records in the column `meta`.
+class HistoryRecords {
+  public:
+    void look_at(ByteView key, ByteView value);
+    [[nodiscard]] Height certified() const { return certified_; }
+    /// Of the recoveries, and of the record of one block's header.
+    [[nodiscard]] Hash32 hash_with(ByteView header) const;
+
+  private:
+    Height certified_;
+    Bytes recoveries_;
+};
+
 class VaultParts {
   public:
     /// `before`: a backup there with known parts, or null. `made` counts what is added. All of them
@@ -33,10 +46,10 @@ class VaultParts {
     Status end_records();
     /// Adds blocks that no record and no earlier backup has. The origin's note names missing ones.
     Status add_old_blocks(BackupOrigin& origin, const std::function<void(uint64_t read)>& progress);
-
-  private:
     /// What recognises content with this hash: the hash itself, or a label.
     [[nodiscard]] Hash32 label_of(const Hash32& hash) const;
+
+  private:
     [[nodiscard]] Hash32 key_name() const;
     [[nodiscard]] Hash32 seal_of(const EncryptedBackup& noted) const;
     Status put_noted();
@@ -58,6 +71,7 @@ class VaultParts {
     crypto::PrefixedSha256 hash_of_key_{{}};     ///< of a record; decides where chunks end
     Bytes chunk_;
     ArchivedRanges archived_;
+    HistoryRecords history_;
 };
 
 /// Returns the hash, which names the part.

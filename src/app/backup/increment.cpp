@@ -1,0 +1,192 @@
+// Records come in the order of their keys: first the heights in `meta`, then the header at which
+// the previous backup ended. So it is known whether an increment is possible before one is stored.
+#include "app/backup/increment.h"
+
+#include <array>
+
+#include "app/backup/vault_parts.h"
+#include "base/codec.h"
+#include "env/limits.h"
+#include "ledger/state/store_layout.h"
+#include "storage/store_copy.h"
+
+namespace holdfast::app {
+namespace {
+
+/// Each backup and each restore reads all increments after the full backup.
+constexpr size_t increments_max = 1000;
+constexpr uint8_t no_column = 0xff;
+
+Bytes first_record_of_increment() {
+    ByteWriter out;
+    out.u8(no_column);
+    out.text("increment");
+    out.text("");
+    return out.take();
+}
+
+Bytes cursor_at(env::Column column, ByteView key) {
+    Bytes cursor{static_cast<uint8_t>(column)};
+    append(cursor, key);
+    return cursor;
+}
+
+/// Chooses the records of an increment, and stores them.
+class IncrementRecords {
+  public:
+    enum class Next : uint8_t { more, done, impossible };
+
+    IncrementRecords(VaultParts& parts, const BackupEnd& before, const BackupOrigin& origin)
+        : parts_(parts), before_(before), origin_(origin) {}
+
+    Result<Next> add(ByteView piece) {
+        ByteReader in(piece);
+        Bytes last;
+        while (in.left() > 0) {
+            const ByteView rest = piece.last(in.left());
+            const auto column = static_cast<env::Column>(in.u8());
+            const ByteView key = in.bytes(env::stored_bytes_max);
+            const ByteView value = in.bytes(env::stored_bytes_max);
+            if (in.failed()) return fail(storage::errc::bad_copy, "a piece is malformed");
+            const Next next = TRY(add(column, key, value, rest.first(rest.size() - in.left())));
+            if (next != Next::more) return next;
+            if (in.left() == 0) last = cursor_at(column, key);
+        }
+        const auto wanted = std::ranges::upper_bound(starts_, last);
+        if (!was_wanted_ && wanted != starts_.end() && origin_.skip_to) origin_.skip_to(*wanted);
+        return Next::more;
+    }
+    [[nodiscard]] bool fits() const { return fits_; }
+    [[nodiscard]] Height lowest_block() const { return archived_.lowest_block(); }
+
+  private:
+    using Part = ledger::keys::BlockPart;
+
+    Result<Next> add(env::Column column, ByteView key, ByteView value, ByteView record) {
+        namespace keys = ledger::keys;
+        if (column > env::Column::certificates) return Next::done;
+        if (column == env::Column::meta) {
+            was_wanted_ = true;
+            history_.look_at(key, value);
+            archived_.look_at(key, value);
+            for (const std::string_view name : {keys::head, keys::certified, keys::importing,
+                                                keys::recoveries, keys::recoveries_reached})
+                if (text_of(key) == name) append(waiting_, record);
+            return Next::more;
+        }
+        const bool is_block = column == env::Column::blocks && !key.empty();
+        const Height height(keys::read_big_endian(is_block ? key.subspan(1) : key));
+        if (!fits_ && is_block && equal(key, keys::block_part(Part::header, before_.certified))) {
+            if (parts_.label_of(history_.hash_with(value)) != before_.history ||
+                history_.certified() < before_.certified ||
+                lowest_block() > before_.certified.next())
+                return Next::impossible;
+            fits_ = true;
+            TRY(parts_.add(waiting_));
+        }
+        const auto part = static_cast<Part>(is_block ? key.front() : 0);
+        // The header that was compared stays: without new blocks, it ends this backup too.
+        was_wanted_ =
+            (is_block || column == env::Column::certificates) && part != Part::receipts &&
+            (part == Part::header ? height >= before_.certified : height > before_.certified);
+        if (!was_wanted_) return Next::more;
+        // A development network has set state by hand, which no block repeats.
+        if (!fits_ || part == Part::given) return Next::impossible;
+        TRY(parts_.add(record));
+        return Next::more;
+    }
+    [[nodiscard]] Bytes start_of(Part part) const {
+        return cursor_at(env::Column::blocks, ledger::keys::block_part(part, before_.certified));
+    }
+
+    VaultParts& parts_;
+    BackupEnd before_;
+    const BackupOrigin& origin_;
+    /// Where wanted records begin, in order. The last is behind all of them.
+    const std::array<Bytes, 6> starts_{
+        start_of(Part::header),
+        start_of(Part::body),
+        start_of(Part::checkpoint),
+        start_of(Part::given),
+        cursor_at(env::Column::certificates, ledger::keys::of_height(before_.certified)),
+        cursor_at(env::Column::accounts, {})};
+    HistoryRecords history_;
+    ArchivedRanges archived_;
+    Bytes waiting_ = first_record_of_increment();  ///< until the histories are compared
+    bool fits_ = false;
+    bool was_wanted_ = false;  ///< the last record; then the next one may be too
+};
+
+/// Whether this machine may add to the backup, with these recipients.
+bool is_own(const VaultBackup& backup, const PartCipher* cipher) {
+    if (cipher == nullptr || !backup.encrypted) return cipher == nullptr && !backup.encrypted;
+    return backup.encrypted->key == cipher->key_name() &&
+           backup.encrypted->seal == cipher->seal(sealed_text(*backup.encrypted));
+}
+
+/// As for a full backup, a part that cannot be read is of no use, whatever the reason.
+Result<IncrementBasis> without_basis(const Error& why) {
+    if (why.code == storage::errc::bucket_unreachable) return std::unexpected(why);
+    return IncrementBasis{.last = {}, .is_damaged = true};
+}
+
+}  // namespace
+
+Result<IncrementBasis> find_increment_basis(storage::Objects& vault, const PartCipher* cipher) {
+    auto last = find_backup(vault, {});
+    if (!last && last.error().code == storage::errc::bucket_unreachable)
+        return std::unexpected(last.error());
+    // add_backup reports other errors.
+    if (!last || !last->end || !is_own(*last, cipher)) return IncrementBasis{};
+    const auto needed = backups_needed_by(vault, *last);
+    if (!needed) return without_basis(needed.error());
+    if (needed->size() > increments_max || last->bytes >= 2 * needed->front().bytes)
+        return IncrementBasis{};
+    for (const VaultBackup& backup : *needed) {
+        if (!is_own(backup, cipher)) return IncrementBasis{};
+        if (const Status sound = check_backup(vault, backup, [](uint64_t) {}); !sound)
+            return without_basis(sound.error());
+    }
+    return IncrementBasis{.last = std::move(*last)};
+}
+
+Result<std::optional<AddedBackup>> add_increment(storage::Objects& vault, const VaultBackup& last,
+                                                 BackupOrigin& origin, WallMillis now_ms,
+                                                 const std::function<void(uint64_t)>& progress,
+                                                 const PartCipher* cipher) {
+    using Next = IncrementRecords::Next;
+    if (!origin.genesis.traits().members_sign) return std::optional<AddedBackup>();
+    AddedBackup added;
+    VaultBackup& made = added.backup;
+    made.previous = last.name;
+    made.time_ms = now_ms;
+    made.genesis = origin.genesis;
+    made.config = without_passes(origin.config);
+    made.bytes = last.bytes;
+    made.first_block = last.first_block;
+    made.is_increment = true;
+    if (cipher != nullptr)
+        made.encrypted = {.key = last.encrypted->key, .ledger = last.encrypted->ledger};
+    VaultParts parts(vault, nullptr, cipher, added);
+    TRY(parts.begin(false));
+    IncrementRecords records(parts, last.end.value(), origin);
+    for (Next next = Next::more; next == Next::more;) {
+        const auto piece = TRY(origin.next());
+        next = piece ? TRY(records.add(*piece)) : Next::done;
+        if (next == Next::impossible) return std::optional<AddedBackup>();
+        progress(made.bytes - last.bytes);
+    }
+    if (!records.fits()) return std::optional<AddedBackup>();
+    if (const Height first = made.first_block.value_or(Height{}); first > Height(1)) {
+        if (records.lowest_block() < first) return std::optional<AddedBackup>();
+        const auto earlier = origin.old_blocks(first.previous());
+        if (earlier) return std::optional<AddedBackup>();
+        note_missing_blocks(origin, first, earlier.error());
+    }
+    TRY(parts.end_records());
+    TRY(publish_backup(vault, made, cipher));
+    parts.finish();
+    return std::optional(std::move(added));
+}
+
+}  // namespace holdfast::app

@@ -1,0 +1,40 @@
+// Restores any kind of backup into a new folder, and checks all of it: a node's folder, an
+// encrypted file, a vault with increments, or the place of a continuous backup. It never takes a
+// place that it cannot read for one that has nothing more.
+#pragma once
+
+#include "age/keys.h"
+#include "app/backup/backup.h"
+
+namespace holdfast::app {
+
+struct BackupChoice {
+    std::string place;
+    /// Of one backup there; empty: the newest. In a continuous backup it names the base, and the
+    /// whole tail after it is restored too.
+    std::string name = {};
+    age::Identities identities = {};
+};
+
+struct RestoredBackup {
+    Manifest manifest;  ///< its newest block
+    std::string name;   ///< of the backup or base that was used; empty: a node's folder
+    std::string note;   ///< why blocks may be missing, above all old ones; otherwise empty
+    /// Why the tail ended early: a segment is damaged, missing or foreign. All blocks before it are
+    /// restored.
+    std::optional<Error> early_end;
+    /// Why newer months or bases were not used. The tail may have supplied all their blocks.
+    std::vector<Error> skipped;
+};
+
+/// Writes a folder that a node can start with, and checks everything in it against the members'
+/// signatures. `folder` must be empty or missing, and is so again after an error. Errors:
+/// errc::no_backup, backup_locked, backup_damaged, backup_not_empty, age::errc::wrong_identity,
+/// and those of the place and of the disk.
+Result<RestoredBackup> restore_backup(const BackupChoice& from, const std::filesystem::path& folder,
+                                      TailEnd end);
+
+/// The hash of the backup's genesis, without restoring it. Errors: as above.
+Result<Hash32> genesis_of_backup(const BackupChoice& from);
+
+}  // namespace holdfast::app
