@@ -1,2 +1,2 @@
-holdfast_module(node_backup DEPS base crypto chain env ledger node_shared TEST_DEPS ledger_state
-                ledger_contracts ledger_verify node_members)
+holdfast_module(node_backup DEPS base crypto chain env ledger node_shared TEST_DEPS ledger_verify
+                node)
