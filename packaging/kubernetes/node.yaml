@@ -47,6 +47,9 @@ spec:
         - name: node
           image: "@IMAGE@"
           args: [node, --config, /etc/holdfast/node/config.toml]
+          # The variables for a bucket in backup.to, such as AWS_ACCESS_KEY_ID.
+          envFrom:
+            - secretRef: {name: member@N@-backup, optional: true}
           securityContext: *confined
           ports:
             - {name: api, containerPort: 8545}

@@ -242,6 +242,26 @@ groups:
             That is at the speed of the last day. Enlarge the disk, find what else fills it, or set
             store.block_bytes_kept to keep fewer blocks.
 
+      # A minute of lag and a minute of waiting make two. A lag that is not known is +Inf.
+      - alert: HoldfastBackupBehind
+        expr: holdfast_backup_lag_seconds > 60
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: The backup of node {{ $labels.instance }} lacks the newest blocks.
+          description: >-
+            The loss of all disks would lose them. With backup.before_signing, the node also signs
+            no certificates. `holdfast doctor` on its machine gives the cause.
+
+      - alert: HoldfastBackupUpkeepFails
+        expr: holdfast_backup_upkeep_failed == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.instance }} cannot renew, check or prune its backup.
+          description: >-
+            New blocks still reach the backup. `holdfast doctor` on its machine gives the cause.
+
       - alert: HoldfastCertificateExpires
         expr: holdfast_tls_certificate_seconds_left < 7 * 86400
         for: 5m

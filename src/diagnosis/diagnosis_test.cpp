@@ -141,6 +141,31 @@ TEST_F(Diagnose, OffersNoRecoveryAtANodeThatIsBehind) {
     EXPECT_FALSE(offers("recover"));
 }
 
+TEST_F(Diagnose, NamesABackupThatFailsOrLagsForTwoMinutes) {
+    using enum ProblemKind;
+    status.backup = {.lag = 119s};
+    EXPECT_EQ(kinds(), Kinds{});
+    status.backup->upkeep_error = "bucket.refused";
+    EXPECT_EQ(kinds(), Kinds{backup_upkeep_failed});
+    status.backup->lag = 120s;
+    EXPECT_EQ(kinds(), Kinds{backup_behind});
+    status.backup = {.lag = 1s, .error = "bucket.refused"};
+    EXPECT_EQ(kinds(), Kinds{backup_behind});
+    EXPECT_TRUE(problems().front().details.ends_with("bucket.refused"));
+    EXPECT_FALSE(is_any_bad());
+    status.backup->before_signing = true;
+    EXPECT_EQ(kinds(), Kinds{backup_delays_certificates});
+    EXPECT_TRUE(is_any_bad());
+}
+
+TEST_F(Diagnose, CountsAnUnknownLagOfTheBackupFromTheStart) {
+    status.backup = node::BackupStatus{};
+    status.uptime = 5s;
+    EXPECT_EQ(kinds(), Kinds{});
+    status.uptime = 120s;
+    EXPECT_EQ(kinds(), Kinds{ProblemKind::backup_behind});
+}
+
 TEST_F(Diagnose, ReadsTheWordsOfOlderNodes) {
     using enum ProblemKind;
     const auto kind_in = [&](std::string text) {

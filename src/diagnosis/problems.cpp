@@ -30,6 +30,16 @@ constexpr Duration first_attempt_max = 10s;
 constexpr uint64_t disk_filling_s = 7 * 86'400;
 /// A node calls its disk low with less than this, or if the disk fills quickly.
 constexpr uint64_t disk_low_bytes = 1'000'000'000;
+/// A backup that is only slow may lag this long: longer if no certificate waits for it.
+constexpr Duration backup_lag_max = 2min, certificate_lag_max = 10s;
+
+std::string lag_text(const node::BackupStatus& backup) {
+    std::string text = backup.lag ? fmt::format("it ends at block {}, and is {} s behind",
+                                                backup.upto, *backup.lag / 1s)
+                                  : "its newest block is not known";
+    if (backup.is_taking_base) text += "; the node is copying its whole store";
+    return backup.error.empty() ? text : fmt::format("{}; {}", text, backup.error);
+}
 
 /// `described` has the form of `describe`: the name of an error, and perhaps its detail.
 Errc error_in(std::string_view described) {
@@ -83,6 +93,7 @@ class Finder {
         look_at_quorum();
         look_at_machine();
         look_at_disks();
+        look_at_backup();
         look_at_archive();
         std::ranges::stable_sort(all_, {}, [](const Problem& one) { return finding_of(one); });
         return std::move(all_);
@@ -210,6 +221,21 @@ class Finder {
                 report != nullptr && member.id != status_.self &&
                 report->leaving != node::StopReason::disk_full)
                 add_disk(report->disk_free_bytes.value_or(0), std::nullopt, member.id);
+    }
+
+    void look_at_backup() {
+        if (!status_.backup) return;
+        const node::BackupStatus& backup = *status_.backup;
+        const Duration waited = backup.lag.value_or(status_.uptime);
+        const Duration lag_max = !backup.error.empty()   ? Duration::zero()
+                                 : backup.before_signing ? certificate_lag_max
+                                                         : backup_lag_max;
+        if (waited >= lag_max)
+            add(backup.before_signing ? ProblemKind::backup_delays_certificates
+                                      : ProblemKind::backup_behind,
+                lag_text(backup));
+        else if (!backup.upkeep_error.empty())
+            add(ProblemKind::backup_upkeep_failed, backup.upkeep_error);
     }
 
     void look_at_archive() {

@@ -24,6 +24,7 @@ const labels_of_targets = ["job", "instance", "ledger"];
 /** A new node does not report these. console/alerts.test.mjs waits for them. */
 const late_metrics = [
     "disk_full_in_seconds", "archive_at_risk", "archive_out_of_reach", "oidc_fetch_failed",
+    "backup_lag_seconds", "backup_upkeep_failed",
 ];
 
 async function promtool(...args) {

@@ -75,6 +75,22 @@ tests:
         eval_time: 10m
         exp_samples: [{labels: '{alertname="HoldfastDiskFillsUp", instance="b"}', value: 1}]
 
+  - name: a backup may lag for two minutes, and a lag that is not known is not zero
+    interval: 1m
+    input_series:
+      - {series: 'up{job="holdfast"}', values: 1+0x4}
+      - {series: 'holdfast_backup_lag_seconds{instance="started"}', values: Inf 1 0 1 0}
+      - {series: 'holdfast_backup_lag_seconds{instance="failing"}', values: 1+60x4}
+      - {series: 'holdfast_backup_lag_seconds{instance="unknown"}', values: 1 Inf Inf Inf Inf}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 1m
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="HoldfastBackupBehind", instance="failing"}', value: 1}
+          - {labels: '{alertname="HoldfastBackupBehind", instance="unknown"}', value: 1}
+
   - name: a proposal may wait for an hour, and its alert has the deadline if there is one
     interval: 1m
     input_series:

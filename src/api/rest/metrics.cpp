@@ -40,6 +40,13 @@ class Text {
     void gauge(std::string_view name, std::string_view help, uint64_t now) {
         metric(name, "gauge", help).value(now);
     }
+    /// Infinite if it is not known.
+    void gauge(std::string_view name, std::string_view help, std::optional<Duration> time) {
+        metric(name, "gauge", help);
+        const std::chrono::duration<double> seconds = time.value_or(Duration{});
+        line(fmt::format("holdfast_{} {}", name,
+                         time ? fmt::format("{:.3f}", seconds.count()) : "+Inf"));
+    }
     void counter(std::string_view name, std::string_view help, uint64_t total) {
         metric(name, "counter", help).value(total);
     }
@@ -148,6 +155,14 @@ void render_node(Text& text, const node::NodeStatus& status) {
         if (status.space->full_in_seconds)
             text.gauge("disk_full_in_seconds", "at the pace of the last day",
                        *status.space->full_in_seconds);
+    }
+    if (status.backup) {
+        text.gauge("backup_lag_seconds",
+                   "how long blocks have waited for the continuous backup; +Inf: not known",
+                   status.backup->lag);
+        text.gauge("backup_upkeep_failed",
+                   "1 if the node could not renew or check its backup, or delete an old month",
+                   status.backup->upkeep_error.empty() ? 0 : 1);
     }
     if (!status.is_observer) render_contact(text, status);
     text.gauge("last_height", "highest position known", status.agreement.last.value);

@@ -18,6 +18,7 @@
 #include "app/config/node_keys.h"
 #include "chain/genesis/genesis.h"
 #include "storage/files.h"
+#include "storage/objects.h"
 #include "storage/placed_folder.h"
 #include "storage/store_copy.h"
 
@@ -306,6 +307,8 @@ Result<Installed> install_node(const fs::path& folder, const ServiceLayout& plac
     TRY(check_free(files));
     config.genesis = "genesis.json";
     config.data = data.string();
+    if (!config.backup.to.empty() && !storage::is_bucket(config.backup.to))
+        config.backup.to = fs::absolute(config.backup_place()).string();
     const NewFile settings{
         .bytes = to_bytes(view_of(config_to_toml(config))), .mode = 0644, .owner = own};
 
@@ -316,7 +319,8 @@ Result<Installed> install_node(const fs::path& folder, const ServiceLayout& plac
     if (done) done = write_files({{file, settings}}, changes);
     if (done && has_data) done = move_data(from, data, owner, changes);
     if (!done) return std::unexpected(changes.undo(done.error()));
-    return Installed{.config = file, .id = config.id, .has_data = has_data};
+    return Installed{
+        .config = file, .id = config.id, .has_data = has_data, .backup_place = config.backup.to};
 }
 
 }  // namespace holdfast::app

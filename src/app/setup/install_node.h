@@ -24,7 +24,8 @@ struct ServiceLayout {
 struct Installed {
     std::filesystem::path config;
     uint64_t id = 0;
-    bool has_data = false;  ///< else it has yet to be founded
+    bool has_data = false;     ///< else it has yet to be founded
+    std::string backup_place;  ///< empty: it has no continuous backup
 };
 
 /// Copies settings, genesis and keys, and moves the data, because two nodes must never continue

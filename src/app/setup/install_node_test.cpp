@@ -81,6 +81,14 @@ TEST(InstallNode, LeavesAnAuditorWithoutTrustInItsServers) {
     EXPECT_TRUE(fs::exists(config.path(config.shared.key)));
 }
 
+TEST(InstallNode, KeepsThePlaceOfTheBackup) {
+    const FakeMachine machine;
+    machine.change_settings([](Config& config) { config.backup.to = "copies"; });
+    const Installed installed = install_node(machine.node, machine.place).value();
+    EXPECT_EQ(installed.backup_place, (machine.node / "copies").string());
+    EXPECT_EQ(read_config(installed.config).value().backup_place(), installed.backup_place);
+}
+
 TEST(InstallNode, RefusesWithoutChangingAnything) {
     FakeMachine machine;
     auto unknown = machine.place;

@@ -65,6 +65,22 @@ TEST_F(Doctor, FindsNothingBadInANewNode) {
     EXPECT_EQ(about("node").command, "holdfast node --config " + file().string());
 }
 
+TEST_F(Doctor, RecommendsAContinuousBackup) {
+    EXPECT_EQ(about("backup").health, Health::warning);
+    EXPECT_TRUE(about("backup").repair.contains("backup.to"));
+    change([](Config& config) { config.backup.to = "s3://bucket/node1"; });
+    EXPECT_EQ(about("backup").health, Health::good);
+
+    const Config config = read_config(file()).value();
+    StatusResponse::Details running;
+    EXPECT_TRUE(examine_backup(config, &running).repair.contains("restart"));
+    running.backup = StatusResponse::Backup{};
+    EXPECT_EQ(examine_backup(config, &running).health, Health::warning) << "the lag is not known";
+    running.backup = {.lag_ms = 400, .upto = Height(7)};
+    EXPECT_EQ(examine_backup(config, &running).found,
+              "s3://bucket/node1 has the ledger up to block 7; the lag is 0.4 s");
+}
+
 TEST_F(Doctor, NamesTheServiceWhereThePackageHasOne) {
     EXPECT_EQ(start_command("/etc/holdfast/config.toml"), "systemctl start holdfast");
     EXPECT_EQ(start_command("/etc/holdfast/second/config.toml"), "systemctl start holdfast@second");

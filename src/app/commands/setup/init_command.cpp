@@ -82,6 +82,12 @@ std::vector<std::string> warnings_about_ports(size_t first, size_t nodes) {
     return {};
 }
 
+void recommend_backup() {
+    print_out(
+        "Before real use, set backup.to in config.toml, so that the ledger survives the loss of\n"
+        "all disks: see docs/operate/backup.md.\n");
+}
+
 Result<ExitCode> create_ledger(const InitArguments& options) {
     InitOptions ledger = options.ledger;
     ledger.out = options.out;
@@ -99,6 +105,7 @@ Result<ExitCode> create_ledger(const InitArguments& options) {
     if (options.json) return print_ledger(ledger, genesis, imported, capacity);
     print_imported(imported);
     print_out("{}", capacity.text());
+    recommend_backup();
     print_out(
         "Created {0}/genesis.json and a folder for each node. Start each node with its own file:\n"
         "  holdfast node --config {0}/node1/config.toml\n",
@@ -182,6 +189,7 @@ Result<ExitCode> create_member(const InitArguments& options) {
             print_out("Then start mining:\n  holdfast mine on --operator 127.0.0.1:{}\n",
                       options.ledger.port_base + 2);
     } else {
+        recommend_backup();
         print_next_steps(joined, options);
     }
     return ExitCode::ok;
@@ -217,6 +225,7 @@ Result<ExitCode> found_node(const InitArguments& options) {
     if (!hash) return report_for(config, options.config, hash.error());
     const std::string text = to_hex0x(hash->view());
     if (options.json) return print_json(json::object{{"id", config.id}, {"hash", text}});
+    if (config.backup.to.empty()) recommend_backup();
     print_out(
         "node {} has block 0 and an empty journal. The hash of its genesis is\n"
         "  {}\n"

@@ -6,6 +6,7 @@
 #include "app/commands/verbs.h"
 #include "app/setup/install_node.h"
 #include "diagnosis/installation.h"
+#include "storage/objects.h"
 
 namespace holdfast::app {
 namespace {
@@ -36,6 +37,14 @@ Result<ExitCode> install(const std::string& folder, const std::string& name) {
             "It has no ledger yet. A founder first runs\n"
             "  runuser -u holdfast -- holdfast init --found --config {}\n",
             diagnosis::shell_quoted(installed.config.string()));
+    if (storage::is_bucket(installed.backup_place))
+        print_out("For its backup, write the bucket's AWS_ variables into {}, with mode 0600.\n",
+                  (place.settings / "backup.env").string());
+    else if (!installed.backup_place.empty())
+        print_out(
+            "For its backup, give the folder {0} to the user holdfast. Then run\n"
+            "`systemctl edit {1}`, and add under [Service]: ReadWritePaths=\"-{0}\"\n",
+            installed.backup_place, service);
     print_out(
         "Start it now, and whenever the machine starts:\n"
         "  systemctl enable --now {}\n",

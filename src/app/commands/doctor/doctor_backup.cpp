@@ -1,0 +1,34 @@
+// The doctor's line about the continuous backup. It does not open the place: only the node's own
+// process has the keys of a bucket.
+#include <fmt/format.h>
+
+#include "app/commands/doctor/doctor.h"
+
+namespace holdfast::app {
+
+Diagnosis examine_backup(const Config& config, const StatusResponse::Details* running) {
+    const auto line = [](Health health, std::string found, std::string repair = {}) {
+        return Diagnosis{"backup", health, std::move(found), std::move(repair)};
+    };
+    const std::string place = config.backup_place();
+    const auto* backup = running != nullptr && running->backup ? &*running->backup : nullptr;
+    if (place.empty() && backup == nullptr)
+        return line(Health::warning,
+                    "no continuous backup is set, so the loss of all disks would lose each "
+                    "payment since the last manual backup",
+                    "set backup.to, and restart the node: see docs/operate/backup.md");
+    if (running == nullptr) return line(Health::good, "the node writes it to " + place);
+    if (place.empty() || backup == nullptr)
+        return line(Health::warning, "the node does not use the present setting backup.to",
+                    "restart it once `holdfast status --can-stop` succeeds");
+    if (!backup->lag_ms || !backup->upto)
+        return line(Health::warning,
+                    backup->is_taking_base ? "the node is copying its whole store to " + place
+                                           : "the node does not know yet what is in " + place,
+                    "wait, and run the doctor again");
+    return line(Health::good,
+                fmt::format("{} has the ledger up to block {}; the lag is {:.1f} s", place,
+                            *backup->upto, static_cast<double>(*backup->lag_ms) / 1000));
+}
+
+}  // namespace holdfast::app
