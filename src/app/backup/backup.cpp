@@ -79,10 +79,9 @@ Result<Manifest> settle(const fs::path& folder, BackupOrigin& origin, Config& co
     const auto store =
         TRY(storage::open_rocks_store(folder, origin.add_blocks ? storage::RocksOptions{} : small));
     if (origin.add_blocks) TRY(origin.add_blocks(*store, folder.parent_path() / "scratch"));
-    auto ledger = TRY(ledger::Ledger::open(*store, origin.genesis));
-    const Height settled = ledger::LedgerView(store->snapshot()).settled();
-    if (origin.end == TailEnd::certified || origin.genesis.traits().may_roll_back)
-        TRY(ledger->roll_back(settled));
+    if (!origin.keeps_uncertified || origin.genesis.traits().may_roll_back)
+        TRY(roll_back_uncertified(*store, origin.genesis));
+    const auto ledger = TRY(ledger::Ledger::open(*store, origin.genesis));
     const uint64_t lacking = archived_ranges(*store).bytes_missing();
     TRY(check_free_space(folder, lacking, "more are"));
     origin.store_bytes = std::max(origin.store_bytes, copied + lacking);
@@ -200,6 +199,12 @@ Status each_piece(const BackupOrigin& origin, const std::function<Status(ByteVie
         if (!piece) return {};
         TRY(take(*piece));
     }
+}
+
+Status roll_back_uncertified(env::StateStore& store, const chain::Genesis& genesis) {
+    const auto ledger = TRY(ledger::Ledger::open(store, genesis));
+    TRY(ledger->roll_back(ledger::reader_at_head(store).settled()));
+    return {};
 }
 
 Status check_empty(const fs::path& given) {

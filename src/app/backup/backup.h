@@ -31,12 +31,6 @@ struct Manifest {
 /// Errors: errc::backup_unfinished if the file is incomplete or damaged.
 Result<Manifest> read_manifest(const std::filesystem::path& data);
 
-/// The newest block of a restored ledger.
-enum class TailEnd : uint8_t {
-    certified,  ///< the newest that a quorum has signed
-    executed,   ///< the newest of all; only a recovery may use blocks without a certificate
-};
-
 /// Where the records come from: a running node, or the folder of a stopped one.
 struct BackupOrigin {
     std::string name;  ///< for messages
@@ -56,7 +50,7 @@ struct BackupOrigin {
     /// the name `scratch` for a folder meanwhile. Null: there are none.
     std::function<Status(env::StateStore& store, const std::filesystem::path& scratch)> add_blocks =
         {};
-    TailEnd end = TailEnd::certified;
+    bool keeps_uncertified = false;  ///< only a recovery may use blocks without a certificate
 };
 
 /// Without the passes to other ledgers, which any reader of the settings could use. And without
@@ -71,6 +65,10 @@ Status each_piece(const BackupOrigin& origin, const std::function<Status(ByteVie
 /// origin. Missing old blocks are no error: the origin's note names them.
 Result<Manifest> write_backup(const std::filesystem::path& folder, BackupOrigin& origin,
                               const std::function<void(uint64_t written)>& progress);
+
+/// Rolls back the blocks above the newest certified or final one. Errors: those of
+/// ledger::Ledger::open and roll_back.
+Status roll_back_uncertified(env::StateStore& store, const chain::Genesis& genesis);
 
 /// Whether a backup can be written there. Errors: errc::backup_not_empty.
 Status check_empty(const std::filesystem::path& folder);

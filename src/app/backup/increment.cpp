@@ -4,10 +4,16 @@
 
 #include <array>
 
+#include <fmt/format.h>
+
 #include "app/backup/vault_parts.h"
+#include "app/config/keys.h"
 #include "base/codec.h"
 #include "env/limits.h"
 #include "ledger/state/store_layout.h"
+#include "node/backup/tail_replay.h"
+#include "node/backup/tail_writer.h"
+#include "storage/rocks_store.h"
 #include "storage/store_copy.h"
 
 namespace holdfast::app {
@@ -69,8 +75,9 @@ class IncrementRecords {
             was_wanted_ = true;
             history_.look_at(key, value);
             archived_.look_at(key, value);
-            for (const std::string_view name : {keys::head, keys::certified, keys::importing,
-                                                keys::recoveries, keys::recoveries_reached})
+            for (const std::string_view name :
+                 {keys::genesis, keys::head, keys::certified, keys::final, keys::importing,
+                  keys::recoveries, keys::recoveries_reached})
                 if (text_of(key) == name) append(waiting_, record);
             return Next::more;
         }
@@ -78,7 +85,7 @@ class IncrementRecords {
         const Height height(keys::read_big_endian(is_block ? key.subspan(1) : key));
         if (!fits_ && is_block && equal(key, keys::block_part(Part::header, before_.certified))) {
             if (parts_.label_of(history_.hash_with(value)) != before_.history ||
-                history_.certified() < before_.certified ||
+                history_.certified() < std::max(before_.certified, Height(1)) ||
                 lowest_block() > before_.certified.next())
                 return Next::impossible;
             fits_ = true;
@@ -130,7 +137,50 @@ Result<IncrementBasis> without_basis(const Error& why) {
     return IncrementBasis{.last = {}, .is_damaged = true};
 }
 
+/// The writer of a tail reads the blocks, so they get all checks of its replay.
+Status replay_blocks(env::StateStore& store, const chain::Genesis& genesis,
+                     const ledger::LedgerView& increment) {
+    const std::string name = "increment";
+    TRY(roll_back_uncertified(store, genesis));
+    const auto cursor = node::begin_tail(ledger::reader_at_head(store), name);
+    if (!cursor) return fail(errc::backup_damaged, "the backup before it has no certified block");
+    const crypto::NodeKey key(new_node_key());
+    node::TailWriter writer(*cursor, key, {.interval = {}, .empty_interval = {}}, Instant{});
+    const auto replay = TRY(node::TailReplay::open(store, genesis, name, key.public_key()));
+    while (const auto upload = TRY(writer.next(increment, Instant{}))) {
+        TRY(replay->apply(*upload->bytes));
+        writer.on_stored();
+    }
+    if (replay->head() != increment.finalized())
+        return fail(errc::backup_damaged,
+                    fmt::format("it ends early, at block {}", replay->head()));
+    return {};
+}
+
+Status apply_in_scratch(env::StateStore& store, const BackupOrigin& records,
+                        const std::filesystem::path& scratch) {
+    auto copy = TRY(storage::StoreCopy::begin(scratch));
+    const Bytes first = first_record_of_increment();
+    TRY(each_piece(records, [&](ByteView piece) {
+        return copy->add(text_of(piece).starts_with(text_of(first)) ? piece.subspan(first.size())
+                                                                    : piece);
+    }));
+    TRY(copy->finish());
+    const auto blocks = TRY(storage::open_rocks_store(scratch, {.read_only = true}));
+    Status replayed = replay_blocks(store, records.genesis, ledger::LedgerView(blocks->snapshot()));
+    if (replayed || replayed.error().code == ledger::errc::unknown_rules) return replayed;
+    return fail(errc::backup_damaged, fmt::format("{}: {}", records.name, replayed.error().detail));
+}
+
 }  // namespace
+
+Status apply_increment(env::StateStore& store, const BackupOrigin& records,
+                       const std::filesystem::path& scratch) {
+    const Status applied = apply_in_scratch(store, records, scratch);
+    std::error_code ignored;
+    std::filesystem::remove_all(scratch, ignored);
+    return applied;
+}
 
 Result<IncrementBasis> find_increment_basis(storage::Objects& vault, const PartCipher* cipher) {
     auto last = find_backup(vault, {});
@@ -155,7 +205,8 @@ Result<std::optional<AddedBackup>> add_increment(storage::Objects& vault, const 
                                                  const std::function<void(uint64_t)>& progress,
                                                  const PartCipher* cipher) {
     using Next = IncrementRecords::Next;
-    if (!origin.genesis.traits().members_sign) return std::optional<AddedBackup>();
+    // A replay cannot follow `private again`, which replaces certified blocks.
+    if (origin.genesis.traits().is_private) return std::optional<AddedBackup>();
     AddedBackup added;
     VaultBackup& made = added.backup;
     made.previous = last.name;

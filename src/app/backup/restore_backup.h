@@ -5,15 +5,21 @@
 
 #include "age/keys.h"
 #include "app/backup/backup.h"
+#include "node/backup/tail_replay.h"
 
 namespace holdfast::app {
 
+using node::TailEnd;
+
 struct BackupChoice {
     std::string place;
-    /// Of one backup there; empty: the newest. In a continuous backup it names the base, and the
-    /// whole tail after it is restored too.
+    /// Of one backup there; empty: the newest. In a continuous backup it names the base, and all
+    /// blocks after it are restored too.
     std::string name = {};
     age::Identities identities = {};
+    /// Segments with this signature count like a member's: the transport key of the node whose
+    /// backup this is. It matters only for blocks without a certificate, and for an observer.
+    std::optional<crypto::NodePublicKey> own_key = {};
 };
 
 struct RestoredBackup {
@@ -23,7 +29,8 @@ struct RestoredBackup {
     /// Why the tail ended early: a segment is damaged, missing or foreign. All blocks before it are
     /// restored.
     std::optional<Error> early_end;
-    /// Why newer months or bases were not used. The tail may have supplied all their blocks.
+    /// Damaged bases, lists and tails that the restore did without. Unless `early_end` is set, no
+    /// block is known to be lost by that.
     std::vector<Error> skipped;
 };
 

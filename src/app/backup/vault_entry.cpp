@@ -31,10 +31,7 @@ json::object json_of(const VaultBackup& backup) {
     if (backup.end)
         text["end"] = json::object{{"certified", backup.end->certified.value},
                                    {"history", to_hex(backup.end->history.view())}};
-    if (backup.first_segment) {
-        text["firstSegment"] = *backup.first_segment;
-        text["tailBytes"] = backup.tail_bytes;
-    }
+    if (backup.tail) text["tail"] = json_of(*backup.tail);
     return text;
 }
 
@@ -61,14 +58,14 @@ struct SavedBackup {
     std::vector<SavedRange> ranges;
     std::optional<Encrypted> encrypted;
     std::optional<SavedEnd> end;
+    std::optional<SavedTailStart> tail;
     std::string genesis, config;
     void read(Fields& json) {
         json("previous", backup.previous)("height", backup.height)("timeMs", backup.time_ms);
         json("bytes", backup.bytes)("chunks", backup.chunks)("encrypted", encrypted);
         // The earliest backups have neither of these two.
         json.if_present("ranges", ranges)("firstBlock", backup.first_block);
-        json.if_present("increment", backup.is_increment)("end", end);
-        json("firstSegment", backup.first_segment).if_present("tailBytes", backup.tail_bytes);
+        json.if_present("increment", backup.is_increment)("end", end)("tail", tail);
         if (!encrypted) json("genesis", genesis)("config", config);
     }
 };
@@ -102,6 +99,14 @@ std::pair<json::array, json::array> labels_and_chunks(const std::map<Hash32, Has
 }
 
 }  // namespace
+
+void SavedTailStart::read(Fields& json) {
+    json("name", name)("recoveries", recoveries)("height", height);
+}
+
+json::object json_of(const TailStart& tail) {
+    return {{"name", tail.name}, {"recoveries", tail.recoveries}, {"height", tail.height.value}};
+}
 
 Bytes sealed_text(const EncryptedBackup& backup) {
     ByteWriter out;
@@ -173,6 +178,7 @@ Result<VaultBackup> read_backup(const std::string& name, ByteView bytes) {
     VaultBackup backup = std::move(saved.backup);
     backup.name = name;
     backup.end = saved.end;
+    backup.tail = saved.tail;
     backup.ranges.assign(saved.ranges.begin(), saved.ranges.end());
     if (saved.encrypted) {
         const std::vector<Hash32>& labels = saved.encrypted->labels;

@@ -5,6 +5,8 @@
 #include <map>
 
 #include "app/backup/backup.h"
+#include "app/backup/stored_segment.h"
+#include "rpc_client/decode.h"
 
 namespace holdfast::app {
 
@@ -37,6 +39,18 @@ struct BackupEnd {
     Hash32 history;  ///< identifies that block and the recoveries; if encrypted, as a label
     bool operator==(const BackupEnd&) const = default;
 };
+/// The tail of a base, and the block after which it begins.
+struct TailStart {
+    std::string name;
+    uint64_t recoveries = 0;
+    Height height;
+    [[nodiscard]] LedgerReach reach() const { return {recoveries, height, height}; }
+};
+struct SavedTailStart : TailStart {
+    void read(rpc_client::Fields& json);
+};
+boost::json::object json_of(const TailStart& tail);
+
 struct VaultBackup {
     std::string name;      ///< when it was made, and the height
     std::string previous;  ///< the one before it; empty: it is the first
@@ -52,11 +66,8 @@ struct VaultBackup {
     std::optional<EncryptedBackup> encrypted;
     /// An increment has only the blocks after the previous backup: see increment.h.
     bool is_increment = false;
-    std::optional<BackupEnd> end;  ///< null: the next backup must be a full one
-    /// Only in a base of a continuous backup: the first segment that may have later blocks, and the
-    /// size of the segments before it.
-    std::optional<uint64_t> first_segment;
-    uint64_t tail_bytes = 0;
+    std::optional<BackupEnd> end;   ///< null: the next backup must be a full one
+    std::optional<TailStart> tail;  ///< only in a base of a continuous backup
     /// Encrypted, and read without an identity: genesis and settings are unknown, and the parts are
     /// in any order.
     bool is_locked = false;

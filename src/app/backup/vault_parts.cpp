@@ -50,7 +50,8 @@ Result<Bytes> fetch_from_origin(const archive::Manifest& range, const BackupOrig
 void HistoryRecords::look_at(ByteView key, ByteView value) {
     namespace keys = ledger::keys;
     const std::string_view name = text_of(key);
-    if (name == keys::certified) certified_ = Height(ByteReader(value).u64());
+    if (name == keys::certified || name == keys::final)
+        certified_ = std::max(certified_, Height(ByteReader(value).u64()));
     if (name == keys::recoveries || name == keys::recoveries_reached) append(recoveries_, value);
 }
 

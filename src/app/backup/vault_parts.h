@@ -17,6 +17,7 @@ inline constexpr std::string_view unfinished_parts = "unfinished";
 class HistoryRecords {
   public:
     void look_at(ByteView key, ByteView value);
+    /// With proof of work: final.
     [[nodiscard]] Height certified() const { return certified_; }
     /// Of the recoveries, and of the record of one block's header.
     [[nodiscard]] Hash32 hash_with(ByteView header) const;
