@@ -292,4 +292,13 @@ void on_all_cores(size_t count, const std::function<void(size_t)>& job) {
     for (std::future<void>& helper : helpers) helper.get();
 }
 
+Workers& all_cores() {
+    class AllCores final : public Workers {
+      public:
+        void for_each(size_t count, const Part& part) override { on_all_cores(count, part); }
+    };
+    static AllCores workers;
+    return workers;
+}
+
 }  // namespace holdfast::app

@@ -9,6 +9,7 @@
 #include <optional>
 
 #include "app/config/config.h"
+#include "base/workers.h"
 #include "chain/genesis/genesis.h"
 #include "env/state_store.h"
 
@@ -85,5 +86,7 @@ std::string size_text(uint64_t bytes);
 /// Calls `job` for each number below `count`, the lowest first, and returns when all have ended.
 /// The caller's thread works too, so this also succeeds where no thread can be started.
 void on_all_cores(size_t count, const std::function<void(size_t)>& job);
+/// The same, for the execution of blocks.
+Workers& all_cores();
 
 }  // namespace holdfast::app

@@ -209,6 +209,20 @@ Result<std::optional<ContinuousBackup>> find_continuous(storage::Objects& place,
     return std::optional(std::move(found));
 }
 
+Result<std::vector<const BackupBase*>> bases_to_restore(const ContinuousBackup& backup,
+                                                        const std::string& name) {
+    std::vector<const BackupBase*> bases;
+    for (const BackupBase& base : backup.bases)
+        if (!base.is_lost && (name.empty() || base.backup.name == name)) bases.push_back(&base);
+    std::ranges::stable_sort(bases, std::greater<>(),
+                             [](const BackupBase* base) { return base->backup.tail->reach(); });
+    if (!bases.empty()) return bases;
+    if (!backup.problems.empty()) return std::unexpected(backup.problems.front());
+    return fail(errc::no_backup, name.empty()
+                                     ? "the continuous backup there has no complete base yet"
+                                     : "there is no backup " + name);
+}
+
 TailFolder tail_folder_of(const BackupBase& base) {
     return tail_folder_in(base.month, base.backup.tail.value().name);
 }

@@ -33,6 +33,12 @@ Result<bool> is_continuous(storage::Objects& place);
 /// bucket, which refuses a wrong clock anyway.
 Result<std::optional<ContinuousBackup>> find_continuous(storage::Objects& place, WallMillis now_ms);
 
+/// The base with this name; or all, if it is empty. The highest comes first, and not the newest: a
+/// node that has lost its data may have written one with less. Errors, if there is none:
+/// errc::no_backup, errc::backup_damaged.
+Result<std::vector<const BackupBase*>> bases_to_restore(const ContinuousBackup& backup,
+                                                        const std::string& name);
+
 /// Where the segments of one tail are.
 struct TailFolder {
     std::string tail;  ///< its name

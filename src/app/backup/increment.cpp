@@ -146,7 +146,8 @@ Status replay_blocks(env::StateStore& store, const chain::Genesis& genesis,
     if (!cursor) return fail(errc::backup_damaged, "the backup before it has no certified block");
     const crypto::NodeKey key(new_node_key());
     node::TailWriter writer(*cursor, key, {.interval = {}, .empty_interval = {}}, Instant{});
-    const auto replay = TRY(node::TailReplay::open(store, genesis, name, key.public_key()));
+    const auto replay =
+        TRY(node::TailReplay::open(store, genesis, name, key.public_key(), all_cores()));
     while (const auto upload = TRY(writer.next(increment, Instant{}))) {
         TRY(replay->apply(*upload->bytes));
         writer.on_stored();

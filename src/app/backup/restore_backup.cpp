@@ -86,7 +86,7 @@ class ContinuousRestore {
         : place_(place), from_(from), end_(end) {}
 
     Result<RestoredBackup> run(const ContinuousBackup& backup, const fs::path& folder) {
-        const auto bases = TRY(bases_to_try(backup, from_.name));
+        const auto bases = TRY(bases_to_restore(backup, from_.name));
         for (const BackupBase& base : backup.bases | std::views::reverse) {
             auto extent = TRY(find_tail_extent(place_, base));
             tails_.push_back({.base = &base, .extent = std::move(extent)});
@@ -108,21 +108,6 @@ class ContinuousRestore {
                                 fmt::format("base {}: {}", base->backup.name, error.detail)});
         }
         return std::unexpected(unusable.front());
-    }
-
-    /// The highest first: a node that has lost its data may have written a new base with less.
-    static Result<std::vector<const BackupBase*>> bases_to_try(const ContinuousBackup& backup,
-                                                               const std::string& name) {
-        std::vector<const BackupBase*> bases;
-        for (const BackupBase& base : backup.bases)
-            if (!base.is_lost && (name.empty() || base.backup.name == name)) bases.push_back(&base);
-        std::ranges::stable_sort(bases, std::greater<>(),
-                                 [](const BackupBase* base) { return base->backup.tail->reach(); });
-        if (!bases.empty()) return bases;
-        if (!backup.problems.empty()) return std::unexpected(backup.problems.front());
-        return fail(errc::no_backup, name.empty()
-                                         ? "the continuous backup there has no complete base yet"
-                                         : "there is no backup " + name);
     }
 
   private:
@@ -180,7 +165,8 @@ class ContinuousRestore {
             return {};
         }
         const TailFolder folder = tail_folder_of(*tail.base);
-        const auto replay = TRY(node::TailReplay::open(store, genesis, folder.tail, from_.own_key));
+        const auto replay =
+            TRY(node::TailReplay::open(store, genesis, folder.tail, from_.own_key, all_cores()));
         const Status replayed = each_segment(
             from_.place, folder, tail.extent.segments, &from_.identities, [&](ByteView segment) {
                 return storage::with_path(folder.path, replay->apply(segment));
@@ -239,7 +225,7 @@ Result<Hash32> genesis_of_backup(const BackupChoice& from) {
     };
     const auto continuous = TRY(find_continuous(*place, unix_time_ms()));
     if (!continuous) return genesis_of("", from.name);
-    const auto bases = TRY(ContinuousRestore::bases_to_try(*continuous, from.name));
+    const auto bases = TRY(bases_to_restore(*continuous, from.name));
     Result<Hash32> genesis;
     for (const BackupBase* base : bases) {
         genesis = genesis_of(base->month, base->backup.name);

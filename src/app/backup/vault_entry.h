@@ -6,7 +6,7 @@
 
 #include "app/backup/backup.h"
 #include "app/backup/stored_segment.h"
-#include "rpc_client/decode.h"
+#include "app/client/responses.h"
 
 namespace holdfast::app {
 
@@ -47,7 +47,7 @@ struct TailStart {
     [[nodiscard]] LedgerReach reach() const { return {recoveries, height, height}; }
 };
 struct SavedTailStart : TailStart {
-    void read(rpc_client::Fields& json);
+    void read(Fields& json);
 };
 boost::json::object json_of(const TailStart& tail);
 

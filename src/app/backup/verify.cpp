@@ -5,6 +5,7 @@
 
 #include "app/backup/backup.h"
 #include "app/backup/backup_file.h"
+#include "app/backup/continuous_place.h"
 #include "app/backup/vault.h"
 #include "app/config/data_folder.h"
 #include "app/config/genesis_file.h"
@@ -39,6 +40,8 @@ Result<Config> read_settings_of_data(const std::filesystem::path& file) {
     const auto folder = file.has_parent_path() ? file.parent_path() : std::filesystem::path(".");
     if (is_backup_file(folder.string()) || storage::is_there(folder / encrypted_marker))
         return fail(app::errc::backup_locked, folder.string());
+    if (storage::is_there(folder / continuous_marker) && !storage::is_there(file))
+        return fail(app::errc::backup_incremental, folder.string() + " has a continuous backup");
     if (storage::is_there(folder / "chunks") && !storage::is_there(file))
         return fail(app::errc::backup_incremental, folder.string());
     if (is_unfinished(folder))

@@ -301,6 +301,20 @@ constexpr std::array advices{
     Advice{"backup.damaged", ExitCode::bad_data, "a part of the backup is missing or damaged",
            "use an older one: `holdfast backup list PLACE`, then --name; and create a new one "
            "elsewhere"},
+    Advice{"backup.segment_damaged", ExitCode::bad_data,
+           "a segment of the continuous backup is damaged",
+           "a restore ends before it. Fetch later blocks from other members, or use their backups; "
+           "then give this node a new backup.to"},
+    Advice{"backup.segment_missing", ExitCode::bad_data,
+           "a segment of the continuous backup is missing, and later ones are there",
+           "a restore ends before it. Put it back if the bucket keeps versions, or use another "
+           "member's backup; and remove any lifecycle rule"},
+    Advice{"backup.segment_foreign", ExitCode::bad_data,
+           "a segment of the continuous backup belongs to another one",
+           "a restore ends before it. Put the original back, or use another member's backup; and "
+           "find out who else writes there"},
+    Advice{"backup.segment_too_new", ExitCode::bad_data,
+           "a newer program has written this continuous backup", "restore it with that program"},
     Advice{"backup.locked", ExitCode::bad_config,
            "the backup is encrypted, and no identity was given",
            "name the file with the secret key: --identity FILE. `holdfast verify` takes only a "

@@ -12,9 +12,11 @@
 #include "app/backup/backup.h"
 #include "app/backup/backup_file.h"
 #include "app/backup/backup_origin.h"
+#include "app/backup/increment.h"
 #include "app/backup/vault.h"
 #include "app/backup/verify.h"
 #include "app/client/connection.h"
+#include "app/commands/backup/continuous_report.h"
 #include "app/commands/verbs.h"
 #include "app/config/clocks.h"
 #include "app/config/keys.h"
@@ -176,6 +178,14 @@ Result<AddedBackup> add_to(storage::Objects& vault, BackupOrigin& origin,
         vault, origin, unix_time_ms(), [&](uint64_t read) { progress.show(read); }, cipher);
 }
 
+Result<std::optional<AddedBackup>> add_blocks_to(storage::Objects& vault, const VaultBackup& last,
+                                                 BackupOrigin& origin, const PartCipher* cipher) {
+    const uint64_t unknown = 0;
+    Progress progress(origin.name, unknown);
+    return add_increment(
+        vault, last, origin, unix_time_ms(), [&](uint64_t read) { progress.show(read); }, cipher);
+}
+
 ExitCode print_added(const BackupArguments& options, const AddedBackup& added,
                      const BackupOrigin& origin) {
     if (!origin.note.empty()) print_err("holdfast: the backup may lack blocks: {}\n", origin.note);
@@ -200,6 +210,7 @@ ExitCode print_added(const BackupArguments& options, const AddedBackup& added,
                                        {"height", made.height.value},
                                        {"bytes", made.bytes},
                                        {"new_bytes", added.new_bytes},
+                                       {"increment", made.is_increment},
                                        {"lost_parts", added.lost_parts},
                                        {"note", origin.note}});
     else
@@ -221,8 +232,18 @@ Result<ExitCode> back_up_increment(const BackupArguments& options) {
         cipher.emplace(std::move(recipients), TRY(label_secret()));
     }
     const auto vault = TRY(open_location(options.folder));
+    if (TRY(is_continuous(*vault)))
+        return fail(errc::backup_not_empty, options.folder + " has a node's continuous backup");
+    const PartCipher* const used_cipher = cipher ? &*cipher : nullptr;
+    const auto basis = TRY(find_increment_basis(*vault, used_cipher));
+    if (basis.last) {
+        auto origin = TRY(find_origin(options));
+        const auto added = TRY(add_blocks_to(*vault, *basis.last, origin, used_cipher));
+        if (added) return print_added(options, *added, origin);
+    }
     auto origin = TRY(find_origin(options));
-    const auto added = TRY(add_to(*vault, origin, cipher ? &*cipher : nullptr));
+    auto added = TRY(add_to(*vault, origin, used_cipher));
+    if (basis.is_damaged) added.lost_parts = std::max<size_t>(added.lost_parts, 1);
     return print_added(options, added, origin);
 }
 
@@ -265,6 +286,8 @@ std::string first_block_text(const VaultBackup& backup) {
 Result<ExitCode> list(const BackupArguments& options) {
     const auto identities = TRY(read_identities(options.identities));
     const auto vault = TRY(open_vault(options.folder, identities));
+    if (const auto continuous = TRY(find_continuous(*vault, unix_time_ms())))
+        return list_continuous(*vault, *continuous, options.json);
     const auto all = TRY(list_backups(*vault));
     boost::json::array list;
     for (const VaultBackup& one : all.backups) {
@@ -273,10 +296,12 @@ Result<ExitCode> list(const BackupArguments& options) {
                                                {"time_ms", one.time_ms},
                                                {"height", one.height.value},
                                                {"first_block", first_block(one)},
-                                               {"bytes", one.bytes}});
+                                               {"bytes", one.bytes},
+                                               {"increment", one.is_increment}});
         else
-            print_out("{}  {}  up to block {}, {}{}\n", one.name, utc_text(one.time_ms), one.height,
-                      size_text(one.bytes), first_block_text(one));
+            print_out("{}  {}  up to block {}, {}{}{}\n", one.name, utc_text(one.time_ms),
+                      one.height, size_text(one.bytes), first_block_text(one),
+                      one.is_increment ? ", needs the one before it" : "");
     }
     if (options.json) print_json(list);
     for (const std::string& problem : all.problems)
@@ -285,27 +310,43 @@ Result<ExitCode> list(const BackupArguments& options) {
 }
 
 /// A folder that a node can start with is checked like a node's own.
-Result<ExitCode> check(const BackupArguments& options) {
-    if (!is_vault(options) && !is_backup_file(options.folder)) {
-        const auto config = TRY(read_config(std::filesystem::path(options.folder) / "config.toml"));
-        const auto found = TRY(verify_data(config));
-        for (const std::string& problem : found.ledger.problems) print_out("{}\n", problem);
-        print_out("{}: {}, up to block {}\n", options.folder,
-                  found.is_sound() ? "sound" : "damaged", found.ledger.head);
-        return found.is_sound() ? ExitCode::ok : ExitCode::bad_data;
+Result<ExitCode> check_folder(const std::filesystem::path& folder) {
+    const auto config = TRY(read_config(folder / "config.toml"));
+    const auto found = TRY(verify_data(config));
+    for (const std::string& problem : found.ledger.problems) print_out("{}\n", problem);
+    print_out("{}: {}, up to block {}\n", folder.string(), found.is_sound() ? "sound" : "damaged",
+              found.ledger.head);
+    return found.is_sound() ? ExitCode::ok : ExitCode::bad_data;
+}
+
+/// Returns the number of parts, with those of the earlier backups that it needs.
+Result<size_t> check_with_earlier(storage::Objects& vault, const VaultBackup& backup,
+                                  const age::Identities& identities) {
+    const auto needed = TRY(backups_needed_by(vault, backup, identities));
+    Progress progress("backup " + backup.name, backup.bytes);
+    size_t parts = 0;
+    uint64_t before = 0;
+    for (const VaultBackup& one : needed) {
+        TRY(check_backup(
+            vault, one, [&](uint64_t read) { progress.show(before + read); }, identities));
+        parts += one.chunks.size();
+        before = one.bytes;
     }
+    return parts;
+}
+
+Result<ExitCode> check(const BackupArguments& options) {
     const auto identities = TRY(read_identities(options.identities));
     const auto vault = TRY(open_vault(options.folder, identities));
+    if (const auto continuous = TRY(find_continuous(*vault, unix_time_ms())))
+        return check_continuous(
+            *vault, *continuous,
+            {.place = options.folder, .name = options.name, .identities = identities});
+    if (!is_vault(options) && !is_backup_file(options.folder)) return check_folder(options.folder);
     const auto backup = TRY(find_backup(*vault, options.name, identities));
-    Status sound;
-    {
-        Progress progress("backup " + backup.name, backup.bytes);
-        sound =
-            check_backup(*vault, backup, [&](uint64_t read) { progress.show(read); }, identities);
-    }
-    if (!sound) return std::unexpected(sound.error());
-    print_out("backup {}: all {} parts are intact, {}, up to block {}\n", backup.name,
-              backup.chunks.size(), size_text(backup.bytes), backup.height);
+    const size_t parts = TRY(check_with_earlier(*vault, backup, identities));
+    print_out("backup {}: all {} parts are intact, {}, up to block {}\n", backup.name, parts,
+              size_text(backup.bytes), backup.height);
     return ExitCode::ok;
 }
 

@@ -100,6 +100,13 @@ std::string last_line_of(const fs::path& log) {
     return last;
 }
 
+/// All lines of the log of `restore`, except the one that names the drill's own folder.
+void print_warnings_in(const fs::path& log) {
+    std::ifstream in(log);
+    for (std::string line; std::getline(in, line);)
+        if (!line.contains(" contains the ledger up to block ")) print_err("{}\n", line);
+}
+
 /// Tables never change, so links are enough for them.
 Status share_store(const fs::path& from, const fs::path& to) {
     TRY(make_folder(to));
@@ -133,8 +140,8 @@ Result<DrillReport::DataLoss> count_lost(RpcClient& live, const Manifest& backup
 
 class Drill {
   public:
-    Drill(const DrillOptions& options, const DrillKeys& given, fs::path folder)
-        : options_(options), given_(given), folder_(std::move(folder)) {}
+    Drill(const DrillOptions& options, const DrillKeys& given, std::string place, fs::path folder)
+        : options_(options), given_(given), place_(std::move(place)), folder_(std::move(folder)) {}
 
     Result<DrillReport> run() {
         const auto began = std::chrono::system_clock::now().time_since_epoch();
@@ -168,8 +175,9 @@ class Drill {
 
     Status check_ledger(const Hash32& hash, std::string_view where) const {
         if (hash == chain::genesis_hash(given_.genesis)) return {};
-        return fail(errc::drill_failed, fmt::format("{} and {} belong to different ledgers",
-                                                    options_.members.front(), where));
+        return fail(errc::drill_failed,
+                    fmt::format("{} and {} belong to different ledgers",
+                                given_.nodes.front().config.folder.string(), where));
     }
 
     Result<uint64_t> live_head(RpcClient& live) const {
@@ -180,19 +188,18 @@ class Drill {
 
     Status restore() {
         const fs::path out = folder_ / "backup", log = folder_ / "restore.log";
-        std::vector<std::string> command_line{"restore", options_.backup, "--out", out.string()};
+        std::vector<std::string> command_line{"restore", place_, "--out", out.string()};
         if (!options_.name.empty())
             command_line.insert(command_line.end(), {"--name", options_.name});
         for (const std::string& file : options_.identities)
             command_line.insert(command_line.end(), {"--identity", file});
         auto child = TRY(Process::start(command_line, log, {.is_disposable = true}));
         while (!child.ended()) std::this_thread::sleep_for(drill_pause);
-        if (child.ended() != 0) {
-            print_err("{}\n", last_line_of(log));
-            return fail(errc::drill_failed, "the backup was not restored");
-        }
+        print_warnings_in(log);
+        if (child.ended() != 0)
+            return fail(errc::drill_failed, "the backup was not restored in full");
         report_.backup = TRY(read_manifest(out / "data"));
-        return check_ledger(report_.backup.genesis, options_.backup);
+        return check_ledger(report_.backup.genesis, place_);
     }
 
     /// Only the settings of the store are the real ones.
@@ -266,6 +273,7 @@ class Drill {
 
     const DrillOptions& options_;
     const DrillKeys& given_;
+    std::string place_;  ///< of the backup
     fs::path folder_;
     crypto::AccountKey payer_{new_account_key()};
     std::vector<Config> stand_ins_;
@@ -278,8 +286,14 @@ class Drill {
 Result<DrillReport> run_drill(const DrillOptions& options) {
     TRY(prepare_own_network());
     const auto given = TRY(read_drill_keys(options));
+    const Config& first = given.nodes.front().config;
+    std::string place = options.backup.empty() ? first.backup_place() : options.backup;
+    if (place.empty())
+        return fail(
+            errc::drill_failed,
+            fmt::format("node {} has no backup.to in its settings, so name the backup", first.id));
     const auto folder = TRY(TemporaryFolder::create("holdfast-drill"));
-    return Drill(options, given, folder->path()).run();
+    return Drill(options, given, std::move(place), folder->path()).run();
 }
 
 }  // namespace holdfast::app

@@ -15,8 +15,10 @@ inline constexpr Errc drill_failed{"drill.failed"};
 }  // namespace errc
 
 struct DrillOptions {
-    std::string backup, name;
+    std::string backup;  ///< empty: the continuous backup of the first node
+    std::string name;
     std::vector<std::string> identities;
+    std::string config;                ///< of one node; may be empty
     std::vector<std::string> members;  ///< folders with config.toml and keys
     std::string rpc;                   ///< of a node of the real ledger; empty: none
     std::string key;                   ///< of an operator, or of a reader for `rpc`; may be empty

@@ -94,18 +94,26 @@ Result<ExitCode> drill_and_report(const DrillArguments& given) {
 void add_drill_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<DrillArguments>();
     DrillOptions& drill = options->drill;
+    const auto check = [](CLI::App& given) {
+        if (given.count("--config") + given.count("--member") == 0)
+            throw CLI::RequiredError("--config or --member");
+    };
     CliCommand(app, "drill", "Rehearse the loss of all sites, up to the first payment")
         .backup_place("from", drill.backup, drill.identities)
+        .with([](CLI::App& command) {
+            CLI::Option& from = *command.get_option("from")->required(false);
+            from.description(from.get_description() + " (default: the node's backup.to)");
+        })
         .backup_name(drill.name)
         .option("--member", drill.members,
-                "Folder with your node's config.toml and keys; several must be a quorum",
-                opt::required)
+                "Folder with your node's config.toml and keys; several must be a quorum")
+        .config(drill.config, "your node; instead of --member")
         .option("--rpc", drill.rpc, "Node of the real ledger, to count what the backup lacks")
         .option("--key", drill.key,
                 "Operator's key to check, or a reader's for --rpc (default: in the folder)")
         .wait_ms(drill.wait_ms, "the nodes, and for the payment")
         .json(options->json)
-        .runs(chosen, options, drill_and_report);
+        .runs(chosen, options, drill_and_report, check);
 }
 
 }  // namespace holdfast::app

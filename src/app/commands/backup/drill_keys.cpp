@@ -15,8 +15,8 @@ namespace {
 
 constexpr std::string_view drill_text = "A drill tests this key. This text approves nothing.";
 
-Status add_drill_folder(DrillKeys& given, const std::filesystem::path& folder) {
-    const auto file = folder / "config.toml";
+Status add_drill_node(DrillKeys& given, const std::filesystem::path& file) {
+    const auto folder = file.parent_path();
     if (!storage::is_there(file)) return fail(errc::drill_failed, file.string() + " is missing");
     const auto config = TRY(read_config(file));
     const auto genesis = TRY(read_genesis(config.path(config.genesis)));
@@ -80,7 +80,9 @@ bool could_restart(const DrillReport::Keys& keys, chain::QuorumRule rule) {
 Result<DrillKeys> read_drill_keys(const DrillOptions& options) {
     DrillKeys given;
     if (!options.key.empty()) given.accounts.push_back(TRY(read_account_key(options.key)));
-    for (const std::string& folder : options.members) TRY(add_drill_folder(given, folder));
+    if (!options.config.empty()) TRY(add_drill_node(given, options.config));
+    for (const std::filesystem::path folder : options.members)
+        TRY(add_drill_node(given, folder / "config.toml"));
     const size_t readers = !options.key.empty() && !options.rpc.empty() ? 1 : 0;
     given.expects_operator = given.accounts.size() > readers;
     return given;

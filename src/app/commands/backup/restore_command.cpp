@@ -2,11 +2,8 @@
 // backup must first pass the same checks as in `holdfast verify`.
 #include <fmt/format.h>
 
-#include "app/backup/backup.h"
-#include "app/backup/backup_file.h"
-#include "app/backup/backup_origin.h"
+#include "app/backup/restore_backup.h"
 #include "app/backup/vault.h"
-#include "app/backup/verify.h"
 #include "app/client/bootstrap.h"
 #include "app/client/operators_line.h"
 #include "app/commands/verbs.h"
@@ -29,29 +26,22 @@ struct RestoreArguments {
     bool discard = false;
 };
 
-Result<BackupOrigin> find_backup_origin(const RestoreArguments& options) {
-    std::error_code error;
-    if (!storage::is_bucket(options.from) &&
-        fs::exists(fs::path(options.from) / "config.toml", error))
-        return origin_of(TRY(read_config(fs::path(options.from) / "config.toml")));
-    const auto identities = TRY(read_identities(options.identities));
-    const std::shared_ptr<storage::Objects> vault = TRY(open_vault(options.from, identities));
-    const auto backup = TRY(find_backup(*vault, options.name, identities));
-    return origin_in_vault(vault, backup, identities);
+Result<RestoredBackup> restore_and_warn(const BackupChoice& from, const fs::path& folder) {
+    auto restored = TRY(restore_backup(from, folder, TailEnd::certified));
+    for (const Error& error : restored.skipped)
+        print_err("holdfast: the restore did without a part of the backup: {}\n", describe(error));
+    if (!restored.note.empty())
+        print_err("holdfast: the backup may lack blocks: {}\n", restored.note);
+    return restored;
 }
 
-/// Writes a folder that a node can start with, and checks everything in it against the members'
-/// signatures.
-Result<Manifest> write_verified(const fs::path& folder, BackupOrigin& origin) {
-    auto made = TRY(write_backup(folder, origin, [](uint64_t) {}));
-    if (!origin.note.empty()) print_err("holdfast: the backup may lack blocks: {}\n", origin.note);
-    const auto config = TRY(read_config(folder / "config.toml"));
-    const auto found = TRY(verify_data(config));
-    if (found.is_sound()) return made;
-    return fail(errc::backup_damaged,
-                fmt::format("{}: {}", folder.string(),
-                            found.ledger.problems.empty() ? "the check failed"
-                                                          : found.ledger.problems.front()));
+/// If a tail has ended early, the result is usable, but it is no success.
+Result<ExitCode> outcome_of(const RestoredBackup& restored) {
+    if (!restored.early_end) return ExitCode::ok;
+    Error error = *restored.early_end;
+    error.detail += fmt::format(". The blocks up to {} are restored, and later ones are not",
+                                restored.manifest.height);
+    return std::unexpected(std::move(error));
 }
 
 /// Returns what happened to the journal. The old store is only set aside: it may be the only copy
@@ -71,20 +61,22 @@ Result<std::string> put_in_place(const Config& config, const chain::Genesis& gen
 }
 
 Result<ExitCode> restore(const RestoreArguments& options) {
-    auto origin = find_backup_origin(options);
-    if (!origin) return std::unexpected(as_backup_error(origin.error()));
+    auto identities = TRY(read_identities(options.identities));
+    const BackupChoice from{
+        .place = options.from, .name = options.name, .identities = std::move(identities)};
     if (options.config.empty()) {
-        const auto made = write_verified(options.out, *origin);
-        if (!made) return std::unexpected(as_backup_error(made.error()));
+        const auto made = TRY(restore_and_warn(from, options.out));
         print_out(
             "{} contains the ledger up to block {}, and is sound; {}/README.txt describes how to "
             "use it\n",
-            options.out, made->height, options.out);
-        return ExitCode::ok;
+            options.out, made.manifest.height, options.out);
+        return outcome_of(made);
     }
+    const auto ledger = genesis_of_backup(from);
+    if (!ledger) return std::unexpected(as_backup_error(ledger.error()));
     const auto config = TRY(read_config(options.config));
     const auto genesis = TRY(read_genesis(config.path(config.genesis)));
-    if (chain::genesis_hash(genesis) != chain::genesis_hash(origin->genesis))
+    if (chain::genesis_hash(genesis) != *ledger)
         return fail(errc::init_other_ledger,
                     "the backup and the node's genesis belong to different ledgers");
     const fs::path data = config.path(config.data);
@@ -93,21 +85,21 @@ Result<ExitCode> restore(const RestoreArguments& options) {
     fs::create_directories(data, error);
     const fs::path beside = storage::draft_of(store_folder(data), "restoring");
     fs::remove_all(beside, error);
-    const auto made = write_verified(beside, *origin);
+    const auto made = restore_and_warn(from, beside);
     const Discard discard = options.discard ? Discard::everything : Discard::store;
-    const auto placed = made ? put_in_place(config, genesis, beside, made->height, discard)
+    const auto placed = made ? put_in_place(config, genesis, beside, made->manifest.height, discard)
                              : std::unexpected(made.error());
     fs::remove_all(beside, error);
     restore_owner(config);
-    if (!placed) return std::unexpected(made ? placed.error() : as_backup_error(made.error()));
+    if (!placed) return std::unexpected(placed.error());
     print_out(
-        "node {} has the ledger up to block {}, and will fetch later blocks from the other "
-        "members. {}\n"
-        "start it: holdfast node --config {}\n"
-        "If too many members have lost their journals, start none yet: follow \"All disks are "
-        "lost\" in docs/operate/recover.md\n",
-        config.id, made->height, *placed, diagnosis::shell_quoted(options.config));
-    return ExitCode::ok;
+        "node {0} has the ledger up to block {1}, and will fetch later blocks from the other "
+        "members. {2}\n"
+        "start it: holdfast node --config {3}\n"
+        "If the ledger has lost its quorum, start no node yet. Run this instead, as "
+        "docs/operate/recover.md describes: holdfast recover --config {3}\n",
+        config.id, made->manifest.height, *placed, diagnosis::shell_quoted(options.config));
+    return outcome_of(*made);
 }
 
 }  // namespace
