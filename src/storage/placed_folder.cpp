@@ -173,6 +173,18 @@ Status put_in_place(const fs::path& draft, const fs::path& folder) {
     return finish_move(folder);
 }
 
+// Tables never change, so the copy shares them if it is on the same disk.
+Status copy_store_files(const fs::path& from, const fs::path& to) {
+    for (const fs::path& name : TRY(files_of(from, store_kind))) {
+        const bool is_table = name.extension() == ".sst";
+        std::error_code error;
+        if (is_table) fs::create_hard_link(from / name, to / name, error);
+        if (!is_table || error) fs::copy_file(from / name, to / name, error);
+        if (error) return fail_at(errc::cannot_write, to / name, error);
+    }
+    return {};
+}
+
 Status finish_move(const fs::path& folder) {
     for (const std::string_view kind : {store_kind, journal_kind}) {
         if (const fs::path leaving = leaving_in(folder, kind); is_there(leaving)) {

@@ -30,6 +30,8 @@ Status set_aside(const std::filesystem::path& folder);
 Status rename_aside(const std::filesystem::path& path);
 /// `draft` is synced, and on the disk of `folder`, which has no content. It becomes that.
 Status put_in_place(const std::filesystem::path& draft, const std::filesystem::path& folder);
+/// Copies a closed store into the empty folder `to`, without syncing it.
+Status copy_store_files(const std::filesystem::path& from, const std::filesystem::path& to);
 /// Completes a move that a crash interrupted. Opening a store or a journal does that.
 Status finish_move(const std::filesystem::path& folder);
 /// Refuses a link that leads nowhere: its disk may only not be mounted.

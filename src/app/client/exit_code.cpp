@@ -152,6 +152,11 @@ constexpr std::array advices{
            "run `holdfast backup FOLDER` with the observer's --config, then `holdfast restore "
            "FOLDER` with this member's (for a restart: with every member's), and repeat this "
            "command; to discard those blocks, replace --observer-rpc by --without-observer ID"},
+    Advice{"recovery.unfinished", ExitCode::bad_data,
+           "this member has accepted a plan for a recovery, and has not applied it",
+           "finish the recovery: holdfast recover --config FILE"},
+    Advice{"recovery.not_confirmed", ExitCode::failed, "the operator has not accepted the plan",
+           "repeat the command at a terminal, and type yes; or accept the plan in advance: --yes"},
     Advice{"recovery.no_operator", ExitCode::failed, "this account operates no member",
            "give the key of a member's operator; operators of lost members count too"},
     Advice{"salvage.gap", ExitCode::bad_data,

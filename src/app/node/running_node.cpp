@@ -12,6 +12,7 @@
 #include "app/config/genesis_file.h"
 #include "app/config/keys.h"
 #include "app/config/node_keys.h"
+#include "app/config/recovery_record.h"
 #include "app/config/store_notes.h"
 #include "app/node/api_settings.h"
 #include "app/node/monitor.h"
@@ -142,6 +143,7 @@ Result<std::unique_ptr<RunningNode>> RunningNode::start(Config config, Logger lo
     const NodeKeys keys = restored ? restored->keys : TRY(read_keys(config, genesis));
     TRY(check_data(config, genesis));
     auto lock = TRY(storage::FolderLock::take(config.path(config.data)));
+    TRY(leave_recovery(config.path(config.data)));
 
     // Before the store, which can take long to open.
     auto certificate = TRY(CertificateWatch::start(config, logger));

@@ -11,6 +11,7 @@
 #include "app/config/genesis_file.h"
 #include "app/config/keys.h"
 #include "app/config/node_keys.h"
+#include "app/config/recovery_record.h"
 #include "app/setup/new_node.h"
 #include "app/setup/typed.h"
 #include "env/overlay_store.h"
@@ -270,6 +271,7 @@ Result<Refounded> refound(const Config& config, const RefoundOptions& options) {
     const auto keys = TRY(read_keys(config, genesis));
     TRY(check_links(data));
     std::optional<storage::FolderLock> lock = TRY(storage::FolderLock::take(data));
+    TRY(leave_recovery(data));
     TRY(storage::finish_move(store_folder(data)));
     if (!TRY(store_exists(data))) return fail(ledger::errc::no_ledger, store_folder(data).string());
     const journal::Identity identity{.genesis = instance_of(data, genesis),

@@ -29,20 +29,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// What storage::set_aside has left of `folder`: next to it or, if it is a link or a mount point,
-/// in it.
-std::vector<fs::path> discarded_copies_of(const fs::path& folder) {
-    const std::string prefix = folder.filename().string() + ".discarded-";
-    std::vector<fs::path> found;
-    for (const fs::path& place : {folder.parent_path(), folder}) {
-        std::error_code missing;
-        for (const auto& entry : fs::directory_iterator(place, missing))
-            if (entry.path().filename().string().starts_with(prefix)) found.push_back(entry.path());
-    }
-    std::ranges::sort(found);
-    return found;
-}
-
 /// The instance that a journal names, if it is not `expected`.
 std::optional<Hash32> other_instance_of(const fs::path& folder, const Hash32& expected) {
     const auto device = storage::open_journal_folder(folder, storage::LockMode::read);
@@ -77,11 +63,13 @@ void add_own_journal(LocalCopies& copies, const fs::path& folder, const Hash32& 
         const chain::Recoveries known = ledger::recoveries(store);
         const bool is_earlier =
             std::ranges::find(known, *other, &chain::Recovery::instance) != known.end();
-        copies.not_comparable.push_back(fmt::format(
-            "{} was written {}", folder.string(),
-            is_earlier ? "before the plan that this store has applied, and no block has followed "
-                         "that plan"
-                       : "after a recovery that this store does not know, or for another ledger"));
+        (is_earlier ? copies.before_last_plan : copies.not_comparable)
+            .push_back(fmt::format(
+                "{} was written {}", folder.string(),
+                is_earlier
+                    ? "before the plan that this store has applied, and no block has followed "
+                      "that plan"
+                    : "after a recovery that this store does not know, or for another ledger"));
     }
 }
 
@@ -180,6 +168,18 @@ bool was_given_up(const ledger::LedgerView& reader, NodeId id) {
 
 }  // namespace
 
+std::vector<fs::path> discarded_copies_of(const fs::path& folder) {
+    const std::string prefix = folder.filename().string() + ".discarded-";
+    std::vector<fs::path> found;
+    for (const fs::path& place : {folder.parent_path(), folder}) {
+        std::error_code missing;
+        for (const auto& entry : fs::directory_iterator(place, missing))
+            if (entry.path().filename().string().starts_with(prefix)) found.push_back(entry.path());
+    }
+    std::ranges::sort(found);
+    return found;
+}
+
 Result<JournalCopy> read_journal(const fs::path& folder, const Hash32& instance) {
     const auto device = TRY(storage::open_journal_folder(folder, storage::LockMode::read));
     journal::Identity identity{.genesis = instance, .node = {}};
@@ -249,11 +249,23 @@ Status check_nothing_dropped(const RecoveryFile& plan, const env::StateView& sto
                                   "journal with --journal FOLDER. Use no store that has already "
                                   "applied the present plan");
     }
-    if (copies.not_comparable.empty()) return {};
+    const auto& unread =
+        copies.not_comparable.empty() ? copies.before_last_plan : copies.not_comparable;
+    if (unread.empty()) return {};
     return fail(errc::recovery_drops_blocks,
                 fmt::format("{}, so it may have later blocks. Use the store that belongs to it, or "
                             "a newer backup. If it is of no use, move it out of the data folder",
-                            copies.not_comparable.front()));
+                            unread.front()));
+}
+
+std::string what_is_dropped(const chain::Recovery& plan, const env::StateView& store,
+                            const chain::Genesis& genesis, const LocalCopies& copies) {
+    if (ledger::recoveries_reached(store) < ledger::recoveries(store).size()) return {};
+    std::string what = dropped_from("This node's store", ledger::reader_at_head(store), plan);
+    for (const JournalCopy& journal : copies.journals)
+        if (what.empty() && !journal.records.empty())
+            what = dropped_from_journal(journal, store, genesis, plan);
+    return what;
 }
 
 Result<Height> last_block_with_journal(const Config& config) {

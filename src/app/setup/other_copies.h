@@ -20,6 +20,10 @@ inline constexpr Errc recovery_observer_unknown{"recovery.observer_unknown"};
 inline constexpr Errc recovery_observer_ahead{"recovery.observer_ahead"};
 }  // namespace errc
 
+/// What storage::set_aside has left of `folder`: next to it or, if it is a link or a mount point,
+/// in it.
+std::vector<std::filesystem::path> discarded_copies_of(const std::filesystem::path& folder);
+
 struct JournalCopy {
     std::filesystem::path folder;
     NodeId member;
@@ -35,6 +39,9 @@ struct LocalCopies {
     std::vector<JournalCopy> journals;          ///< of the store's instance
     std::vector<std::filesystem::path> stores;  ///< that were set aside
     std::vector<std::string> not_comparable;    ///< the other journals, each with the reason
+    /// The same for those of the instance before, if no block has followed the store's last plan.
+    /// That plan may have been abandoned, because it lacked their blocks.
+    std::vector<std::string> before_last_plan = {};
 
     [[nodiscard]] std::vector<consensus::JournalRecords> records() const;
     /// For RecoveryFile::journals.
@@ -52,6 +59,11 @@ Result<LocalCopies> read_local_copies(const std::filesystem::path& data,
 /// plan does not continue is left to other checks. Errors: errc::recovery_drops_blocks.
 Status check_nothing_dropped(const RecoveryFile& plan, const env::StateView& store,
                              const chain::Genesis& genesis, const LocalCopies& copies);
+
+/// For a plan that is approved already: says which transactions of the store or of a journal it
+/// lacks. Empty: none.
+std::string what_is_dropped(const chain::Recovery& plan, const env::StateView& store,
+                            const chain::Genesis& genesis, const LocalCopies& copies);
 
 /// The last block of a stopped member's store and journal together. Errors: those of
 /// node::replay_journals and of `read_journal`.

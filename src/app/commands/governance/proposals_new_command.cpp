@@ -1,7 +1,7 @@
 // holdfast proposals new: a subcommand for each kind of decision. With --out, it signs nothing.
 #include <fmt/format.h>
 
-#include "app/commands/backup/recover_command.h"
+#include "app/commands/backup/recovery_file_verbs.h"
 #include "app/commands/governance/member_options.h"
 #include "app/commands/governance/proposals_command.h"
 #include "app/commands/links/link_decisions.h"
