@@ -42,11 +42,12 @@ class Variable {
     std::optional<std::string> before_;
 };
 
-/// A server on this machine that gives one answer to all requests.
+/// A server on this machine that gives these responses in order, and then repeats the last one.
 class FakeBucket {
   public:
-    explicit FakeBucket(std::string response)
-        : response_(std::move(response)),
+    explicit FakeBucket(const std::string& response) : FakeBucket(std::vector{response}) {}
+    explicit FakeBucket(std::vector<std::string> responses)
+        : responses_(std::move(responses)),
           listener_(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
         sockaddr_in here{};
         here.sin_family = AF_INET;
@@ -72,12 +73,20 @@ class FakeBucket {
         const std::scoped_lock lock(mutex_);
         return requested_;
     }
+    /// Of all requests; with a question mark if one was conditional.
+    [[nodiscard]] std::string methods() const {
+        const std::scoped_lock lock(mutex_);
+        return methods_;
+    }
     [[nodiscard]] Result<std::optional<Bytes>> get(
         const std::string& name, const std::string& place = "s3://bucket/folder") const {
+        return open({}, place)->get(name);
+    }
+    [[nodiscard]] std::unique_ptr<Objects> open(
+        RequestLimits limits = {}, const std::string& place = "s3://bucket/folder") const {
         const Variable server("AWS_ENDPOINT_URL_S3", fmt::format("http://127.0.0.1:{}", port_));
         const Variable key("AWS_ACCESS_KEY_ID", "key"), secret("AWS_SECRET_ACCESS_KEY", "secret");
-        const Variable direct("no_proxy", "*");
-        return open_objects(place).value()->get(name);
+        return open_objects(place, std::move(limits)).value();
     }
 
   private:
@@ -92,21 +101,29 @@ class FakeBucket {
                 if (got <= 0) break;
                 request.append(chunk.data(), static_cast<size_t>(got));
             }
-            ++requests_;
+            const std::string& response =
+                responses_[std::min(static_cast<size_t>(requests_++), responses_.size() - 1)];
             {
                 const std::scoped_lock lock(mutex_);
                 requested_ = request.substr(0, request.find("\r\n"));
+                methods_ += request.substr(0, request.find(' ')) +
+                            (request.contains("If-None-Match: *") ? "? " : " ");
             }
-            ::send(client.fd(), response_.data(), response_.size(), MSG_NOSIGNAL);
+            ::send(client.fd(), response.data(), response.size(), MSG_NOSIGNAL);
+            // A socket that is closed with an unread body would reset the connection.
+            ::shutdown(client.fd(), SHUT_WR);
+            while (::recv(client.fd(), chunk.data(), chunk.size(), 0) > 0) {
+            }
         }
     }
 
-    std::string response_;
+    const Variable direct_{"no_proxy", "*"};
+    std::vector<std::string> responses_;
     FileHandle listener_;
     uint16_t port_ = 0;
     std::atomic<int> requests_ = 0;
     mutable std::mutex mutex_;
-    std::string requested_;
+    std::string requested_, methods_;
     std::thread thread_;
 };
 
@@ -129,6 +146,88 @@ TEST(FolderObjects, AreMissingOnlyIfTheFolderShowsIt) {
     ASSERT_FALSE(unread);
     EXPECT_EQ(unread.error().code, errc::cannot_read);
     EXPECT_TRUE(unread.error().detail.contains("latest: ")) << unread.error().detail;
+}
+
+TEST(FolderObjects, ThatAreNewHaveOneWriter) {
+    const test::TemporaryFolder folder;
+    std::atomic<int> winners = 0;
+    {
+        std::vector<std::jthread> writers;
+        for (uint8_t writer = 0; writer < 8; ++writer)
+            writers.emplace_back([&, writer] {
+                winners +=
+                    open_objects(folder.path()).value()->put_new("tail/1", Bytes{writer}).value();
+            });
+    }
+    EXPECT_EQ(winners, 1);
+    const auto objects = open_objects(folder.path()).value();
+    EXPECT_TRUE(objects->put_new("tail/1", objects->get("tail/1")->value()).value()) << "repeated";
+    EXPECT_EQ(std::distance(fs::directory_iterator(folder.path() / "tail"), {}), 1);
+}
+
+TEST(FolderObjects, AreRemovedOnlyBelowTheirFolder) {
+    const test::TemporaryFolder folder;
+    bool is_stopping = false;
+    const auto objects =
+        open_objects(folder.path(), {.is_stopping = [&] { return is_stopping; }}).value();
+    for (const char* name : {"a/1", "a/b/2", "ab/3", "c"}) ASSERT_TRUE(objects->put(name, {}));
+    is_stopping = true;
+    EXPECT_FALSE(objects->remove_all("a"));
+    is_stopping = false;
+    for (int round = 0; round < 2; ++round) {
+        EXPECT_TRUE(objects->remove_all("a"));
+        EXPECT_TRUE(objects->remove("c"));
+    }
+    EXPECT_EQ(objects->names_in("")->value(), std::vector<std::string>{"ab"});
+}
+
+const std::string no_such_key = http("404 Not Found", "NoSuchKey"), stored = http("200 OK", ""),
+                  taken = http("412 Precondition Failed", ""), others = http("200 OK", "other");
+
+TEST(BucketObjects, ThatAreNewTakeOneRequestIfTheServerKnowsConditions) {
+    const FakeBucket bucket(
+        std::vector{no_such_key, stored, taken, stored, taken, others, taken, stored});
+    const auto objects = bucket.open();
+    EXPECT_TRUE(objects->put_new("1", {}).value());
+    EXPECT_TRUE(objects->put_new("2", {}).value());
+    EXPECT_FALSE(objects->put_new("3", {}).value());
+    EXPECT_TRUE(objects->put_new("4", {}).value()) << "an earlier attempt has stored it";
+    EXPECT_EQ(bucket.methods(), "GET PUT? PUT? PUT? PUT? GET PUT? GET ");
+}
+
+TEST(BucketObjects, ThatAreNewAreLookedUpIfTheServerIgnoresConditions) {
+    const FakeBucket bucket(std::vector{no_such_key, stored, stored, others});
+    const auto objects = bucket.open();
+    EXPECT_TRUE(objects->put_new("1", {}).value());
+    EXPECT_FALSE(objects->put_new("2", {}).value());
+    EXPECT_EQ(bucket.methods(), "GET PUT? PUT? GET ");
+}
+
+TEST(BucketObjects, ThatAreNewAreLookedUpIfTheServerRefusesConditions) {
+    const FakeBucket bucket(
+        std::vector{no_such_key, http("501 Not Implemented", ""), no_such_key, stored});
+    EXPECT_TRUE(bucket.open()->put_new("1", {}).value());
+    EXPECT_EQ(bucket.methods(), "GET PUT? GET PUT ");
+}
+
+TEST(BucketObjects, AreRemovedAsTheyAreListed) {
+    const std::string listed = http("200 OK", "<Contents><Key>folder/a/1</Key></Contents>");
+    const FakeBucket bucket(std::vector{listed, stored, stored});
+    EXPECT_TRUE(bucket.open()->remove_all("a"));
+    EXPECT_EQ(bucket.methods(), "GET POST GET ");
+    EXPECT_EQ(bucket.requested(), "GET /bucket/?list-type=2&prefix=folder%2Fa%2F HTTP/1.1");
+    const FakeBucket denying(
+        std::vector{listed, http("200 OK", "<Error><Code>AccessDenied</Code></Error>")});
+    EXPECT_TRUE(denying.open()->remove_all("a").error().detail.contains("s3:DeleteObject"));
+    const FakeBucket keeping(std::vector{listed, stored, listed});
+    EXPECT_EQ(keeping.open()->remove_all("a").error().code, errc::bucket_refused);
+}
+
+TEST(BucketObjects, AreNotRequestedAgainOnceTheProgramStops) {
+    const FakeBucket bucket(http("503 Slow Down", ""));
+    const auto objects = bucket.open({.is_stopping = [&] { return bucket.requests() > 0; }});
+    EXPECT_EQ(objects->get("1").error().code, errc::bucket_unreachable);
+    EXPECT_EQ(bucket.requests(), 1);
 }
 
 TEST(BucketObjects, AreMissingOnlyIfTheBucketExists) {

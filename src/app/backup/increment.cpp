@@ -40,6 +40,9 @@ Bytes cursor_at(env::Column column, ByteView key) {
 /// Chooses the records of an increment, and stores them.
 class IncrementRecords {
   public:
+    using Part = ledger::keys::BlockPart;
+    /// Certificates have a column of their own, and are counted like a part of their block.
+    static constexpr Part certificate_part{};
     enum class Next : uint8_t { more, done, impossible };
 
     IncrementRecords(VaultParts& parts, const BackupEnd& before, const BackupOrigin& origin)
@@ -62,12 +65,20 @@ class IncrementRecords {
         if (!was_wanted_ && wanted != starts_.end() && origin_.skip_to) origin_.skip_to(*wanted);
         return Next::more;
     }
-    [[nodiscard]] bool fits() const { return fits_; }
+    /// Blocks that a node has fetched after a snapshot lack some of these records.
+    [[nodiscard]] bool has_all_up_to(Height head) const {
+        const auto has = [&](Part part, Height last) {
+            const auto next = next_heights_.find(part);
+            return (next == next_heights_.end() ? before_.certified.next() : next->second) > last;
+        };
+        return fits_ && has(Part::header, head) && has(Part::body, head) &&
+               has(Part::checkpoint, head) &&
+               (!origin_.genesis.traits().members_sign ||
+                has(certificate_part, history_.certified()));
+    }
     [[nodiscard]] Height lowest_block() const { return archived_.lowest_block(); }
 
   private:
-    using Part = ledger::keys::BlockPart;
-
     Result<Next> add(env::Column column, ByteView key, ByteView value, ByteView record) {
         namespace keys = ledger::keys;
         if (column > env::Column::certificates) return Next::done;
@@ -91,7 +102,7 @@ class IncrementRecords {
             fits_ = true;
             TRY(parts_.add(waiting_));
         }
-        const auto part = static_cast<Part>(is_block ? key.front() : 0);
+        const auto part = is_block ? static_cast<Part>(key.front()) : certificate_part;
         // The header that was compared stays: without new blocks, it ends this backup too.
         was_wanted_ =
             (is_block || column == env::Column::certificates) && part != Part::receipts &&
@@ -99,6 +110,9 @@ class IncrementRecords {
         if (!was_wanted_) return Next::more;
         // A development network has set state by hand, which no block repeats.
         if (!fits_ || part == Part::given) return Next::impossible;
+        Height& next = next_heights_.try_emplace(part, before_.certified.next()).first->second;
+        if (height > next) return Next::impossible;
+        next = height.next();
         TRY(parts_.add(record));
         return Next::more;
     }
@@ -120,7 +134,8 @@ class IncrementRecords {
     HistoryRecords history_;
     ArchivedRanges archived_;
     Bytes waiting_ = first_record_of_increment();  ///< until the histories are compared
-    bool fits_ = false;
+    std::map<Part, Height> next_heights_;
+    bool fits_ = false;        ///< the origin continues the previous backup
     bool was_wanted_ = false;  ///< the last record; then the next one may be too
 };
 
@@ -228,7 +243,7 @@ Result<std::optional<AddedBackup>> add_increment(storage::Objects& vault, const 
         if (next == Next::impossible) return std::optional<AddedBackup>();
         progress(made.bytes - last.bytes);
     }
-    if (!records.fits()) return std::optional<AddedBackup>();
+    if (!records.has_all_up_to(made.height)) return std::optional<AddedBackup>();
     if (const Height first = made.first_block.value_or(Height{}); first > Height(1)) {
         if (records.lowest_block() < first) return std::optional<AddedBackup>();
         const auto earlier = origin.old_blocks(first.previous());
