@@ -1,4 +1,5 @@
 // An incremental backup costs what has happened since the last one, whatever the ledger's size.
+// @run none
 // @engines bft raft
 // @covers src/app/backup/increment src/app/backup/restore_backup
 import assert from "node:assert/strict";
