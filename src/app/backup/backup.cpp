@@ -79,10 +79,9 @@ Result<Manifest> settle(const fs::path& folder, BackupOrigin& origin, Config& co
     const auto store =
         TRY(storage::open_rocks_store(folder, origin.add_blocks ? storage::RocksOptions{} : small));
     if (origin.add_blocks) TRY(origin.add_blocks(*store, folder.parent_path() / "scratch"));
-    auto ledger = TRY(ledger::Ledger::open(*store, origin.genesis));
-    const Height settled = ledger::LedgerView(store->snapshot()).settled();
-    if (origin.end == TailEnd::certified || origin.genesis.traits().may_roll_back)
-        TRY(ledger->roll_back(settled));
+    if (!origin.keeps_uncertified || origin.genesis.traits().may_roll_back)
+        TRY(roll_back_uncertified(*store, origin.genesis));
+    const auto ledger = TRY(ledger::Ledger::open(*store, origin.genesis));
     const uint64_t lacking = archived_ranges(*store).bytes_missing();
     TRY(check_free_space(folder, lacking, "more are"));
     origin.store_bytes = std::max(origin.store_bytes, copied + lacking);
@@ -202,6 +201,12 @@ Status each_piece(const BackupOrigin& origin, const std::function<Status(ByteVie
     }
 }
 
+Status roll_back_uncertified(env::StateStore& store, const chain::Genesis& genesis) {
+    const auto ledger = TRY(ledger::Ledger::open(store, genesis));
+    TRY(ledger->roll_back(ledger::reader_at_head(store).settled()));
+    return {};
+}
+
 Status check_empty(const fs::path& given) {
     std::error_code error;
     // "" and "new/.." do not exist, but name folders that do.
@@ -285,6 +290,15 @@ void on_all_cores(size_t count, const std::function<void(size_t)>& job) {
     }
     work();
     for (std::future<void>& helper : helpers) helper.get();
+}
+
+Workers& all_cores() {
+    class AllCores final : public Workers {
+      public:
+        void for_each(size_t count, const Part& part) override { on_all_cores(count, part); }
+    };
+    static AllCores workers;
+    return workers;
 }
 
 }  // namespace holdfast::app
