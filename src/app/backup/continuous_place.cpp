@@ -304,6 +304,11 @@ const BackupBase* find_base(const ContinuousBackup& backup, const std::string& t
     return nullptr;
 }
 
+Result<bool> names_tail(storage::Objects& place, const std::string& tail) {
+    const auto text = TRY(place.get(in_month(tail.substr(0, month_name_size), bases_file)));
+    return text && text_of(*text).contains(tail);
+}
+
 Result<std::optional<Bytes>> put_segment(storage::Objects& place, const node::TailCursor& cursor,
                                          const node::TailUpload& upload, uint64_t tail_bytes,
                                          WallMillis now_ms, bool is_encrypted) {

@@ -74,6 +74,8 @@ Result<ContinuousBackup> open_continuous(storage::Objects& place, const Hash32& 
 std::string new_tail_name(WallMillis now_ms);
 /// Null: the place has no usable base with this tail.
 const BackupBase* find_base(const ContinuousBackup& backup, const std::string& tail);
+/// Whether the place still lists a base with this tail. It takes one small request.
+Result<bool> names_tail(storage::Objects& place, const std::string& tail);
 
 /// Stores the upload that the writer with this cursor has just returned. Pass PartCipher::encrypt
 /// to that writer. Null: it is stored. Otherwise the number was taken, and the result is for

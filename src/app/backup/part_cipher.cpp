@@ -71,16 +71,20 @@ Hash32 PartCipher::secret_for(std::string_view purpose) const {
 
 Result<Hash32> label_secret() {
     const fs::path file = state_folder() / "backup.key";
+    auto secret = label_secret_in(file);
+    if (!secret && !storage::is_there(file))
+        secret.error().detail += "; name a folder that this user may write: XDG_STATE_HOME";
+    return secret;
+}
+
+Result<Hash32> label_secret_in(const fs::path& file) {
     std::error_code error;
     if (!fs::exists(file, error)) {
         fs::create_directories(file.parent_path(), error);
         // Another backup may have created it in the meantime.
         const auto written = write_key(file, new_node_key().view());
         if (!written && written.error().code != errc::key_exists)
-            return fail(written.error().code,
-                        fmt::format("{}; name a folder that this user may write: XDG_STATE_HOME",
-                                    written.error().detail),
-                        written.error().repair);
+            return std::unexpected(written.error());
     }
     const auto key = TRY(read_node_key(file));
     return Hash32{key.bytes};

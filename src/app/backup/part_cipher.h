@@ -3,6 +3,8 @@
 // machine. Otherwise, anyone could check a guess about the content.
 #pragma once
 
+#include <filesystem>
+
 #include "age/keys.h"
 #include "base/result.h"
 
@@ -33,6 +35,8 @@ class PartCipher {
 /// XDG_STATE_HOME. No backup needs it: after a loss, the next one stores all parts again. Errors:
 /// those of read_node_key and write_key.
 Result<Hash32> label_secret();
+/// The same, in a file that the caller names.
+Result<Hash32> label_secret_in(const std::filesystem::path& file);
 
 /// "age1...", or files with such lines. Errors: age::errc::bad_recipient.
 Result<age::Recipients> read_recipients(const std::vector<std::string>& given);

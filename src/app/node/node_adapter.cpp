@@ -235,6 +235,10 @@ node::NodeStatus NodeAdapter::status_now() {
         const MutexLock lock(space_mutex_);
         status.space = space_;
     }
+    if (backup_status_) {
+        status.backup = backup_status_();
+        if (!status.is_member) status.backup->before_signing = false;  // it signs nothing
+    }
     status.sheds = core_.sheds();
     if (!status.sheds.empty() && status.phase == node::Phase::serving)
         status.phase = node::Phase::degraded;

@@ -94,6 +94,10 @@ class NodeAdapter final : public api::Backend, public node::Events {
     void set_on_own_keys(std::function<void(const chain::Member& self)> hook) {
         on_own_keys_ = std::move(hook);
     }
+    /// Before the loop runs. Only the loop calls it.
+    void set_backup_status(std::function<node::BackupStatus()> hook) {
+        backup_status_ = std::move(hook);
+    }
     using OnTurn = std::function<void(const chain::Recoveries& all, journal::JoinMode join_mode)>;
     /// Before the loop runs.
     void set_on_turn(OnTurn hook) { on_turn_ = std::move(hook); }
@@ -133,6 +137,7 @@ class NodeAdapter final : public api::Backend, public node::Events {
     BackupSource backups_;
     OnTurn on_turn_;
     std::function<void(const chain::Member& self)> on_own_keys_;
+    std::function<node::BackupStatus()> backup_status_;
     Mutex space_mutex_;
     std::optional<node::FreeSpace> space_ GUARDED_BY(space_mutex_);
     mutable Mutex differences_mutex_;

@@ -14,6 +14,7 @@
 #include "app/config/node_keys.h"
 #include "app/config/store_notes.h"
 #include "app/node/api_settings.h"
+#include "app/node/backup_service.h"
 #include "app/node/monitor.h"
 #include "app/node/restored.h"
 #include "app/node/service_manager.h"
@@ -140,6 +141,8 @@ Result<std::unique_ptr<RunningNode>> RunningNode::start(Config config, Logger lo
     if (!is_private_ledger && is_restored(config.path(config.data)))
         restored = TRY(make_restored_node(config, genesis));
     const NodeKeys keys = restored ? restored->keys : TRY(read_keys(config, genesis));
+    if (!config.backup.to.empty())
+        TRY(node::check_tail_supported(genesis, config.backup.before_signing));
     TRY(check_data(config, genesis));
     auto lock = TRY(storage::FolderLock::take(config.path(config.data)));
 
@@ -450,6 +453,7 @@ Status RunningNode::open_node(const EngineMaker& maker) {
         .catch_up_blocks_max = config_.store.catch_up_blocks_max,
         .old_states = config_.store.old_states,
         .state_cache_bytes = config_.store.state_cache_bytes,
+        .backup_before_signing = config_.backup.before_signing,
         .engine = std::move(engine)};
     if (needs_restart_) node::withhold_voting_keys(config, new_node_key());
     node_ = TRY(node::Node::open(std::move(config),
@@ -498,6 +502,18 @@ Status RunningNode::open_api() {
     return {};
 }
 
+std::unique_ptr<BackupService> RunningNode::start_backup() {
+    if (config_.backup.to.empty()) return nullptr;
+    const auto on_reach = [this](const node::BackupReach& reach) {
+        if (config_.backup.before_signing)
+            core_->post(Source::inner, [this, reach] { node_->on_backed_up(reach); });
+    };
+    auto backup = std::make_unique<BackupService>(
+        BackupContext{config_, *store_, clock_, logger_, keys_.transport, on_reach}, *adapter_);
+    adapter_->set_backup_status([service = backup.get()] { return service->status(); });
+    return backup;
+}
+
 namespace {
 
 /// The store keeps writes in memory, because a voter executes them again from its journal. But no
@@ -528,6 +544,7 @@ class UnjournaledBlocks {
 
 std::optional<Error> RunningNode::run() {
     UnjournaledBlocks unjournaled;
+    const auto backup = start_backup();
     std::optional<SpaceWatch> watch(
         std::in_place, config_.path(config_.data), space_needed_bytes(),
         SpaceWatch::Hooks{.full = [this](const Error& full) { stop_for(full); },
@@ -580,6 +597,7 @@ std::optional<Error> RunningNode::run() {
     store_->flush();
     write_notes(node_->journal_ending());
     monitor_->write_rest();
+    if (backup && !(reason_ && reason_->code == errc::node_duplicate)) backup->finish();
     return reason_;
 }
 

@@ -43,6 +43,7 @@ using EngineMaker = std::function<Result<node::EngineFactory>(const chain::Genes
                                                               NodeId self, const NodeKeys& keys)>;
 
 struct RestoredNode;
+class BackupService;
 class Monitor;
 
 class RunningNode {
@@ -80,6 +81,8 @@ class RunningNode {
     Status open_network();
     Status open_node(const EngineMaker& maker);
     Status open_api();
+    /// Null: the settings have none.
+    std::unique_ptr<BackupService> start_backup();
 
     // private_node.cpp
     static void keep_clients_out(Config& config, const Logger& logger);

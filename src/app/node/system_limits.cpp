@@ -88,7 +88,9 @@ WantedThreads wanted_threads(const Config& config) {
 uint64_t fixed_threads(const Config& config) {
     const uint64_t gateway =
         config.listen.gateway.empty() ? 0 : gateway_threads + api::worker_count();
-    return own_threads - own_api_workers + api::worker_count() + gateway;
+    // One for bases and two for tails. With a folder, each has another one for its calls.
+    const uint64_t backup = config.backup.to.empty() ? 0 : 6;
+    return own_threads - own_api_workers + api::worker_count() + gateway + backup;
 }
 
 std::string mebibytes(uint64_t bytes) {

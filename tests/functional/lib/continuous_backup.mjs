@@ -16,7 +16,7 @@ export async function backed_up(node, height) {
     const goal = height ?? (await node.final_height());
     const has_it = async () => {
         const { backup, problems } = await node.status();
-        if (backup.certified >= goal) return backup;
+        if (backup.upto >= goal) return backup;
         throw new Error(JSON.stringify({ backup, problems }));
     };
     return until(`the backup to have block ${goal}`, has_it, { within: 90_000, every: 50 });

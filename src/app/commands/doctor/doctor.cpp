@@ -569,8 +569,8 @@ std::vector<Diagnosis> Examination::run(const std::string& rpc) {
     else
         check_process();
     if (!running_ && !config_.tls.certificate.empty()) all_.push_back(examine_certificate(config_));
-    if (!running_ && !is_restored(config_.path(config_.data)))
-        all_.push_back(examine_backup(config_, nullptr));
+    if (const auto backup = examine_backup(config_, nullptr); backup && !running_)
+        all_.push_back(*backup);
     if (!config_.oidc.issuer.empty()) all_.push_back(examine_issuer(config_));
     return std::move(all_);
 }

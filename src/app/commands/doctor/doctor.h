@@ -57,8 +57,9 @@ Result<std::string> examine_shared(const Config& config, const chain::Genesis& g
 std::optional<Diagnosis> examine_unsigned_change(const Config& config);
 
 /// The continuous backup, if the node reports no problem with it. `running`: null if it does not
-/// run.
-Diagnosis examine_backup(const Config& config, const StatusResponse::Details* running);
+/// run. No result: this kind of node makes no backup.
+std::optional<Diagnosis> examine_backup(const Config& config,
+                                        const StatusResponse::Details* running);
 
 /// The certificate in the files of a node that does not run.
 Diagnosis examine_certificate(const Config& config);

@@ -3,10 +3,17 @@
 #include <fmt/format.h>
 
 #include "app/commands/doctor/doctor.h"
+#include "app/config/data_folder.h"
 
 namespace holdfast::app {
 
-Diagnosis examine_backup(const Config& config, const StatusResponse::Details* running) {
+std::optional<Diagnosis> examine_backup(const Config& config,
+                                        const StatusResponse::Details* running) {
+    const bool is_private = !config.shared.nodes.empty();
+    if (is_private && !config.backup.to.empty())
+        return Diagnosis{"backup", Health::bad, "a private ledger has no continuous backup",
+                         "remove backup.to here, and set it on the nodes of the shared ledger"};
+    if (is_private || is_restored(config.path(config.data))) return std::nullopt;
     const auto line = [](Health health, std::string found, std::string repair = {}) {
         return Diagnosis{"backup", health, std::move(found), std::move(repair)};
     };

@@ -12,7 +12,6 @@
 #include "app/commands/doctor/doctor_blocks.h"
 #include "app/commands/governance/rules.h"
 #include "app/config/config.h"
-#include "app/config/data_folder.h"
 #include "app/node/restored.h"
 #include "base/time.h"
 #include "chain/genesis/terms.h"
@@ -82,9 +81,9 @@ class LedgerExamination {
                 fmt::format("it has no vote, and follows node {}", *source));
         if (std::string observers = observers_text(status_); !observers.empty())
             add("observers", Health::good, std::move(observers));
-        if (std::ranges::count(all_, "backup", &Diagnosis::subject) == 0 &&
-            !is_restored(config_.path(config_.data)))
-            all_.push_back(examine_backup(config_, &*status_.details));
+        if (std::ranges::count(all_, "backup", &Diagnosis::subject) == 0)
+            if (const auto backup = examine_backup(config_, &*status_.details))
+                all_.push_back(*backup);
         look_at_duties();
         if (reporter) look_at_reporter(*reporter);
         if (const auto rules = fetch<RulesInForce>("rules", "holdfast_rules"))

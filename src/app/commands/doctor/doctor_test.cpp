@@ -73,11 +73,11 @@ TEST_F(Doctor, RecommendsAContinuousBackup) {
 
     const Config config = read_config(file()).value();
     StatusResponse::Details running;
-    EXPECT_TRUE(examine_backup(config, &running).repair.contains("restart"));
+    EXPECT_TRUE(examine_backup(config, &running)->repair.contains("restart"));
     running.backup = StatusResponse::Backup{};
-    EXPECT_EQ(examine_backup(config, &running).health, Health::warning) << "the lag is not known";
+    EXPECT_EQ(examine_backup(config, &running)->health, Health::warning) << "the lag is not known";
     running.backup = {.lag_ms = 400, .upto = Height(7)};
-    EXPECT_EQ(examine_backup(config, &running).found,
+    EXPECT_EQ(examine_backup(config, &running)->found,
               "s3://bucket/node1 has the ledger up to block 7; the lag is 0.4 s");
 }
 
