@@ -7,11 +7,14 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { it } from "node:test";
 import { fileURLToPath } from "node:url";
+import { identity_files, recipients } from "./lib/age_keys.mjs";
 import { holdfast, holdfast_ok, run } from "./lib/binary.mjs";
 import { BucketServer } from "./lib/bucket_server.mjs";
 import { Authority } from "./lib/certificates.mjs";
 import { signal_group, spawn_owned } from "./lib/children.mjs";
 import { Cluster } from "./lib/cluster.mjs";
+import { backed_up, paid_upto, restored_height, set_backup } from "./lib/continuous_backup.mjs";
+import { Load, load_alloc } from "./lib/load.mjs";
 import { free_port_block } from "./lib/ports.mjs";
 import { until } from "./lib/wait.mjs";
 
@@ -70,6 +73,30 @@ it("a bucket with a private CA and Object Lock takes backups", { skip }, async (
     assert.equal(JSON.parse(listed).length, 2);
     await holdfast_ok(["backup", "check", place, ...ca], { env });
     await holdfast_ok(["restore", place, "--out", path.join(cluster.folder, "x"), ...ca], { env });
+});
+
+it("a node keeps an encrypted continuous backup in such a bucket", { skip }, async (t) => {
+    const cluster = await Cluster.create(t, { nodes: 1, alloc: load_alloc(4), start: false });
+    const authority = new Authority(cluster.folder, "company");
+    const access = await start_minio(t, cluster.folder, authority);
+    const env = { ...access, AWS_CA_BUNDLE: authority.certificate };
+    const [node] = cluster.nodes;
+    const place = "s3://locked/node 1";
+    set_backup(node, { to: place, recipients });
+    await node.start({ env });
+    const load = new Load({ cluster, senders: 4 }).start();
+    let paid = 0;
+    for (const is_last of [false, true]) {
+        await load.more(20);
+        await backed_up(node, (paid = paid_upto(load)));
+        await node.kill();
+        if (!is_last) await node.start({ env });
+    }
+    await load.abandon();
+    const options = ["--identity", identity_files(cluster.folder)[0]];
+    assert.ok((await restored_height(cluster.folder, place, { options, env })) >= paid);
+    const listed = await holdfast_ok(["backup", "list", place, "--json"], { env });
+    assert.equal(JSON.parse(listed).length, 1);
 });
 
 it("a request that timed out is repeated, and a failed backup frees its place", async (t) => {

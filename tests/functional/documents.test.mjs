@@ -187,7 +187,7 @@ describe("the operator's documents", { skip: Machines.lacking ?? false }, () => 
         const backups = new Page("operate/backup.md");
         for (const id of founders) mkdirSync(path.join(of(id).folder, "backups"));
         const here = (lines) => lines.map((line) => line.replaceAll("/backups", "backups"));
-        await follow(of(1), here(backups.take("holdfast backup")));
+        await follow(of(1), here(backups.take("holdfast backup /backups/monday")));
         const sound = await follow(of(1), here(backups.take("holdfast verify /backups")));
         assert.match(sound, /store sound, no journal/);
         const block = Number(sound.match(/head\D+(\d+)/)[1]);

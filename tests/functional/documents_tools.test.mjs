@@ -7,10 +7,10 @@ import assert from "node:assert/strict";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterEach, beforeEach, describe, it } from "node:test";
-import { has_age, identity_files } from "./lib/age_keys.mjs";
+import { has_age, identity_files, recipients } from "./lib/age_keys.mjs";
 import { check_export } from "./lib/exported.mjs";
 import { Machines } from "./lib/machines.mjs";
-import { Page } from "./lib/page.mjs";
+import { docs, Page } from "./lib/page.mjs";
 import { until } from "./lib/wait.mjs";
 
 describe("blocks with other tools", { skip: Machines.lacking ?? false }, () => {
@@ -42,6 +42,23 @@ describe("blocks with other tools", { skip: Machines.lacking ?? false }, () => {
         await type(...page.take("holdfast drill"));
         await type(...migrate.take("holdfast export"));
         await check_export(at("export"));
+    });
+
+    it("a continuous backup is set up, checked and rehearsed", async () => {
+        const page = new Page("operate/backup.md");
+        await type("holdfast init --out . --nodes 1 --host 10.0.0.1; mkdir backups");
+        await type(`cp ${identity_files(machine.folder)[0]} identity.txt`);
+        const text = readFileSync(path.join(docs, "operate/backup.md"), "utf8");
+        const [, settings] = /```toml\n([^]*?)```/.exec(text);
+        const own = settings.replace("/backups", "../backups").replace("age1...", recipients[0]);
+        writeFileSync(at("node1/config.toml"), read("node1/config.toml") + own);
+        const node = machine.start("holdfast node --config node1/config.toml");
+        await until("the base", () => /has a new base at block \d+, and gets all/.test(node.text));
+        const steps = page.take("holdfast doctor");
+        const is_good = async () => /^good +backup .* the lag is/m.test(await type(steps[0]));
+        await until("the doctor's line", is_good, { every: 200 });
+        assert.match(await type(...steps), /segments are intact/);
+        await type(page.take("holdfast drill")[0].replace("locked", "node1"));
     });
 
     it("an Ethereum chain is imported and served", async () => {

@@ -13,8 +13,10 @@ import { as_operator, ledger_for, lose_journals } from "../duties/situations.mjs
 import { faults } from "../faults/faults.mjs";
 import { create_archived, to_be_archived, to_be_whole } from "../lib/archive.mjs";
 import { holdfast_ok } from "../lib/binary.mjs";
+import { BucketServer } from "../lib/bucket_server.mjs";
 import { Authority } from "../lib/certificates.mjs";
 import { Cluster, engine, few, is_hosted, is_pow, spare, voter_again } from "../lib/cluster.mjs";
+import { backed_up, set_backup } from "../lib/continuous_backup.mjs";
 import { Load, load_alloc, recipient } from "../lib/load.mjs";
 import { lacks_cjose, start_oidc_node } from "../lib/oidc_node.mjs";
 import { Prometheus, address_of, dashboards, filled, queries } from "../lib/prometheus.mjs";
@@ -288,6 +290,29 @@ describe(`alerts about duties with ${engine}`, { concurrency: 3, ...of_members }
         issuer.status = 503;
         await restart();
         await (await Prometheus.start(t, [node])).expect({ HoldfastIssuerUnreachable: node });
+    });
+
+    it("the backup's bucket refuses", { skip: is_hosted && "it has no backup" }, async (t) => {
+        const bucket = await BucketServer.start(t);
+        const env = bucket.environment;
+        const cluster = await Cluster.create(t, { nodes: 1, start: false });
+        const [node] = cluster.nodes;
+        set_backup(node, { to: "s3://bucket/node" });
+        await node.start({ env });
+        await backed_up(node, 0);
+        await node.stop();
+        const serve = bucket.serve.bind(bucket);
+        const refuse = (is_refused) => {
+            bucket.serve = (request, response) =>
+                is_refused(request) ? response.writeHead(403).end() : serve(request, response);
+        };
+        refuse(() => true);
+        await node.start({ env });
+        await (await watch(t, cluster)).expect({ HoldfastBackupBehind: node });
+        // Each check looks for the end of the tail, up to numbers that no upload has.
+        refuse(({ url }) => /\/tail\/\w+\/\d{5}/.test(url));
+        await until("a known lag", async () => (await node.status()).backup.lagMs >= 0);
+        await (await watch(t, cluster)).expect({ HoldfastBackupUpkeepFails: node });
     });
 
     it("Prometheus has no pass", async (t) => {
