@@ -104,7 +104,7 @@ async function measure_outage() {
 
 /** @param {number} transfers */
 async function measure_restore(transfers) {
-    const system = await start(`tail-${transfers}`, 1, (node) => set_backup(node, { to: "copies" }));
+    const system = await start(`tail-${transfers}`, 1, (one) => set_backup(one, { to: "copies" }));
     const node = system.cluster.node(1);
     await backed_up(node, 0);
     await pay(system, transfers);
