@@ -6,54 +6,14 @@ import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { it } from "node:test";
-import { fileURLToPath } from "node:url";
 import { identity_files, recipients } from "./lib/age_keys.mjs";
-import { holdfast, holdfast_ok, run } from "./lib/binary.mjs";
+import { holdfast, holdfast_ok } from "./lib/binary.mjs";
 import { BucketServer } from "./lib/bucket_server.mjs";
 import { Authority } from "./lib/certificates.mjs";
-import { signal_group, spawn_owned } from "./lib/children.mjs";
 import { Cluster } from "./lib/cluster.mjs";
 import { backed_up, paid_upto, restored_height, set_backup } from "./lib/continuous_backup.mjs";
 import { Load, load_alloc } from "./lib/load.mjs";
-import { free_port_block } from "./lib/ports.mjs";
-import { until } from "./lib/wait.mjs";
-
-const minio = fileURLToPath(new URL("../../build/conda/minio/bin/minio", import.meta.url));
-const skip = !fs.existsSync(minio) && "MinIO is missing: scripts/setup test needs micromamba";
-const [key, secret] = ["operator", "test+password"];
-
-/** With the bucket "locked", which has Object Lock, and keeps each object for a day. */
-async function start_minio(t, folder, authority) {
-    const certificates = path.join(folder, "certificates");
-    const issued = authority.issue("bucket", { alternative: "IP:127.0.0.1" });
-    fs.cpSync(issued.chain, path.join(certificates, "public.crt"));
-    fs.cpSync(issued.key, path.join(certificates, "private.key"));
-    const address = `127.0.0.1:${await free_port_block(1)}`;
-    const options = ["--address", address, "--certs-dir", certificates];
-    const alone = { MINIO_UPDATE: "off", MINIO_BROWSER: "off", HOME: folder };
-    const server = spawn_owned(minio, ["server", ...options, path.join(folder, "objects")], {
-        env: { ...process.env, ...alone, MINIO_ROOT_USER: key, MINIO_ROOT_PASSWORD: secret },
-        stdio: "ignore",
-    });
-    t.after(() => signal_group(server, "SIGKILL"));
-    const url = `https://${address}`;
-    const signed = ["--aws-sigv4", "aws:amz:us-east-1:s3", "--user", `${key}:${secret}`];
-    const put = async (target, ...more) => {
-        const trust = ["--cacert", authority.certificate, "--noproxy", "*"];
-        const hash = ["-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD"];
-        const words = ["-sSf", "-X", "PUT", ...trust, ...signed, ...hash, ...more, url + target];
-        const { code, error_out } = await run("curl", words);
-        assert.equal(code, 0, error_out);
-        return true;
-    };
-    const locked = ["-H", "x-amz-bucket-object-lock-enabled: true"];
-    await until("a bucket", () => put("/locked", ...locked), { within: 90_000, every: 200 });
-    const rule = "<DefaultRetention><Mode>GOVERNANCE</Mode><Days>1</Days></DefaultRetention>";
-    const settings = `<ObjectLockEnabled>Enabled</ObjectLockEnabled><Rule>${rule}</Rule>`;
-    const body = `<ObjectLockConfiguration>${settings}</ObjectLockConfiguration>`;
-    await put("/locked?object-lock=", "--data-binary", body);
-    return { AWS_ACCESS_KEY_ID: key, AWS_SECRET_ACCESS_KEY: secret, AWS_ENDPOINT_URL: url };
-}
+import { lacks_minio as skip, start_minio } from "./lib/minio.mjs";
 
 it("a bucket with a private CA and Object Lock takes backups", { skip }, async (t) => {
     const cluster = await Cluster.create(t, { nodes: 1 });

@@ -46,6 +46,12 @@ describe("the operator's documents", { skip: Machines.lacking ?? false }, () => 
             });
     };
 
+    let recover;
+    async function recover_and_start(id, options) {
+        const printed = await of(id).run(`${as(id, recover)} --yes ${options}`);
+        await follow(of(id), [printed.match(/holdfast node .*/)[0]]);
+    }
+
     before(async () => {
         machines = await Machines.create(5);
     });
@@ -209,47 +215,35 @@ describe("the operator's documents", { skip: Machines.lacking ?? false }, () => 
         await to_run(of(1), founders);
         assert.match(await follow(of(1), backups.take("archive status")), /archive/);
 
-        // All disks at once: each begins again with the same store.
-        await Promise.all([...founders, 5].map((id) => of(id).stop("SIGKILL")));
-        carry(of(1), "backups", of(3), of(4), of(5));
-        const refound = here(page.take("--refound"));
         // documents_tools.test.mjs has the encrypted ones.
         assert.deepEqual(backups.left.filter((block) => !block.includes("--identity")), []);
-        let before = null;
-        for (const id of [...founders, 5]) {
-            const approvals = path.join(of(id).folder, `node${id}/refound.json`);
-            if (before) cpSync(before, approvals);
+
+        // All disks at once. Only the first member has a backup.
+        const all = [...founders, 5];
+        await Promise.all(all.map((id) => of(id).stop("SIGKILL")));
+        for (const id of all)
             rmSync(path.join(of(id).folder, `node${id}/data`), { recursive: true });
-            await follow(of(id), refound.map((line) => line.replace("node1", `node${id}`)));
-            before = approvals;
-        }
-        for (const id of [...founders, 5])
-            await follow(of(id), [`holdfast node --config node${id}/config.toml`]);
+        [recover] = page.take("holdfast recover --config");
+        const from = (id) => (id === 1 ? "--from backups/nightly" : "--without-backup");
+        await Promise.all(all.map((id) => recover_and_start(id, from(id))));
         await to_run(of(1), founders);
         await until("new blocks", async () => (await heights(of(1), [1]))[0] > block);
-        await Promise.all([...founders, 5].map((id) => of(id).stop()));
+        await Promise.all(all.map((id) => of(id).stop()));
     });
 
     it("a ledger goes on without two of five", { timeout: 120_000 }, async () => {
-        const folder = (id) => path.join(of(id).folder, `node${id}/data/journal`);
-        cpSync(folder(2), path.join(of(1).folder, "node2-journal"), { recursive: true });
-        cpSync(folder(5), path.join(of(1).folder, "node5-journal"), { recursive: true });
-        const plan = page.take("recover plan").map((line) => `${line} --journal node5-journal`);
-        const said = await follow(of(1), plan);
-        const [approve, apply] = ["approve", "apply"].map(
-            (verb) => said.match(new RegExp(`holdfast recover ${verb} .*`))[0],
+        const others = [2, 5].map((id) => recover_and_start(id, "--without-backup"));
+        const options = "--without-backup --lost 3,4";
+        const first = of(1).start(`${as(1, recover)} --yes ${options}`);
+        const [approve] = await until(
+            "the command for another operator",
+            () => first.text.match(/holdfast recover approve .*/),
+            { within: 60_000 },
         );
-        const words = [];
-        for (const id of [2, 3, 4, 5]) {
-            carry(of(1), "recovery.json", of(id));
-            const key = `node${id}/keys/operator.key`;
-            const printed = await of(id).run(approve.replace("OPERATOR_KEY", key));
-            words.push(printed.match(/0x[0-9a-f]{130}/)[0]);
-        }
-        const approvals = words.map((word) => ` --approval ${word}`).join("");
-        await of(1).run(apply + approvals);
-        for (const id of [1, 2, 5])
-            await follow(of(id), [`holdfast node --config node${id}/config.toml`]);
+        const printed = await of(3).run(approve.replace("operator.key", "node3/keys/$&"));
+        await of(1).stop("SIGINT");
+        await recover_and_start(1, `${options} --approval ${printed.match(/0x[0-9a-f]{130}/)[0]}`);
+        await Promise.all(others);
         await to_run(of(1), [1, 2, 5]);
         await Promise.all([1, 2, 5].map((id) => of(id).stop()));
     });

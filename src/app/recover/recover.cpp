@@ -127,21 +127,25 @@ Status show_and_keep_dropped_blocks(const Config& config, const chain::Genesis& 
 
 void print_next_steps(const Config& config, const RecoverOptions& options,
                       const chain::Recovery& recovery) {
-    print_out("The plan is approved and applied: the ledger continues after block {}.\n",
-              recovery.height);
-    print_out("Start the node:\n  {}\n", start_command(options.config_file));
+    const std::string file = diagnosis::shell_quoted(options.config_file);
+    print_out(
+        "The plan is approved and applied: the ledger continues after block {}.\n"
+        "If the ledger has links, and certified blocks may be lost, first stop their relayers{}.\n"
+        "Start the node:\n  {}\n",
+        recovery.height,
+        config.links.ledgers.empty() ? "" : ". This node is one, until links.ledgers is empty",
+        start_command(options.config_file));
     if (!chain::is_restart(recovery) && !options.address.empty())
         print_out(
-            "Then put this member's new address into the ledger:\n  holdfast member move --id {} "
-            "--endpoint {} --key OPERATOR_KEY\n",
+            "Put this member's new address into the ledger:\n"
+            "  holdfast member move --id {} --endpoint {} --key OPERATOR_KEY\n",
             config.id, diagnosis::shell_quoted(options.address));
-    if (!config.links.ledgers.empty())
-        print_out("When the ledger runs, check its links:\n  holdfast link list --rpc {}\n",
-                  local_address(config, config.listen.api).text());
     print_out(
-        "If this member has a private ledger, repair that next:\n  holdfast private again NAME "
-        "--config {}\n",
-        diagnosis::shell_quoted(options.config_file));
+        "If the ledger has links, see whether they need a correction:\n"
+        "  holdfast link list --rpc {}\n"
+        "If this member has a private ledger, and its node stops, repair it:\n"
+        "  holdfast private again NAME --config {}\n",
+        local_address(config, config.listen.api).text(), file);
 }
 
 /// One exchange, and what follows from it. Returns whether the node can be started.

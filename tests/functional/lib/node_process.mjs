@@ -21,6 +21,8 @@ export class NodeProcess {
         this.rpc = new HttpRpc(this.rpc_port);
         this.operator_rpc = new HttpRpc(this.operator_port);
         this.program = null; // another one than the holdfast under test
+        this.under = []; // a command that runs it, for example as another user
+        this.env = {};
         this.has_detours = false; // read from its standard input: src/net/detours.h
         this.child = null;
         this.is_paused = false;
@@ -50,7 +52,7 @@ export class NodeProcess {
     }
 
     /** Starts the process, `under` something like strace if wanted; does not wait for it. */
-    spawn({ under = [], env = {} } = {}) {
+    spawn({ under = this.under, env = this.env } = {}) {
         if (this.child) throw new Error(`node ${this.id} is running`);
         const [command, ...args] = [
             ...under,
