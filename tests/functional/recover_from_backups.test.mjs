@@ -92,8 +92,9 @@ it("with before_signing, the loss leaves no debt to a linked ledger", { skip }, 
         for (; ; arrived++) await linked.ok(...transfer, "--value", "1ether", "--wait-ms", 20_000);
     })().catch(() => {});
     await until("payments at the shop", () => arrived >= 3, { within: 120_000 });
-    const certified = Math.max(...(await bank.all(async (node) => (await node.status()).certified)));
-    const block = (node) => node.rpc.call("eth_getBlockByNumber", [`0x${certified.toString(16)}`, false]);
+    const states = await bank.all((node) => node.status());
+    const certified = `0x${Math.max(...states.map((one) => one.certified)).toString(16)}`;
+    const block = (node) => node.rpc.call("eth_getBlockByNumber", [certified, false]);
     const { hash } = await until("the certified block", () => block(bank.nodes[0]));
     await lose_disks(bank.nodes);
     await paying;

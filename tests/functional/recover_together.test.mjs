@@ -20,7 +20,8 @@ import { create_observer, decide, follows } from "./observers/admit.mjs";
 const each = (nodes, action) => Promise.all(nodes.map(action));
 
 async function busy_ledger(t, { with_observer = false, ...options } = {}) {
-    const cluster = await Cluster.create(t, { nodes: 4, alloc: load_alloc(8), start: false, ...options });
+    const usual = { nodes: 4, alloc: load_alloc(8), start: false };
+    const cluster = await Cluster.create(t, { ...usual, ...options });
     cluster.also_watch(all_recipients);
     const members = [...cluster.nodes];
     const joining = with_observer && (await create_observer(cluster, 5));
@@ -105,9 +106,10 @@ it("the members have new addresses, and their operators' keys are offline", asyn
         const peer = other === node ? [] : ["--peer", address(other)];
         return new Recovering(t, node, ["--address", address(node), ...peer]);
     });
-    await each([0, 1, 3], (index) => runs[index].approve_by(members[index], offline(members[index])));
+    await each(runs.toSpliced(2, 1), (run) => run.approve_by(run.node, offline(run.node)));
     for (const text of await each(runs, (run) => run.finish()))
-        for (const node of members) assert.ok(text.includes(`member ${node.id} at ${address(node)}`));
+        for (const node of members)
+            assert.ok(text.includes(`member ${node.id} at ${address(node)}`));
     await nothing_is_lost(cluster, load);
 });
 
@@ -121,7 +123,8 @@ it("the command names who must act, and can be repeated after each step", async 
     await two.stop();
 
     first = new Recovering(t, one);
-    const undecided = [two, three, four].map((node) => new Recovering(t, node, [], { accepts: false }));
+    const hesitates = { accepts: false };
+    const undecided = [two, three, four].map((node) => new Recovering(t, node, [], hesitates));
     await first.printed(/Waiting for a quorum of members to accept the plan/);
     await each([first, ...undecided], (run) => run.kill());
     const { code, text } = await one.start_refused();
@@ -187,7 +190,7 @@ it("members without journals get a restart after they have given others up", asy
     await after.stop();
 });
 
-it("a store that is too old for the peers' blocks is kept, and replaced by a snapshot", async (t) => {
+it("a store that the peers' blocks do not reach is kept, and replaced", async (t) => {
     const configure = (node) => node.set_config("store", "blocks_kept", 16);
     const { cluster, members, load } = await busy_ledger(t, { configure });
     const old = members[2];
@@ -216,8 +219,10 @@ it("a store that is too old for the peers' blocks is kept, and replaced by a sna
     await load.stop();
     await each(members, voter_again);
     const nonces = new Map(load.acknowledged.map(({ sender, nonce }) => [sender, nonce + 1]));
-    for (const [sender, count] of nonces)
-        assert.equal(Number(await old.linearizable("eth_getTransactionCount", [sender, "latest"])), count);
+    for (const [sender, count] of nonces) {
+        const nonce = await old.linearizable("eth_getTransactionCount", [sender, "latest"]);
+        assert.equal(Number(nonce), count);
+    }
 });
 
 it("`recover approve` signs only the text of a recovery", async () => {

@@ -1,4 +1,4 @@
 pkg_check_modules(HOLDFAST_UTF8PROC REQUIRED IMPORTED_TARGET libutf8proc)
 holdfast_module(app_config DEPS base crypto age chain env journal ledger_state ledger node_shared
-                node_members node_recover console oidc api_service rpc_client net sockets storage pkcs11
-                LIBRARIES PkgConfig::HOLDFAST_UTF8PROC EXCEPTIONS COLD)
+                node_members node_recover console oidc api_service rpc_client net sockets storage
+                pkcs11 LIBRARIES PkgConfig::HOLDFAST_UTF8PROC EXCEPTIONS COLD)

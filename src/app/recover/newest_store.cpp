@@ -168,8 +168,9 @@ class StoreChoice {
 Status look_at_backups(StoreChoice& choice, const Config& config, const chain::Genesis& genesis,
                        const RecoverOptions& options) {
     const NodeKeys keys = TRY(read_keys(config, genesis));
+    auto identities = TRY(read_identities(options.identities));
     BackupChoice from{.place = config.backup_place(),
-                      .identities = TRY(read_identities(options.identities)),
+                      .identities = std::move(identities),
                       .own_key = crypto::NodeKey(keys.transport).public_key()};
     for (const std::string& place : options.backups) {
         from.place = place;

@@ -114,12 +114,13 @@ Result<node::ExchangeConfig> exchange_config(const Participant& it, const NodeKe
                                 node::reported_journals_max));
     for (const std::string& why : copies.not_comparable)
         print_out("This journal is not used: {}.\n", why);
+    auto own_journal = TRY(read_own_journal(config, ledger::reader_at_head(store)));
     return node::ExchangeConfig{
         .self = NodeId(config.id),
         .run = random_number(),
         .record = std::move(record),
         .voting_keys = usable_voting_keys(keys),
-        .own_journal = TRY(read_own_journal(config, ledger::reader_at_head(store))),
+        .own_journal = std::move(own_journal),
         .journals = std::move(journals),
         .has_unread_journal = !copies.not_comparable.empty(),
         .bootstrap = bootstrap_members(bootstrap_for(store, config.bootstrap)),

@@ -200,10 +200,9 @@ Status recover_member(const Config& config, const RecoverOptions& options) {
     const chain::Genesis genesis = chain::without_accounts(whole);
     TRY(check_options(config, genesis, options));
     TRY(read_keys(config, genesis));
-    Participant participant{.config = config,
-                            .genesis = genesis,
-                            .options = options,
-                            .operator_keys = TRY(read_operator_keys(config, options.keys))};
+    auto keys = TRY(read_operator_keys(config, options.keys));
+    Participant participant{
+        .config = config, .genesis = genesis, .options = options, .operator_keys = std::move(keys)};
     const fs::path data = config.path(config.data);
     TRY(check_links(data));
     TRY(make_folder(data));

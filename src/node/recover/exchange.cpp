@@ -1,5 +1,5 @@
 // The participant's peers, its report, and the end of the exchange. Each tick derives the progress
-// anew from the reports, so a lost or repeated message needs no care.
+// again from the reports, so a lost or repeated message needs no care.
 #include "node/recover/exchange.h"
 
 #include "base/overload.h"

@@ -50,7 +50,8 @@ Status RecoveryExchange::plan() {
         now() >= opened_at_ + first_contact_time &&
         !has(progress_.sources | std::views::transform(&SourceProgress::state),
              SourceState::sending);
-    if (is_collected && !TRY(adopt_stored_plan())) TRY(plan_from_copies());
+    const bool is_adopted = is_collected && TRY(adopt_stored_plan());
+    if (is_collected && !is_adopted) TRY(plan_from_copies());
     if (!progress_.plan) draft_.reset();
     return {};
 }

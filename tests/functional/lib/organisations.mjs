@@ -74,11 +74,9 @@ export class Recovering {
         if (this.child.exitCode === null) signal_group(this.child, "SIGKILL");
         return this.exit;
     }
-    /** Waits for its success, and starts the node as it advises. Returns all that it has printed. */
+    /** Waits for its success, and starts the node as it advises. Returns what it has printed. */
     async finish() {
-        const code = await within(recovery_ms, `the recovery of node ${this.node.id}`, this.exit).catch(
-            (error) => assert.fail(`${error.message}:\n${this.text}`),
-        );
+        const code = await within(recovery_ms, "the recovery", this.exit).catch(String);
         assert.equal(code, 0, this.text);
         assert.match(this.text, /Start the node:\n {2}holdfast node --config /);
         await this.node.start();
