@@ -213,6 +213,8 @@ void Node::on_message(NodeId from, const Buffer& bytes) {
                              describe(message.error()));
         return;
     }
+    // Only an operator can make a node take part in a recovery, by stopping it.
+    if (std::holds_alternative<RecoveryMessage>(*message)) return;
     // The node of a private ledger reads its earlier posts again.
     if (from == context_.config.self) {
         if (std::holds_alternative<Attestations>(*message)) dispatch(from, *message);
@@ -405,6 +407,10 @@ void Node::on_neighbours(std::vector<NodeId> reachable) {
     readiness_.on_neighbours(std::move(reachable));
     finality_->on_neighbours();
     short_proposals_.on_neighbours();
+}
+
+void Node::on_backed_up(const BackupReach& reach) {
+    if (!context_.stopped()) finality_->on_backed_up(reach);
 }
 
 Status Node::set_mining(bool on) {

@@ -11,7 +11,6 @@
 #include "app/backup/old_blocks.h"
 #include "app/client/responses.h"
 #include "app/config/data_folder.h"
-#include "app/node/restored.h"
 #include "base/time.h"
 #include "ledger/ledger.h"
 #include "ledger/state/past.h"
@@ -69,16 +68,20 @@ Status copy_records(const fs::path& store, BackupOrigin& origin,
     return copy->finish();
 }
 
-/// Rolls back the blocks above the newest final one: they have no certificate yet or, with proof of
-/// work, may be replaced. Then adds the blocks that had left the store for the archive.
+/// Executes later blocks, and rolls back those above the newest final one: they have no certificate
+/// yet or, with proof of work, may be replaced. Then adds the blocks that had left the store for
+/// the archive.
 Result<Manifest> settle(const fs::path& folder, BackupOrigin& origin, Config& config,
                         const std::function<void(uint64_t)>& progress) {
     const uint64_t copied = storage::store_bytes(folder, UINT64_MAX);
-    const auto store = TRY(storage::open_rocks_store(
-        folder, {.cache_bytes = spare_bytes, .write_buffer_bytes = spare_bytes / 2}));
-    auto ledger = TRY(ledger::Ledger::open(*store, origin.genesis));
-    const Height settled = ledger::LedgerView(store->snapshot()).settled();
-    TRY(ledger->roll_back(settled));
+    const storage::RocksOptions small{.cache_bytes = spare_bytes,
+                                      .write_buffer_bytes = spare_bytes / 2};
+    const auto store =
+        TRY(storage::open_rocks_store(folder, origin.add_blocks ? storage::RocksOptions{} : small));
+    if (origin.add_blocks) TRY(origin.add_blocks(*store, folder.parent_path() / "scratch"));
+    if (!origin.keeps_uncertified || origin.genesis.traits().may_roll_back)
+        TRY(roll_back_uncertified(*store, origin.genesis));
+    const auto ledger = TRY(ledger::Ledger::open(*store, origin.genesis));
     const uint64_t lacking = archived_ranges(*store).bytes_missing();
     TRY(check_free_space(folder, lacking, "more are"));
     origin.store_bytes = std::max(origin.store_bytes, copied + lacking);
@@ -186,6 +189,7 @@ Config without_passes(Config config) {
     };
     std::ranges::for_each(config.links.ledgers, remove_pass);
     std::ranges::for_each(config.shared.nodes, remove_pass);
+    config.backup = {};
     return config;
 }
 
@@ -195,6 +199,12 @@ Status each_piece(const BackupOrigin& origin, const std::function<Status(ByteVie
         if (!piece) return {};
         TRY(take(*piece));
     }
+}
+
+Status roll_back_uncertified(env::StateStore& store, const chain::Genesis& genesis) {
+    const auto ledger = TRY(ledger::Ledger::open(store, genesis));
+    TRY(ledger->roll_back(ledger::reader_at_head(store).settled()));
+    return {};
 }
 
 Status check_empty(const fs::path& given) {
@@ -280,6 +290,15 @@ void on_all_cores(size_t count, const std::function<void(size_t)>& job) {
     }
     work();
     for (std::future<void>& helper : helpers) helper.get();
+}
+
+Workers& all_cores() {
+    class AllCores final : public Workers {
+      public:
+        void for_each(size_t count, const Part& part) override { on_all_cores(count, part); }
+    };
+    static AllCores workers;
+    return workers;
 }
 
 }  // namespace holdfast::app

@@ -9,7 +9,9 @@
 #include <optional>
 
 #include "app/config/config.h"
+#include "base/workers.h"
 #include "chain/genesis/genesis.h"
+#include "env/state_store.h"
 
 namespace holdfast::app {
 
@@ -42,9 +44,18 @@ struct BackupOrigin {
     /// For blocks that are not in the pieces: the archive's range with this block, as
     /// archive::decode_range takes it. Errors: the reason why it is missing, for messages.
     std::function<Result<Bytes>(Height height)> old_blocks;
+    /// Lets `next` continue at this cursor of storage::read_records, if it lies further ahead.
+    /// Null: all pieces are read.
+    std::function<void(const Bytes& cursor)> skip_to = {};
+    /// Executes the blocks that follow the pieces, in the store that was made of them. It may use
+    /// the name `scratch` for a folder meanwhile. Null: there are none.
+    std::function<Status(env::StateStore& store, const std::filesystem::path& scratch)> add_blocks =
+        {};
+    bool keeps_uncertified = false;  ///< only a recovery may use blocks without a certificate
 };
 
-/// Without the passes to other ledgers, which any reader of the settings could use.
+/// Without the passes to other ledgers, which any reader of the settings could use. And without
+/// the section `backup`, so that no node that starts from a copy changes the original's backups.
 Config without_passes(Config config);
 
 /// Takes all pieces, up to the first error.
@@ -55,6 +66,10 @@ Status each_piece(const BackupOrigin& origin, const std::function<Status(ByteVie
 /// origin. Missing old blocks are no error: the origin's note names them.
 Result<Manifest> write_backup(const std::filesystem::path& folder, BackupOrigin& origin,
                               const std::function<void(uint64_t written)>& progress);
+
+/// Rolls back the blocks above the newest certified or final one. Errors: those of
+/// ledger::Ledger::open and roll_back.
+Status roll_back_uncertified(env::StateStore& store, const chain::Genesis& genesis);
 
 /// Whether a backup can be written there. Errors: errc::backup_not_empty.
 Status check_empty(const std::filesystem::path& folder);
@@ -71,5 +86,7 @@ std::string size_text(uint64_t bytes);
 /// Calls `job` for each number below `count`, the lowest first, and returns when all have ended.
 /// The caller's thread works too, so this also succeeds where no thread can be started.
 void on_all_cores(size_t count, const std::function<void(size_t)>& job);
+/// The same, for the execution of blocks.
+Workers& all_cores();
 
 }  // namespace holdfast::app

@@ -5,6 +5,8 @@
 #include <map>
 
 #include "app/backup/backup.h"
+#include "app/backup/stored_segment.h"
+#include "app/client/responses.h"
 
 namespace holdfast::app {
 
@@ -31,6 +33,24 @@ struct EncryptedBackup {
 };
 /// The parts of a backup that a later one may use again.
 Bytes sealed_text(const EncryptedBackup& backup);
+/// Where an increment can continue a backup.
+struct BackupEnd {
+    Height certified;
+    Hash32 history;  ///< identifies that block and the recoveries; if encrypted, as a label
+    bool operator==(const BackupEnd&) const = default;
+};
+/// The tail of a base, and the block after which it begins.
+struct TailStart {
+    std::string name;
+    uint64_t recoveries = 0;
+    Height height;
+    [[nodiscard]] LedgerReach reach() const { return {recoveries, height, height}; }
+};
+struct SavedTailStart : TailStart {
+    void read(Fields& json);
+};
+boost::json::object json_of(const TailStart& tail);
+
 struct VaultBackup {
     std::string name;      ///< when it was made, and the height
     std::string previous;  ///< the one before it; empty: it is the first
@@ -44,6 +64,10 @@ struct VaultBackup {
     /// Earlier blocks are missing; 0: none are; null: an earlier program did not check.
     std::optional<Height> first_block;
     std::optional<EncryptedBackup> encrypted;
+    /// An increment has only the blocks after the previous backup: see increment.h.
+    bool is_increment = false;
+    std::optional<BackupEnd> end;   ///< null: the next backup must be a full one
+    std::optional<TailStart> tail;  ///< only in a base of a continuous backup
     /// Encrypted, and read without an identity: genesis and settings are unknown, and the parts are
     /// in any order.
     bool is_locked = false;
