@@ -159,7 +159,8 @@ class Trial:
 
     def _seed_options(self, first: int, count: int) -> list[str]:
         own = self.mutant.options
-        usual = {} if "--combinations" in own else {"--faults": self.settings.faults}
+        is_scripted = "--combinations" in own or "--recoveries" in own
+        usual = {} if is_scripted else {"--faults": self.settings.faults}
         if usual and "--ledgers" not in own:  # else each has its own engine and size
             usual |= {"--engine": "raft", "--nodes": str(self.settings.nodes)}
         return [*(word for pair in usual.items() if pair[0] not in own for word in pair),

@@ -88,9 +88,13 @@ void add_modes(CLI::App& command, SimArguments& options) {
     CLI::Option* combinations = command.add_flag(
         "--combinations", options.combinations,
         "Simulate linked and private ledgers with features and disasters drawn together");
+    CLI::Option* recoveries =
+        command.add_flag("--recoveries", options.recoveries,
+                         "Simulate disasters, and operators who run `holdfast recover` after each");
     // The seed decides everything, so no option about a plan applies.
-    allow_only(command, *combinations,
-               {"--seed", "--seeds", "--jobs", "--keep-going", "--trace", "--quiet"});
+    for (CLI::Option* mode : {combinations, recoveries})
+        allow_only(command, *mode,
+                   {"--seed", "--seeds", "--jobs", "--keep-going", "--trace", "--quiet"});
 }
 
 }  // namespace

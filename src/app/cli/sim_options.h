@@ -26,7 +26,7 @@ struct SimArguments {
     sim::EngineBounds engine_bounds;
     sim::PaymentBounds payment_bounds;
     bool seed_given = false, engine_given = false, nodes_given = false, bundles_given = false;
-    bool states_max_given = false, is_exhaustive = false, no_disasters = false;
+    bool states_max_given = false, is_exhaustive = false, no_disasters = false, recoveries = false;
     bool combinations = false, drill = false, minimize = false, keep_going = false, quiet = false,
          trace = false;
 };

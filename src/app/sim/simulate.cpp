@@ -34,6 +34,7 @@
 #include "sim/plan/linked_plans.h"
 #include "sim/plan/private_plans.h"
 #include "sim/private/private_run.h"
+#include "sim/recover/recovery_run.h"
 #include "sim/report/record.h"
 #include "sim/report/report.h"
 #include "sim/run/disasters.h"
@@ -50,7 +51,16 @@ inline constexpr Errc cannot_save{"sim.cannot_save"};
 
 namespace {
 
-// Leaves out the rows that such a run does not count.
+/// Leaves out the rows that such a run does not count.
+std::vector<sim::TallyRow> rows_of_scripted_runs(const sim::Tally& tally) {
+    std::vector<sim::TallyRow> rows = sim::rows(tally, {});
+    const std::set<std::string> not_counted{"transfers in doubt", "reads answered",
+                                            "excused from progress"};
+    std::erase_if(rows, [&](const sim::TallyRow& row) {
+        return row.name.starts_with("marks") || not_counted.contains(row.name);
+    });
+    return rows;
+}
 
 std::string list_or_none(const std::vector<std::string>& names) {
     return names.empty() ? "none" : fmt::format("{}", fmt::join(names, ", "));
@@ -67,17 +77,17 @@ void print_combinations(const sim::Tally& tally) {
         counts += fmt::format("| {} | {} |\n", name, count ? count.mapped() : 0);
         if (!count) missed.emplace_back(name);
     }
-    std::vector<sim::TallyRow> rows = sim::rows(rest, {});
-    const std::set<std::string> not_counted{"transfers in doubt", "reads answered",
-                                            "excused from progress"};
-    std::erase_if(rows, [&](const sim::TallyRow& row) {
-        return row.name.starts_with("marks") || not_counted.contains(row.name);
-    });
+    std::vector<sim::TallyRow> rows = rows_of_scripted_runs(rest);
     rows.push_back({"pairs never reached", list_or_none(sim::missed_pairs(tally.coverage))});
     rows.push_back({"situations missed", list_or_none(missed)});
     fmt::print(
         "{}\nSeeds that reached each pair:\n\n{}\nProposals, observers, auditors and tokens:\n\n{}",
         sim::table(rows), sim::table_of_pairs(tally.coverage), counts);
+}
+
+/// holdfast sim --recoveries: the usual table. Its faults are the situations that were reached.
+void print_recoveries(const sim::Tally& tally) {
+    fmt::print("{}", sim::table(rows_of_scripted_runs(tally)));
 }
 
 // holdfast sim --drill: simulates the loss and recovery of a quorum (sim/run/drill.h), once for
@@ -327,6 +337,10 @@ sim::Runner runner_of(const SimArguments& arguments) {
         return [](const sim::Plan& plan, const sim::RunOptions&) {
             return sim::run_combination(plan.seed);
         };
+    if (arguments.recoveries)
+        return [](const sim::Plan& plan, const sim::RunOptions&) {
+            return sim::run_recoveries(plan.seed);
+        };
     if (arguments.ledgers == 1) return sim::run_with_private_ledgers;
     return [options = arguments.plan, ledgers = arguments.ledgers,
             no_disasters = arguments.no_disasters](const sim::Plan& plan,
@@ -380,7 +394,7 @@ class Simulation {
     /// `holdfast init` has another default engine.
     void announce_engine() const {
         if (scenario_ || options_.engine_given || options_.quiet || options_.ledgers > 1 ||
-            options_.combinations)
+            options_.combinations || options_.recoveries)
             return;
         fmt::print(stderr,
                    "holdfast: simulating the default engine, {}. New ledgers use bft by default: "
@@ -425,6 +439,7 @@ class Simulation {
     [[nodiscard]] std::string command(uint64_t seed) const {
         if (options_.combinations)
             return fmt::format("holdfast sim --combinations --seed {}", seed);
+        if (options_.recoveries) return fmt::format("holdfast sim --recoveries --seed {}", seed);
         if (!options_.scenario.empty()) {
             std::string text = "holdfast sim --scenario " + options_.scenario;
             if (seed != scenario_->seed) text += fmt::format(" --seed {}", seed);
@@ -516,6 +531,7 @@ class Simulation {
     void print_table() {
         if (options_.quiet) return;
         if (options_.combinations) return print_combinations(summary_.tally);
+        if (options_.recoveries) return print_recoveries(summary_.tally);
         fmt::print("{}", sim::table(sim::rows(summary_.tally, points_to_pass())));
     }
     /// All coverage points except those of other engines.
