@@ -16,6 +16,7 @@ GIVEN_UP = re.compile(
 FIXED = re.compile(
     r"Whoever shows this may read|somebody does not agree|nobody delegates by this policy"
     r"|nobody worked for that block|nobody can decide that by proof of work"
+    r"|who are gone for ever"
     r'|"(?:went on|for good|liars?|NoBody )"|--liars|liar-run')
 RETIRED = {word: instead
            for line in Path(__file__).with_name("retired_words.txt").read_text("utf-8").splitlines()
