@@ -17,11 +17,15 @@ constexpr Duration blocks_timeout = 2s, pause_after_failure = 3s;
 constexpr unsigned timeouts_max = 4;
 
 /// A certificate covers all blocks before it. A running node fetches the missing ones instead, but
-/// here all participants must come to the same newest certified block.
+/// here all participants must come to the same newest certified block. A change of members needs a
+/// certificate of its own, or no peer could check the later ones.
 void vouch_for_gaps(env::StateStore& store) {
     const ledger::LedgerView reader = ledger::reader_at_head(store);
-    for (Height height = reader.head(); height > reader.certified(); height = height.previous())
-        if (reader.certificate(height)) return ledger::vouch(store, height);
+    for (Height height = reader.certified().next(); height <= reader.head(); ++height)
+        if (reader.certificate(height))
+            ledger::vouch(store, height);
+        else if (reader.members_since(height) == height)
+            return;
 }
 
 }  // namespace
@@ -57,8 +61,11 @@ Result<std::unique_ptr<CertifiedFetch>> CertifiedFetch::open(NodeId self, const 
     // Before a recovery that it knows, a store may have certificates that the recovery has voided.
     if (!fetch->is_before_recovery()) vouch_for_gaps(outside.store);
     fetch->server_.emplace(*fetch->context_);
+    const auto needs_approval = [&it = *fetch] {
+        return it.is_notice_untrusted_ || it.hooks_.keeps_votes();
+    };
     fetch->missed_recovery_.emplace(*fetch->context_,
-                                    MissedRecovery::Hooks{.can_vote = fetch->hooks_.keeps_votes,
+                                    MissedRecovery::Hooks{.can_vote = needs_approval,
                                                           .never_could_vote = [] { return false; },
                                                           .stop = fetch->hooks_.stop});
     return fetch;
@@ -172,9 +179,16 @@ void CertifiedFetch::on_message(NodeId from, Message& message) {
     run_jobs();
 }
 
-void CertifiedFetch::on_recovery_notice(NodeId from, ByteView recoveries) {
+// A running node ignores an observer's notice. Here the observer may have the only copy of the
+// newest instance, so its notice counts if it continues this store's, with valid approvals.
+void CertifiedFetch::on_recovery_notice(NodeId from, ByteView recoveries, bool is_trusted) {
+    const auto all = chain::decode_recoveries(recoveries);
+    if (!all || (!is_trusted && !ledger::follows(*all, ledger::recoveries(outside_.store)))) return;
     context_->members = ledger_->members();
+    is_notice_untrusted_ = !is_trusted;
+    const auto observers = std::exchange(context_->outsiders.observers, {});
     missed_recovery_->on_announced(from, recoveries);
+    context_->outsiders.observers = observers;
 }
 
 // -------------------------------------------------------------------------------------- blocks

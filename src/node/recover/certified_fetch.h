@@ -40,7 +40,8 @@ class CertifiedFetch final : env::Lanes, Events {
     /// The peer claims to have blocks up to there. `is_certified`: and the proof of the last one.
     void on_claim(NodeId peer, Height upto, bool is_certified);
     void on_message(NodeId from, Message& message);
-    void on_recovery_notice(NodeId from, ByteView recoveries);
+    /// `is_trusted`: it is from a member or a standby, and not from an observer or a stranger.
+    void on_recovery_notice(NodeId from, ByteView recoveries, bool is_trusted);
     /// Only peers for which `may_use` holds are requested, the members first.
     void on_tick(const std::function<bool(NodeId)>& may_use);
 
@@ -101,6 +102,7 @@ class CertifiedFetch final : env::Lanes, Events {
     std::unique_ptr<ledger::Ledger> ledger_;
     std::optional<SyncServer> server_;
     std::optional<MissedRecovery> missed_recovery_;
+    bool is_notice_untrusted_ = false;  ///< the one that it examines
     std::map<NodeId, Source> sources_;
     std::optional<ResumePoint> resume_by_observer_;
 

@@ -111,7 +111,9 @@ void RecoveryExchange::on_recovery_notice(NodeId from, ByteView recoveries) {
     if (all && all->size() > known && (*all)[known].name() == plan_name() &&
         is_approved((*all)[known]))
         return follow_approved((*all)[known]);
-    fetch_->on_recovery_notice(from, recoveries);
+    const auto source = sources_.find(from);
+    fetch_->on_recovery_notice(from, recoveries,
+                               source != sources_.end() && !source->second.is_observer);
 }
 
 void RecoveryExchange::on_tick() {

@@ -31,11 +31,17 @@ struct MergedCopies {
     std::string gap;
 };
 
-/// `copies` are by ascending owner. `accepts_loss`: blocks that few members claim to have executed
-/// may replace other proposals in the journals. Errors: those of Ledger::open,
-/// ledger::errc::unknown_rules.
+/// What limits a dishonest member. Engines that have none ignore it.
+struct MergeLimits {
+    /// Blocks that few members claim to have executed may replace other proposals in the journals.
+    bool accepts_loss = false;
+    /// No honest member has voted for a later time, and the ledger's time could never return.
+    WallMillis time_max_ms = UINT64_MAX;
+};
+
+/// `copies` are by ascending owner. Errors: those of Ledger::open, ledger::errc::unknown_rules.
 Result<MergedCopies> merge_copies(const env::StateView& store, const chain::Genesis& genesis,
-                                  std::span<const SurvivingCopy> copies, bool accepts_loss);
+                                  std::span<const SurvivingCopy> copies, MergeLimits limits = {});
 
 /// The hashes of the transactions in these copies that neither `history` has, nor a proposal that
 /// it has executed. `history` comes from `merge_copies`, and `store` is the one below it.

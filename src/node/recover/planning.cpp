@@ -12,6 +12,9 @@
 namespace holdfast::node {
 namespace {
 
+/// A machine that was just set up may have a clock that is behind.
+constexpr WallMillis clock_error_max_ms = 600'000;
+
 bool has(const auto& all, const auto& one) {
     return std::ranges::find(all, one) != all.end();
 }
@@ -213,9 +216,11 @@ Result<bool> RecoveryExchange::merge_without_named_conflicts() {
             return copy.owner != config_.self && made.merged.conflicts.contains(copy.owner) &&
                    is_named(copy.owner);
         };
+        const MergeLimits limits{
+            .accepts_loss = config_.accepts_loss,
+            .time_max_ms = ports_.outside.clock.wall_millis() + clock_error_max_ms};
         for (bool is_settled = false; !is_settled;) {
-            made.merged = TRY(
-                merge_copies(ports_.outside.store, genesis_, made.copies, config_.accepts_loss));
+            made.merged = TRY(merge_copies(ports_.outside.store, genesis_, made.copies, limits));
             for (const auto& [id, why] : made.merged.conflicts)
                 if (is_named(id)) made.conflicts[id] = why;
             is_settled = std::erase_if(made.copies, is_left_out) == 0;
@@ -361,7 +366,7 @@ Status RecoveryExchange::draft_from(const SharedPlan& plan, const Hash32& key, B
     const chain::Recovery& recovery = plan.recovery;
     const env::StateView& store = ports_.outside.store;
     const SurvivingCopy mine = copy_of(config_.self, own_).value_or(SurvivingCopy{config_.self});
-    const MergedCopies own = TRY(merge_copies(store, genesis_, {&mine, 1}, false));
+    const MergedCopies own = TRY(merge_copies(store, genesis_, {&mine, 1}));
     if (const auto lacking =
             first_lacking(recovery, ledger::reader_at_head(*own.store), own.sure)) {
         draft_ = {.inputs = key,
@@ -373,7 +378,7 @@ Status RecoveryExchange::draft_from(const SharedPlan& plan, const Hash32& key, B
     }
     const SurvivingCopy theirs{
         .owner = {}, .executed = decode_blocks(encoded).value_or(std::vector<SyncBlock>{})};
-    const MergedCopies merged = TRY(merge_copies(store, genesis_, {&theirs, 1}, false));
+    const MergedCopies merged = TRY(merge_copies(store, genesis_, {&theirs, 1}));
     const ledger::LedgerView history = ledger::reader_at_head(*merged.store);
     if (merged.conflicts.empty() && history.head() == recovery.height &&
         !first_lacking(recovery, history, history.head()))

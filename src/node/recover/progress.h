@@ -50,7 +50,7 @@ struct PlanSummary {
 
 struct RecoveryProgress {
     RecoveryStage stage = RecoveryStage::collecting;
-    Height certified;                     ///< in this member's store
+    Height certified;  ///< in this member's store
     /// The last block of an earlier recovery, if the store has not reached it.
     std::optional<Height> awaited;
     std::vector<SourceProgress> sources;  ///< members and observers, and standbys that are in reach

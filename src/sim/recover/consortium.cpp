@@ -92,6 +92,7 @@ void Consortium::lose_machine(NodeId id) {
     one.command.reset();
     one.starts_at.reset();
     one.is_held = true;
+    one.files = {};
     gone_.insert(id);
     site_.machine(id).die(CrashCause::power_lost);
     lose_store(id);
@@ -253,7 +254,7 @@ bool Consortium::handle_source(Operator& one, const node::SourceProgress& source
         (one.stage == RecoveryStage::comparing && blocking_for > stop_node_after);
     if (id == loss_.forger && is_disputed) {
         script_.count("forger left out");
-        script_.after(script_.a_while({}, 20s), [this, id] { lose_machine(id); });
+        script_.after(script_.a_while({}, forger_leaves_within), [this, id] { lose_machine(id); });
         return leave_out();
     }
     if (source.state == SourceState::stored_other) return is_disputed && leave_out();

@@ -41,6 +41,9 @@ class Consortium {
     [[nodiscard]] RecoveryFiles& files(NodeId id) { return operator_of(id).files; }
     [[nodiscard]] bool is_gone(NodeId id) const { return gone_.contains(id); }
     [[nodiscard]] const std::set<NodeId>& away() const { return loss_.away; }
+    /// Its machine is gone soon afterwards.
+    [[nodiscard]] bool has_left_out_forger() const { return named_.contains(loss_.forger); }
+    static constexpr Duration forger_leaves_within = 20s;
     /// No operator that can be reached has anything left to do.
     [[nodiscard]] bool is_idle() const;
     /// What each command shows, for a violation.

@@ -94,7 +94,7 @@ class RecoveryRun {
     void damage(NodeId id, Damage kind);
     void strike_observer();
     NodeId forge(const Damages& damages, const chain::MemberSet& members);
-    void hinder(Consortium::Loss& loss);
+    void hinder(Consortium::Loss& loss, bool may_split);
     void strike(bool prepares_replay);
     void strike_for_replay();
     void note_loss();
@@ -250,8 +250,6 @@ void RecoveryRun::damage(NodeId id, Damage kind) {
     site_.machine(id).die(random().chance(1, 4) ? CrashCause::killed : CrashCause::power_lost);
     if (kind == Damage::journal || kind == Damage::disk) consortium_.lose_journal(id);
     if (kind == Damage::store || kind == Damage::disk) consortium_.lose_store(id);
-    if (takes_backups_ && !site_.has_gone_back() && random().chance(1, 4))
-        consortium_.files(id).copies.clear();
 }
 
 void RecoveryRun::strike_observer() {
@@ -295,7 +293,7 @@ NodeId RecoveryRun::forge(const Damages& damages, const chain::MemberSet& member
     return forger;
 }
 
-void RecoveryRun::hinder(Consortium::Loss& loss) {
+void RecoveryRun::hinder(Consortium::Loss& loss, bool may_split) {
     commands_.faults = {};
     if (random().chance(1, 2))
         commands_.faults = {.lost_percent = random().below(12),
@@ -305,7 +303,7 @@ void RecoveryRun::hinder(Consortium::Loss& loss) {
     for (const NodeId id : loss.away)
         script_.after(script_.a_while(3s, 50s),
                       [this, id] { consortium_.bring_back(id, random().chance(1, 2)); });
-    if (site_.has_gone_back() || random().chance(2, 3)) return;
+    if (!may_split || random().chance(2, 3)) return;
     const Fault split{.kind = FaultKind::split,
                       .node = {},
                       .peer = {},
@@ -346,8 +344,10 @@ void RecoveryRun::strike(bool prepares_replay) {
     Consortium::Loss loss{.members = member_set(), .away = {}, .forger = {}, .distracted = {}};
     std::string story = fmt::format("loss at block {}:", site_.newest().head());
     constexpr std::array names{"runs", "crash", "store", "journal", "disk", "machine", "away"};
+    const bool is_first = !site_.has_gone_back();
     std::vector<NodeId> first;
     for (const auto& [id, kind] : damages) {
+        if (is_first && random().chance(1, 4)) consortium_.files(id).copies.clear();
         damage(id, kind);
         story += fmt::format(" {} {} at {},", id, names.at(std::to_underlying(kind)), head_of(id));
         if (kind == Damage::away) loss.away.insert(id);
@@ -362,7 +362,7 @@ void RecoveryRun::strike(bool prepares_replay) {
         loss.distracted = script_.any_of(first);
     } else {
         loss.forger = forge(damages, loss.members);
-        hinder(loss);
+        hinder(loss, is_first);
     }
     consortium_.begin(std::move(loss), first);
 }
@@ -422,6 +422,13 @@ void RecoveryRun::fail(std::string_view what) {
 void RecoveryRun::recover() {
     const auto is_over = [this] { return consortium_.is_idle() && consortium_.away().empty(); };
     if (!script_.wait(recovery_timeout, is_over)) return fail("the commands do not end");
+    // The others may have resumed with the forger's journal, and then have lost the forger.
+    if (consortium_.has_left_out_forger()) {
+        script_.wait(Consortium::forger_leaves_within);
+        if (!works_within(20s))
+            for (const NodeId id : present()) consortium_.call(id);
+        if (!script_.wait(recovery_timeout, is_over)) return fail("the commands do not end");
+    }
     if (!works_within(healing_timeout)) return fail("the ledger does not work again");
     rules_.compare_stores(present());
 }
