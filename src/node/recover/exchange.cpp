@@ -96,7 +96,11 @@ void RecoveryExchange::on_report(NodeId from, Source& source, Report report) {
     if (source.report && source.report->run == report.run && source.report->serial >= report.serial)
         return;
     if (!report_of(from)) report_again_at_ = now();
-    if (source.report && source.report->run != report.run) source.is_obstructing = false;
+    if (source.report && source.report->run != report.run && source.is_obstructing &&
+        std::exchange(source.has_another_chance, false)) {
+        source.is_obstructing = false;
+        source.differs_since.reset();
+    }
     fetch_->on_claim(from, report.certified, true);
     source.report = std::move(report);
     source.reported_at = now();

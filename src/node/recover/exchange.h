@@ -90,6 +90,8 @@ class RecoveryExchange {
         /// Since when it has announced another plan than this member, or none.
         std::optional<Instant> differs_since = {};
         bool is_obstructing = false;  ///< for too long, and this operator has named it
+        /// It may repeat its command once, for example after it has abandoned its plan.
+        bool has_another_chance = true;
     };
     /// What a plan has besides its blocks.
     struct Terms {
@@ -140,6 +142,7 @@ class RecoveryExchange {
     // planning.cpp: from the reports to a draft.
     Status plan();
     Status plan_from_copies();
+    void readmit_obstructing();
     [[nodiscard]] std::string find_gap() const;
     [[nodiscard]] bool runs_without_plan() const;
     [[nodiscard]] bool resumes_without_plan() const;
@@ -155,6 +158,8 @@ class RecoveryExchange {
     [[nodiscard]] std::optional<Terms> find_terms() const;
     Status draft_from(const Terms& terms);
     PlanSummary summary_of(const chain::Recovery& recovery, const env::StateView& history);
+    /// Whether several members, among them an honest one, have announced this plan.
+    [[nodiscard]] bool is_shared(const std::optional<Hash32>& name) const;
     void compare_plans();
     [[nodiscard]] bool is_trusted(const SharedPlan& plan) const;
     Status draft_from(const SharedPlan& plan, const Hash32& key, ByteView blocks);

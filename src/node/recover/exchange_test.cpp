@@ -60,6 +60,7 @@ class Exchange : public SurvivorsTest {
                 if (one.exchange) one.exchange->on_tick();
             for (; !wire_.items.empty(); wire_.items.pop_front()) {
                 const Wire::Item item = wire_.items.front();
+                if (deaf_to_fourth_ && item.from == NodeId(4)) continue;
                 const auto to = all_.find(item.to.value);
                 if (to != all_.end() && to->second.exchange)
                     to->second.exchange->on_message(item.from, item.bytes);
@@ -109,6 +110,7 @@ class Exchange : public SurvivorsTest {
     Wire wire_;
     std::map<uint64_t, Participant> all_;
     uint64_t draws_ = 0;
+    bool deaf_to_fourth_ = false;
 };
 
 TEST_F(Exchange, RestartsFromTheNewestBlockInAnyStoreOrJournal) {
@@ -182,6 +184,35 @@ TEST_F(Exchange, TakesNoPlanThatOnlyADishonestMemberMayHaveStored) {
     start({2, 3, 4});
     EXPECT_EQ(source(2, 1).state, SourceState::stored_other);
     EXPECT_EQ(plan(2).height, Height(2));
+}
+
+// The operators have named the member while it was stuck with a plan of its own.
+TEST_F(Exchange, GivesAMemberThatHasAbandonedItsPlanTimeToAgree) {
+    start_three();
+    confirm({1});
+    install(4, store_with("a", 1));
+    for (const uint64_t id : {2U, 3U, 4U}) all_.at(id).config.without = {NodeId(1)};
+    start({2, 3, 4});
+    pass(RecoveryExchange::disagreement_time + 2s);
+    ASSERT_EQ(source(2, 1).state, SourceState::left_out);
+    install(1, store_with("ab", 1));
+    start({1});
+    EXPECT_EQ(source(2, 1).state, SourceState::agrees);
+    EXPECT_EQ(plan(2).height, Height(2));
+}
+
+// Its operator has named the others while it could not reach them.
+TEST_F(Exchange, DoesNotLeaveOutMembersThatAgreeWithEachOther) {
+    for (const uint64_t id : {1U, 2U, 3U, 4U}) install(id, store_with("a", 1));
+    all_.at(4).config.without = {NodeId(1), NodeId(2), NodeId(3)};
+    all_.at(1).config.without = {NodeId(4)};
+    deaf_to_fourth_ = true;
+    start({1, 2, 3, 4});
+    pass(2 * RecoveryExchange::disagreement_time);
+    deaf_to_fourth_ = false;
+    pass(5s);
+    EXPECT_EQ(stage(4), RecoveryStage::confirming);
+    EXPECT_EQ(plan(4).name(), plan(1).name());
 }
 
 TEST_F(Exchange, LetsAMemberOnlyRejoinWhenAPlanIsReplayedAfterASecondLoss) {

@@ -15,6 +15,9 @@ namespace {
 /// A machine that was just set up may have a clock that is behind.
 constexpr WallMillis clock_error_max_ms = 600'000;
 
+/// Long enough for the others to leave out the same member, although their times differ.
+constexpr Duration readmission_time = 5 * RecoveryExchange::disagreement_time;
+
 bool has(const auto& all, const auto& one) {
     return std::ranges::find(all, one) != all.end();
 }
@@ -55,7 +58,18 @@ Status RecoveryExchange::plan() {
              SourceState::sending);
     if (is_collected && !TRY(adopt_stored_plan())) TRY(plan_from_copies());
     if (!progress_.plan) draft_.reset();
+    if (progress_.stage != RecoveryStage::confirming) readmit_obstructing();
     return {};
+}
+
+// Honest members can leave each other out for a passing disagreement. If that has not led to a
+// common plan, they compare again.
+void RecoveryExchange::readmit_obstructing() {
+    for (auto& [id, source] : sources_)
+        if (source.is_obstructing && now() > *source.differs_since + readmission_time) {
+            source.is_obstructing = false;
+            source.differs_since.reset();
+        }
 }
 
 Status RecoveryExchange::plan_from_copies() {
@@ -318,6 +332,19 @@ PlanSummary RecoveryExchange::summary_of(const chain::Recovery& recovery,
             .dropped = dropped_transactions(history, ports_.outside.store, genesis_, known)};
 }
 
+bool RecoveryExchange::is_shared(const std::optional<Hash32>& name) const {
+    const chain::MemberSet members = members_after(own_.certified, reader());
+    uint64_t count = 0, weight = 0;
+    for (const chain::Member& member : members.members)
+        if (const Report* report = report_of(member.id); name && report && report->plan == name) {
+            ++count;
+            weight += member.weight;
+        }
+    return count > 1 && consensus::includes_honest_voter(weight, members.total_weight());
+}
+
+// An operator may have named members long ago, while they were silent. If those agree with each
+// other, it is this member that lacks something.
 void RecoveryExchange::compare_plans() {
     const Hash32 name = draft_->plan.recovery.name();
     bool do_all_agree = true;
@@ -331,7 +358,7 @@ void RecoveryExchange::compare_plans() {
         } else if (source.is_member) {
             do_all_agree = false;
             if (report->stored) one.state = SourceState::stored_other;
-            source.differs_since = source.differs_since.value_or(now());
+            if (!source.differs_since || is_shared(report->plan)) source.differs_since = now();
             source.is_obstructing =
                 now() > *source.differs_since + disagreement_time && has(config_.without, one.id);
         }
