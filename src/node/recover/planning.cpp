@@ -12,6 +12,12 @@
 namespace holdfast::node {
 namespace {
 
+/// A machine that was just set up may have a clock that is behind.
+constexpr WallMillis clock_error_max_ms = 600'000;
+
+/// Long enough for the others to leave out the same member, although their times differ.
+constexpr Duration readmission_time = 5 * RecoveryExchange::disagreement_time;
+
 bool has(const auto& all, const auto& one) {
     return std::ranges::find(all, one) != all.end();
 }
@@ -53,7 +59,18 @@ Status RecoveryExchange::plan() {
     const bool is_adopted = is_collected && TRY(adopt_stored_plan());
     if (is_collected && !is_adopted) TRY(plan_from_copies());
     if (!progress_.plan) draft_.reset();
+    if (progress_.stage != RecoveryStage::confirming) readmit_obstructing();
     return {};
+}
+
+// Honest members can leave each other out for a passing disagreement. If that has not led to a
+// common plan, they compare again.
+void RecoveryExchange::readmit_obstructing() {
+    for (auto& [id, source] : sources_)
+        if (source.is_obstructing && now() > *source.differs_since + readmission_time) {
+            source.is_obstructing = false;
+            source.differs_since.reset();
+        }
 }
 
 Status RecoveryExchange::plan_from_copies() {
@@ -214,9 +231,11 @@ Result<bool> RecoveryExchange::merge_without_named_conflicts() {
             return copy.owner != config_.self && made.merged.conflicts.contains(copy.owner) &&
                    is_named(copy.owner);
         };
+        const MergeLimits limits{
+            .accepts_loss = config_.accepts_loss,
+            .time_max_ms = ports_.outside.clock.wall_millis() + clock_error_max_ms};
         for (bool is_settled = false; !is_settled;) {
-            made.merged = TRY(
-                merge_copies(ports_.outside.store, genesis_, made.copies, config_.accepts_loss));
+            made.merged = TRY(merge_copies(ports_.outside.store, genesis_, made.copies, limits));
             for (const auto& [id, why] : made.merged.conflicts)
                 if (is_named(id)) made.conflicts[id] = why;
             is_settled = std::erase_if(made.copies, is_left_out) == 0;
@@ -314,6 +333,19 @@ PlanSummary RecoveryExchange::summary_of(const chain::Recovery& recovery,
             .dropped = dropped_transactions(history, ports_.outside.store, genesis_, known)};
 }
 
+bool RecoveryExchange::is_shared(const std::optional<Hash32>& name) const {
+    const chain::MemberSet members = members_after(own_.certified, reader());
+    uint64_t count = 0, weight = 0;
+    for (const chain::Member& member : members.members)
+        if (const Report* report = report_of(member.id); name && report && report->plan == name) {
+            ++count;
+            weight += member.weight;
+        }
+    return count > 1 && consensus::includes_honest_voter(weight, members.total_weight());
+}
+
+// An operator may have named members long ago, while they were silent. If those agree with each
+// other, it is this member that lacks something.
 void RecoveryExchange::compare_plans() {
     const Hash32 name = draft_->plan.recovery.name();
     bool do_all_agree = true;
@@ -327,7 +359,7 @@ void RecoveryExchange::compare_plans() {
         } else if (source.is_member) {
             do_all_agree = false;
             if (report->stored) one.state = SourceState::stored_other;
-            source.differs_since = source.differs_since.value_or(now());
+            if (!source.differs_since || is_shared(report->plan)) source.differs_since = now();
             source.is_obstructing =
                 now() > *source.differs_since + disagreement_time && has(config_.without, one.id);
         }
@@ -362,7 +394,7 @@ Status RecoveryExchange::draft_from(const SharedPlan& plan, const Hash32& key, B
     const chain::Recovery& recovery = plan.recovery;
     const env::StateView& store = ports_.outside.store;
     const SurvivingCopy mine = copy_of(config_.self, own_).value_or(SurvivingCopy{config_.self});
-    const MergedCopies own = TRY(merge_copies(store, genesis_, {&mine, 1}, false));
+    const MergedCopies own = TRY(merge_copies(store, genesis_, {&mine, 1}));
     if (const auto lacking =
             first_lacking(recovery, ledger::reader_at_head(*own.store), own.sure)) {
         draft_ = {.inputs = key,
@@ -374,7 +406,7 @@ Status RecoveryExchange::draft_from(const SharedPlan& plan, const Hash32& key, B
     }
     const SurvivingCopy theirs{
         .owner = {}, .executed = decode_blocks(encoded).value_or(std::vector<SyncBlock>{})};
-    const MergedCopies merged = TRY(merge_copies(store, genesis_, {&theirs, 1}, false));
+    const MergedCopies merged = TRY(merge_copies(store, genesis_, {&theirs, 1}));
     const ledger::LedgerView history = ledger::reader_at_head(*merged.store);
     if (merged.conflicts.empty() && history.head() == recovery.height &&
         !first_lacking(recovery, history, history.head()))
