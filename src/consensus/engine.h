@@ -285,6 +285,7 @@ struct EngineStatus {
     Height last;                   ///< highest position known, final or not
     uint64_t members_epoch = 0;    ///< of the set in which it counts quorums now
     std::string note;              ///< one line on anything unusual, with the repair; else empty
+    bool must_rejoin = false;      ///< the repair of that note is `init --rejoin --discard`
 };
 
 /// Plain data for checkers: name -> number, in a fixed order.

@@ -37,7 +37,7 @@ inline constexpr uint64_t nonces_together = 256;
 /// The nonce with these lower seven bytes that seals the header.
 std::optional<uint64_t> find_nonce_above(Bytes& header, const Target& target, uint64_t low);
 
-/// The note in the status of a node that cannot follow the heaviest chain. The lab looks for it.
+/// The note in the status of a node that cannot follow the heaviest chain.
 inline constexpr std::string_view outweighed_note =
     "more work is done below what is final here: ask others, or `holdfast init --rejoin --discard`";
 

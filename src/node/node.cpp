@@ -393,6 +393,7 @@ Status Node::transfer_leadership(NodeId to) {
 void Node::stop(const Error& reason) {
     if (context_.stopped()) return;
     context_.problem = describe(reason);
+    context_.stop_error = reason.code;
     context_.log().error("node", "stopped: {}", context_.problem);
     host_.stop();
     reads_.fail_all(stopped_error());
@@ -463,10 +464,13 @@ NodeStatus Node::status() const {
     status.self = context_.config.self;
     status.engine = chain::to_string(context_.genesis.engine);
     status.problem = context_.problem.empty() ? proposer_.holding() : context_.problem;
+    status.stop_error = context_.stop_error.name;
     status.state = state();
     status.agreement = host_.status();
-    if (const std::string problem = context_.signing->problem(); !problem.empty())
+    if (const std::string problem = context_.signing->problem(); !problem.empty()) {
         status.agreement.note = problem;
+        status.agreement.must_rejoin = false;
+    }
     status.head = context_.head.number;
     status.head_hash = context_.head_hash;
     status.head_time_ms = chain::block_time_ms(context_.head);

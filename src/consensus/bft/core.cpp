@@ -8,16 +8,20 @@
 
 namespace holdfast::bft {
 
+constexpr std::string_view journal_lost_note =
+    "the journal was lost: asking the others how far this node may have voted";
+
 Core::Core(const Config& config, const consensus::Base& base, RestoredState restored,
-           std::string note, Instant now)
+           bool has_lost_promises, Instant now)
     : config_(config),
       keys_(config),
       random_(config.seed ^ (config.self.value << 32)),
       now_(now),
-      note_(std::move(note)),
+      note_(restored.forgetful ? journal_lost_note : ""),
+      has_lost_promises_(has_lost_promises),
       incarnation_(config.incarnation),
       forgetful_(restored.forgetful),
-      silenced_(!note_.empty() && !restored.forgetful),
+      silenced_(has_lost_promises),
       safety_(std::move(restored.gate)),
       ledger_(base.applied),
       delivered_(base.applied),
@@ -295,8 +299,9 @@ consensus::EngineStatus Core::status() const {
         if (known.candidate.proposal.place.epoch == epoch_.number)
             status.last = std::max(status.last, known.candidate.proposal.height);
     status.members_epoch = epoch_.number;
-    status.note = note_;
-    if (!note_.empty() || !is_voter || is_closed()) return status;
+    status.must_rejoin = has_lost_promises_ && note_.empty();
+    status.note = status.must_rejoin ? consensus::promises_lost_note : note_;
+    if (!status.note.empty() || !is_voter || is_closed()) return status;
     if (ledger_place_.is_lost)
         status.note = "a peer sent the newest block with a forged mark: asking the others for it";
     for (View view = safety_.closed().view; view >= current_ && status.note.empty(); --view)
@@ -355,14 +360,14 @@ std::unique_ptr<consensus::Engine> restore(const Config& config, const consensus
                                            const std::vector<consensus::JournalRecord>& records,
                                            JournalHealth health, Instant now,
                                            consensus::Effects& out) {
-    std::string note;
+    bool has_lost_promises = false;
     RestoredState restored;
     for (const auto& record : records) restored.last = std::max(restored.last, record.token);
     if (health == JournalHealth::damaged) {
         // The journal has set it aside and begun another, which must remember that.
         restored.forgetful = true;
     } else if (auto read = restore_state(records); !read) {
-        note = consensus::promises_lost_note;
+        has_lost_promises = true;
     } else {
         restored = std::move(*read);
         // Records of another incarnation are not ours.
@@ -370,15 +375,13 @@ std::unique_ptr<consensus::Engine> restore(const Config& config, const consensus
             const consensus::Token last = restored.last;
             restored = {};
             restored.last = last;
-            note = consensus::promises_lost_note;
+            has_lost_promises = true;
         }
     }
     // A lost journal counts as lost until the others have answered.
-    if (note.empty() && health == JournalHealth::lost && !restored.incarnation)
+    if (!has_lost_promises && health == JournalHealth::lost && !restored.incarnation)
         restored.forgetful = true;
-    if (note.empty() && restored.forgetful)
-        note = "the journal was lost: asking the others how far this node may have voted";
-    auto core = std::make_unique<Core>(config, base, std::move(restored), std::move(note), now);
+    auto core = std::make_unique<Core>(config, base, std::move(restored), has_lost_promises, now);
     core->begin(out);
     return core;
 }

@@ -17,7 +17,7 @@ namespace holdfast::bft {
 class Core final : public consensus::Engine {
   public:
     Core(const Config& config, const consensus::Base& base, RestoredState restored,
-         std::string note, Instant now);
+         bool has_lost_promises, Instant now);
     /// Delivers again what the journal knows to be final, and reports that the node has restarted.
     void begin(consensus::Effects& out);
     void step(Instant now, consensus::Input input, consensus::Effects& out) override;
@@ -147,9 +147,10 @@ class Core final : public consensus::Engine {
     Random random_;
     Instant now_, entered_at_, leader_last_seen_;
     std::string note_;
+    bool has_lost_promises_;  ///< it cannot use the records of its journal, so it must rejoin
     uint64_t incarnation_ = 0, announcements_ = 0;  ///< announcements since the last progress
     bool forgetful_ = false;  ///< lost its journal, and lacks answers from the others
-    bool silenced_ = false;   ///< signs nothing in this run; `note_` has the reason
+    bool silenced_ = false;   ///< signs nothing in this run; the status has the reason
     SafetyRules safety_;
     Epoch epoch_;
     std::map<View, Slot> slots_;          ///< above what is delivered

@@ -35,8 +35,6 @@ void ThisNode::resume(const SenderId& before) {
 }
 
 void ThisNode::start(uint64_t seed, Duration timeout, Instant at) {
-    // Without an incarnation, the others can never list a new journal as a new voter.
-    if (identity.rejoined && identity.incarnation == 0) note = promises_lost_note;
     set_usual_timeout(timeout);
     now = at;
     // Another seed after each restart: nodes with equal timeouts would collide again and again.
@@ -117,7 +115,10 @@ EngineStatus ThisNode::status(bool has_seat, bool is_seat_in_force) const {
     if (role == Role::follower && !is_seat_in_force) status.role = "learner";
     if (!leads() && !has_seat) status.role = identity.rejoined ? "abstaining" : "learner";
     if (leader != NodeId{}) status.leader = leader;
-    if (status.role == "abstaining") status.note = note;
+    if (status.role != "abstaining") return status;
+    // Without an incarnation, the others can never list a new journal as a new voter.
+    status.must_rejoin = identity.incarnation == 0 && note.empty();
+    status.note = status.must_rejoin ? promises_lost_note : note;
     return status;
 }
 

@@ -197,15 +197,15 @@ consensus::EngineStatus Core::status() const {
     };
     const Block* heaviest = tree_.heaviest(delivered_->work, may_be, &Block::header_order);
     status.last = heaviest == nullptr ? delivered_->height() : heaviest->height();
-    status.note = note();
+    const auto is_parted = [](const Block& one) { return one.parted; };
+    status.must_rejoin =
+        tree_.heaviest(delivered_->work, is_parted, &Block::header_order) != nullptr;
+    status.note = status.must_rejoin ? std::string(consensus::outweighed_note) : note();
     return status;
 }
 
 // The worst problem comes first.
 std::string Core::note() const {
-    const auto is_parted = [](const Block& one) { return one.parted; };
-    if (tree_.heaviest(delivered_->work, is_parted, &Block::header_order) != nullptr)
-        return std::string(consensus::outweighed_note);
     if (!miner_note_.empty()) return miner_note_;
     const std::chrono::milliseconds timeout(config_.rules.final_depth * config_.rules.interval_ms);
     if (old_since_ && now_ >= *old_since_ + timeout)

@@ -150,9 +150,10 @@ void WorkFinality::describe(NodeStatus& status) const {
     status.certified = {};
     status.is_member = true;
     status.queues.emplace_back("uncertified", 0);
-    if (!left_behind().empty()) status.agreement.note = left_behind();
-    if (work_sync_.finding() == WorkSync::Finding::outweighed)
-        status.agreement.note = consensus::outweighed_note;
+    const bool is_outweighed = work_sync_.finding() == WorkSync::Finding::outweighed;
+    if (!is_outweighed && left_behind().empty()) return;
+    status.agreement.note = is_outweighed ? consensus::outweighed_note : left_behind();
+    status.agreement.must_rejoin = is_outweighed;
 }
 
 std::string_view WorkFinality::left_behind() const {

@@ -6,7 +6,6 @@
 
 #include "base/time.h"
 #include "chain/members/epochs.h"
-#include "consensus/proof_of_work.h"
 #include "ledger/queries/followers.h"
 #include "ledger/recovery/recoveries.h"
 #include "node/members/observing.h"
@@ -29,13 +28,6 @@ constexpr Duration work_least = 30s;
 
 constexpr std::string_view height_unknown =
     "starting: no peer has reported the ledger's height yet";
-
-/// Engines have one note for each case that a command repairs.
-ProblemKind kind_of_note(std::string_view note) {
-    const bool must_rejoin =
-        note == consensus::promises_lost_note || note == consensus::outweighed_note;
-    return must_rejoin ? ProblemKind::must_rejoin : ProblemKind::noted;
-}
 
 }  // namespace
 
@@ -499,9 +491,10 @@ void Readiness::describe(NodeStatus& status) const {
     if (!status.is_ready)
         status.problems.push_back({.kind = verdict.kind(), .details = verdict.why});
     if (!status.problem.empty()) status.problems.push_back({.details = status.problem});
+    const auto kind = status.agreement.must_rejoin ? ProblemKind::must_rejoin : ProblemKind::noted;
     if (const std::string& note = status.agreement.note;
         !note.empty() && (is_alone || note != verdict.why))
-        status.problems.push_back({.kind = kind_of_note(note), .details = note});
+        status.problems.push_back({.kind = kind, .details = note});
     if (status.is_ready) return;
     status.has_quorum = verdict.has_quorum();
     if (verdict.reason == NotReadyReason::catching_up) {

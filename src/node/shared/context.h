@@ -89,6 +89,7 @@ struct Context {
     /// How far the journal is synced now; of no incarnation if it holds no promises.
     std::function<journal::SyncPoint()> journal_ending = [] { return journal::SyncPoint{}; };
     std::string problem = {};  ///< why the node stopped; empty while it runs
+    Errc stop_error = {};      ///< the name of that error
 
     // Written by all parts, as they work.
     mutable std::map<NodeId, Instant> last_sent_at = {};  ///< the last message to each peer

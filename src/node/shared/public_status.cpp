@@ -15,9 +15,8 @@ Availability availability_of(const NodeStatus& status) {
     return status.has_quorum ? Availability::not_ready : Availability::no_quorum;
 }
 
-std::string public_reason(Availability availability, const std::string& problem) {
-    // The problem of a stopped node is an error: its name, a colon, and the details.
-    if (availability == Availability::stopped) return problem.substr(0, problem.find(':'));
+std::string public_reason(Availability availability, const std::string& stop_error) {
+    if (availability == Availability::stopped) return stop_error;
     constexpr auto reasons = std::to_array<std::string_view>(
         {"", "starting", "catching up", "no quorum", "node.overloaded", "", "not ready"});
     static_assert(reasons.size() == static_cast<size_t>(Availability::not_ready) + 1);
@@ -29,7 +28,7 @@ std::string public_reason(Availability availability, const std::string& problem)
 PublicStatus public_part_of(const NodeStatus& status) {
     const Availability availability = availability_of(status);
     PublicStatus part{.availability = availability,
-                      .reason = public_reason(availability, status.problem),
+                      .reason = public_reason(availability, status.stop_error),
                       .sheds = status.sheds,
                       .facts = std::nullopt};
     if (is_blank(status)) return part;

@@ -109,7 +109,8 @@ struct NodeStatus {
     std::string engine;
     NodeState state = NodeState::running;
     Phase phase = Phase::stopping;
-    std::string problem;  ///< empty if none
+    std::string problem;     ///< empty if none
+    std::string stop_error;  ///< the name of the error that has stopped this node; empty if none
     /// What `problem` and the note of `agreement` say, by name. diagnosis/problems.h adds those
     /// that follow from the other fields.
     std::vector<Problem> problems;
