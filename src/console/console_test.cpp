@@ -328,7 +328,7 @@ TEST_F(Console, ReportsWhatIsWrongWithThisNode) {
     status.sync_target = Height(9'000);
     EXPECT_TRUE(verdict_text().contains("9000 blocks"));
     status.state = node::NodeState::stopped;
-    status.problem = "journal.damaged";
+    status.problem = status.stop_error = "journal.damaged";
     EXPECT_EQ(title(), "This node has stopped itself.");
     EXPECT_EQ(commands(), Commands{"holdfast doctor --config node1/config.toml"});
     EXPECT_TRUE(page().contains("journal.damaged"));

@@ -288,7 +288,8 @@ bool has(std::span<const Problem> problems, ProblemKind kind) {
     return std::ranges::count(problems, kind, &Problem::kind) != 0;
 }
 
-std::vector<Diagnosis> diagnose(std::span<const Problem> problems, const Installation& here) {
+std::vector<Diagnosis> diagnose(std::span<const Problem> problems, const Installation& here,
+                                bool is_ready) {
     const bool is_standstill = has_finding(problems, Finding::standstill);
     std::vector<Diagnosis> all;
     for (const Problem& problem : problems) {
@@ -321,6 +322,10 @@ std::vector<Diagnosis> diagnose(std::span<const Problem> problems, const Install
         }
         all.push_back(std::move(one));
     }
+    // Overload, or a problem that only a newer program knows, can be the reason too.
+    if (!is_ready && !all.empty() && finding_of(problems.front()) > Finding::behind &&
+        std::ranges::count(all, bad, &Diagnosis::health) == 0)
+        all.front().health = bad;
     return all;
 }
 

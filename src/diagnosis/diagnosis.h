@@ -80,7 +80,9 @@ struct Diagnosis {
 };
 /// One for each problem. `here`: what the caller knows of this node's own installation, if it runs
 /// on that machine. Without it, the doctor takes the place of any command that stops the node.
-std::vector<Diagnosis> diagnose(std::span<const Problem> problems, const Installation& here = {});
+/// A node that is not ready has a line that is `bad`, unless it only starts or catches up.
+std::vector<Diagnosis> diagnose(std::span<const Problem> problems, const Installation& here = {},
+                                bool is_ready = true);
 
 /// One item of the console's list "What to do".
 struct Step {

@@ -5,6 +5,8 @@
 
 #include <gtest/gtest.h>
 
+#include "session/session.h"
+
 namespace holdfast::diagnosis {
 namespace {
 
@@ -16,15 +18,16 @@ class Diagnose : public ::testing::Test {
         for (uint64_t id = 1; id <= 4; ++id) status.members.members.push_back({.id = NodeId(id)});
     }
     /// Members 3 and 4 are missing, so node 1 has no quorum.
-    void lose_quorum(const std::string& last_error, bool has_no_listener = false) {
+    void lose_quorum(const std::string& last_error, bool has_no_listener = false, Errc code = {}) {
         status.is_ready = status.has_quorum = false;
         status.problems = {{.kind = ProblemKind::no_quorum, .details = "no quorum"}};
         for (const uint64_t id : {3U, 4U}) {
             status.missing.push_back({.id = NodeId(id), .since_ms = status.clock_ms});
-            contacts.push_back({NodeId(id), last_error, has_no_listener});
+            contacts.push_back({NodeId(id), last_error, has_no_listener, code});
         }
     }
-    void stop(std::string problem) {
+    void stop(std::string error, std::string problem) {
+        status.stop_error = std::move(error);
         status.state = node::NodeState::stopped;
         status.problem = std::move(problem);
     }
@@ -74,7 +77,7 @@ TEST_F(Diagnose, GivesMembersThatStartTogetherTimeToMeet) {
 }
 
 TEST_F(Diagnose, OffersNoRecoveryWithoutMembersThatHaveAnotherGenesis) {
-    lose_quorum("session.wrong_genesis: the peer keeps 0x01");
+    lose_quorum("the peer keeps 0x01", false, session::errc::wrong_genesis);
     EXPECT_EQ(kinds().back(), ProblemKind::member_other_ledger);
     EXPECT_TRUE(steps_of(problems(), status.self).empty());
 }
@@ -95,7 +98,7 @@ TEST_F(Diagnose, AcceptsAnAnnouncedAbsenceOnlyWhileTheLedgerWorks) {
 }
 
 TEST_F(Diagnose, StopsTheNodeFirstIfItKnowsHow) {
-    stop("node.diverged: block 9");
+    stop("node.diverged", "block 9");
     const std::string repair = "holdfast init --rejoin --discard-store --config ";
     EXPECT_EQ(diagnose(problems()).at(0).command, "holdfast doctor --config '/a b/node1/c.toml'")
         << "the reader may be on another machine";
@@ -108,9 +111,9 @@ TEST_F(Diagnose, StopsTheNodeFirstIfItKnowsHow) {
 }
 
 TEST_F(Diagnose, NeverDiscardsBlocksThatOnlyThisNodeHas) {
-    stop(
-        "ledger.went_both_ways: To keep this node's blocks, stop the other nodes and begin with "
-        "`holdfast recover plan --lost 3,4 --without-journal 1,2`, which changes nothing");
+    stop("ledger.went_both_ways",
+         "ledger.went_both_ways: To keep this node's blocks, stop the other nodes and begin with "
+         "`holdfast recover plan --lost 3,4 --without-journal 1,2`, which changes nothing");
     EXPECT_EQ(diagnose(problems(), {.config = "c"}).at(0).command, "")
         << "the words of this release mean nothing";
     status.problems = problems_in_text(status);
@@ -141,6 +144,19 @@ TEST_F(Diagnose, OffersNoRecoveryAtANodeThatIsBehind) {
     EXPECT_FALSE(offers("recover"));
 }
 
+TEST_F(Diagnose, CallsANodeBadThatIsNotReadyUnlessThatEndsByItself) {
+    using enum ProblemKind;
+    const auto health_of = [](ProblemKind kind, bool is_ready) {
+        return diagnose(std::vector<Problem>{{.kind = kind}}, {}, is_ready).at(0).health;
+    };
+    for (const ProblemKind kind : {overloaded, noted}) {
+        EXPECT_EQ(health_of(kind, true), Health::warning);
+        EXPECT_EQ(health_of(kind, false), Health::bad);
+    }
+    for (const ProblemKind kind : {starting, catching_up})
+        EXPECT_EQ(health_of(kind, false), Health::warning);
+}
+
 TEST_F(Diagnose, ReadsTheWordsOfOlderNodes) {
     using enum ProblemKind;
     const auto kind_in = [&](std::string text) {
@@ -161,6 +177,9 @@ TEST_F(Diagnose, ReadsTheWordsOfOlderNodes) {
     status.is_ready = true;
     status.agreement.note = "stop the node and run `holdfast init --rejoin --discard`";
     EXPECT_EQ(kind_in(""), must_rejoin);
+    EXPECT_EQ(error_in_text("node.diverged: block 9: another root"), "node.diverged");
+    EXPECT_EQ(contact_in_text(NodeId(2), "session.wrong_genesis: 0x01").last_error_code,
+              session::errc::wrong_genesis);
 }
 
 TEST(ProblemRows, HaveDistinctNamesAndWordsThatAPageCanShow) {

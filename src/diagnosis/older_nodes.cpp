@@ -5,6 +5,7 @@
 #include <charconv>
 
 #include "diagnosis/problems.h"
+#include "session/session.h"
 
 namespace holdfast::diagnosis {
 namespace {
@@ -69,10 +70,16 @@ std::vector<Problem> problems_in_text(const node::NodeStatus& status) {
     return all;
 }
 
+std::string_view error_in_text(std::string_view problem) {
+    return problem.substr(0, problem.find(':'));
+}
+
 Contact contact_in_text(NodeId id, const std::string& last_error) {
-    return {.id = id,
-            .last_error = last_error,
-            .has_no_listener = last_error.contains("Connection refused")};
+    Contact contact{.id = id, .last_error = last_error};
+    contact.has_no_listener = last_error.contains("Connection refused");
+    for (const Errc known : {session::errc::wrong_genesis, session::errc::other_recovery})
+        if (error_in_text(last_error) == known.name) contact.last_error_code = known;
+    return contact;
 }
 
 }  // namespace holdfast::diagnosis

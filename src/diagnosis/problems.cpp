@@ -31,11 +31,6 @@ constexpr uint64_t disk_filling_s = 7 * 86'400;
 /// A node calls its disk low with less than this, or if the disk fills quickly.
 constexpr uint64_t disk_low_bytes = 1'000'000'000;
 
-/// `described` has the form of `describe`: the name of an error, and perhaps its detail.
-Errc error_in(std::string_view described) {
-    return {described.substr(0, described.find(':'))};
-}
-
 /// An operator pastes it into a shell, so it may not be more than the name of a file.
 bool is_plain_path(std::string_view path) {
     return path.starts_with('/') && path.find_first_not_of(
@@ -44,7 +39,7 @@ bool is_plain_path(std::string_view path) {
 }
 
 Problem stop_of(const node::NodeStatus& status) {
-    const Errc error = error_in(status.problem);
+    const Errc error{status.stop_error};
     Problem stop = status.problems.empty() ? Problem{} : status.problems.front();
     stop.details = status.problem;
     stop.error = error.name;
@@ -269,9 +264,8 @@ std::optional<node::NonVoter> as_non_voter(const Contact& contact, const node::N
 ProblemKind cause_of(const node::MissingMember& member, const node::NodeStatus& status,
                      const Contact& contact) {
     using enum ProblemKind;
-    const Errc error = error_in(contact.last_error);
-    if (error == session::errc::wrong_genesis) return member_other_ledger;
-    if (error == session::errc::other_recovery) return member_other_recovery;
+    if (contact.last_error_code == session::errc::wrong_genesis) return member_other_ledger;
+    if (contact.last_error_code == session::errc::other_recovery) return member_other_recovery;
     if (member.known_rules && *member.known_rules < status.rules) return member_old_program;
     const node::MachineReport* report = contact.report_at(member.since_ms);
     const node::StopReason why = report == nullptr ? node::StopReason::no : report->leaving;

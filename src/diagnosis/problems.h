@@ -17,8 +17,9 @@ using node::ProblemKind;
 /// What this node knows of a peer, or of itself.
 struct Contact {
     NodeId id;
-    std::string last_error = {};   ///< why the last connection or attempt failed, by `describe`
+    std::string last_error = {};   ///< why the last connection or attempt failed, for people
     bool has_no_listener = false;  ///< its machine refused that attempt
+    Errc last_error_code = {};     ///< the name of that error; empty if it has none
     std::optional<node::MachineReport> machine_report = {};
     WallMillis received_ms = 0;       ///< when that report came
     WallMillis not_voting_since = 0;  ///< the first of its reports without a vote; 0: it votes
@@ -49,6 +50,8 @@ std::optional<ProblemKind> problem_of(node::Availability availability);
 /// What a node of release 0.3.0 or older has found in itself. It reports that only in the words of
 /// `status.problem` and `status.agreement.note`.
 std::vector<Problem> problems_in_text(const node::NodeStatus& status);
+/// The name of the error that has stopped such a node. Its `problem` begins with that.
+std::string_view error_in_text(std::string_view problem);
 /// From an entry of such a node's holdfast_peers.
 Contact contact_in_text(NodeId id, const std::string& last_error);
 

@@ -155,10 +155,9 @@ void Link::dial() {
     if (endpoint && endpoint->host.empty())
         endpoint = fail(sockets::errc::bad_endpoint, "an endpoint to call needs a host");
     if (!endpoint) {
-        last_error_ = describe(endpoint.error());
-        has_no_listener_ = false;
+        last_error_ = {endpoint.error().code, describe(endpoint.error())};
         shared_.logger.warn("net", "peer {} cannot be called: {}; correct its endpoint", peer_.id,
-                            last_error_);
+                            last_error_.detail);
         return;
     }
     dial_pending_ = true;
@@ -177,9 +176,7 @@ void Link::dial() {
 void Link::on_dialed(Result<tcp::socket> socket) {
     dial_pending_ = false;
     if (current_) return;
-    if (!socket)
-        return dial_failed(socket.error().detail,
-                           socket.error().code == sockets::errc::no_listener);
+    if (!socket) return dial_failed(socket.error().detail, socket.error().code);
     dialing_ = std::make_shared<Connection>(
         std::move(*socket), *shared_.tls, shared_.turn,
         shared_.tls->call(peer_.transport_key, refusals_, channel_), Side::dialed, *this);
@@ -196,19 +193,18 @@ void Link::stop_dialing() {
     dialing_.reset();
 }
 
-void Link::dial_failed(const std::string& why, bool has_no_listener) {
+void Link::dial_failed(const std::string& why, Errc code) {
     ++dials_failed_;
     // No answer, or not reachable from here: so no copy of this node answers there either.
     if (shared_.is_own(peer_)) return dial_after(own_dial_interval);
-    if (channel_ != Channel::blocks && (why != last_error_ || !is_failure_logged_)) {
+    if (channel_ != Channel::blocks && (why != last_error_.detail || !is_failure_logged_)) {
         const auto silent = failure_gate_.pass(LinkContext::now());
         is_failure_logged_ = silent.has_value();
         if (silent)
             shared_.logger.info("net", "peer {} at {} cannot be reached: {}{}", peer_.id,
                                 peer_.endpoint, why, suppressed_text(*silent));
     }
-    last_error_ = why;
-    has_no_listener_ = has_no_listener;
+    last_error_ = {code, why};
     dial_after(backoff_.next());
 }
 
@@ -279,11 +275,10 @@ void Link::on_ended(Connection& connection, const std::string& why) {
     dial_failed(why);
 }
 
-void Link::lost(const std::string& why) {
+void Link::lost(const std::string& why, Errc code) {
     current_.reset();
     session_.disconnected();
-    last_error_ = why;
-    has_no_listener_ = false;
+    last_error_ = {code, why};
     report_link(false);
     arm();
     // After a stable link, dialing again at once is right. After one that ended at once, it would
@@ -312,7 +307,8 @@ void Link::report_link(bool up) {
                                 current_->side() == Side::dialed ? "called" : "came from",
                                 current_->remote(), more);
         else
-            shared_.logger.info("net", "peer {} disconnected: {}{}", peer_.id, last_error_, more);
+            shared_.logger.info("net", "peer {} disconnected: {}{}", peer_.id, last_error_.detail,
+                                more);
     }
     if (changed && shared_.callbacks.link_changed)
         shared_.reports.emplace_back(
@@ -381,8 +377,7 @@ void Link::write_due() {
 
 void Link::apply(session::Output output) {
     if (!up_ && session_.is_connected()) {
-        last_error_.clear();
-        has_no_listener_ = false;
+        last_error_ = {};
         report_link(true);
     }
     if (!output.messages.empty() && shared_.callbacks.received)
@@ -404,7 +399,7 @@ void Link::apply(session::Output output) {
         if (const auto silent = failure_gate_.pass(LinkContext::now()))
             shared_.logger.warn("net", "peer {} at {} refused: {}{}", peer_.id, remote, why,
                                 suppressed_text(*silent));
-    lost(why);
+    lost(why, output.close->code);
 }
 
 // Optimization: the timer is only ever moved to an earlier time. If it fires before a deadline that
@@ -437,8 +432,8 @@ PeerInfo Link::info() const {
     PeerInfo info{.id = peer_.id,
                   .endpoint = peer_.endpoint,
                   .connected = session_.is_connected(),
-                  .last_error = last_error_,
-                  .has_no_listener = has_no_listener_,
+                  .last_error = last_error_.detail,
+                  .last_error_code = last_error_.code,
                   .keys_renewed = current_ ? current_->keys_renewed() : 0,
                   .counters = session_.counters()};
     if (blocks_) info.counters += blocks_->session_.counters();

@@ -95,9 +95,9 @@ class Link final : public Connection::Handler, public std::enable_shared_from_th
     void dial_after(Duration delay);
     void on_dialed(Result<tcp::socket> socket);
     void stop_dialing();
-    void dial_failed(const std::string& why, bool has_no_listener = false);
+    void dial_failed(const std::string& why, Errc code = {});
     void take(const std::shared_ptr<Connection>& connection);
-    void lost(const std::string& why);
+    void lost(const std::string& why, Errc code = {});
     void limit_caller(Connection& connection, size_t bytes, session::Output& output);
     void apply(session::Output output);
     void arm();
@@ -123,8 +123,7 @@ class Link final : public Connection::Handler, public std::enable_shared_from_th
     uint64_t refusals_ = 0;  ///< connections in a row that ended at once
     boost::asio::steady_timer dial_timer_, session_timer_;
     std::optional<Instant> armed_for_;
-    std::string last_error_;
-    bool has_no_listener_ = false;
+    Error last_error_;  ///< its detail is the whole text; its code is empty if it has no name
     crypto::NodePublicKey responder_key_;  ///< key of the node that last answered at an address
     bool up_ = false, logged_up_ = false, stopped_ = false;
     bool is_failure_logged_ = true;  ///< the last failure was logged, or equals the one before

@@ -311,12 +311,13 @@ TEST(Network, a_stopped_peer_at_a_known_endpoint_is_called_until_it_is_back) {
     b.stop();
     a.start({b.as_peer(endpoint)});
     EXPECT_TRUE(a.wait_info(b, [](const auto& info) { return !info.last_error.empty(); }));
-    EXPECT_TRUE(a.wait_info(b, [](const auto& info) { return info.has_no_listener; }));
+    EXPECT_TRUE(a.wait_info(
+        b, [](const auto& info) { return info.last_error_code == sockets::errc::no_listener; }));
     b.config.listen = endpoint;
     b.start({a.as_peer("")});
     EXPECT_TRUE(a.wait([&] { return a.linked(b); }));
     EXPECT_EQ(a.info(b).last_error, "");
-    EXPECT_FALSE(a.info(b).has_no_listener);
+    EXPECT_EQ(a.info(b).last_error_code, Errc{});
 }
 
 TEST(Network, removed_peers_are_cut_off_and_may_come_back) {

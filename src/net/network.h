@@ -58,9 +58,9 @@ struct PeerInfo {
     NodeId id;
     std::string endpoint;
     bool connected = false;
-    std::string last_error;        ///< why the last connection ended or failed; empty if none
-    bool has_no_listener = false;  ///< that error: its machine refused the connection
-    uint64_t keys_renewed = 0;     ///< by this side, on the present connection
+    std::string last_error;     ///< why the last connection ended or failed; empty if none
+    Errc last_error_code = {};  ///< its name; empty if it has none
+    uint64_t keys_renewed = 0;  ///< by this side, on the present connection
     session::Counters counters;
 };
 

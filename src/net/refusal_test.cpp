@@ -171,7 +171,8 @@ TEST(Refusal, another_ledger_is_named_on_both_sides) {
     a.start({b.as_peer("")});
     b.start({a.as_peer()});
     const auto wrong_genesis = [](const PeerInfo& info) {
-        return info.last_error.starts_with("session.wrong_genesis");
+        return info.last_error.starts_with("session.wrong_genesis") &&
+               info.last_error_code == session::errc::wrong_genesis;
     };
     EXPECT_TRUE(a.wait_info(b, wrong_genesis));
     EXPECT_TRUE(b.wait_info(a, wrong_genesis));

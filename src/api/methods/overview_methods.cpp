@@ -135,6 +135,7 @@ std::vector<console::Contact> contacts_of(Service& service) {
         if (known == contacts.end()) known = contacts.insert(known, {.id = peer.id});
         known->last_error = peer.last_error;
         known->has_no_listener = peer.has_no_listener;
+        known->last_error_code = peer.last_error_code;
         known->is_connected = peer.connected;
     }
     return contacts;

@@ -21,6 +21,7 @@ struct PeerStatus {
     std::string endpoint;
     bool connected = false;
     std::string last_error;
+    Errc last_error_code = {};
     bool has_no_listener = false;
     uint64_t messages_sent = 0, messages_received = 0, messages_resent = 0, messages_dropped = 0;
     uint64_t queued_bytes = 0, in_flight_bytes = 0;

@@ -85,6 +85,7 @@ class TestBackend : public Backend {
         status.engine = "raft";
         status.state = state;
         status.problem = problem;
+        status.stop_error = stop_error;
         status.is_ready = status.has_quorum = (status.missing = missing).empty();
         status.agreement.role = "leader";
         status.agreement.leader = NodeId(1);
@@ -173,7 +174,7 @@ class TestBackend : public Backend {
     std::atomic<int> linearizable_calls = 0, submitted = 0;
     std::optional<Error> linearizable_error;
     std::atomic<node::NodeState> state = node::NodeState::running;
-    std::string problem;
+    std::string problem, stop_error;
     std::vector<node::MissingMember> missing;  ///< if any, there is no quorum
     std::optional<NodeId> transferred_to;
 

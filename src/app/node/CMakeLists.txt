@@ -1,7 +1,7 @@
 find_package(Boost 1.81 REQUIRED COMPONENTS json)
 holdfast_module(app_node DEPS base chain consensus env pkcs11 journal ledger pow archive
                 ledger_queries node_shared node_engines node_members node console api_service
-                api_methods api_http net storage log_index solidity_folder app_config app_client
-                app_links app_private gateway stages
+                api_methods api_http net sockets storage log_index solidity_folder app_config
+                app_client app_links app_private gateway stages
                 TEST_DEPS crypto ledger_contracts ledger_simulate ledger_verify app_setup api
                 LIBRARIES Boost::json Threads::Threads EXCEPTIONS)

@@ -5,6 +5,7 @@
 #include "app/config/genesis_file.h"
 #include "consensus/pow/work_proof.h"
 #include "ledger/recovery/recoveries.h"
+#include "sockets/endpoint.h"
 
 namespace holdfast::app {
 namespace {
@@ -291,7 +292,8 @@ std::vector<api::PeerStatus> NodeAdapter::peers() const {
                           .endpoint = std::move(peer.endpoint),
                           .connected = peer.connected,
                           .last_error = std::move(peer.last_error),
-                          .has_no_listener = peer.has_no_listener,
+                          .last_error_code = peer.last_error_code,
+                          .has_no_listener = peer.last_error_code == sockets::errc::no_listener,
                           .messages_sent = peer.counters.sent,
                           .messages_received = peer.counters.received,
                           .messages_resent = peer.counters.resent,

@@ -20,12 +20,6 @@
 namespace holdfast::app {
 namespace {
 
-/// A problem begins with the name of its error.
-std::string repair_of_problem(std::string_view problem) {
-    const Advice* advice = advice_on(Errc{problem.substr(0, problem.find(':'))});
-    return advice == nullptr ? "" : fmt::format(". Repair: {}", advice->repair);
-}
-
 Status connect_to_shared(const Config& config, const chain::Genesis& genesis, const Logger& logger,
                          PrivateNetwork::Setup& setup) {
     if (!has_no_seat(config)) {
@@ -175,13 +169,15 @@ void PrivateNetwork::log_problem(const private_engine::Condition& condition) {
         condition.state == private_engine::Condition::State::silent ? condition.note : "";
     const auto& is_cancelled = setup_.is_audit_cancelled;
     // The details of an auditor's problems change all the time: an age, or a server's text.
-    const std::string kind = is_cancelled ? problem.substr(0, problem.find(':')) : problem;
+    const std::string kind = is_cancelled ? std::string(condition.error.name) : problem;
     if (kind == logged_problem_ || (is_cancelled && *is_cancelled)) return;
     logged_problem_ = kind;
     if (problem.empty())
         logger_.info("private", "the shared ledger takes and shows posts again");
+    else if (const Advice* advice = advice_on(condition.error))
+        logger_.warn("private", "{}. Repair: {}", problem, advice->repair);
     else
-        logger_.warn("private", "{}{}", problem, repair_of_problem(problem));
+        logger_.warn("private", "{}", problem);
 }
 
 Result<std::unique_ptr<net::Network>> start_private_network(

@@ -56,6 +56,8 @@ struct Condition {
     std::string note;  ///< what is wrong, and what to do; empty: nothing
     /// Operators approve a restart after the newest block, and an empty one would void that.
     bool wants_no_empty = false;
+    /// The name of the error that makes it silent. It is only for the log, and is not encoded.
+    Errc error = {};
 };
 /// The answer to a Post that the shared ledger would not take however long this node waited.
 struct TooLarge {

@@ -108,6 +108,7 @@ void GroupClient::report_condition(Instant now, const Status& done, Round& round
         const Error& why = done.error();
         condition.state = State::silent;
         condition.note = describe(why);
+        condition.error = why.code;
         if (why.code == errc::rolled_back || why.code == errc::other_ledger) round.stop = why;
     } else if (!is_all_read_) {
         condition.state = State::behind;

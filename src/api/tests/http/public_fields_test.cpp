@@ -15,6 +15,7 @@ namespace {
 node::NodeStatus status_with_secret(node::NodeStatus status, uint64_t secret) {
     const std::string text = std::to_string(secret);
     status.problem = "journal.damaged: /" + text;
+    status.stop_error = "journal.damaged";
     status.agreement.note = text;
     status.phase = secret == 1 ? node::Phase::serving : node::Phase::degraded;
     status.missing.assign(secret, {.id = NodeId(secret), .endpoint = text, .since_ms = secret});
