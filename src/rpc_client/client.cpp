@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "api/http/tls_stream.h"
+#include "api/wire/rpc_error.h"
 #include "rpc_client/batch_size.h"
 #include "rpc_client/http_post.h"
 #include "rpc_client/https_caller.h"
@@ -94,11 +95,14 @@ CallResult<std::string> Client::exchange(const std::string& body) {
     parser.body_limit(response_bytes_max);
     http::async_read(connection_->stream, connection_->buffer, parser, take_error);
     connection_->finish();
-    // In the words of Failure::range_too_large: the same request would fail at every node.
+    // The same request would fail at every node.
     if (failure == http::error::body_limit) {
         connection_.reset();
-        return fail(errc::rpc_refused, fmt::format("{}: the answer has more than {} MiB",
-                                                   address.endpoint, response_bytes_max >> 20));
+        CallError error(
+            {errc::rpc_refused, fmt::format("{}: the answer has more than {} MiB", address.endpoint,
+                                            response_bytes_max >> 20)});
+        error.name = api::errc::response_too_large.name;
+        return std::unexpected(std::move(error));
     }
     if (failure) return broken(failure);
     auto response = parser.release();

@@ -29,12 +29,12 @@ bool CallError::is(Failure failure) const {
             return rpc_code == api::rpc_code::sync_timeout || http_status == 408 ||
                    is(api::errc::timeout) || has("timeout", "not processed");
         case Failure::range_too_large:  // -32005 also means that the node is busy
-            return is(api::errc::too_old) || has("range", "more than", "response too large") ||
+            return is(api::errc::too_old) || is(api::errc::range_too_large) ||
+                   is(api::errc::response_too_large) ||
+                   has("range", "more than", "response too large") ||
                    (has("limit") && http_status != 429 && !has("rate limit", "Rate limit"));
         case Failure::pruned_history:
             return rpc_code == api::rpc_code::pruned_history || has("pruned history");
-        case Failure::no_listener:
-            return has_no_listener;
     }
     return false;
 }

@@ -23,7 +23,6 @@ enum class Failure : uint8_t {
     timeout,  ///< a transaction may still be executed
     range_too_large,
     pruned_history,
-    no_listener,
 };
 
 /// Converts to and from Error, so TRY works both ways. Passing through a Result drops the fields.
@@ -31,13 +30,13 @@ enum class Failure : uint8_t {
 struct CallError : Error {
     CallError(Error error) : Error(std::move(error)) {}  // NOLINT(google-explicit-constructor)
 
-    unsigned http_status = 0;  ///< 0: HTTP reported no error
-    int rpc_code = 0;          ///< 0: none
-    std::string name;          ///< the node's name for the error; empty: none
-    std::string message;       ///< as the node wrote it
-    std::string data_json;     ///< empty: none
-    std::string named_json;    ///< `error.holdfast`; empty: none
-    bool has_no_listener = false;
+    unsigned http_status = 0;      ///< 0: HTTP reported no error
+    int rpc_code = 0;              ///< 0: none
+    std::string name;              ///< the node's name for the error; empty: none
+    std::string message;           ///< as the node wrote it
+    std::string data_json;         ///< empty: none
+    std::string named_json;        ///< `error.holdfast`; empty: none
+    bool has_no_listener = false;  ///< the machine has refused the connection
 
     [[nodiscard]] bool is(Errc named) const { return name == named.name; }
     [[nodiscard]] bool is(Failure failure) const;

@@ -115,7 +115,7 @@ void MemberPoller::follow(const ClusterNode& node) {
             if (member.generation != before.generation) continue;
             const bool was_there =
                 member.state == MemberState::up || member.state == MemberState::repairing;
-            if (!status && was_there && status.error().is(RpcFailure::no_listener))
+            if (!status && was_there && status.error().has_no_listener)
                 put_state(node.id, MemberState::down, "ended");
             if (!status || !status->facts) continue;
             take_status(node.id, *status, quarantines);

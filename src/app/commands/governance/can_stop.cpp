@@ -157,7 +157,7 @@ std::set<std::filesystem::path> configs_below(const std::filesystem::path& paren
 Result<StopVerdict> judge_hosted_node(const std::filesystem::path& config_file) {
     const auto client = TRY(connect_to(OperatorConnection{.config = config_file.string()}));
     const auto status = client->fetch<StatusResponse>("holdfast_status");
-    if (!status && status.error().is(RpcFailure::no_listener))
+    if (!status && status.error().has_no_listener)
         return StopVerdict{.outcome = StopOutcome::yes, .why = "its node does not run"};
     if (!status) return std::unexpected(status.error());
     if (!status->facts) return stop_is_unknown("its node reports no status: " + status->problem);
