@@ -22,9 +22,9 @@ using keys::BlockPart;
 namespace {
 
 /// The head, if the state after `height` is kept. Otherwise an error that says which blocks have
-/// `what`.
+/// `what`. `dev --fork-url` of release 0.3.0 looks for the usual words, so they must stay.
 Result<Height> head_for_state(const LedgerView& reader, Height height,
-                              std::string_view what = state_kept_from) {
+                              std::string_view what = "state is kept from") {
     const Height head = reader.head();
     if (height == head) return head;
     const Height from = reader.oldest_state();

@@ -20,8 +20,6 @@ namespace holdfast::ledger {
 
 /// For how many blocks back the state can be read (balances, nonces, slots, proofs).
 inline constexpr uint64_t history_blocks = 256;
-/// Starts the error for a block without state. `dev --fork-url` recognizes our nodes by this text.
-inline constexpr std::string_view state_kept_from = "state is kept from";
 
 struct TxLocation {
     Height height;

@@ -29,9 +29,8 @@ class FakeState {
         json::object reply{{"id", requested.at("id")}};
         const bool is_contract =
             text(0) == to_hex0x(contract.view()) || text(0) == to_hex0x(funded.view());
-        if (is_gone)
-            reply["error"] = {{"code", -32000},
-                              {"message", "header not found: state is kept from block 90 to 346"}};
+        if (error)
+            reply["error"] = *error;
         else if (method == "eth_getBalance")
             reply["result"] = is_contract ? "0x7" : "0x0";
         else if (method == "eth_getTransactionCount")
@@ -59,7 +58,8 @@ class FakeState {
 
     std::map<std::string, int> counts;
     int requests = 0;
-    bool is_away = false, is_gone = false;
+    bool is_away = false;
+    std::optional<json::object> error;  ///< the response to every call
 };
 
 class ForkedStoreTest : public ::testing::Test {
@@ -209,12 +209,19 @@ TEST_F(ForkedStoreTest, ABlockThatLackedStateIsNotStored) {
 }
 
 TEST_F(ForkedStoreTest, ReportsWhichSettingKeepsOldState) {
-    remote.is_gone = true;
-    EXPECT_EQ(balance(contract), U256{});
-    const auto failure = take_failure();
-    ASSERT_TRUE(failure);
-    EXPECT_EQ(failure->code, errc::no_old_state);
-    EXPECT_TRUE(failure->detail.contains("store.old_states")) << failure->detail;
+    const json::object named{{"code", -32000},
+                             {"message", "any words"},
+                             {"holdfast", json::object{{"code", "ledger.unknown_height"}}}};
+    const json::object of_older_node{
+        {"code", -32000}, {"message", "header not found: state is kept from block 90 to 346"}};
+    for (const json::object& error : {named, of_older_node}) {
+        remote.error = error;
+        EXPECT_EQ(balance(contract), U256{});
+        const auto failure = take_failure();
+        ASSERT_TRUE(failure);
+        EXPECT_EQ(failure->code, errc::no_old_state);
+        EXPECT_TRUE(failure->detail.contains("store.old_states")) << failure->detail;
+    }
 }
 
 TEST_F(ForkedStoreTest, HasNoProofs) {

@@ -11,6 +11,7 @@
 #include "base/retry.h"
 #include "base/saved_text.h"
 #include "base/shown_text.h"
+#include "ledger/errors.h"
 #include "rpc_client/codec.h"
 #include "storage/http_client.h"
 
@@ -61,8 +62,10 @@ RemoteResult RemoteNode::query(std::string method, json::array params) {
     return std::move(responses->front());
 }
 
-RemoteError RemoteNode::refusal(const std::string& message, const json::value& response) const {
-    return {{errc::refused, fmt::format("{}: {}", name(), url_.clean(message))},
+RemoteError RemoteNode::refusal(const rpc_client::CallError& error,
+                                const json::value& response) const {
+    return {{errc::refused, fmt::format("{}: {}", name(), url_.clean(error.message)),
+             error.is(ledger::errc::unknown_height) ? keep_old_states : ""},
             url_.clean(json::serialize(response.at("error")))};
 }
 
@@ -118,7 +121,7 @@ RemoteNode::AttemptResult RemoteNode::read_reply(Calls calls, const HttpReply& r
     const bool is_ok = reply.status >= 200 && reply.status < 300;
     if (is_batch) return {.problem = "refuses batches", .is_batch_refused = true};
     if (is_refusal(response))
-        return {.responses = {std::unexpected(refusal(response.error().message, value))}};
+        return {.responses = {std::unexpected(refusal(response.error(), value))}};
     if (!is_ok)
         return {
             .problem = fmt::format("HTTP {}: {}", reply.status, cut_text(reply.body, shown_max)),
@@ -141,7 +144,7 @@ RemoteNode::AttemptResult RemoteNode::read_batch(Calls calls, const json::array&
             return {.problem = response.error().message, .is_temporary = true};
         if (index >= count) continue;
         if (is_refusal(response))
-            trial.responses[index] = std::unexpected(refusal(response.error().message, item));
+            trial.responses[index] = std::unexpected(refusal(response.error(), item));
         if (response) trial.responses[index] = std::move(*response);
     }
     return trial;

@@ -17,6 +17,7 @@
 #include "base/u256.h"
 #include "dev/fork/public_url.h"
 #include "rpc_client/decode.h"
+#include "rpc_client/errors.h"
 
 namespace holdfast::dev::fork {
 
@@ -27,6 +28,10 @@ inline constexpr Errc refused{"fork.refused"};                ///< the answer is
 inline constexpr Errc malformed{"fork.malformed"};            ///< the answer is invalid
 inline constexpr Errc no_old_state{"fork.no_old_state"};      ///< the node has deleted this state
 }  // namespace errc
+
+/// The repair of a refusal by which a node of Holdfast reports that it lacks a block or its state.
+inline constexpr std::string_view keep_old_states =
+    "Set store.old_states = true in its config.toml, restart it, and fork a newer block";
 
 struct HttpReply {
     long status = 0;
@@ -84,7 +89,7 @@ class RemoteNode {
     using Calls = std::span<const RemoteCall>;
     AttemptResult try_once(Calls calls);
     [[nodiscard]] AttemptResult read_reply(Calls calls, const HttpReply& reply) const;
-    [[nodiscard]] RemoteError refusal(const std::string& message,
+    [[nodiscard]] RemoteError refusal(const rpc_client::CallError& error,
                                       const boost::json::value& response) const;
     [[nodiscard]] AttemptResult read_batch(Calls calls, const boost::json::array& items) const;
     /// No answers: the node refuses a batch of this size.

@@ -12,7 +12,6 @@
 #include "dev/fork/failure.h"
 #include "dev/fork/remote_node.h"
 #include "ledger/contracts/block_hashes.h"
-#include "ledger/ledger_view.h"
 #include "ledger/state/live_state.h"
 #include "ledger/state/store_layout.h"
 
@@ -88,25 +87,19 @@ std::string RemoteState::block_tag() const {
     return hex_number(point_.header.number.value);
 }
 
-// No program has a name for a deleted state: Holdfast copies geth's error for an unknown block. So
-// only the words show it, and they choose nothing but the advice.
+// Other programs have no name for a deleted state, and neither have older releases of Holdfast. For
+// them, only the words show it, and they choose nothing but the advice.
 Error RemoteState::explained(Error error) const {
     if (error.code != errc::refused) return error;
-    const std::string& error_text = error.detail;
     constexpr std::array others{"missing trie node", "istorical state",    "pruned", "rchive",
                                 "header not found",  "state not available"};
-    const bool is_holdfast = error_text.contains(ledger::state_kept_from);
-    if (!is_holdfast && std::ranges::none_of(others, [&](const char* phrase) {
-            return error_text.contains(phrase);
-        }))
-        return error;
-    return {errc::no_old_state,
-            fmt::format("{}. The node no longer has the state of block {}. {}", error_text,
-                        point_.header.number,
-                        is_holdfast ? "Set store.old_states = true in its config.toml, restart it, "
-                                      "and fork a newer block"
-                                    : "Use a node that keeps old states (an archive node), or fork "
-                                      "a newer block")};
+    const auto has = [&](const char* words) { return error.detail.contains(words); };
+    if (error.repair.empty() && has("state is kept from")) error.repair = keep_old_states;
+    if (error.repair.empty() && std::ranges::any_of(others, has))
+        error.repair = "Use a node that keeps old states (an archive node), or fork a newer block";
+    if (error.repair.empty()) return error;
+    return {errc::no_old_state, fmt::format("{}. The node no longer has the state of block {}. {}",
+                                            error.detail, point_.header.number, error.repair)};
 }
 
 // -------------------------------------------------------------------------------------- accounts
