@@ -487,13 +487,13 @@ uint64_t space_to_open(const std::filesystem::path& folder) {
 Status check_whole(const std::filesystem::path& folder, const Database& database) {
     const auto flushed = read_flushed(folder);
     if (!flushed)
-        return fail(errc::damaged, fmt::format("store: {}; what it should hold cannot be told; {}",
-                                               describe(flushed.error()), resync));
+        return fail(errc::damaged, fmt::format("store: {}; what it should hold cannot be told",
+                                               describe(flushed.error())));
     const uint64_t found = database.db().GetLatestSequenceNumber();
     if (found < *flushed)
         return fail(errc::damaged,
-                    fmt::format("store {}: it ends at write {}, but {} were on stable storage; {}",
-                                folder.native(), found, *flushed, resync));
+                    fmt::format("store {}: it ends at write {}, but {} were on stable storage",
+                                folder.native(), found, *flushed));
     return {};
 }
 

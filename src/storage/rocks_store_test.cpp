@@ -333,7 +333,6 @@ TEST_P(RocksDamage, BelowTheLastFlushIsReportedEachTime) {
         const auto store = try_open(folder, options);
         ASSERT_FALSE(store);
         EXPECT_EQ(store.error().code, errc::damaged) << describe(store.error());
-        EXPECT_NE(store.error().detail.find("--rejoin"), std::string::npos);
     }
 }
 

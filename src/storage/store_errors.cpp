@@ -13,6 +13,10 @@
 namespace holdfast::storage {
 namespace {
 
+/// For a store that has lost data permanently.
+constexpr std::string_view resync =
+    "run `holdfast init --rejoin`: it keeps the journal, and the state comes back from the peers";
+
 /// For a system error, RocksDB ends the text with the system's own message.
 bool is_caused_by(const rocksdb::Status& status, int number) {
     return status.IsIOError() && status.ToString().ends_with(errno_text(number));
@@ -60,8 +64,7 @@ Error open_error(const std::string& path, const rocksdb::Status& status) {
                 fmt::format("store {}: another process has it open; stop that one first "
                             "({})",
                             path, text)};
-    if (status.IsCorruption())
-        return {errc::damaged, fmt::format("store {}: {}; {}", path, text, resync)};
+    if (status.IsCorruption()) return {errc::damaged, fmt::format("store {}: {}", path, text)};
     if (status.IsIOError() && !status.IsPathNotFound())
         return {errc::cannot_read, fmt::format("store {}: {}", path, text),
                 repair_of_status(status)};

@@ -9,10 +9,6 @@
 
 namespace holdfast::storage {
 
-/// For a store that has lost data permanently.
-inline constexpr std::string_view resync =
-    "run `holdfast init --rejoin`: it keeps the journal, and the state comes back from the peers";
-
 /// For a running store: ends the process.
 [[noreturn]] void store_failed(std::string_view step, const std::string& path,
                                const rocksdb::Status& status);

@@ -11,7 +11,6 @@
 #include "base/time.h"
 #include "base/web_text.h"
 #include "storage/files.h"
-#include "storage/store_errors.h"
 
 namespace holdfast::app {
 namespace {
@@ -283,10 +282,7 @@ Result<bool> is_encrypted_vault(storage::Objects& vault) {
 }
 
 Error as_backup_error(Error error) {
-    if (error.code != storage::errc::damaged) return error;
-    error.code = errc::backup_damaged;
-    error.detail = error.detail.substr(0, error.detail.find(storage::resync));
-    while (error.detail.ends_with(' ') || error.detail.ends_with(';')) error.detail.pop_back();
+    if (error.code == storage::errc::damaged) error.code = errc::backup_damaged;
     return error;
 }
 
