@@ -1,6 +1,8 @@
 // Detects the encoding from the first bytes.
 #include "base/saved_text.h"
 
+#include "base/shown_text.h"
+
 namespace holdfast {
 namespace {
 
@@ -34,26 +36,10 @@ Result<std::string_view> saved_text(std::string_view file, Errc code) {
 }
 
 std::optional<size_t> not_utf8(std::string_view text) {
-    const auto is_between = [&](size_t at, unsigned least, unsigned most) {
-        if (at >= text.size()) return false;
-        const auto byte = static_cast<unsigned char>(text[at]);
-        return byte >= least && byte <= most;
-    };
     for (size_t at = 0; at < text.size();) {
-        const auto lead = static_cast<unsigned char>(text[at]);
-        if (lead < 0x80) {
-            ++at;
-            continue;
-        }
-        if (lead < 0xc2 || lead > 0xf4) return at;
-        // No overlong form, no surrogate, nothing beyond U+10FFFF. [RFC 3629 §4]
-        const unsigned least = lead == 0xe0 ? 0xa0 : lead == 0xf0 ? 0x90 : 0x80;
-        const unsigned most = lead == 0xed ? 0x9f : lead == 0xf4 ? 0x8f : 0xbf;
-        const size_t size = lead < 0xe0 ? 2 : lead < 0xf0 ? 3 : 4;
-        if (!is_between(at + 1, least, most)) return at;
-        for (size_t next = 2; next < size; ++next)
-            if (!is_between(at + next, 0x80, 0xbf)) return at;
-        at += size;
+        const size_t bytes = first_character(text.substr(at)).bytes;
+        if (bytes == 0) return at;
+        at += bytes;
     }
     return std::nullopt;
 }
