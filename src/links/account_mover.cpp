@@ -26,28 +26,22 @@ constexpr Duration contracts_interval = 5s;
 /// A dispute is reported only after this time, since parts learn of a new home one after the other.
 constexpr Duration dispute_timeout = 30s;
 
-/// Whether the part `next` is `start`, or would pass the account's money on until it is there. A
-/// part that is away passes nothing on.
-Result<bool> leads_back(const Ledgers& ledgers, const Address& account, Hash32 next,
-                        const Hash32& start) {
-    for (std::set<Hash32> seen; next != start;) {
-        LinkedLedger* part = ledgers.find(next);
-        if (part == nullptr || !seen.insert(next).second) return false;
-        const Hash32 home = TRY(part->accounts({account})).front().home;
-        if (home == next || TRY(part->has_code(account))) return false;
-        next = home;
-    }
-    return true;
-}
-
 }  // namespace
 
 AccountMover::Round AccountMover::move(Instant now) {
     now_ = now;
     round_ = {};
     ledgers_.connect(now, round_.problems);
-    for (LinkedLedger* ledger : ledgers_.all())
-        if (auto ok = move_from(*ledger); !ok) ledgers_.drop(*ledger, ok.error(), round_.problems);
+    for (LinkedLedger* ledger : ledgers_.all()) {
+        failed_other_ = nullptr;
+        const Status ok = move_from(*ledger);
+        if (ok) continue;
+        // If that other ledger is away, it is dropped in its own turn.
+        if (failed_other_ != nullptr)
+            round_.problems.push_back({failed_other_->name(), ok.error()});
+        else
+            ledgers_.drop(*ledger, ok.error(), round_.problems);
+    }
     for (const auto& [ledger, side] : sides_) {
         round_.is_spread |= side.decision != 0;
         round_.misplaced += side.misplaced.size();
@@ -195,6 +189,17 @@ Result<std::vector<Address>> AccountMover::due_accounts(LinkedLedger& ledger, co
     return due;
 }
 
+Result<bool> AccountMover::leads_back(const Address& account, Hash32 next, const Hash32& start) {
+    for (std::set<Hash32> seen; next != start;) {
+        LinkedLedger* part = ledgers_.find(next);
+        if (part == nullptr || !seen.insert(next).second) return false;
+        const Hash32 home = TRY(from_other(*part, part->accounts({account}))).front().home;
+        if (home == next || TRY(from_other(*part, part->has_code(account)))) return false;
+        next = home;
+    }
+    return true;
+}
+
 // A part that has restarted from a backup can lack a decision, or an account's choice of its home.
 // Its mover would then send the money back at once, or around a circle of parts, without end.
 Status AccountMover::drop_disputed(LinkedLedger& ledger, Side& side, std::vector<Address>& due) {
@@ -204,15 +209,15 @@ Status AccountMover::drop_disputed(LinkedLedger& ledger, Side& side, std::vector
             by_home[it.home].push_back(account);
     for (const auto& [name, accounts] : by_home) {
         LinkedLedger& home = *ledgers_.find(name);
-        const auto there = TRY(home.accounts(accounts));
+        const auto there = TRY(from_other(home, home.accounts(accounts)));
         bool is_reported = false;
         for (size_t i = 0; i < accounts.size(); ++i) {
             std::optional<Instant>& since = side.misplaced.at(accounts[i]).disputed_since;
             if (there[i].home == name ||
-                !TRY(leads_back(ledgers_, accounts[i], there[i].home, ledger.ledger())))
+                !TRY(leads_back(accounts[i], there[i].home, ledger.ledger())))
                 since.reset();
-            else if (!since && !TRY(home.has_code(accounts[i])))  // a contract stays anyway
-                since = now_;
+            else if (!since && !TRY(from_other(home, home.has_code(accounts[i]))))
+                since = now_;  // a contract would stay there anyway
             if (!since || now_ < *since + dispute_timeout || std::exchange(is_reported, true))
                 continue;
             round_.problems.push_back(
@@ -277,7 +282,8 @@ Status AccountMover::send(LinkedLedger& from, LinkedLedger& decides,
     Side& side = sides_[from.ledger()];
     std::vector<Bytes> calls;
     for (const chain::Bundle& bundle : bundles) calls.push_back(ledger::encode_begin(bundle));
-    const auto sent = TRY(decides.send(calls));
+    const auto sent =
+        TRY(&decides == &from ? from.send(calls) : from_other(decides, decides.send(calls)));
     for (size_t i = 0; i < bundles.size(); ++i)
         for (const chain::Move& move : bundles[i].moves) {
             if (move.amount.is_zero()) continue;

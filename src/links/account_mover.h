@@ -70,6 +70,16 @@ class AccountMover {
         /// Sending waits for no receipt, so only this check notices a transaction that was lost.
         std::multimap<Instant, Address> check_at;
     };
+    /// Passes on the result of a call to another ledger than the one whose accounts move, and notes
+    /// that ledger if the call has failed.
+    template <class T>
+    Result<T> from_other(const LinkedLedger& other, Result<T> result) {
+        if (!result) failed_other_ = &other;
+        return result;
+    }
+    /// Whether the part `next` is `start`, or would pass the account's money on until it is there.
+    /// A part that is away passes nothing on.
+    Result<bool> leads_back(const Address& account, Hash32 next, const Hash32& start);
     Status move_from(LinkedLedger& ledger);
     Status read_blocks(LinkedLedger& ledger, Side& side);
     Status check_again(LinkedLedger& ledger, Side& side);
@@ -106,6 +116,7 @@ class AccountMover {
     // These two are valid for one round.
     Instant now_;
     Round round_;
+    const LinkedLedger* failed_other_ = nullptr;  ///< during one `move_from`; null: none
 };
 
 }  // namespace holdfast::links

@@ -54,6 +54,17 @@ TEST_F(AccountMoverTest, MovesEachAccountToItsLedger) {
     EXPECT_EQ(moves.move(now += 10s).misplaced, 0U);
 }
 
+TEST_F(AccountMoverTest, NamesTheLedgerThatHasFailedAndKeepsTheOthers) {
+    spread_all({1, 1, 1});
+    Ledgers between(places);
+    AccountMover moves(between, seed());
+    queries[1].fails_to_read_accounts = true;
+    const AccountMover::Round round = moves.move(now);
+    ASSERT_FALSE(round.problems.empty());
+    for (const Problem& one : round.problems) EXPECT_EQ(one.where, "1") << describe(one.error);
+    EXPECT_NE(between.find(parts[0]->id), nullptr);
+}
+
 TEST_F(AccountMoverTest, MovesItsOwnMoneyOnlyFromOrToItsOwnLedger) {
     spread_all({1, 1, 1});
     const uint64_t sender = account_of_part(1);

@@ -29,6 +29,7 @@ struct QueryCounts {
     bool is_away = false;
     bool reports_a_fee = false;
     bool fails_to_list_links = false;
+    bool fails_to_read_accounts = false;
 };
 
 class CountedLedger final : public LocalLedger {
@@ -50,6 +51,10 @@ class CountedLedger final : public LocalLedger {
     Result<chain::MemberSet> members() override {
         ++queries_.links;
         return LocalLedger::members();
+    }
+    Result<std::vector<PlacedAccount>> accounts(const std::vector<Address>& all) override {
+        if (queries_.fails_to_read_accounts) return fail(errc::no_response);
+        return LocalLedger::accounts(all);
     }
     Result<bool> is_gas_free() override {
         return queries_.reports_a_fee ? false : LocalLedger::is_gas_free();
