@@ -1,11 +1,10 @@
-"""Writes what tests/reports shows about the planted bugs, and reads a table back."""
+"""Writes what tests/reports shows about the planted bugs."""
 import re
 import statistics
 import textwrap
-from pathlib import Path
 
 from catalogue import ANY_CHECKER, KINDS, Mutant
-from judges import EXPLORATION, FUNCTIONAL, SCENARIO, SEEDS, UNIT, Settings
+from judges import FUNCTIONAL, SCENARIO, SEEDS, UNIT, Settings
 from results import Result
 
 Rows = list[tuple[Mutant, Result]]
@@ -28,20 +27,10 @@ EXPLORED = """# Exploration score
 
 Which planted bugs ([how](../mutants/README.md)) does `holdfast sim --exhaustive` find alone? A
 violation counts only if the same exploration passes without the bug.
-`tests/mutants/run --by exploration` writes this page.
+`tests/mutants/run --by exploration` writes this page, and [explored.tsv](../mutants/explored.tsv),
+which has the result for each bug. [kills.tsv](../mutants/kills.tsv) has those of the random
+simulator.
 """
-EXPLORED_COLUMNS = """
-## All bugs
-
-`states` and `seconds` count up to the violation. `random seeds` is how many seeds the random
-simulator needed for the same bug, according to [kills.tsv](../mutants/kills.tsv).
-
-| id | wrong change | options | result | by | states | seconds | random seeds |
-|---|---|---|---|---|---|---|---|"""
-
-
-def table_row(cells: list[str]) -> str:
-    return "| " + " | ".join(cell.replace("|", "\\|") for cell in cells) + " |"
 
 
 def item(text: str) -> list[str]:
@@ -96,29 +85,15 @@ def score(page: str, mutants: list[Mutant], results: dict[str, Result], code: st
     return "\n".join(lines + survivors(rows, with_reasons=True)) + "\n"
 
 
-def random_seeds(result: Result | None) -> str:
-    if result is None or result.seeds == 0:
-        return "not tried"
-    return str(result.seeds) if result.judge == SEEDS else f"more than {result.seeds}"
-
-
 def exploration(mutants: list[Mutant], results: dict[str, Result], code: str,
                 scored: dict[str, Result]) -> str:
     rows = rows_of(mutants, results)
-    lines = [EXPLORED, *totals(mutants, rows, code), *survivors(rows, with_reasons=False),
-             EXPLORED_COLUMNS]
-    lines += [table_row([one.id, one.fields["Wrong"], f"`{one.fields['Explore']}`", result.what,
-                         result.by, str(result.states), f"{result.seconds:.1f}",
-                         random_seeds(scored.get(one.id))]) for one, result in rows]
-    return "\n".join(lines) + "\n"
-
-
-def read(page: Path) -> dict[str, Result]:
-    """The results on the page of the exploration. They are of no known version."""
-    lines = page.read_text(encoding="utf-8").splitlines() if page.exists() else []
-    table = [[cell.strip().replace("\\|", "|") for cell in re.split(r"(?<!\\)\|", line)[1:-1]]
-             for line in lines if line.startswith("| ")]
-    rows = [dict(zip(table[0], cells)) for cells in table[1:]]
-    return {row["id"]: Result(what=row["result"], judge=EXPLORATION, by=row["by"],
-                              states=int(row["states"]), seconds=float(row["seconds"]))
-            for row in rows}
+    lines = [EXPLORED, *totals(mutants, rows, code)]
+    if kills := [result for _, result in rows if result.is_kill]:
+        states = [result.states for result in kills]
+        lines += item(f"States up to the violation: median {statistics.median(states):g}, at most "
+                      f"{max(states)}, in at most {max(one.seconds for one in kills):.1f} s")
+    if missed := [one.id for one, result in rows if result.is_kill and one.id in scored and
+                  scored[one.id].seeds > 0 and scored[one.id].judge != SEEDS]:
+        lines += item("Found here, and by no seed of the random simulator: " + ", ".join(missed))
+    return "\n".join(lines + survivors(rows, with_reasons=False)) + "\n"

@@ -60,6 +60,20 @@ def save(file: Path, results: dict[str, Result]) -> None:
     new.replace(file)
 
 
+def read_explored(file: Path) -> dict[str, Result]:
+    """The committed results of the exploration. They are of no known version."""
+    rows = [line.split("\t") for line in file.read_text(encoding="utf-8").splitlines()[1:]]
+    return {name: Result(what, judge, by, states=int(states), seconds=float(seconds))
+            for name, what, judge, by, states, seconds in rows}
+
+
+def write_explored(file: Path, results: dict[str, Result]) -> None:
+    """`states` and `seconds` count up to the violation."""
+    file.write_text("id\tresult\tjudge\tby\tstates\tseconds\n" + "".join(
+        f"{name}\t{one.what}\t{one.judge}\t{one.by}\t{one.states}\t{one.seconds:.1f}\n"
+        for name, one in results.items()), encoding="utf-8")
+
+
 def read_kills(file: Path) -> dict[str, Result]:
     """The results that are committed. They are of no known version."""
     rows = [line.split("\t") for line in file.read_text(encoding="utf-8").splitlines()[1:]]

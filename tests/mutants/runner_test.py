@@ -158,10 +158,11 @@ class Records(InFolder):
         self.assertEqual(results.read_kills(self.folder / "kills.tsv"), known)
         found = Result("killed", "exploration", "agreement", states=9, seconds=2)
         page = reports.exploration(mutants, {"R1": found, "R2": found}, "newer", known)
-        self.assertIn("| agreement | 9 | 2.0 | 300 |", page)
-        self.assertIn("| more than 50 |", page)
+        self.assertIn("median 9, at most 9, in at most 2.0 s", page)
+        self.assertIn("by no seed of the random simulator: R2\n", page)
         self.assertIn("2 of these results are from older versions", page)
-        self.assertEqual(reports.read(self.write("explored.md", page))["R1"], found)
+        results.write_explored(self.folder / "explored.tsv", {"R1": found})
+        self.assertEqual(results.read_explored(self.folder / "explored.tsv"), {"R1": found})
 
 
 class Planting(InFolder):

@@ -1,7 +1,7 @@
-// Writes tests/reports/combinations-real.md: page.md, and tables of what the seeds have reached.
+// Writes tests/reports/combinations-real.md: page.md, and a summary of what the seeds have reached.
 import { writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { failure_mark, failures_told, fill_in, machine } from "../faults/page_parts.mjs";
+import { failures_told, fill_in, machine } from "../faults/page_parts.mjs";
 import { holdfast_ok } from "../lib/binary.mjs";
 import { engines, events, features, name_of } from "./plan.mjs";
 
@@ -23,20 +23,18 @@ export const missed_pairs = (results) =>
     );
 
 export async function write_page(results) {
-    const failures = [];
-    const line = (cells) => `| ${cells.join(" | ")} |`;
-    const cell = (feature, event) => seeds_with(results, feature, event).join(", ") || "**missed**";
-    const outcome = ({ plan, failed, corrections }) =>
-        failed
-            ? failure_mark(`seed ${plan.seed}`, { failed: failed.replace(/\s+/g, " ") }, failures)
-            : ["holds", ...corrections.map((verb) => `after \`link ${verb}\``)].join(", ");
+    const failed = results.filter((result) => result.failed);
+    const failures = failed.map(({ plan, failed: why }) =>
+        `${name_of(plan)}: ${why.replace(/\s+/g, " ").slice(0, 300)}`,
+    );
+    const missed = missed_pairs(results);
+    const pairs = rows.length * events.length;
+    const corrected = results.filter(({ corrections }) => corrections?.length > 0);
     const lines = [
-        line(["", ...events]),
-        `|${"---|".repeat(events.length + 1)}`,
-        ...rows.map((feature) => line([feature, ...events.map((event) => cell(feature, event))])),
-        ...["", "## Seeds", ""],
-        ...["| members, features; events in their order | result |", "|---|---|"],
-        ...results.map((result) => line([name_of(result.plan), outcome(result)])),
+        `- **Seeds that held: ${results.length - failed.length} of ${results.length}**`,
+        `- Seeds that needed a correction with \`holdfast link\`: ${corrected.length}`,
+        `- Pairs that held: ${pairs - missed.length} of ${pairs}`,
+        ...missed.map((pair) => `- **Missed:** ${pair}`),
         "",
         ...failures_told(failures),
     ];
