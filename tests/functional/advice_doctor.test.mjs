@@ -22,6 +22,7 @@ import { diagnosed, with_space } from "./lib/diagnosis.mjs";
 import { ask_doctor, examine, mend } from "./lib/doctor.mjs";
 import { NodeProcess } from "./lib/node_process.mjs";
 import { free_port_block } from "./lib/ports.mjs";
+import { Proxy } from "./lib/proxy.mjs";
 import { live_through } from "./lib/situations.mjs";
 import { until } from "./lib/wait.mjs";
 import { clock_file, restart_ahead, wrong_clock } from "./lib/wrong_clock.mjs";
@@ -220,6 +221,54 @@ describe("holdfast doctor, and founders", { skip: is_pow && "nobody has to found
         await Promise.all(cluster.nodes.map((node) => node.start()));
         await Promise.all(cluster.nodes.map(voter_again));
         assert.deepEqual(await ask_doctor(cluster, cluster.node(1)), []);
+    });
+});
+
+describe("holdfast doctor, and an overloaded node", () => {
+    const overloaded = { code: "node.overloaded" };
+    const error = { code: -32005, message: "node is overloaded", holdfast: overloaded };
+    /** A node whose settings lead the doctor through a proxy. */
+    async function behind_proxy(t) {
+        const [node] = (await Cluster.create(t, { nodes: 1 })).nodes;
+        await until("it to be ready", async () => (await node.status()).ready);
+        const proxy = await Proxy.start(node, t);
+        node.set_config("listen", "api", proxy.address);
+        const doctor = async () => {
+            const { code, out } = await holdfast(["doctor", "--json", "--config", node.config]);
+            return { code, checks: JSON.parse(out).checks };
+        };
+        return { proxy, doctor };
+    }
+
+    it("names each check that the node refuses, unless the node is older", async (t) => {
+        const { proxy, doctor } = await behind_proxy(t);
+        const subjects = {
+            holdfast_proposals: "proposal",
+            holdfast_rules: "rules",
+            holdfast_parameters: "parameters",
+            holdfast_linkedLedgers: "links",
+        };
+        const unchecked = async () =>
+            (await doctor()).checks
+                .filter(({ found }) => found.startsWith("not checked: "))
+                .map(({ subject }) => subject);
+        proxy.filter = (method) => (method in subjects ? { error } : undefined);
+        assert.deepEqual(await unchecked(), Object.values(subjects));
+        const unknown = { error: { code: -32601, message: "the method does not exist" } };
+        proxy.filter = (method) => (method in subjects ? unknown : undefined);
+        assert.deepEqual(await unchecked(), []);
+    });
+
+    it("exits with 1 if the node is too busy to report, and `status` agrees", async (t) => {
+        const { proxy, doctor } = await behind_proxy(t);
+        assert.equal((await doctor()).code, 0);
+        const result = { trouble: "node.overloaded", ready: false };
+        proxy.filter = (method) => (method === "holdfast_status" ? { result } : undefined);
+        const { code, checks } = await doctor();
+        const bad = (all) => all.filter(({ health }) => health === "bad").map(({ name }) => name);
+        assert.deepEqual([code, bad(checks)], [1, ["node.overloaded"]]);
+        const [shown] = JSON.parse(await holdfast_ok(["status", "--json", "--rpc", proxy.address]));
+        assert.deepEqual(bad(shown.diagnoses), ["node.overloaded"]);
     });
 });
 

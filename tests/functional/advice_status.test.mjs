@@ -145,7 +145,7 @@ const own_repairs = {
         await to_say(leaving, "removed at block 64: stop");
         await type((await diagnosed(cluster, leaving, "node.removed")).command);
         assert.equal((await leaving.exit).code, 0);
-        assert.deepEqual(await ask_doctor(cluster, leaving), [], "nobody misses it");
+        assert.deepEqual(await ask_doctor(cluster, leaving), [], "no member needs it");
     },
 };
 

@@ -78,8 +78,9 @@ describe("a linked ledger that restarts from a backup", () => {
         await until("the node to compare", async () => (await debts()) === 1);
         const doctor = await holdfast(["doctor", "--config", node.config]);
         assert.match(doctor.out, /this ledger owes 5 ether/);
+        const [, step] = /^ +(holdfast link repay here shop .*)/m.exec(doctor.out);
         const [, list] = /\$ (holdfast link list .*)/.exec(doctor.out);
-        assert.match(await type(list), /holdfast link repay here shop /);
+        assert.ok((await type(list)).includes(`    ${step}\n`), step);
 
         const without_archive = await filter_api(t, shop.nodes[0], (method, [, only_names]) =>
             method === "holdfast_openBundles" &&

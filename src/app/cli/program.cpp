@@ -40,7 +40,7 @@ ExitCode parse_and_run(const Program& program, int argc, char** argv) {
         print_text(stdout, text.str());
         return ExitCode::ok;
     }
-    return program.run(app);
+    return program.run();
 }
 
 }  // namespace

@@ -15,7 +15,7 @@ struct Program {
     const char* name;
     const char* summary;
     std::function<void(CLI::App&)> declare;  ///< adds the commands and options
-    std::function<ExitCode(const CLI::App&)> run;
+    std::function<ExitCode()> run;
 };
 
 /// Does not call `run` after --help, --version or a wrong command line.

@@ -91,12 +91,13 @@ std::vector<std::string> endpoints_of(const Connection& connection, std::vector<
     return endpoints;
 }
 
-std::unique_ptr<RpcClient> connect_to(const std::vector<std::string>& endpoints) {
+std::unique_ptr<RpcClient> connect_to(const std::vector<std::string>& endpoints,
+                                      const std::string& reader) {
     for (const std::string& endpoint : endpoints) {
-        auto client = std::make_unique<RpcClient>(endpoint);
+        auto client = std::make_unique<RpcClient>(endpoint, RpcClient::usual_timeout_ms, reader);
         if (endpoints.size() == 1 || client->call("eth_chainId")) return client;
     }
-    return std::make_unique<RpcClient>(endpoints.front());
+    return std::make_unique<RpcClient>(endpoints.front(), RpcClient::usual_timeout_ms, reader);
 }
 
 void add_operator_options(CLI::App& command, OperatorConnection& connection) {
@@ -108,7 +109,8 @@ void add_operator_options(CLI::App& command, OperatorConnection& connection) {
     command.add_option("--token", connection.token, token_option_help);
 }
 
-Result<std::unique_ptr<RpcClient>> connect_to(const OperatorConnection& connection) {
+Result<std::unique_ptr<RpcClient>> connect_to(const OperatorConnection& connection,
+                                              const std::string& reader) {
     std::string endpoint = connection.endpoint;
     std::filesystem::path token = connection.token;
     if (!connection.config.empty()) {
@@ -123,7 +125,7 @@ Result<std::unique_ptr<RpcClient>> connect_to(const OperatorConnection& connecti
                 connection.config +
                     ": listen.operator is empty, so this node accepts no operator commands");
     }
-    auto client = std::make_unique<RpcClient>(endpoint.empty() ? default_operator : endpoint);
+    auto client = connect_to(std::vector{endpoint.empty() ? default_operator : endpoint}, reader);
     if (token.empty()) return client;
     client->set_token(TRY(read_operator_token(token.string())));
     return client;

@@ -33,8 +33,9 @@ void add_nodes_options(CLI::App& command, Connection& connection);
 std::vector<std::string> endpoints_of(const Connection& connection,
                                       std::vector<Error>* unread = nullptr);
 /// Connects to the first one that answers. If none does, calls of the returned client fail with
-/// rpc.unreachable.
-std::unique_ptr<RpcClient> connect_to(const std::vector<std::string>& endpoints);
+/// rpc.unreachable. `reader`, here and below, is the command's --key: see RpcClient.
+std::unique_ptr<RpcClient> connect_to(const std::vector<std::string>& endpoints,
+                                      const std::string& reader = {});
 
 /// Adds --ca and --certificate to each command that can ask a node or a bucket. They set the
 /// variables of rpc_client/https_caller.h.
@@ -45,7 +46,8 @@ struct OperatorConnection {
     std::string endpoint, config, token;
 };
 void add_operator_options(CLI::App& command, OperatorConnection& connection);
-Result<std::unique_ptr<RpcClient>> connect_to(const OperatorConnection& connection);
+Result<std::unique_ptr<RpcClient>> connect_to(const OperatorConnection& connection,
+                                              const std::string& reader = {});
 
 // The file in the option --token: the listener's own token, or a JWT of the node's OIDC issuer.
 

@@ -7,12 +7,10 @@
 namespace holdfast::app {
 
 /// As much of holdfast_status as this client can get: it signs a pass if it needs one, and can.
-RpcResponse request_status(RpcClient& client);
+CallResult<StatusResponse> request_status(RpcClient& client);
 
-/// The whole status. One without facts, as from an overloaded node, is refused. Errors: those of
-/// RpcClient::call.
-Result<boost::json::value> fetch_status(RpcClient& client);
-/// The same, decoded. It has `facts` and `details`.
+/// A status with `facts` and `details`. One without them, as from an overloaded node, is refused.
+/// Errors: those of RpcClient::call.
 Result<StatusResponse> fetch_whole_status(RpcClient& client);
 
 }  // namespace holdfast::app

@@ -11,7 +11,7 @@
 namespace holdfast::app {
 namespace {
 
-Result<boost::json::value> status_from_json(const std::string& json) {
+Result<StatusResponse> status_from_json(const std::string& json) {
     api::OwnMethods methods;
     methods.by_name["holdfast_status"] = {
         .name = "holdfast_status",
@@ -20,13 +20,11 @@ Result<boost::json::value> status_from_json(const std::string& json) {
     const auto server =
         TRY(api::Server::start({.listen = "127.0.0.1:0", .own_methods = &methods}, backend, {}));
     RpcClient client(fmt::format("127.0.0.1:{}", server->port()));
-    return fetch_status(client);
+    return fetch_whole_status(client);
 }
 
 TEST(FetchStatus, RefusesTheBlankStatusOfAnOverloadedNode) {
-    EXPECT_TRUE(status_from_json(R"({"engine":"raft","trouble":"no quorum"})"));
-    const auto blank =
-        status_from_json(R"({"engine":"","trouble":"node.overloaded","missing":[]})");
+    const auto blank = status_from_json(R"({"trouble":"node.overloaded","ready":false})");
     ASSERT_FALSE(blank);
     EXPECT_TRUE(blank.error().detail.starts_with("node.overloaded")) << describe(blank.error());
 }
@@ -36,10 +34,10 @@ TEST(FetchStatus, SignsAPassOrRefusesThePublicFields) {
     api::testing::TestBackend backend(led::genesis_with_rights(ledger::reader_role));
     const auto server = api::Server::start({.listen = "127.0.0.1:0"}, backend, {}).value();
     RpcClient client(fmt::format("127.0.0.1:{}", server->port()));
-    EXPECT_TRUE(request_status(client).value().at("passNeeded").as_bool());
-    EXPECT_FALSE(fetch_status(client));
+    EXPECT_TRUE(request_status(client).value().needs_pass);
+    EXPECT_FALSE(fetch_whole_status(client));
     client.read_as(crypto::AccountKey(led::secret_key(led::administrator)));
-    EXPECT_TRUE(fetch_status(client).value().as_object().contains("missing"));
+    EXPECT_TRUE(fetch_whole_status(client).value().whole.contains("missing"));
 }
 
 }  // namespace

@@ -47,6 +47,9 @@ node::NodeStatus node_status_of(const StatusResponse& from) {
     to.engine = from.facts->engine;
     if (from.facts->state == "syncing") to.state = node::NodeState::syncing;
     if (from.facts->state == "stopped") to.state = node::NodeState::stopped;
+    // The public status has the name alone.
+    if (to.state == node::NodeState::stopped)
+        to.stop_error = from.needs_pass ? from.problem : diagnosis::error_in_text(from.problem);
     if (from.phase == to_string(node::Phase::starting)) {
         to.phase = node::Phase::starting;
         to.uptime = {};
@@ -75,9 +78,10 @@ std::vector<node::Problem> fetch_problems(RpcClient& client, const StatusRespons
     return diagnosis::problems_of(known, contacts, config);
 }
 
-std::vector<Diagnosis> diagnose_node(std::span<const node::Problem> problems,
+std::vector<Diagnosis> diagnose_node(const StatusResponse& status,
+                                     std::span<const node::Problem> problems,
                                      const diagnosis::Installation& here) {
-    std::vector<Diagnosis> all = diagnosis::diagnose(problems, here);
+    auto all = diagnosis::diagnose(problems, here, status.is_ready.value_or(true));
     if (all.empty() || problems.front().kind != node::ProblemKind::stopped) return all;
     if (const Advice* advice = advice_on(Errc{problems.front().error}))
         all.front().repair = advice->repair;
@@ -103,9 +107,9 @@ boost::json::object diagnosis_json(const Diagnosis& one) {
 }
 
 std::string why_not_ready(RpcClient& client) {
-    const auto status = decode_response<StatusResponse>("holdfast_status", request_status(client));
+    const auto status = request_status(client);
     if (!status || status->is_ready.value_or(true)) return {};
-    const auto all = diagnose_node(fetch_problems(client, *status));
+    const auto all = diagnose_node(*status, fetch_problems(client, *status));
     if (all.empty()) return {};
     const Diagnosis& first = all.front();
     return fmt::format("; {}: {}; {}{}", first.subject, first.found, first.repair,

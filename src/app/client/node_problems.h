@@ -15,7 +15,8 @@ std::vector<node::Problem> fetch_problems(RpcClient& client, const StatusRespons
                                           const std::string& config = {});
 
 /// diagnosis::diagnose, with the repair of the error that has stopped the node.
-std::vector<Diagnosis> diagnose_node(std::span<const node::Problem> problems,
+std::vector<Diagnosis> diagnose_node(const StatusResponse& status,
+                                     std::span<const node::Problem> problems,
                                      const diagnosis::Installation& here = {});
 
 /// Ends the line with what was found and its repair. A command gets a line of its own.

@@ -2,8 +2,8 @@
 #include "app/client/rpc_client.h"
 
 #include "api/wire/rpc_error.h"
-#include "app/client/command_key.h"
 #include "app/client/refusals.h"
+#include "app/config/keys.h"
 #include "node/shared/config.h"
 
 namespace holdfast::app {
@@ -36,14 +36,12 @@ struct CallParties {
     void read(Fields& json) { json("from", from)("to", to); }
 };
 
-CallParties parties_of(const json::array& params) {
-    return params.empty() ? CallParties{}
-                          : decode<CallParties>(params[0], {}).value_or(CallParties{});
-}
-
 /// Only here, both the node's name for the error and the called address are known.
-RpcResponse with_repair(rpc_client::Client& client, const CallParties& call, RpcResponse response) {
+RpcResponse with_repair(rpc_client::Client& client, const json::array& params,
+                        RpcResponse response) {
     if (response) return response;
+    CallParties call;
+    if (!params.empty()) call = decode<CallParties>(params[0], {}).value_or(call);
     // For older nodes. If one also refuses the sender where no contract runs, the words are its
     // own.
     if (const auto name = older_refusal_like(response.error()); name && call.from) {
@@ -65,18 +63,18 @@ bool requires_pass(const CallError& refusal) {
 RpcResponse RpcClient::call(std::string_view method, json::array params) {
     // A node that receives a pass can use it elsewhere, so keep its lifetime short.
     constexpr std::chrono::hours longer_than_a_command{1};
-    const CallParties parties = parties_of(params);
-    const rpc_client::Request request{std::string(method),
-                                      json::serialize(json::value(std::move(params)))};
-    auto result = with_repair(client_, parties, client_.call(request));
+    const json::array sent = std::move(params);
+    const rpc_client::Request request{std::string(method), json::serialize(sent)};
+    auto result = with_repair(client_, sent, client_.call(request));
     if (result || !requires_pass(result.error())) return result;
-    if (!reader_ && client_.address.pass.empty()) reader_ = TRY(read_command_key());
+    if (!reader_ && !reader_source_.empty() && client_.address.pass.empty())
+        reader_ = TRY(read_account_key(reader_source_));
     if (!reader_) return result;
     const auto pass =
         pass_for(client_.call({genesis_hash}), *reader_, longer_than_a_command, guarded_);
     if (!pass) return result;
     client_.address.pass = api::to_token(*pass);
-    return with_repair(client_, parties, client_.call(request));
+    return with_repair(client_, sent, client_.call(request));
 }
 
 Result<std::vector<RpcResponse>> RpcClient::batch(std::string_view method,
@@ -88,7 +86,7 @@ Result<std::vector<RpcResponse>> RpcClient::batch(std::string_view method,
         return std::unexpected(
             with_repair(client_, {}, std::unexpected(responses.error())).error());
     for (size_t i = 0; i < params.size(); ++i)
-        (*responses)[i] = with_repair(client_, parties_of(params[i]), std::move((*responses)[i]));
+        (*responses)[i] = with_repair(client_, params[i], std::move((*responses)[i]));
     return std::move(*responses);
 }
 

@@ -38,9 +38,12 @@ CallResult<T> decode_response(std::string_view method, const RpcResponse& respon
 
 class RpcClient {
   public:
-    /// `url`: see node_address.h.
-    explicit RpcClient(std::string_view url, uint64_t timeout_ms = 10'000)
-        : client_(node_address(url), timeout_ms) {}
+    static constexpr uint64_t usual_timeout_ms = 10'000;
+    /// `url`: see node_address.h. `reader`: the --key of a command, or empty. It is for `read_as`,
+    /// and is read only if the node demands a pass, because that may need a passphrase or a PIN.
+    explicit RpcClient(std::string_view url, uint64_t timeout_ms = usual_timeout_ms,
+                       std::string reader = {})
+        : client_(node_address(url), timeout_ms), reader_source_(std::move(reader)) {}
 
     RpcResponse call(std::string_view method, boost::json::array params = {});
     /// Use an optional `T` for a method that may answer null.
@@ -85,6 +88,7 @@ class RpcClient {
 
   private:
     rpc_client::Client client_;
+    std::string reader_source_;
     std::optional<Hash32> guarded_;
     std::optional<crypto::AccountKey> reader_;  ///< unless the address had a pass
 };

@@ -88,6 +88,7 @@ void StatusResponse::read(Fields& json) {
     json("phase", phase).if_present("overloaded", overloaded)("instance", instance);
     json.group_if("engine", facts).group_if("inTouch", contact).group_if("pool", details);
     json("recoveries", recoveries)("certificate", certificate)("problems", problems);
+    whole = json.whole();
     // An overloaded node of an older release writes zeros and an empty engine.
     if (!facts || !facts->engine.empty()) return;
     facts.reset();

@@ -129,6 +129,7 @@ struct StatusResponse {
     std::optional<Details> details;
     std::optional<std::vector<Recovery>> recoveries;
     std::optional<Certificate> certificate;
+    boost::json::object whole;  ///< to be printed
     void read(Fields& json);
 };
 

@@ -64,6 +64,7 @@ TEST(StatusResponse, OfThisReleaseNamesProblemsOnlyToReaders) {
     api::testing::TestBackend backend(led::genesis_with_rights(ledger::reader_role));
     backend.state = node::NodeState::stopped;
     backend.problem = "node.diverged: a secret";
+    backend.stop_error = "node.diverged";
     const auto server = api::Server::start({.listen = "127.0.0.1:0"}, backend, {}).value();
     RpcClient client(fmt::format("127.0.0.1:{}", server->port()));
     const auto open = client.fetch<StatusResponse>("holdfast_status").value();

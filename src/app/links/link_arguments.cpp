@@ -16,7 +16,8 @@
 
 namespace holdfast::app {
 
-Result<std::vector<LedgerEndpoint>> places_of(const LinkArguments& options, size_t least) {
+Result<std::vector<LedgerEndpoint>> places_of(const LinkArguments& options, size_t least,
+                                              const std::string& reader) {
     std::vector<LedgerEndpoint> places;
     for (const std::string& text : options.ledgers) {
         auto place = parse_ledger_place(text);
@@ -25,6 +26,7 @@ Result<std::vector<LedgerEndpoint>> places_of(const LinkArguments& options, size
                 errc::ledger_unnamed,
                 without_password(text) + ": give NAME=HOST:PORT, such as bank=127.0.0.1:8545");
         if (const auto key = read_account_key(options.key)) place->key = *key;
+        place->reader = options.keys.empty() ? reader : options.keys.front();
         places.push_back(std::move(*place));
     }
     if (places.size() < least)
@@ -36,12 +38,10 @@ Result<std::vector<LedgerEndpoint>> places_of(const LinkArguments& options, size
     return places;
 }
 
-Result<LinkedNodes> connect_all(const LinkArguments& options) {
-    const auto places = TRY(places_of(options));
+Result<LinkedNodes> connect_all(const LinkArguments& options, const std::string& reader) {
+    const auto places = TRY(places_of(options, 2, reader));
     LinkedNodes nodes;
-    for (const LedgerEndpoint& place : places) {
-        nodes.push_back(TRY(LinkedNode::connect(place)));
-    }
+    for (const LedgerEndpoint& place : places) nodes.push_back(TRY(LinkedNode::connect(place)));
     return nodes;
 }
 
@@ -51,8 +51,8 @@ Status ReachedLedgers::check_all(std::string_view effect) const {
                 fmt::format("could not ask {}: {}", fmt::join(unreached, ", "), effect));
 }
 
-Result<ReachedLedgers> connect_some(const LinkArguments& options) {
-    const auto places = TRY(places_of(options, 1));
+Result<ReachedLedgers> connect_some(const LinkArguments& options, const std::string& reader) {
+    const auto places = TRY(places_of(options, 1, reader));
     ReachedLedgers reached;
     std::optional<Error> last;
     for (const LedgerEndpoint& place : places) {

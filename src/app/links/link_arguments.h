@@ -28,8 +28,10 @@ inline constexpr Errc ledger_unchecked{"links.unchecked"};  ///< a ledger could 
 
 using LinkedNodes = std::vector<std::unique_ptr<LinkedNode>>;
 
-Result<std::vector<LedgerEndpoint>> places_of(const LinkArguments& options, size_t least = 2);
-Result<LinkedNodes> connect_all(const LinkArguments& options);
+Result<std::vector<LedgerEndpoint>> places_of(const LinkArguments& options, size_t least = 2,
+                                              const std::string& reader = {});
+/// `reader`: the --key of a command that keeps it outside of `options`.
+Result<LinkedNodes> connect_all(const LinkArguments& options, const std::string& reader = {});
 
 struct ReachedLedgers {
     LinkedNodes nodes;
@@ -39,7 +41,7 @@ struct ReachedLedgers {
 };
 /// Those that answer, one at least: what a payment waits for can be seen, and it can be cancelled,
 /// while the other ledger is away. Prints the error of each of the others.
-Result<ReachedLedgers> connect_some(const LinkArguments& options);
+Result<ReachedLedgers> connect_some(const LinkArguments& options, const std::string& reader = {});
 /// Errors: errc::ledger_unnamed.
 Result<LinkedNode*> linked_node_named(const LinkedNodes& nodes, const std::string& name);
 

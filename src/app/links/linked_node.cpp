@@ -178,7 +178,7 @@ bool is_failed_execution(const CallError& error) {
 }
 
 LinkedNode::LinkedNode(const LedgerEndpoint& place)
-    : place_(place), client_(place.endpoint, timeout_ms) {
+    : place_(place), client_(place.endpoint, timeout_ms, place.reader) {
     if (place.key) client_.read_as(*place.key);
     if (place.own_ledger) client_.sign_no_pass_for(*place.own_ledger);
 }

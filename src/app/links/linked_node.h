@@ -29,6 +29,7 @@ struct LedgerEndpoint {
     std::string name, endpoint;
     std::optional<crypto::AccountKey> key = {};  ///< reads there if only readers may, and pays
     std::optional<Hash32> own_ledger = {};       ///< of the caller: others get no pass for it
+    std::string reader = {};  ///< reads there if there is no `key`: see RpcClient
 };
 std::optional<LedgerEndpoint> parse_ledger_place(std::string_view text);
 
@@ -73,6 +74,7 @@ class LinkedNode final : public links::LinkedLedger {
     static Result<std::unique_ptr<LinkedNode>> connect(const LedgerEndpoint& place);
 
     [[nodiscard]] RpcClient& client() { return client_; }
+    [[nodiscard]] const std::string& reader() const { return place_.reader; }
     CallResult<Home> home(const Address& account);
     /// Whether another ledger keeps its blocks.
     Result<bool> is_private();

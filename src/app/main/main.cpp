@@ -1,14 +1,12 @@
 // holdfast: one program for nodes, operators and auditors. commands/all_commands.cpp lists what it
 // can do.
 #include "app/cli/program.h"
-#include "app/client/command_key.h"
 #include "app/commands/commands.h"
 
 int main(int argc, char** argv) {
     using namespace holdfast::app;  // NOLINT(google-build-using-namespace)
     Run chosen;
-    const auto run = [&chosen](const CLI::App& app) {
-        note_command_key(app);
+    const auto run = [&chosen] {
         const auto code = chosen();
         return code ? *code : report(code.error());
     };

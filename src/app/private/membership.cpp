@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "app/client/connection.h"
 #include "app/client/contract_client.h"
 #include "app/client/member_changes.h"
 #include "app/config/chain_ids.h"
@@ -104,22 +105,23 @@ std::string name_by_hash(const chain::Genesis& genesis) {
     return to_hex(chain::genesis_hash(genesis).view()).substr(0, 16);
 }
 
-PrivateMember::PrivateMember(Config config)
+PrivateMember::PrivateMember(Config config, const std::string& reader)
     : config_(std::move(config)),
       id_(config_.id),
       keys_(config_),
-      shared_(std::make_unique<RpcClient>(config_.listen.api)) {}
+      shared_(connect_to(std::vector{config_.listen.api}, reader)) {}
 
-Result<PrivateMember> PrivateMember::find(const fs::path& config, const std::string& history) {
-    PrivateMember member(TRY(read_config(config)));
+Result<PrivateMember> PrivateMember::find(const fs::path& config, const std::string& history,
+                                          const std::string& reader) {
+    PrivateMember member(TRY(read_config(config)), reader);
     member.history_address_ = history;
-    if (!history.empty()) member.history_ = std::make_unique<RpcClient>(history);
+    if (!history.empty()) member.history_ = connect_to(std::vector{history}, reader);
     auto members = fetch_members(*member.shared_);
     // The account that pays must be a reader anyway, for the nodes of private ledgers.
     if (!members && requires_pass(members.error())) {
-        const auto reader = TRY(read_account_key(member.payer()));
-        member.shared_->read_as(reader);
-        if (member.history_) member.history_->read_as(reader);
+        const auto payer = TRY(read_account_key(member.payer()));
+        member.shared_->read_as(payer);
+        if (member.history_) member.history_->read_as(payer);
         members = fetch_members(*member.shared_);
     }
     member.members_ = TRY(std::move(members));

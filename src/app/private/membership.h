@@ -51,9 +51,11 @@ std::vector<Founded> founded_in(const std::vector<FoundPost>& posts, NodeId self
 class PrivateMember {
   public:
     /// `config`: of the node on the shared ledger, which has to run. `history`: another node of it,
-    /// to read posts from; empty: none. Errors: those of read_config, rpc.*, shared.other_ledger.
+    /// to read posts from; empty: none. `reader`: see RpcClient; empty: the account that pays.
+    /// Errors: those of read_config, rpc.*, shared.other_ledger.
     static Result<PrivateMember> find(const std::filesystem::path& config,
-                                      const std::string& history = {});
+                                      const std::string& history = {},
+                                      const std::string& reader = {});
 
     [[nodiscard]] NodeId id() const { return id_; }
     [[nodiscard]] std::filesystem::path folder() const { return config_.path("private"); }
@@ -136,7 +138,7 @@ class PrivateMember {
                         const std::filesystem::path& installed = {});
 
   private:
-    explicit PrivateMember(Config config);
+    PrivateMember(Config config, const std::string& reader);
     /// The source of the key that pays for posts on the shared ledger.
     [[nodiscard]] std::string payer() const;
     /// This member on the shared ledger. Errors: errc::not_a_member.

@@ -283,7 +283,8 @@ Status send_lost_transactions(const Config& config, const chain::Genesis& genesi
 Result<ResendResult> resend_lost(const SendOptions& options) {
     const auto config = TRY(read_config(options.config));
     const auto genesis = TRY(read_genesis(config.path(config.genesis)));
-    const auto node = TRY(connect_to(OperatorConnection{.config = options.config.string()}));
+    const auto node = TRY(
+        connect_to(OperatorConnection{.config = options.config.string()}, options.operator_key));
     TRY(wait_until_ready(config, *node));
     const auto loss = TRY(read_loss(config));
     const auto before = TRY(retry_while_closed([&] { return fetch_recoveries(calls_of(*node)); }));

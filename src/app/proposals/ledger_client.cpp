@@ -10,8 +10,9 @@
 
 namespace holdfast::app {
 
-Result<LedgerClient> connect_ledger(const std::vector<std::string>& endpoints) {
-    LedgerClient client{.rpc = connect_to(endpoints)};
+Result<LedgerClient> connect_ledger(const std::vector<std::string>& endpoints,
+                                    const std::string& reader) {
+    LedgerClient client{.rpc = connect_to(endpoints, reader)};
     client.id = TRY(fetch_ledger_id(*client.rpc));
     const auto listed = TRY(client.rpc->fetch<MembersResponse>("holdfast_members"));
     for (const auto& one : listed.members) client.members.members.push_back(one.member);

@@ -20,7 +20,8 @@ struct LedgerClient {
 using LedgerClients = std::vector<LedgerClient>;
 
 /// Uses the first endpoint that works. Errors: rpc.*.
-Result<LedgerClient> connect_ledger(const std::vector<std::string>& endpoints);
+Result<LedgerClient> connect_ledger(const std::vector<std::string>& endpoints,
+                                    const std::string& reader);
 /// Those of `all` that decide the subject, in its order. Errors: errc::proposal_other_ledger.
 Result<LedgerClients> deciding_ledgers(const LedgerClients& all, const Subject& subject);
 

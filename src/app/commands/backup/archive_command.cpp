@@ -37,7 +37,8 @@ struct ArchiveResponse {
 };
 
 Result<ArchiveResponse> fetch_archive(RpcClient& client) {
-    return decode_response<ArchiveResponse>("holdfast_status", fetch_status(client));
+    const auto status = TRY(fetch_whole_status(client));
+    return decode_response<ArchiveResponse>("holdfast_status", status.whole);
 }
 
 /// The most important number comes first.

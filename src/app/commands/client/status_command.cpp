@@ -21,7 +21,6 @@ constexpr uint64_t status_timeout_ms = 3'000;
 struct PolledNode {
     std::string endpoint;
     Result<StatusResponse> status;
-    json::value whole_status = {};  ///< only to be printed
     std::vector<Diagnosis> diagnoses = {};
     std::string parameters = {};  ///< that votes have changed, or will change; a line for each
     OpenDecisions decisions = {};
@@ -108,13 +107,11 @@ struct StatusArguments {
 };
 
 PolledNode poll_node(RpcClient& client, const StatusArguments& options) {
-    const RpcResponse whole = request_status(client);
-    PolledNode polled{.endpoint = client.url(),
-                      .status = decode_response<StatusResponse>("holdfast_status", whole)};
+    PolledNode polled{.endpoint = client.url(), .status = request_status(client)};
     if (!polled.status) return polled;
-    polled.whole_status = *whole;
-    polled.diagnoses = diagnose_node(fetch_problems(client, *polled.status, options.config),
-                                     diagnosis::Installation::at(options.config, ""));
+    polled.diagnoses =
+        diagnose_node(*polled.status, fetch_problems(client, *polled.status, options.config),
+                      diagnosis::Installation::at(options.config, ""));
     if (polled.status->certificate)
         if (Diagnosis found = examine_certificate(*polled.status); found.health != Health::good)
             polled.diagnoses.push_back(std::move(found));
@@ -136,7 +133,7 @@ json::object polled_json(const PolledNode& polled) {
         entry["error"] = describe(polled.status.error());
         return entry;
     }
-    entry["status"] = polled.whole_status;
+    entry["status"] = polled.status->whole;
     json::array& diagnoses = entry["diagnoses"].emplace_array();
     for (const Diagnosis& one : polled.diagnoses) diagnoses.push_back(diagnosis_json(one));
     for (const auto& list : polled.decisions.lists) entry.insert(list);
@@ -156,25 +153,22 @@ std::vector<StopVerdict> judge_stops(const StatusClients& clients,
     std::map<std::optional<Hash32>, std::set<NodeId>> stopping;  // by ledger
     for (const PolledNode& polled : all)
         if (polled.status) stopping[polled.status->instance].insert(self_of(*polled.status));
+    const auto judge = [&](size_t i) {
+        if (!all[i].status) return StopVerdict{.why = describe(all[i].status.error())};
+        return judge_stop_patiently(*clients[i], stopping[all[i].status->instance]);
+    };
     std::vector<StopVerdict> verdicts;
+    for (size_t i = 0; i < all.size(); ++i) verdicts.push_back(judge(i));
+    // A node needs about two seconds to notice that a member is gone, or that it is cut off. So a
+    // "yes" counts only if the node repeats it after that time.
+    if (std::ranges::any_of(verdicts, &StopVerdict::allows_stop))
+        std::this_thread::sleep_for(std::chrono::seconds(3));
     for (size_t i = 0; i < all.size(); ++i) {
-        if (!all[i].status) {
-            verdicts.push_back({.why = describe(all[i].status.error())});
-            continue;
-        }
-        const StatusResponse& status = *all[i].status;
-        const std::set<NodeId>& nodes = stopping[status.instance];
-        StopVerdict verdict = judge_stop_patiently(*clients[i], nodes);
-        if (verdict.allows_stop()) {
-            // A node needs about two seconds to notice that a member is gone, or that it is cut
-            // off.
-            std::this_thread::sleep_for(std::chrono::seconds(3));
-            const StopVerdict hosted = options.config.empty()
-                                           ? judge_hosted_ledgers(*clients[i], self_of(status))
-                                           : judge_hosted_ledgers(options.config);
-            verdict = worse_of(judge_stop_patiently(*clients[i], nodes), hosted);
-        }
-        verdicts.push_back(std::move(verdict));
+        if (!verdicts[i].allows_stop()) continue;
+        const StopVerdict hosted = options.config.empty()
+                                       ? judge_hosted_ledgers(*clients[i], self_of(*all[i].status))
+                                       : judge_hosted_ledgers(options.config);
+        verdicts[i] = worse_of(judge(i), hosted);
     }
     return verdicts;
 }
@@ -203,9 +197,10 @@ ExitCode show_status(const std::vector<std::string>& endpoints, const StatusArgu
     StatusClients clients;
     if (options.config.empty()) {
         for (const std::string& endpoint : endpoints)
-            clients.push_back(std::make_unique<RpcClient>(endpoint, status_timeout_ms));
+            clients.push_back(
+                std::make_unique<RpcClient>(endpoint, status_timeout_ms, options.key));
     } else {
-        auto client = connect_to(OperatorConnection{.config = options.config});
+        auto client = connect_to(OperatorConnection{.config = options.config}, options.key);
         if (!client) return report(client.error());
         clients.push_back(std::move(*client));
     }

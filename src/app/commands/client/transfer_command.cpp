@@ -42,13 +42,14 @@ LinkSendOptions link_options_of(const TransferArguments& options, const crypto::
 
 Result<ExitCode> transfer_elsewhere(const TransferArguments& options, const RemoteAccount& to,
                                     const U256& value, const crypto::AccountKey& key) {
-    const auto receipt = TRY(transfer_over_link({.here = connect_to(options.endpoints)->address(),
-                                                 .ledgers = options.ledgers,
-                                                 .to = to,
-                                                 .amount = value,
-                                                 .asset = options.asset,
-                                                 .how = link_options_of(options, key),
-                                                 .is_unchecked = options.is_unchecked}));
+    const auto receipt =
+        TRY(transfer_over_link({.here = connect_to(options.endpoints, options.key)->address(),
+                                .ledgers = options.ledgers,
+                                .to = to,
+                                .amount = value,
+                                .asset = options.asset,
+                                .how = link_options_of(options, key),
+                                .is_unchecked = options.is_unchecked}));
     const std::string name = to_hex0x(receipt.bundle.view());
     if (options.json)
         print_json(boost::json::object{{"bundle", name},
@@ -106,7 +107,7 @@ Result<ExitCode> transfer_once(const TransferArguments& options) {
     if (far) return transfer_elsewhere(options, *far, *value, key);
     const auto to = TRY(crypto::typed_address(options.to));
     const auto sending = TRY(payment_of(options, to, *value, key));
-    const auto connected = connect_to(options.endpoints);
+    const auto connected = connect_to(options.endpoints, options.key);
     RpcClient& client = *connected;
     warn_of_public_key(client, to);
     const auto make = [&]() -> Result<chain::Transaction> {
@@ -137,7 +138,7 @@ Result<ExitCode> transfer_tokens(const TransferArguments& options) {
     if (options.load || options.is_stamped || !options.asset.empty())
         return refuse_option("--token does not work with --load, --stamp or --money-of");
     const auto key = TRY(read_account_key(options.key));
-    const auto client = connect_to(options.endpoints);
+    const auto client = connect_to(options.endpoints, options.key);
     if (const auto to = crypto::typed_address(options.to)) warn_of_public_key(*client, *to);
     return run_token_transfer(
         options.token, {.here = client->address(), .ledgers = options.ledgers, .to = options.to},

@@ -133,7 +133,8 @@ Diagnosis examine_issuer(const Config& config) {
 
 class Examination {
   public:
-    explicit Examination(fs::path file) : file_(std::move(file)) {}
+    Examination(fs::path file, std::string reader)
+        : file_(std::move(file)), reader_(std::move(reader)) {}
     std::vector<Diagnosis> run(const std::string& rpc);
 
   private:
@@ -205,6 +206,7 @@ class Examination {
     void compare_clocks(int64_t there_ms, int64_t requested_ms);
 
     fs::path file_;
+    std::string reader_;
     Config config_;
     std::optional<chain::Genesis> genesis_;
     std::optional<NodeKeys> keys_;
@@ -279,7 +281,7 @@ void Examination::look_at_report_key() {
 /// node's API.
 void Examination::fetch_own_members() {
     if (!running_ || running_->is_suspended || genesis_->traits().is_open) return;
-    RpcClient client(own_endpoint(config_), response_ms_max);
+    RpcClient client(own_endpoint(config_), response_ms_max, reader_);
     auto members = fetch_members(client);
     if (const auto own = connect_to(OperatorConnection{.config = file_.string()}); own && !members)
         members = fetch_members(**own);  // it needs no pass
@@ -516,7 +518,7 @@ void Examination::compare_clocks(int64_t there_ms, int64_t requested_ms) {
 }
 
 void Examination::compare_with(const std::string& rpc) {
-    RpcClient client(rpc, response_ms_max);
+    RpcClient client(rpc, response_ms_max, reader_);
     const auto requested_ms = static_cast<int64_t>(unix_time_ms());
     const auto status = client.fetch<StatusResponse>("holdfast_status");
     if (!status)
@@ -565,7 +567,7 @@ std::vector<Diagnosis> Examination::run(const std::string& rpc) {
     check_system_limits();
     if (is_private_ledger()) look_at_shared_ledger();
     if (running_)
-        examine_running({config_, file_, *running_, reporter_}, all_);
+        examine_running({config_, file_, *running_, reporter_, reader_}, all_);
     else
         check_process();
     if (!running_ && !config_.tls.certificate.empty()) all_.push_back(examine_certificate(config_));
@@ -575,8 +577,9 @@ std::vector<Diagnosis> Examination::run(const std::string& rpc) {
 
 }  // namespace
 
-std::vector<Diagnosis> examine(const fs::path& config_file, const std::string& rpc) {
-    return Examination(config_file).run(rpc);
+std::vector<Diagnosis> examine(const fs::path& config_file, const std::string& rpc,
+                               const std::string& reader) {
+    return Examination(config_file, reader).run(rpc);
 }
 
 }  // namespace holdfast::app

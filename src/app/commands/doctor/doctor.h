@@ -15,14 +15,16 @@
 namespace holdfast::app {
 
 /// One result for each check, the configuration first. `rpc`: "host:port" of another running node,
-/// to compare ledger and clock with; empty: none.
-std::vector<Diagnosis> examine(const std::filesystem::path& config_file, const std::string& rpc);
+/// to compare ledger and clock with; empty: none. `reader`: see RpcClient.
+std::vector<Diagnosis> examine(const std::filesystem::path& config_file, const std::string& rpc,
+                               const std::string& reader = {});
 
 struct RunningExamination {
     const Config& config;
     const std::filesystem::path& file;
     const OtherProcess& process;
     std::optional<Address> reporter;  ///< the account of `report_key`, if that could be read
+    const std::string& reader;        ///< see RpcClient
 };
 /// Asks the running node, and adds its lines. It also completes the line about the report key.
 void examine_running(const RunningExamination& node, std::vector<Diagnosis>& all);

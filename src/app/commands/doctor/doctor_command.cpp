@@ -21,7 +21,7 @@ struct DoctorArguments {
 Result<ExitCode> run_doctor(const DoctorArguments& options) {
     std::string rpc;
     if (!options.rpc.empty()) rpc = TRY(typed_endpoint("--rpc", options.rpc));
-    const auto all = examine(options.config, rpc);
+    const auto all = examine(options.config, rpc, options.key);
     const bool is_well = std::ranges::find(all, Health::bad, &Diagnosis::health) == all.end();
     if (options.json) {
         boost::json::array checks;

@@ -11,6 +11,7 @@
 #include "app/commands/doctor/doctor.h"
 #include "app/commands/doctor/doctor_blocks.h"
 #include "app/commands/governance/rules.h"
+#include "app/commands/links/link_debts.h"
 #include "app/config/config.h"
 #include "app/node/restored.h"
 #include "base/time.h"
@@ -41,11 +42,6 @@ struct LinkWithDebts {
     void read(Fields& json) { json("ledger", ledger).if_present("debts", debts); }
 };
 
-struct RulesInForce {
-    uint64_t number = 0;
-    void read(Fields& json) { json("rules", number); }
-};
-
 std::string owed_text(const LinkWithDebts::Debt& debt) {
     const std::string asset = to_hex0x(debt.asset.view());
     if (debt.asset_kind == "unique") return "the NFT " + asset;
@@ -64,28 +60,28 @@ CallResult<StatusResponse> request_own_status(std::unique_ptr<RpcClient>& client
             client = std::move(*own);
             return whole;
         }
-    auto whole = decode_response<StatusResponse>("holdfast_status", request_status(*client));
+    auto whole = request_status(*client);
     return whole ? whole : status;
 }
 
 /// The checks that only a reader can make.
 class LedgerExamination {
   public:
-    LedgerExamination(RpcClient& client, const Config& config, const StatusResponse& status,
-                      std::vector<Diagnosis>& all)
-        : client_(client), config_(config), status_(status), all_(all) {}
+    LedgerExamination(RpcClient& client, const RunningExamination& node,
+                      const StatusResponse& status, std::vector<Diagnosis>& all)
+        : client_(client), node_(node), config_(node.config), status_(status), all_(all) {}
 
-    void run(const std::optional<Address>& reporter, int pid) {
+    void run() {
         if (const auto source = status_.details->follows)
             add("observer", Health::good,
                 fmt::format("it has no vote, and follows node {}", *source));
         if (std::string observers = observers_text(status_); !observers.empty())
             add("observers", Health::good, std::move(observers));
         look_at_duties();
-        if (reporter) look_at_reporter(*reporter);
-        if (const auto rules = fetch<RulesInForce>("rules", "holdfast_rules"))
-            look_at_rules({rules->number});
-        look_at_parameters(pid);
+        if (node_.reporter) look_at_reporter(*node_.reporter);
+        if (const auto rules = fetch<RulesResponse>("rules", "holdfast_rules"))
+            look_at_rules(rules->in_force);
+        look_at_parameters();
         if (auto change = examine_unsigned_change(config_)) all_.push_back(std::move(*change));
         if (const auto links = fetch<std::vector<LinkWithDebts>>("links", "holdfast_linkedLedgers"))
             for (const LinkWithDebts& link : *links)
@@ -104,7 +100,7 @@ class LedgerExamination {
     std::optional<Response> fetch(const char* subject, std::string_view method) {
         auto response = client_.fetch<Response>(method);
         if (response) return std::move(*response);
-        if (response.error().code != errc::rpc_refused)
+        if (!response.error().is(RpcFailure::unknown_method))
             add(subject, Health::warning, "not checked: " + response.error().detail);
         return std::nullopt;
     }
@@ -152,12 +148,11 @@ class LedgerExamination {
     }
 
     /// Older rules accepted values that rules 8 refuse, and a ledger keeps them until a vote.
-    void look_at_parameters(int pid) {
+    void look_at_parameters() {
         const auto engine = chain::engine_kind_from(status_.facts->engine);
-        const auto response = client_.fetch<ParametersResponse>("holdfast_parameters");
-        if (!engine || (!response && response.error().code != errc::rpc_malformed)) return;
-        const Result<LedgerTerms> terms =
-            response ? ledger_terms(*response, *engine) : std::unexpected<Error>(response.error());
+        const auto response = fetch<ParametersResponse>("parameters", "holdfast_parameters");
+        if (!engine || !response) return;
+        const Result<LedgerTerms> terms = ledger_terms(*response, *engine);
         if (!terms)
             return add("parameters", Health::warning, "not checked: " + terms.error().detail);
         if (rules_ && status_.is_ready.value_or(false))
@@ -167,7 +162,7 @@ class LedgerExamination {
                                             .engine = *engine,
                                             .rules = *rules_,
                                             .endpoint = own_endpoint(config_)},
-                                           status_.facts->head.number, pid))
+                                           status_.facts->head.number, node_.process.pid))
                 all_.push_back(std::move(*full));
         const auto report = [&](const std::vector<chain::LimitViolation>& excesses,
                                 const std::string& when) {
@@ -191,8 +186,23 @@ class LedgerExamination {
         }
     }
 
-    /// The right step depends on both ledgers, and only `link list` reads both. A release or a
-    /// repayment at the wrong time is refused, or pays twice.
+    /// The right step depends on all linked ledgers, so this reads them as `link list` does. A
+    /// release or a repayment at the wrong time is refused, or pays twice. Empty if a ledger
+    /// cannot be read: `link list` then shows why.
+    std::string step_for(const LinkWithDebts::Debt& debt) {
+        if (!steps_) {
+            LinkArguments options{.ledgers = config_.links.ledgers};
+            options.ledgers.insert(options.ledgers.begin(), "here=" + client_.address());
+            steps_ = find_next_steps(options, node_.reader).value_or(DebtSteps{});
+        }
+        for (const auto& [one, step] : *steps_)
+            if (to_string(one.kind) == debt.kind && one.payer.ledger == debt.payer &&
+                one.receiver.ledger == debt.receiver && one.asset.name == debt.asset)
+                return ", with the same --ledger options:\n" + step.substr(0, step.size() - 1);
+        return "";
+    }
+
+    /// The command only lists: no program may move money as a repair.
     void add_debt(const LinkWithDebts::Debt& debt, const Hash32& ledger) {
         const bool is_missing = debt.kind == "missing";
         const bool is_own = (is_missing ? debt.receiver : debt.payer) != ledger;
@@ -214,16 +224,19 @@ class LedgerExamination {
                                  way, other)
                    : fmt::format("ledger {} owes {}: it has lost payments {} this ledger", other,
                                  amount, way),
-            fmt::format("{} operators should take the step that `holdfast link list` prints for it",
-                        is_own ? "the" : "its"),
+            fmt::format(
+                "{} operators should take the step that `holdfast link list` prints for it{}",
+                is_own ? "the" : "its", step_for(debt)),
             std::move(command));
     }
 
     RpcClient& client_;
+    const RunningExamination& node_;
     const Config& config_;
     const StatusResponse& status_;
     std::vector<Diagnosis>& all_;
     std::optional<chain::RuleSet> rules_;
+    std::optional<DebtSteps> steps_;  ///< null until a debt needs them
 };
 
 Diagnosis diagnose_silence(const Config& config, int pid, const RpcClient& client,
@@ -284,12 +297,12 @@ std::string own_endpoint(const Config& config) {
 }
 
 void examine_running(const RunningExamination& node, std::vector<Diagnosis>& all) {
-    const auto& [config, file, process, reporter] = node;
+    const auto& [config, file, process, reporter, reader] = node;
     if (process.is_suspended)
         return all.push_back({"node", Health::bad,
                               fmt::format("process {} is suspended", process.pid), "resume it",
                               fmt::format("kill -CONT {}", process.pid)});
-    auto client = std::make_unique<RpcClient>(own_endpoint(config), status_ms_max);
+    auto client = std::make_unique<RpcClient>(own_endpoint(config), status_ms_max, reader);
     const auto deadline = std::chrono::steady_clock::now() + settling_max;
     StatusResponse status;
     std::vector<node::Problem> problems;
@@ -312,19 +325,9 @@ void examine_running(const RunningExamination& node, std::vector<Diagnosis>& all
         std::erase_if(problems, [&](const auto& one) {
             return one.member == status.facts->self && one.member != NodeId{};
         });
-    std::vector<Diagnosis> found =
-        diagnose_node(problems, installation_of(config, file, process.pid));
-    // An overloaded node reports no facts, and a newer one may have a problem that is not known
-    // here.
-    using diagnosis::Finding;
-    const Finding first =
-        problems.empty() ? Finding::well : diagnosis::finding_of(problems.front());
-    const bool is_explained = first == Finding::starting || first == Finding::behind ||
-                              std::ranges::count(found, Health::bad, &Diagnosis::health) != 0;
-    if ((is_stopped || !status.is_ready.value_or(true)) && !is_explained)
-        all.push_back({"node", Health::bad, "it accepts no transactions: " + status.problem,
-                       "see the other lines, and the node's log"});
-    else if (std::ranges::count(found, "node", &Diagnosis::subject) == 0 && status.facts)
+    auto found = diagnose_node(status, problems, installation_of(config, file, process.pid));
+    if (std::ranges::count(found, "node", &Diagnosis::subject) == 0 && status.facts &&
+        status.is_ready.value_or(true))
         all.push_back({"node", Health::good, status.phase.value_or(status.facts->state)});
     for (Diagnosis& one : found) {
         one.repair = with_config_file(config, file, std::move(one.repair));
@@ -336,7 +339,7 @@ void examine_running(const RunningExamination& node, std::vector<Diagnosis>& all
                        "demands the role reader, and listen.operator cannot be used",
                        "add --key with the key of a reader"});
     else if (status.facts && status.details && !is_stopped)
-        LedgerExamination(*client, config, status, all).run(reporter, process.pid);
+        LedgerExamination(*client, node, status, all).run();
 }
 
 }  // namespace holdfast::app

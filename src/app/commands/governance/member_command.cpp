@@ -39,7 +39,7 @@ json::array observers_json(const std::vector<chain::Member>& observers) {
 }
 
 Result<ExitCode> list_members(const MemberArguments& options) {
-    const auto client = connect_to(endpoints_of(options.connection));
+    const auto client = connect_to(endpoints_of(options.connection), options.key);
     auto listed = TRY(client->fetch<MembersResponse>("holdfast_members"));
     const auto observers = TRY(fetch_observers(*client));
     listed.whole.emplace("observers", observers_json(observers));
@@ -67,7 +67,7 @@ Result<ExitCode> list_members(const MemberArguments& options) {
 }
 
 Result<ExitCode> list_proposals(const MemberArguments& options) {
-    const auto client = connect_to(endpoints_of(options.connection));
+    const auto client = connect_to(endpoints_of(options.connection), options.key);
     const auto changes = TRY(fetch_changes(*client));
     if (options.json) return print_json(changes_json(changes));
     const std::string text = changes_text(changes);
@@ -136,12 +136,12 @@ Result<ExitCode> approve(const MemberArguments& options, const LedgerClient& cli
 }
 
 Result<ExitCode> propose(const MemberArguments& options, const ledger::PendingChange& change) {
-    const auto client = TRY(connect_ledger(endpoints_of(options.connection)));
+    const auto client = TRY(connect_ledger(endpoints_of(options.connection), options.key));
     return approve(options, client, TRY(fetch_changes(*client.rpc)), change);
 }
 
 Result<ExitCode> approve_open(const MemberArguments& options) {
-    const auto client = TRY(connect_ledger(endpoints_of(options.connection)));
+    const auto client = TRY(connect_ledger(endpoints_of(options.connection), options.key));
     const auto changes = TRY(fetch_changes(*client.rpc));
     const auto open = TRY(find_proposal(changes, options.proposal));
     return approve(options, client, changes, {open.action, open.member});
@@ -149,7 +149,7 @@ Result<ExitCode> approve_open(const MemberArguments& options) {
 
 Result<ExitCode> approve_observer(const MemberArguments& options, chain::Member observer) {
     observer.weight = 0;
-    const auto client = TRY(connect_ledger(endpoints_of(options.connection)));
+    const auto client = TRY(connect_ledger(endpoints_of(options.connection), options.key));
     TRY(check_knows_observers(client.rules));
     const auto admitted = TRY(fetch_observers(*client.rpc));
     if (std::ranges::find(admitted, observer) != admitted.end()) return report_decided(options);

@@ -63,15 +63,15 @@ void warn_if_needed(RpcClient& client, NodeId member) {
 }
 
 Result<ExitCode> send(const OwnArguments& options, Bytes call, std::string_view confirmation) {
-    return send(options, *connect_to(endpoints_of(options.connection)), std::move(call),
-                confirmation);
+    return send(options, *connect_to(endpoints_of(options.connection), options.key),
+                std::move(call), confirmation);
 }
 
 Result<ExitCode> move(const OwnArguments& options) {
     if (!parse_endpoint(options.endpoint))
         return refuse_option(fmt::format(
             "--endpoint {} is not host:port: use the member's new listen.peers", options.endpoint));
-    const auto client = connect_to(endpoints_of(options.connection));
+    const auto client = connect_to(endpoints_of(options.connection), options.key);
     warn_if_needed(*client, NodeId(options.id));
     return send(
         options, *client, ledger::encode_move_member(NodeId(options.id), options.endpoint),
@@ -104,7 +104,7 @@ std::string rekeyed_text(NodeId id) {
 Result<ExitCode> make_keys(const OwnArguments& options) {
     const auto config = TRY(read_config(options.config));
     const auto genesis = TRY(read_genesis(config.path(config.genesis)));
-    const auto client = connect_to(endpoints_of(options.connection));
+    const auto client = connect_to(endpoints_of(options.connection), options.key);
     const auto member = TRY(fetch_member(*client, NodeId(config.id)));
     const auto next = TRY(next_keys(config, genesis, member));
     warn_if_needed(*client, member.id);
@@ -143,7 +143,7 @@ Result<ExitCode> rekey(const OwnArguments& options) {
             "--key");
     const chain::KeyChange change{
         .id = NodeId(options.id), .voting_key = *voting, .transport_key = *transport};
-    const auto client = connect_to(endpoints_of(options.connection));
+    const auto client = connect_to(endpoints_of(options.connection), options.key);
     warn_if_needed(*client, change.id);
     return send(options, *client, ledger::encode_change_keys(change, *proof),
                 rekeyed_text(change.id));
@@ -174,7 +174,7 @@ std::string capacity_warning(RpcClient& client, const OwnArguments& options) {
 }
 
 Result<ExitCode> set_capacity(const OwnArguments& options) {
-    const auto client = connect_to(endpoints_of(options.connection));
+    const auto client = connect_to(endpoints_of(options.connection), options.key);
     if (const std::string warning = capacity_warning(*client, options); !warning.empty())
         print_err("holdfast: {}\n", warning);
     return send(
@@ -213,7 +213,7 @@ StopVerdict judge_after_announcement(RpcClient& client, NodeId member) {
 Result<ExitCode> leave(const OwnArguments& options) {
     const NodeId member(options.id);
     const auto key = TRY(read_account_key(options.key));
-    const auto client = connect_to(endpoints_of(options.connection));
+    const auto client = connect_to(endpoints_of(options.connection), options.key);
     const uint64_t until_before = TRY(fetch_away_until(*client, member));
     StopVerdict verdict =
         options.force ? judge_stop(*client, {member}) : judge_stop_patiently(*client, {member});

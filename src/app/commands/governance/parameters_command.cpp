@@ -34,7 +34,8 @@ Result<ExitCode> show(const ParametersArguments& options) {
 
 /// Each operator signs an approval, and one of them sends all.
 Result<ExitCode> change(const ParametersArguments& options) {
-    const auto client = TRY(connect_ledger(endpoints_of(options.connection)));
+    const auto client =
+        TRY(connect_ledger(endpoints_of(options.connection), options.vote.keys.front()));
     const auto wanted = TRY(typed_parameter_change(client, options.changes, Height(options.from)));
     print_err("{}", TRY(checked_effects(client, wanted)));
     const Subject subject = TRY(draft_parameters(client, wanted));

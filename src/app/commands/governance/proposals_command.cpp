@@ -28,15 +28,15 @@ Result<LedgerClients> connect_for_file(const ProposalsArguments& options, const 
     LedgerClients all;
     // The first node of a ledger is used, so a typed --rpc wins over HOLDFAST_LEDGERS.
     if (!uses_ledgers || !options.connection.rpc.empty()) {
-        all.push_back(TRY(connect_ledger(endpoints_of(options.connection))));
+        all.push_back(TRY(connect_ledger(endpoints_of(options.connection), options.key)));
         auto deciding = deciding_ledgers(all, subject);
         if (deciding || !uses_ledgers) return deciding;
     }
-    const auto reached = TRY(connect_some(options.links));
+    const auto reached = TRY(connect_some(options.links, options.key));
     const auto ids = ledgers_of(subject);
     for (const auto& node : reached.nodes)
         if (std::ranges::count(ids, node->ledger()) != 0)
-            all.push_back(TRY(connect_ledger({node->client().address()})));
+            all.push_back(TRY(connect_ledger({node->client().address()}, options.key)));
     auto deciding = deciding_ledgers(all, subject);
     if (!deciding) TRY(reached.check_all(deciding.error().detail));
     return deciding;
@@ -52,7 +52,7 @@ struct FoundProposal {
 Result<FoundProposal> find_named_proposal(const ProposalsArguments& options, size_t digits_min) {
     FoundProposal found;
     if (is_proposal_id(options.proposal)) {
-        const auto client = TRY(connect_ledger(endpoints_of(options.connection)));
+        const auto client = TRY(connect_ledger(endpoints_of(options.connection), options.key));
         found.file.subject = TRY(fetch_subject(client, options.proposal, digits_min));
         found.clients = TRY(deciding_ledgers({client}, found.file.subject));
     } else {
@@ -69,7 +69,7 @@ Result<FoundProposal> find_named_proposal(const ProposalsArguments& options, siz
 }
 
 Result<ExitCode> list_decisions(const ProposalsArguments& options) {
-    const auto client = TRY(connect_ledger(endpoints_of(options.connection)));
+    const auto client = TRY(connect_ledger(endpoints_of(options.connection), options.key));
     auto all =
         TRY(options.with_closed ? fetch_all_proposals(client) : fetch_open_proposals(client));
     if (options.only_waiting) {

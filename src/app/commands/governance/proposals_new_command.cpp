@@ -126,14 +126,15 @@ Result<ExitCode> propose_administrator(const NewProposalArguments& options,
 
 template <auto Propose>
 Result<ExitCode> on_one_ledger(const NewProposalArguments& options) {
-    if (options.common.key.empty() && options.common.out.empty()) return refuse_option(key_or_file);
-    return Propose(options, TRY(connect_ledger(endpoints_of(options.common.connection))));
+    const ProposalsArguments& common = options.common;
+    if (common.key.empty() && common.out.empty()) return refuse_option(key_or_file);
+    return Propose(options, TRY(connect_ledger(endpoints_of(common.connection), common.key)));
 }
 
 template <auto Draft>
 Result<ExitCode> on_linked_ledgers(const ProposalsArguments& options) {
     if (options.key.empty() && options.out.empty()) return refuse_option(key_or_file);
-    const auto nodes = TRY(connect_all(options.links));
+    const auto nodes = TRY(connect_all(options.links, options.key));
     const Subject subject = TRY(Draft(options.links, nodes));
     const auto clients = TRY(connect_deciding(nodes, subject));
     for (const LedgerClient& client : clients) TRY(check_has_operators(client));

@@ -132,7 +132,8 @@ Result<ExitCode> limit(const RightsArguments& options) {
 /// Each operator signs an approval, and one of them sends all.
 Result<ExitCode> appoint(const RightsArguments& options) {
     const auto account = TRY(crypto::typed_address(options.account));
-    const auto client = TRY(connect_ledger(endpoints_of(options.connection)));
+    const auto client =
+        TRY(connect_ledger(endpoints_of(options.connection), options.vote.keys.front()));
     const Subject subject = TRY(draft_administrator(client, account));
     const auto print = [](const LedgerClient&, const Executed& done) {
         print_out("done, in block {}\n", done.height());

@@ -38,7 +38,7 @@ Result<RulesSubject> draft_rules(const LedgerClient& client, const RulesArgument
 }
 
 Result<ExitCode> show_rules(const RulesArguments& options) {
-    const auto connected = connect_to(endpoints_of(options.connection));
+    const auto connected = connect_to(endpoints_of(options.connection), options.key);
     const auto response = TRY(fetch_rules(*connected));
     if (options.json) return print_json(response.whole);
     print_out("rules {} apply; this node knows rules up to {}\n", response.in_force.number,
@@ -54,7 +54,7 @@ Result<ExitCode> show_rules(const RulesArguments& options) {
 
 Result<ExitCode> approve(const RulesArguments& options) {
     const auto key = TRY(read_account_key(options.key));
-    const auto client = TRY(connect_ledger(endpoints_of(options.connection)));
+    const auto client = TRY(connect_ledger(endpoints_of(options.connection), options.key));
     const auto subject = TRY(draft_rules(client, options));
     const Address account = account_of(key);
     if (!chain::is_operator(client.members, account))
@@ -104,7 +104,7 @@ Result<ApprovalSignatures> gather(const RulesArguments& options, const LedgerCli
 
 Result<ExitCode> adopt(const RulesArguments& options) {
     const auto key = TRY(read_account_key(options.key));
-    const auto client = TRY(connect_ledger(endpoints_of(options.connection)));
+    const auto client = TRY(connect_ledger(endpoints_of(options.connection), options.key));
     const auto subject = TRY(draft_rules(client, options));
     TRY(check_rules_known(client, {options.number}, options.without));
     const auto approvals = TRY(gather(options, client, subject, key));

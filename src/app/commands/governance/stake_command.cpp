@@ -40,7 +40,7 @@ std::string standing_of(const ledger::Candidate& one, const chain::MemberSet& me
 }
 
 Result<ExitCode> list_candidates(const StakeArguments& options) {
-    const auto client = connect_to(endpoints_of(options.connection));
+    const auto client = connect_to(endpoints_of(options.connection), options.key);
     const auto candidates = TRY(fetch_candidates(*client));
     const auto members = TRY(fetch_members(*client));
     const auto expected = TRY(fetch_expected(*client));
@@ -70,7 +70,7 @@ Result<ExitCode> list_candidates(const StakeArguments& options) {
 
 Result<ExitCode> show_holdings(const StakeArguments& options) {
     const auto account = TRY(crypto::typed_address(options.account));
-    const auto client = connect_to(endpoints_of(options.connection));
+    const auto client = connect_to(endpoints_of(options.connection), options.key);
     const auto holdings = TRY(fetch_holdings(*client, account));
     print_out("{}\n",
               options.json ? json::serialize(holdings_json(holdings)) : holdings_text(holdings));
@@ -82,7 +82,7 @@ Result<ExitCode> show_holdings(const StakeArguments& options) {
 Result<ExitCode> send(const StakeArguments& options, const U256& value, Bytes call,
                       std::string_view confirmation, const std::optional<StakeMove>& move = {}) {
     const auto key = TRY(read_account_key(options.key));
-    const auto client = connect_to(endpoints_of(options.connection));
+    const auto client = connect_to(endpoints_of(options.connection), options.key);
     if (move) {
         const auto forecast = TRY(fetch_forecast(*client, account_of(key), *move));
         if (!forecast.text.empty()) print_err("holdfast: {}\n", forecast.text);

@@ -18,6 +18,8 @@
 namespace holdfast::app {
 namespace {
 
+constexpr uint64_t usual_assets_max = 10'000;
+
 struct LinkAuditArguments {
     LinkArguments links;
     std::vector<std::string> hashes;
@@ -177,8 +179,7 @@ std::string next_step_text(const ListedDebt& debt, uint64_t number) {
 }  // namespace
 
 void add_assets_option(CLI::App& verb, uint64_t& assets_max) {
-    constexpr uint64_t usual = 10'000;
-    assets_max = usual;
+    assets_max = usual_assets_max;
     CliCommand(verb).option(
         "--assets-max", assets_max,
         "Most tokens to compare for a link, and most NFTs; the oldest come first",
@@ -229,6 +230,22 @@ Result<boost::json::array> list_debts(const FoundDebts& found, LinkedNode& debto
         print_out("{}", next_step_text(listed, number));
     }
     return debts;
+}
+
+Result<DebtSteps> find_next_steps(const LinkArguments& options, const std::string& reader) {
+    const auto nodes = TRY(connect_all(options, reader));
+    const auto found = TRY(find_debts(nodes, usual_assets_max));
+    DebtSteps steps;
+    for (const auto& debtor : nodes) {
+        TRY(debtor->confirm_newest());
+        for (const ListedDebt& listed : TRY(debts_of(found, *debtor, nodes))) {
+            const links::Difference& one = listed.difference;
+            const uint64_t number =
+                TRY(next_correction(*debtor, one.other().ledger, one.asset.name, one.kind));
+            steps.emplace_back(one, next_step_text(listed, number));
+        }
+    }
+    return steps;
 }
 
 Result<std::vector<links::LostPayments>> find_lost_payments(LinkedNode& receiver,

@@ -20,6 +20,9 @@ Result<FoundDebts> find_debts(const LinkedNodes& nodes, uint64_t assets_max);
 /// Those of one ledger. `prints`: also as text, with the commands that correct them.
 Result<boost::json::array> list_debts(const FoundDebts& found, LinkedNode& debtor,
                                       const LinkedNodes& nodes, bool prints);
+/// The findings of `link list`, each with the lines about its next step.
+using DebtSteps = std::vector<std::pair<links::Difference, std::string>>;
+Result<DebtSteps> find_next_steps(const LinkArguments& options, const std::string& reader);
 /// What `receiver` has lost of the payments from these ledgers, and must not release yet.
 Result<std::vector<links::LostPayments>> find_lost_payments(LinkedNode& receiver,
                                                             const LinkedNodes& nodes);

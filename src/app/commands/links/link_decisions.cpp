@@ -70,7 +70,7 @@ Result<LedgerClients> connect_deciding(const LinkedNodes& nodes, const Subject& 
     LedgerClients all;
     for (const auto& node : nodes)
         if (std::ranges::find(ids, node->ledger()) != ids.end())
-            all.push_back(TRY(connect_ledger({node->client().address()})));
+            all.push_back(TRY(connect_ledger({node->client().address()}, node->reader())));
     return deciding_ledgers(all, subject);
 }
 

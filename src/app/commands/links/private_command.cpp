@@ -61,7 +61,7 @@ void print_start(const PrivateMember::Joined& joined) {
 /// Runs `Act` for the member, and prints the warnings even if it fails.
 template <Result<ExitCode> (*Act)(const PrivateArguments&, PrivateMember&)>
 Result<ExitCode> as_member(const PrivateArguments& options) {
-    auto member = TRY(PrivateMember::find(options.config, options.rpc));
+    auto member = TRY(PrivateMember::find(options.config, options.rpc, options.key));
     auto result = Act(options, member);
     for (const std::string& warning : member.warnings()) print_err("holdfast: {}\n", warning);
     return result;
@@ -100,7 +100,8 @@ Result<ExitCode> send_card(const PrivateArguments& options) {
     const auto key = TRY(read_account_key(options.key));
     Connection connection;
     if (!options.rpc.empty()) connection.rpc = {options.rpc};
-    const Status sent = publish_card(*connect_to(endpoints_of(connection)), *posts, key);
+    const Status sent =
+        publish_card(*connect_to(endpoints_of(connection), options.key), *posts, key);
     if (!sent && sent.error().code == sealing::errc::bad_signature)
         return refuse_option(
             "--card is not signed by the member's present voting key on this ledger: run "

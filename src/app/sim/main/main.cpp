@@ -8,6 +8,6 @@ int main(int argc, char** argv) {
     return run_program({.name = "holdfast-sim",
                         .summary = sim_summary,
                         .declare = [&options](CLI::App& app) { add_sim_options(app, options); },
-                        .run = [&options](const CLI::App&) { return simulate(options); }},
+                        .run = [&options] { return simulate(options); }},
                        argc, argv);
 }
