@@ -175,6 +175,7 @@ TEST_F(NodeTest, AStoppedNodeGivesClientsNoDetails) {
     for (const Error& refusal : refusals)
         EXPECT_EQ(describe(refusal), "node.stopped: holdfast status shows the reason");
     EXPECT_EQ(machine(1).status().problem, "node.diverged: /srv/ledger/data");
+    EXPECT_EQ(machine(1).status().stop_error, "node.diverged");
 }
 
 TEST_F(NodeTest, ALinearizableReadWaitsForExecution) {

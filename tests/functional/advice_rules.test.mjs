@@ -1,17 +1,21 @@
 // A ledger under old rules: the doctor asks for a vote, and a member whose program is too old for
-// its outcome stops. What is printed for both, and the chapter on upgrades, is followed.
+// its outcome stops. What is printed for both, and the chapter on upgrades, is followed. The
+// console of a released program has rules of its own, so today's program gets both problems too.
 // @run none
 // @engines bft
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
-import { type } from "./lib/binary.mjs";
+import { concat, encodeFunctionData, parseAbi, parseSignature, toHex } from "viem";
+import { privateKeyToAccount } from "viem/accounts";
+import { malicious_program, type } from "./lib/binary.mjs";
 import { check_everything } from "./lib/check.mjs";
 import { Cluster, few, has_stakes, is_pow, voter_again } from "./lib/cluster.mjs";
 import { diagnosed, with_space } from "./lib/diagnosis.mjs";
 import { ask_doctor, examine } from "./lib/doctor.mjs";
-import { all_recipients, Load, load_alloc } from "./lib/load.mjs";
+import { all_recipients, Load, load_alloc, sign_transfer } from "./lib/load.mjs";
+import { operator_key } from "./lib/recovery.mjs";
 import { is_missing, program_of } from "./lib/released.mjs";
 import { until } from "./lib/wait.mjs";
 
@@ -107,4 +111,59 @@ describe("the doctor asks for a vote, and knows who cannot follow it", { skip },
             await load.stop();
             await check_everything(cluster, [load]);
         });
+});
+
+/** `holdfast rules` refuses a vote for rules that it does not know, so this signs one by itself. */
+async function vote_for_unknown_rules(cluster) {
+    const { rpc } = cluster.node(1);
+    const rules = BigInt((await rpc.call("holdfast_rules")).known + 1);
+    const last = 1_000_000n;
+    const ledger = await rpc.call("holdfast_genesisHash");
+    const message = `Ledger ${ledger}: go on by rules ${rules}, if decided up to block ${last}.`;
+    const operators = cluster.nodes.map((node) =>
+        privateKeyToAccount(`0x${readFileSync(operator_key(node), "utf8").trim()}`),
+    );
+    const approvals = [];
+    for (const operator of operators) {
+        const { r, s, yParity } = parseSignature(await operator.signMessage({ message }));
+        approvals.push(r, s, toHex(yParity, { size: 1 }));
+    }
+    const abi = parseAbi(["function adopt(uint64, uint64, bytes)"]);
+    const [payer] = operators;
+    const nonce = Number(await rpc.call("eth_getTransactionCount", [payer.address, "pending"]));
+    const vote = await sign_transfer(payer, cluster.chain_id, nonce, {
+        to: "0x000000000000000000000000486f6c6400000004",
+        value: 0n,
+        gas: 500_000n,
+        data: encodeFunctionData({ abi, args: [rules, last, concat(approvals)] }),
+    });
+    await rpc.call("eth_sendRawTransaction", [vote]);
+}
+
+describe("status, the doctor and the console name why today's program stops", { skip }, () => {
+    it("its blocks differ from those of the others", async (t) => {
+        const cluster = await Cluster.create(t, { alloc: load_alloc(senders), ...with_space });
+        cluster.also_watch(all_recipients);
+        const [witness, wrong] = cluster.nodes;
+        const load = new Load({ cluster, senders, nodes: () => [witness] }).start();
+        await wrong.stop();
+        wrong.program = malicious_program();
+        wrong.spawn({ env: { HOLDFAST_WRONG_STATE: "1" } });
+        const ill = await diagnosed(cluster, wrong, "node.wrong_state");
+        await type(ill.command);
+        await wrong.exit;
+        wrong.program = null;
+        await wrong.start();
+        await voter_again(wrong);
+        await load.more(10);
+        await load.stop();
+        await check_everything(cluster, [load]);
+    });
+
+    it("the ledger has rules that it does not know", async (t) => {
+        const cluster = await Cluster.create(t, { nodes: 1, ...with_space });
+        await vote_for_unknown_rules(cluster);
+        const ill = await diagnosed(cluster, cluster.node(1), "node.unknown_rules");
+        assert.match(ill.repair, /the data stays/);
+    });
 });

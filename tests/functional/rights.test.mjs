@@ -111,6 +111,44 @@ describe("rights", () => {
         assert.ok((await provider.getBalance(user.address)) > 0n);
     });
 
+    it("lets each command sign a pass with its --key", { skip: is_pow && "no votes" }, async (t) => {
+        await by_administrator("demand", "deployer", "sender", "reader");
+        t.after(() => by_administrator("demand", "deployer", "sender"));
+        const node = `127.0.0.1:${cluster.node(1).rpc_port}`;
+        const id = `0x${"1".repeat(64)}`;
+        const at_node = [
+            `transfer --to ${to} --value 1`,
+            "member remove --id 2",
+            `member approve ${id}`,
+            "member away --id 1 --for 1h",
+            "member back --id 1",
+            "member move --id 1 --endpoint 127.0.0.1:1",
+            "parameters change gasLimit=40000000",
+            "proposals list",
+            `proposals show ${id}`,
+            `proposals approve ${id}`,
+            "proposals new remove-member --id 2",
+            `rights appoint ${to}`,
+            `rights grant ${to} sender`,
+            "rules approve",
+            "rules adopt",
+            "stake withdraw --id 1",
+        ];
+        const at_ledgers = ["link add", "link reopen a b", "proposals new reopen a b"];
+        const lines = [
+            ...at_node.map((line) => `${line} --rpc ${node}`),
+            ...at_ledgers.map((line) => `${line} --ledger a=${node} --ledger b=${node}`),
+        ];
+        // This account is no reader, so the node's refusal shows that it has got a pass.
+        const stranger = Wallet.createRandom().privateKey;
+        const without_pass = [];
+        for (const line of lines) {
+            const { error_out } = await holdfast([...line.split(" "), "--key", stranger]);
+            if (!error_out.includes("lacks a role: reader")) without_pass.push([line, error_out]);
+        }
+        assert.deepEqual(without_pass, []);
+    });
+
     it("advises to demand one role more, and none less", async () => {
         await by_administrator("demand", "deployer");
         const door = ["--rpc", `127.0.0.1:${cluster.node(1).rpc_port}`];

@@ -25,7 +25,7 @@ namespace json = boost::json;
 /// A server with a real ledger, and another one at which a test replaces one method.
 class MalformedResponses : public testing::Test {
   protected:
-    MalformedResponses() { ledger_ = connect_ledger({endpoint_}).value(); }
+    MalformedResponses() { ledger_ = connect_ledger({endpoint_}, "").value(); }
 
     void replace(const std::string& method, const api::RpcResult& response) {
         replaced_.reset();
@@ -78,12 +78,12 @@ class MalformedResponses : public testing::Test {
 TEST_F(MalformedResponses, OfTheOperatorsAndTheirWeights) {
     expect_strict("holdfast_members", real("holdfast_members"),
                   {"/members", "/members/0/id", "/members/0/operatorAccount", "/members/0/weight"},
-                  [&] { return connect_ledger({endpoint_}); });
+                  [&] { return connect_ledger({endpoint_}, ""); });
 }
 
 TEST_F(MalformedResponses, OfTheRulesInForce) {
     expect_strict("holdfast_rules", real("holdfast_rules"), {"/rules", "/known", "/members"},
-                  [&] { return connect_ledger({endpoint_}); });
+                  [&] { return connect_ledger({endpoint_}, ""); });
 }
 
 TEST_F(MalformedResponses, OfTheParameters) {
