@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 
 #include "api/http/tls_stream.h"
-#include "api/wire/rpc_error.h"
 #include "rpc_client/batch_size.h"
 #include "rpc_client/http_post.h"
 #include "rpc_client/https_caller.h"
@@ -101,7 +100,7 @@ CallResult<std::string> Client::exchange(const std::string& body) {
         CallError error(
             {errc::rpc_refused, fmt::format("{}: the answer has more than {} MiB", address.endpoint,
                                             response_bytes_max >> 20)});
-        error.name = api::errc::response_too_large.name;
+        error.name = errc::rpc_too_large.name;
         return std::unexpected(std::move(error));
     }
     if (failure) return broken(failure);

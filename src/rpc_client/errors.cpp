@@ -1,5 +1,6 @@
 // Names and codes decide. Text counts only in errors without a name: those of the system, of
-// proxies, of geth and similar programs, and the few that released nodes copy from geth.
+// proxies, of geth and similar programs, and the few that released nodes copy from geth. Nodes
+// cannot give names to those: release 0.3.0 also ignores the text of an error that has a name.
 #include "rpc_client/errors.h"
 
 #include "api/wire/rpc_error.h"
@@ -29,8 +30,7 @@ bool CallError::is(Failure failure) const {
             return rpc_code == api::rpc_code::sync_timeout || http_status == 408 ||
                    is(api::errc::timeout) || has("timeout", "not processed");
         case Failure::range_too_large:  // -32005 also means that the node is busy
-            return is(api::errc::too_old) || is(api::errc::range_too_large) ||
-                   is(api::errc::response_too_large) ||
+            return is(api::errc::too_old) || is(errc::rpc_too_large) ||
                    has("range", "more than", "response too large") ||
                    (has("limit") && http_status != 429 && !has("rate limit", "Rate limit"));
         case Failure::pruned_history:

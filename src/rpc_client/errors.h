@@ -13,6 +13,8 @@ inline constexpr Errc rpc_unreachable{"rpc.unreachable"};  ///< no connection, o
 inline constexpr Errc rpc_tls{"rpc.tls"};                  ///< no common form of TLS, or no trust
 inline constexpr Errc rpc_refused{"rpc.refused"};          ///< the node's answer is an error
 inline constexpr Errc rpc_malformed{"rpc.malformed"};      ///< the answer is invalid
+/// The `name` of a refusal that the client itself makes, for a response above its limit.
+inline constexpr Errc rpc_too_large{"rpc.too_large"};
 }  // namespace errc
 
 /// Failures that Holdfast and other programs report in different ways.

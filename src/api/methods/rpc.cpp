@@ -17,6 +17,7 @@ namespace {
 
 /// How often to check, during a long read, that the client is still connected.
 constexpr Duration client_interval = 250ms;
+constexpr const char* too_large = "response too large";
 
 Error abandoned_error() {
     return {errc::timeout, "no client waits for the response any more"};
@@ -277,7 +278,7 @@ void Exchange::read(const Call& call, const Method& row) {
     const ReadMethod method = read_method(row);
     const auto run = [self = shared_from_this(), call,
                       method](const ledger::LedgerView& reader) -> RpcResult {
-        if (self->is_full()) return rpc_fail(Error{.code = errc::response_too_large});
+        if (self->is_full()) return rpc_fail(rpc_code::server_error, too_large);
         return method(*self->service_, call, reader);
     };
     Service::ReadJob reading = [call,
@@ -314,7 +315,7 @@ bool Exchange::respond(size_t index, RpcResult rpc_result, bool is_page) {
                                       service_->now() - started_);
     const size_t bytes = counted_bytes(rpc_result);
     if (bytes > 0 && response_bytes_.fetch_add(bytes) + (is_page ? 0 : bytes) > response_bytes_max)
-        rpc_result = rpc_fail(Error{.code = errc::response_too_large});
+        rpc_result = rpc_fail(rpc_code::server_error, too_large);
     if (!slot.id.empty())
         slot.response = rpc_result ? result_response(slot.id, std::move(*rpc_result))
                                    : error_response(slot.id, as_shown_to(caller_, slot.method->name,

@@ -27,11 +27,12 @@ size_t write_matching(JsonOut& out, const ledger::Executed& executed, const LogF
 namespace {
 
 // Indexers recognize these texts, and ask for that range or for half of theirs. [graph-node
-// ethereum_adapter.rs, @ponder/utils getLogsRetryHelper]
+// ethereum_adapter.rs, @ponder/utils getLogsRetryHelper] So does release 0.3.0, but only in an
+// error without a name, so this one must not get any.
 std::unexpected<RpcError> suggest_smaller_range(std::string_view why, const BlockRange& fitting) {
-    return rpc_fail(
-        Error{errc::range_too_large, fmt::format("{}. Try with this block range [0x{:x}, 0x{:x}]",
-                                                 why, fitting.from.value, fitting.to.value)});
+    return rpc_fail(rpc_code::limit_exceeded,
+                    fmt::format("{}. Try with this block range [0x{:x}, 0x{:x}]", why,
+                                fitting.from.value, fitting.to.value));
 }
 
 /// Collects matching logs.

@@ -80,8 +80,6 @@ constexpr auto geth_messages = std::to_array<GethMessage>({
     {node::errc::overloaded, rpc_code::limit_exceeded, "node is overloaded"},
     {errc::overloaded, rpc_code::limit_exceeded, "too many requests in flight"},
     {errc::pruned, rpc_code::pruned_history, "pruned history unavailable"},
-    {errc::range_too_large, rpc_code::limit_exceeded, ""},  // its whole text is in the detail
-    {errc::response_too_large, rpc_code::server_error, "response too large"},
     {errc::bad_cursor, rpc_code::invalid_params, "invalid cursor"},
 });
 

@@ -71,8 +71,6 @@ inline constexpr Errc cannot_listen{"api.cannot_listen"};
 inline constexpr Errc timeout{"node.timeout"};  ///< no answer within the time allowed
 inline constexpr Errc too_old{
     "api.too_old"};  ///< it needs more of the archive than one request may read
-inline constexpr Errc range_too_large{"api.range_too_large"};  ///< of blocks, for one request
-inline constexpr Errc response_too_large{"api.response_too_large"};
 inline constexpr Errc overloaded{"api.overloaded"};
 inline constexpr Errc not_found_so_far{
     "api.not_found_so_far"};  ///< in the blocks that one request may search
