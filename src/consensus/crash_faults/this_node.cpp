@@ -35,6 +35,7 @@ void ThisNode::resume(const SenderId& before) {
 }
 
 void ThisNode::start(uint64_t seed, Duration timeout, Instant at) {
+    if (identity.incarnation == 0) note.clear();  // waiting would not help: see `status`
     set_usual_timeout(timeout);
     now = at;
     // Another seed after each restart: nodes with equal timeouts would collide again and again.
