@@ -111,7 +111,7 @@ describe("rights", () => {
         assert.ok((await provider.getBalance(user.address)) > 0n);
     });
 
-    it("lets each command sign a pass with its --key", { skip: is_pow && "no votes" }, async (t) => {
+    it("lets commands sign a pass with their --key", { skip: is_pow && "no votes" }, async (t) => {
         await by_administrator("demand", "deployer", "sender", "reader");
         t.after(() => by_administrator("demand", "deployer", "sender"));
         const node = `127.0.0.1:${cluster.node(1).rpc_port}`;
