@@ -4,7 +4,7 @@
 // @engines bft raft
 // @covers src/app/recover/newest_store src/node/backup
 import assert from "node:assert/strict";
-import { chmodSync } from "node:fs";
+import { copyFileSync } from "node:fs";
 import path from "node:path";
 import { it } from "node:test";
 import { identity_files, recipients } from "./lib/age_keys.mjs";
@@ -27,9 +27,9 @@ const user = "0x00000000000000000000000000000000000000aa";
 async function back_up_to_minio(t, folder, nodes, settings = {}) {
     const authority = new Authority(folder, "company");
     const access = await start_minio(t, folder, authority);
-    chmodSync(authority.certificate, 0o644);
     for (const node of nodes) {
-        node.env = { ...access, AWS_CA_BUNDLE: authority.certificate };
+        node.env = { ...access, AWS_CA_BUNDLE: path.join(node.folder, "ca.pem") };
+        copyFileSync(authority.certificate, node.env.AWS_CA_BUNDLE);
         identity_files(node.folder);
         set_backup(node, { to: `s3://locked/node${node.id}`, recipients, ...settings });
     }
@@ -99,7 +99,7 @@ it("with before_signing, the loss leaves no debt to a linked ledger", { skip }, 
     await lose_disks(bank.nodes);
     await paying;
 
-    await recover_all(t, bank.nodes, (node) => [...with_identity(node), "--key", carrier]);
+    await recover_all(t, bank.nodes, with_identity);
     await bank.all(well_again);
     assert.equal((await block(bank.nodes[3])).hash, hash);
     await linked.ok("link", "carry", "--once", "--key", carrier);
@@ -119,7 +119,7 @@ it("a private ledger continues after its shared ledger has restarted", async (t)
     await each([...group.nodes, ...cluster.nodes], (node) => node.kill());
     await lose_disks(cluster.nodes.slice(2));
 
-    const [text] = await recover_all(t, cluster.nodes, () => ["--key", carrier]);
+    const [text] = await recover_all(t, cluster.nodes);
     assert.match(text, /holdfast private again NAME --config /);
     await each(cluster.nodes, well_again);
     await each(group.nodes, expect_stop);

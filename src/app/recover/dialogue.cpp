@@ -49,7 +49,7 @@ Status RecoveryDialogue::on_tick(Instant now, node::RecoveryExchange& exchange) 
 }
 
 void RecoveryDialogue::show_progress(Instant now, const node::RecoveryProgress& progress) {
-    if (const std::string text = progress_text(progress); text != current_) {
+    if (const std::string text = progress_text(progress, rule_); text != current_) {
         current_ = text;
         current_since_ = now;
     }
@@ -57,7 +57,7 @@ void RecoveryDialogue::show_progress(Instant now, const node::RecoveryProgress& 
         shown_ = current_;
         print_text(stdout, shown_);
     }
-    if (now < show_height_at_) return;
+    if (now < show_height_at_ || progress.plan) return;
     show_height_at_ = now + height_interval;
     if (std::exchange(shown_height_, progress.certified).value_or(progress.certified) <
         progress.certified)

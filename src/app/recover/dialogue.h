@@ -11,8 +11,9 @@ namespace holdfast::app {
 
 class RecoveryDialogue {
   public:
-    RecoveryDialogue(const RecoverOptions& options, std::span<const crypto::AccountKey> keys)
-        : options_(options), keys_(keys) {}
+    RecoveryDialogue(const RecoverOptions& options, std::span<const crypto::AccountKey> keys,
+                     chain::QuorumRule rule)
+        : options_(options), keys_(keys), rule_(rule) {}
 
     /// Call it after each tick of the exchange. Errors: errc::recovery_not_confirmed, and those of
     /// a signing device.
@@ -27,6 +28,7 @@ class RecoveryDialogue {
 
     const RecoverOptions& options_;
     std::span<const crypto::AccountKey> keys_;
+    chain::QuorumRule rule_;
     std::string partial_line_;
     bool has_input_ended_ = false;
     /// A state is printed once it has lasted a moment: most pass by themselves at once.

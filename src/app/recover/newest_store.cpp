@@ -53,7 +53,8 @@ class StoreChoice {
         const ledger::LedgerView reader = ledger::reader_at_head(*store);
         if (reader.genesis() != chain::genesis_hash(genesis_))
             return fail(ledger::errc::wrong_genesis, store_folder(data_).string());
-        print_out("This member's store reaches block {}.\n", reader.head());
+        print_out("This member's store reaches block {}. Its journal may have later ones.\n",
+                  reader.head());
         return {};
     }
 

@@ -200,7 +200,8 @@ Result<node::RecoveryOutcome> take_part(const Participant& participant,
          .on_peers = [&network](const auto& peers) { network->set_peers(as_peers(peers)); }},
         participant.genesis));
 
-    RecoveryDialogue dialogue(participant.options, participant.operator_keys);
+    RecoveryDialogue dialogue(participant.options, participant.operator_keys,
+                              participant.genesis.quorum_rule());
     while (!exchange->outcome()) {
         for (const ReceivedQueue::Item& item : queue.take_within(exchange_tick))
             if (item.is_recovery_notice)

@@ -54,7 +54,7 @@ std::string state_of(const SourceProgress& source, const RecoveryProgress& progr
                    "run `holdfast recover`" +
                    late;
         case SourceState::sending:
-            return "is sending its blocks and its journal";
+            return "is sending its data";
         case SourceState::conflicting:
             return fmt::format("{}. To continue without its data, add --without {}", detail,
                                source.id);
@@ -75,7 +75,11 @@ std::string state_of(const SourceProgress& source, const RecoveryProgress& progr
            "one must run `holdfast recover --abandon`";
 }
 
-std::string headline_of(const RecoveryProgress& progress) {
+bool is_settled(const SourceProgress& source) {
+    return source.state == SourceState::ready || source.state == SourceState::left_out;
+}
+
+std::string headline_of(const RecoveryProgress& progress, chain::QuorumRule rule) {
     const std::string problem = shown_line(progress.problem);
     switch (progress.stage) {
         case RecoveryStage::collecting:
@@ -89,7 +93,9 @@ std::string headline_of(const RecoveryProgress& progress) {
                     "Waiting for a copy that reaches block {}, where the ledger has recovered "
                     "before. If a backup has it, add --from BACKUP:",
                     *progress.awaited);
-            return "Collecting the copies of the ledger:";
+            return std::ranges::all_of(progress.sources, is_settled)
+                       ? ""
+                       : "Collecting the copies of the ledger:";
         case RecoveryStage::too_few:
             return "The members that take part are no quorum. Wait for more, or name those that "
                    "are "
@@ -111,8 +117,11 @@ std::string headline_of(const RecoveryProgress& progress) {
             return "Waiting for a quorum of members to accept the plan:";
         case RecoveryStage::approving:
             return fmt::format(
-                "Waiting for approvals. The operators of these members have not "
-                "approved: {}.",
+                "Waiting for approvals, from {}. The operators of these members have not approved: "
+                "{}.",
+                rule == chain::QuorumRule::majority
+                    ? "more than half of the operators"
+                    : "operators with more than two thirds of the weight",
                 fmt::join(progress.not_approved, ", "));
         case RecoveryStage::confirming:
         case RecoveryStage::ending:
@@ -136,11 +145,13 @@ std::string loss_text(const RecoveryProgress& progress) {
 
 }  // namespace
 
-std::string progress_text(const RecoveryProgress& progress) {
-    std::string text = headline_of(progress);
+std::string progress_text(const RecoveryProgress& progress, chain::QuorumRule rule) {
+    std::string text = headline_of(progress, rule);
     if (text.empty()) return text;
+    // Approvals depend on operators. A node matters then only if the plan lacks its blocks.
     for (const SourceProgress& source : progress.sources)
-        text += fmt::format("\n  {}: {}.", name_of(source), state_of(source, progress));
+        if (progress.stage != RecoveryStage::approving || !source.detail.empty())
+            text += fmt::format("\n  {}: {}.", name_of(source), state_of(source, progress));
     return text + "\n";
 }
 

@@ -8,7 +8,7 @@
 namespace holdfast::app {
 
 /// What the command waits for, and a line for each source. Empty if there is nothing to wait for.
-std::string progress_text(const node::RecoveryProgress& progress);
+std::string progress_text(const node::RecoveryProgress& progress, chain::QuorumRule rule);
 
 /// The plan, and what it would lose. `progress` must have a plan.
 std::string plan_text(const node::RecoveryProgress& progress);

@@ -26,6 +26,11 @@ chain::MemberSet members_after(Height height, const ledger::LedgerView& reader) 
     return reader.members(height).value_or(chain::MemberSet{});
 }
 
+/// A stored plan has the member's own blocks, and those of sources that may be gone by now.
+const AttachmentName& blocks_of(const Report& report) {
+    return report.stored ? report.stored->blocks : report.blocks;
+}
+
 bool blocks_the_plan(const SourceProgress& source) {
     return source.state != SourceState::ready && source.state != SourceState::left_out;
 }
@@ -163,7 +168,7 @@ SourceProgress RecoveryExchange::collect(NodeId id, const Source& source) {
     if (source.is_obstructing) one.detail = "does not come to the same plan";
     const bool has_arrived = report != nullptr && attachments_.fetch(id, report->journals) &&
                              report->is_complete && report->certified <= own_.certified &&
-                             attachments_.fetch(id, report->blocks);
+                             attachments_.fetch(id, blocks_of(*report));
     if (report == nullptr && !is_running(source))
         one.state = !source.is_member && source.replied_at && !fetch_->has_more(id)
                         ? SourceState::ready
@@ -185,7 +190,7 @@ SourceProgress RecoveryExchange::collect(NodeId id, const Source& source) {
 }
 
 std::optional<SurvivingCopy> RecoveryExchange::copy_of(NodeId id, const Report& report) {
-    const Buffer blocks = attachments_.fetch(id, report.blocks);
+    const Buffer blocks = attachments_.fetch(id, blocks_of(report));
     const Buffer journals = attachments_.fetch(id, report.journals);
     if (!blocks || !journals) return std::nullopt;
     auto executed = decode_blocks(*blocks);
@@ -202,7 +207,7 @@ Hash32 RecoveryExchange::inputs_of(std::span<const NodeId> owners) const {
     ByteWriter out;
     for (const NodeId id : owners) {
         const Report& report = *report_of(id);
-        out(id, report.blocks.hash, report.journals.hash, is_named(id));
+        out(id, blocks_of(report).hash, report.journals.hash, is_named(id));
         for (const auto& point : {report.resume, report.resume_by_observer}) {
             out(point.has_value(), point.value_or(ResumePoint{}).height);
             out.bytes(point.value_or(ResumePoint{}).checkpoint);
@@ -273,6 +278,15 @@ std::optional<RecoveryExchange::Terms> RecoveryExchange::find_terms() const {
             if (!report.address.empty() && members.find(copy.owner) != nullptr)
                 terms.endpoints[copy.owner] = report.address;
         }
+        // A member may have stored the same restart when more took part. Its numbers are as fresh.
+        const auto are_covered = [&terms](const Report& report) {
+            return report.stored && std::ranges::all_of(terms.numbers, [&](const Hash32& one) {
+                       return has(report.stored->numbers, one);
+                   });
+        };
+        for (const SurvivingCopy& copy : merge_->copies)
+            if (const Report& report = *report_of(copy.owner); are_covered(report))
+                terms.numbers = report.stored->numbers;
         return terms;
     }
     std::erase_if(members.members, [&](const chain::Member& member) {
