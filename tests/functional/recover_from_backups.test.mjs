@@ -56,7 +56,7 @@ it("eight commands keep every payment that any backup has", { skip }, async (t) 
     await load.abandon();
 
     const locked = new Recovering(t, nodes[0]);
-    assert.equal(await locked.exit, 1);
+    assert.equal(await locked.exit, 3);
     assert.match(locked.text, /--without-backup.*--identity|--identity.*--without-backup/);
     const [text] = await recover_all(t, nodes, with_identity);
     const last = Number(/continues after block (\d+)/.exec(text)[1]);

@@ -38,7 +38,8 @@ class StoreChoice {
           genesis_(genesis),
           options_(options),
           data_(config.path(config.data)),
-          draft_(storage::draft_of(store_folder(data_), "recovering")) {}
+          scratch_(storage::draft_of(store_folder(data_), "recovering")),
+          draft_(scratch_ / "data") {}
     StoreChoice(const StoreChoice&) = delete;
     StoreChoice& operator=(const StoreChoice&) = delete;
     ~StoreChoice() { clear_draft(); }
@@ -74,7 +75,7 @@ class StoreChoice {
     Status look_at_backup(const BackupChoice& from, bool is_required) {
         print_out("Reading the backup in {}.\n", from.place);
         clear_draft();
-        const auto restored = restore_backup(from, draft_, TailEnd::executed);
+        const auto restored = restore_backup(from, scratch_, TailEnd::executed);
         if (!restored && restored.error().code == errc::no_backup && !is_required) {
             print_out("There is no backup yet.\n");
             return {};
@@ -107,7 +108,7 @@ class StoreChoice {
 
     void clear_draft() const {
         std::error_code ignored;
-        fs::remove_all(draft_, ignored);
+        fs::remove_all(scratch_, ignored);
     }
 
     /// The recoveries that this member knows, also if its store is lost.
@@ -162,7 +163,8 @@ class StoreChoice {
     const Config& config_;
     const chain::Genesis& genesis_;
     const RecoverOptions& options_;
-    fs::path data_, draft_;
+    fs::path data_;
+    fs::path scratch_, draft_;  ///< a node's folder as a restore writes it, and its data folder
     bool has_store_ = false;
 };
 
