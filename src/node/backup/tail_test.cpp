@@ -354,6 +354,19 @@ TEST_F(Tail, ReachesARecoveryThatItsBaseAwaits) {
     EXPECT_TRUE(is_restored_whole());
 }
 
+TEST_F(Tail, NeedsABaseIfTheStoreLacksTheRecoveryThatItsBaseAwaits) {
+    const Store behind = copy();
+    own_->grow_to(2);
+    const chain::Recovery recovery = own_->recovery_without(4);
+    const Store without_recovery = copy();
+    replace_store(behind);
+    ASSERT_TRUE(own_->ledger().adopt({recovery}));
+    begin();
+    replace_store(without_recovery);
+    own_->add();
+    EXPECT_EQ(name_of(next_after(60s)), "backup.needs_base");
+}
+
 TEST_F(Tail, ReplacesBlocksWithoutACertificate) {
     add_certified(1);
     own_->grow_to(4);

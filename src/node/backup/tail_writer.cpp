@@ -35,6 +35,7 @@ constexpr uint64_t empty_blocks_max = 1024;
 void cursor_fields(auto& codec, Like<TailCursor> auto& it) {
     codec(it.tail, it.stored);
     codec.list(it.attempts, attempts_max, [&](auto& one) { codec(one.digest, one.position); });
+    codec(it.awaited);
 }
 
 /// What the store has beyond the backup.
@@ -68,6 +69,10 @@ Result<std::optional<Backlog>> find_backlog(const ledger::LedgerView& reader,
     if ((copied > 0 && copied <= all.size() && all[copied - 1].name() != instance) ||
         (copied < all.size() && all[copied].height < certified.height))
         return other_history(certified.height);
+    // A replay applies that recovery at its block, whatever the segments have.
+    if (!cursor.awaited.is_zero() &&
+        std::ranges::count(all, cursor.awaited, &chain::Recovery::name) == 0)
+        return other_history(cursor.tail.base.height);
     const Height head = reader.finalized();
     if (head < certified.height || (head == certified.height && reached < copied))
         return std::nullopt;
@@ -205,7 +210,8 @@ std::optional<TailCursor> begin_tail(const ledger::LedgerView& base, std::string
     if (!hash || ledger::is_installing(base.view())) return std::nullopt;
     const BlockId block{.height = height, .hash = *hash};
     // A restored base applies each recovery whose block it has.
-    const chain::Recoveries reached = chain::before(ledger::recoveries(base.view()), height.next());
+    const chain::Recoveries all = ledger::recoveries(base.view());
+    const chain::Recoveries reached = chain::before(all, height.next());
     const Hash32 instance = reached.empty() ? base.genesis() : reached.back().name();
     return TailCursor{
         .tail = {.genesis = base.genesis(), .name = std::move(name), .base = block},
@@ -213,7 +219,8 @@ std::optional<TailCursor> begin_tail(const ledger::LedgerView& base, std::string
                    .last_segment = {},
                    .recoveries = reached.size(),
                    .reach = {.instance = instance, .certified = block, .newest = block}},
-        .attempts = {}};
+        .attempts = {},
+        .awaited = reached.size() < all.size() ? all.back().name() : Hash32{}};
 }
 
 Bytes encode_cursor(const TailCursor& cursor) {

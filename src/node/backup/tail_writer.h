@@ -54,6 +54,8 @@ struct TailCursor {
     TailId tail;
     TailPosition stored;
     std::vector<Attempt> attempts;  ///< of the next segment: each restart can add one
+    /// The name of the newest recovery that the base knows but has not reached; otherwise zero.
+    Hash32 awaited = {};
     bool operator==(const TailCursor&) const = default;
 };
 
