@@ -461,6 +461,24 @@ def record_seeds():
             for form, seeds in enumerate(forms) for name, data in seeds.items()}
 
 
+def segment_seeds():
+    """Without signatures and checksums, which the fuzzer adds."""
+    one, word, version = struct.pack("<Q", 1), bytes([9] * 32), struct.pack("<I", 1)
+    tail = version + word + blob(b"monday") + one + word
+    start = tail + one + word * 2
+    certificate = one + word + counted(node_signature(1), node_signature(3))
+    block = blob(rlp(HEADER)) + blob(b"mark") + b"\1" + certificate + counted(blob(b"\xc0"))
+    recovery = word + one * 2 + word + counted(word) + member_set(1, 2) + bytes(12) + counted()
+    position = one + word + one + word + (one + word) * 2
+    return {
+        "empty": start + counted() * 2 + b"\0",
+        "block": start + counted(certificate) + counted(block) + b"\0",
+        "block_twice": start + counted() + counted(block, block) + b"\0",
+        "recovery": start + counted() * 2 + b"\1" + recovery,
+        "newer": b"\2" + start[1:], "cursor": tail + position + counted(word + position) + word,
+    }
+
+
 def main():
     subjects = {"rlp": rlp_seeds, "transaction": transaction_seeds, "payload": payload_seeds,
                 "header": header_seeds, "receipt": receipt_seeds,
@@ -469,7 +487,8 @@ def main():
                 "lanes": lanes_seeds, "ethereum_block": ethereum_block_seeds,
                 "bft_message": bft_message_seeds, "bundle": bundle_seeds,
                 "node_message": node_message_seeds, "source_map": source_map_seeds,
-                "age": age_seeds, "private_post": private_post_seeds, "record": record_seeds}
+                "age": age_seeds, "private_post": private_post_seeds, "record": record_seeds,
+                "segment": segment_seeds}
     for subject, seeds in subjects.items():
         folder = os.path.join(HERE, "corpus", subject)
         os.makedirs(folder, exist_ok=True)
