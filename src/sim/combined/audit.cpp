@@ -183,8 +183,11 @@ void Audit::check_debtors(const std::vector<links::Difference>& named) {
     const auto counts_all = [this](const links::NamedLedger& side) {
         return site_named(side.ledger).genesis().rules.counts_link_totals();
     };
+    const auto may_owe = [](const LedgerSite& site) {
+        return site.has_gone_back() && !site.has_all_certified;
+    };
     for (const links::Difference& one : named)
-        if (!site_named(one.debtor().ledger).has_gone_back() && counts_all(one.payer) &&
+        if (!may_owe(site_named(one.debtor().ledger)) && counts_all(one.payer) &&
             counts_all(one.receiver))
             script_.violate("debtor", fmt::format("{} has lost nothing, and is named for a {}",
                                                   one.debtor().name, text_of(one)));

@@ -16,6 +16,7 @@
 #include "sim/combined/observers.h"
 #include "sim/combined/private_group.h"
 #include "sim/combined/proposals.h"
+#include "sim/combined/tails.h"
 #include "sim/combined/token_users.h"
 #include "sim/run/relayers.h"
 
@@ -26,10 +27,12 @@ namespace {
 constexpr Duration healing_timeout = 400s;
 
 struct Party {
-    Party(LedgerSpec founded, Script& script)
-        : site(std::move(founded), script), promises(site, script), operator_actions(site, script) {
+    Party(const LedgerSpec& founded, Script& script)
+        : site(founded, script), promises(site, script), operator_actions(site, script) {
         if (site.uses(Aspect::proposals)) proposals.emplace(site, script);
         if (site.uses(Aspect::observers)) observers.emplace(site, operator_actions, script);
+        if (founded.backups != LedgerSpec::Backups::occasional)
+            tails.emplace(site, script, founded.backups == LedgerSpec::Backups::before_signing);
     }
 
     LedgerSite site;
@@ -37,6 +40,7 @@ struct Party {
     OperatorActions operator_actions;
     std::optional<Proposals> proposals;
     std::optional<Observers> observers;
+    std::optional<Tails> tails;
     std::optional<TokenCounter> token_counter;
     std::optional<KeyChecker> key_checker;
     std::vector<LedgerSite::Backup> backups;  ///< the oldest first
@@ -86,7 +90,7 @@ class CombinedRun {
 CombinedRun::CombinedRun(uint64_t seed) : script_(seed) {
     const LedgerSpec founded = found_bank(seed);
     parties_.emplace_back(founded, script_);
-    if (auto second = found_second(founded)) parties_.emplace_back(std::move(*second), script_);
+    if (auto second = found_second(founded)) parties_.emplace_back(*second, script_);
     if (founded.features.has(Aspect::private_ledger)) {
         const Hash32 first_block = bank().site.newest().block_hash(Height{}).value();
         Party& own = parties_.emplace_back(found_private(founded, first_block), script_);
@@ -252,6 +256,10 @@ void CombinedRun::strike(Party& party) {
 bool CombinedRun::carry_out(Aspect event, Party& party) {
     if (event == Aspect::lost_disk) return lose_disk(party);
     if (event == Aspect::recovery) return lose_quorum(party);
+    if (event == Aspect::restart && party.tails) {
+        party.promises.read_certificates();
+        if (party.tails->restart()) return true;
+    }
     if (event == Aspect::restart)
         return script_.random().chance(1, group_ ? 4 : 2) ? lose_a_cancellation(party)
                                                           : restart(party);
@@ -372,6 +380,8 @@ void CombinedRun::heal() {
     users_->stop_faults();
     token_users_->stop_faults();
     relayers_->stop_faults();
+    for (Party& party : parties_)
+        if (party.tails) party.tails->stop_faults();
     for (Party& party : parties_) {
         LedgerSite& site = party.site;
         const auto demand = [&](std::string_view rule, std::string_view what, const auto& is_done) {
@@ -409,6 +419,7 @@ Outcome CombinedRun::run() {
     for (Party& party : parties_) {
         if (party.proposals) party.proposals->finish();
         if (party.observers) party.observers->finish();
+        if (party.tails) party.tails->finish();
     }
     audit.run();
     for (Party& party : parties_) party.promises.read_certificates();

@@ -93,11 +93,18 @@ LedgerSpec found_bank(uint64_t seed) {
     features.set(Aspect::parts, random.chance(1, 4));
     features.set(Aspect::stakes, engine == "bft" && random.chance(2, 3));
     // They make a run much slower, so dozens of seeds take turns: none, both, one, the other.
-    const uint64_t turn = seed >= first_governed_seed ? 1 : (seed - 1) / 12 % 4;
+    const bool is_backed_up = seed >= first_backed_up_seed;
+    const uint64_t turn = seed >= first_governed_seed && !is_backed_up ? 1 : (seed - 1) / 12 % 4;
     features.set(Aspect::proposals, turn == 1 || turn == 2);
     features.set(Aspect::observers, turn == 1 || turn == 3);
+    // Then no node has to keep all blocks for the others, and any member's backup will do.
+    if (is_backed_up && seed % 2 == 1)
+        for (const Aspect one : {Aspect::pruning, Aspect::archive}) features.set(one, false);
     LedgerSpec bank{
         .name = "bank", .plan = plan_with(engine, seed, features), .features = features};
+    if (is_backed_up)
+        bank.backups =
+            seed % 4 == 0 ? LedgerSpec::Backups::continuous : LedgerSpec::Backups::before_signing;
     // A new part has no money, so nothing could be sent there at a price.
     const bool is_free =
         features.has(Aspect::parts) || (!features.has(Aspect::stakes) && random.chance(1, 2));
@@ -112,7 +119,8 @@ std::optional<LedgerSpec> found_second(const LedgerSpec& bank) {
     const bool is_part = bank.features.has(Aspect::parts);
     if (!is_part && bank.features.has(Aspect::private_ledger) && random.chance(3, 4))
         return std::nullopt;
-    LedgerSpec second{.name = is_part ? "part" : "shop", .features = bank.features};
+    LedgerSpec second{
+        .name = is_part ? "part" : "shop", .features = bank.features, .backups = bank.backups};
     second.features.set(Aspect::stakes, false);
     second.features.set(Aspect::private_ledger, false);
     second.features.set(Aspect::observers, false);

@@ -18,14 +18,18 @@ std::vector<uint64_t> sending_accounts(const Plan& plan);
 
 /// Observers run on the last spare machines of a plan.
 inline constexpr uint64_t observer_count = 3;
-/// From here on, each seed has proposals and observers.
+/// From here on, a million seeds all have proposals and observers.
 inline constexpr uint64_t first_governed_seed = 1'000'000;
+/// From here on, all nodes but private ones have continuous backups.
+inline constexpr uint64_t first_backed_up_seed = 2'000'000;
 
 struct LedgerSpec {
     std::string name;
     Plan plan;
     chain::Genesis genesis;
     RunCoverage features;  ///< that its operators use
+    enum class Backups : uint8_t { occasional, continuous, before_signing };
+    Backups backups = Backups::occasional;
 };
 
 /// Each second seed has a private ledger, and each third one the same engine. Two of five have

@@ -77,6 +77,8 @@ class LedgerSite {
     /// Up to here, the disks of those members had each block. Zero after a restart.
     [[nodiscard]] Height must_stay() const { return must_stay_; }
 
+    /// No recovery or restart has discarded a certified block, or can have: tails.h.
+    bool has_all_certified = false;
     /// Machines of other organisations, which a restart or recovery leaves as they are.
     std::set<NodeId> keeping_disks;
     /// Not for an observer that has yet to learn of a restart or recovery.

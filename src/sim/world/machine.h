@@ -90,6 +90,8 @@ struct RunContext {
     std::function<Buffer(NodeId from, const Buffer& message)> instead_of = {};
     /// Whether a node is right to stop for this reason. Empty: none is.
     std::function<bool(NodeId, const Error& reason)> expects_stop = {};
+    /// For the nodes that start from now on: node::Config has it.
+    bool backup_before_signing = false;
 };
 
 class Process;

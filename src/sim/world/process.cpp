@@ -163,6 +163,7 @@ Status Process::open() {
         .blocks_kept = machine_.keeps_all_blocks() ? 0 : context_.plan.blocks_kept,
         .block_bytes_kept =
             machine_.deletes_ == Machine::Deletes::nothing ? 0 : context_.plan.block_bytes_kept,
+        .backup_before_signing = context_.backup_before_signing,
         .engine = [this](const node::RestoreArguments& it) { return make_engine(it); },
         .newest_rules = machine_.is_old() ? chain::RuleSet{} : chain::newest_rules};
     if (context_.may_sign && !context_.may_sign(machine_))
