@@ -442,18 +442,19 @@ TEST_F(BadTail, EndsBeforeAMissingSegment) {
 }
 
 TEST_F(BadTail, EndsBeforeAForeignSegment) {
-    const std::vector<std::function<void(Segment&)>> changes{[](Segment& it) { it.tail.genesis = other_hash; },
-                                                             [](Segment& it) { it.tail.name = "tuesday"; },
-                                                             [](Segment& it) { it.tail.base.hash = other_hash; },
-                                                             [](Segment& it) { it.number = 1; },
-                                                             [](Segment& it) { it.predecessor = other_hash; },
-                                                             [](Segment& it) { it.instance = other_hash; }};
-    for (const auto& change : changes) {
-        const Bytes intact = segments_[1];
-        forge(2, change);
-        EXPECT_EQ(restore(), "2 backup.segment_foreign");
+    const Bytes intact = segments_[1];
+    const auto restore_with = [&](const std::function<void(Segment&)>& change) {
         segments_[1] = intact;
-    }
+        forge(2, change);
+        return restore();
+    };
+    const std::string foreign = "2 backup.segment_foreign";
+    EXPECT_EQ(restore_with([](Segment& it) { it.tail.genesis = other_hash; }), foreign);
+    EXPECT_EQ(restore_with([](Segment& it) { it.tail.name = "tuesday"; }), foreign);
+    EXPECT_EQ(restore_with([](Segment& it) { it.tail.base.hash = other_hash; }), foreign);
+    EXPECT_EQ(restore_with([](Segment& it) { it.number = 1; }), foreign);
+    EXPECT_EQ(restore_with([](Segment& it) { it.predecessor = other_hash; }), foreign);
+    EXPECT_EQ(restore_with([](Segment& it) { it.instance = other_hash; }), foreign);
 }
 
 TEST_F(BadTail, EndsBeforeANewerFormat) {

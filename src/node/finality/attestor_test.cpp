@@ -504,5 +504,84 @@ TEST_F(AttestorWithDevice, OpenBlocksAreSignedAfterARestart) {
     EXPECT_EQ(sent_after(20ms), "Attestations [1 2] to 2 3 4");
 }
 
+class AttestorWithBackup : public AttestorAlone {
+  protected:
+    void SetUp() override {
+        start();
+        context_->config.backup_before_signing = true;
+        peer_->grow_to(9);
+    }
+    [[nodiscard]] BackupReach reach(uint64_t certified, uint64_t newest) const {
+        return {.instance = context_->instance,
+                .certified = {.height = Height(certified), .hash = peer_->hash(certified)},
+                .newest = {.height = Height(newest), .hash = peer_->hash(newest)}};
+    }
+};
+
+TEST_F(AttestorWithBackup, NothingIsSentOrCountedBeforeTheBackupHasTheBlock) {
+    execute_to(3);
+    receive(2, 1);
+    receive(3, 1);
+    run_lanes();
+    EXPECT_EQ(sent_after(500ms), "");
+    EXPECT_EQ(certified(), 0U);
+    EXPECT_TRUE(attestor_->waits_for_backup());
+    attestor_->on_backed_up(reach(0, 2));
+    EXPECT_EQ(sent(), "Attestations [1 2] to 2 3 4");
+    run_lanes();
+    EXPECT_EQ(certified(), 1U);
+    EXPECT_FALSE(attestor_->waits_for_backup());
+    EXPECT_EQ(sent_after(500ms), "Retry 2 to 2 3 4");
+}
+
+TEST_F(AttestorWithBackup, ANodeThatWaitsRequestsTheCertificatesOfTheOthers) {
+    execute_to(1);
+    EXPECT_EQ(sent_after(500ms), "");
+    EXPECT_EQ(sent_after(500ms), "CertificatesRequest 1 to 2");
+    attestor_->on_certificates(NodeId(2), {{own_->certificate(1, {2, 3, 4})}});
+    EXPECT_EQ(certified(), 1U);
+}
+
+TEST_F(AttestorWithBackup, OpenBlocksWaitAfterARestartToo) {
+    grow_to(2);
+    restart();
+    receive(2, 1);
+    receive(3, 1);
+    run_lanes();
+    EXPECT_EQ(certified(), 0U);
+    EXPECT_EQ(sent_after(500ms), "");
+    EXPECT_EQ(sent_after(500ms), "CertificatesRequest 1 to 2");
+    attestor_->on_backed_up(reach(0, 2));
+    EXPECT_EQ(sent(), "Attestations [1 2] to 2 3 4");
+}
+
+TEST_F(AttestorWithBackup, AnotherBlockOrInstanceInTheBackupDoesNotCount) {
+    execute_to(2);
+    BackupReach other = reach(0, 2);
+    other.newest.hash = other_hash;
+    attestor_->on_backed_up(other);
+    other = reach(5, 5);
+    other.instance = other_hash;
+    attestor_->on_backed_up(other);
+    EXPECT_EQ(sent_after(20ms), "");
+}
+
+TEST_F(AttestorWithBackup, AStoreThatIsBehindItsBackupIsNotHeldUp) {
+    attestor_->on_backed_up(reach(1, 3));
+    execute_to(2);
+    EXPECT_EQ(sent_after(20ms), "Attestations [1] to 2 3 4");
+    execute_to(4);
+    EXPECT_EQ(sent_after(20ms), "Attestations [2] to 2 3 4; Attestations [3] to 2 3 4");
+}
+
+TEST_F(AttestorWithBackup, ADeviceSignsOnlyWhatTheBackupHas) {
+    context_->config.voting_key = crypto::VotingKey(std::make_shared<KeyDevice>());
+    execute_to(3);
+    EXPECT_EQ(jobs(env::Lane::sign), 0U);
+    attestor_->on_backed_up(reach(0, 2));
+    run_lanes();
+    EXPECT_EQ(sent_after(20ms), "Attestations [1 2] to 2 3 4");
+}
+
 }  // namespace
 }  // namespace holdfast::node::testing::one_part::attestor_tests
