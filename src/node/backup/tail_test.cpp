@@ -184,6 +184,17 @@ TEST_F(Tail, TakesEmptyBlocksSoonIfSigningWaitsForThem) {
     EXPECT_EQ(upload_after(moment), 1U);
 }
 
+TEST_F(Tail, TakesEmptyBlocksBeforeTheyArePruned) {
+    own_->grow_to(80);
+    own_->certify(80);
+    upload_after();
+    own_->ledger().prune(Height(10));
+    own_->grow_to(86);
+    EXPECT_EQ(upload_after(1s), 0U);
+    own_->grow_to(87);
+    EXPECT_EQ(upload_after(1s), 1U);
+}
+
 TEST_F(Tail, SendsABacklogInFullSegmentsWithoutAPause) {
     portion_factor = 1;
     own_->grow_to(9);

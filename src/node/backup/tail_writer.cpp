@@ -96,11 +96,21 @@ bool may_have_transactions(const ledger::LedgerView& reader, Height after, Heigh
     return false;
 }
 
+/// A node prunes every 64 blocks, so the number that it keeps is at least its present one less
+/// those. Half of them may wait.
+bool is_pruning_near(const ledger::LedgerView& reader, const Backlog& backlog) {
+    constexpr uint64_t pruned_at_once = 64;
+    const Height lowest = reader.lowest_block();
+    const uint64_t waiting = backlog.upto - backlog.after.height;
+    return lowest > Height{} && waiting > 0 && lowest + pruned_at_once + 2 * waiting > backlog.upto;
+}
+
 /// Whether it must not wait as empty blocks do. A restore ends at the newest certified block, so a
 /// payment's certificate is as urgent as the payment.
 bool is_urgent(const ledger::LedgerView& reader, const Backlog& backlog, const BackupReach& reach,
                bool before_signing) {
     return backlog.recovery || (before_signing && backlog.upto > backlog.after.height) ||
+           is_pruning_near(reader, backlog) ||
            may_have_transactions(reader, backlog.after.height, backlog.upto) ||
            may_have_transactions(reader, reach.certified.height, backlog.certified);
 }

@@ -137,7 +137,7 @@ void Attestor::on_executed(Height height, const Hash32& block, const chain::Memb
     try_certify(own.height, slot);
     finish_batch();
     limit_slots();
-    if (!is_signed(own)) sign_next();
+    if (!is_signed(own) && may_sign(height)) sign_next();
 }
 
 void Attestor::on_executed_certified(const chain::Certificate& certificate,
