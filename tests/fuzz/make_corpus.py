@@ -479,6 +479,12 @@ def segment_seeds():
     }
 
 
+def stored_segment_seeds() -> dict[str, bytes]:
+    """Without the checksum, which the fuzzer adds."""
+    label = b"holdfast tail 1\n" + blob(b"2027-01.5f0c") + struct.pack("<6Q", 1, 0, 9, 8, 7, 3)
+    return {"plain": label + b"\0" + blob(b"abc"), "encrypted": label + b"\1" + blob(b"")}
+
+
 def main():
     subjects = {"rlp": rlp_seeds, "transaction": transaction_seeds, "payload": payload_seeds,
                 "header": header_seeds, "receipt": receipt_seeds,
@@ -488,7 +494,7 @@ def main():
                 "bft_message": bft_message_seeds, "bundle": bundle_seeds,
                 "node_message": node_message_seeds, "source_map": source_map_seeds,
                 "age": age_seeds, "private_post": private_post_seeds, "record": record_seeds,
-                "segment": segment_seeds}
+                "segment": segment_seeds, "stored_segment": stored_segment_seeds}
     for subject, seeds in subjects.items():
         folder = os.path.join(HERE, "corpus", subject)
         os.makedirs(folder, exist_ok=True)
