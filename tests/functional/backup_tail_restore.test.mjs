@@ -10,7 +10,7 @@ import { identity_files, recipients } from "./lib/age_keys.mjs";
 import { holdfast, holdfast_ok } from "./lib/binary.mjs";
 import { Cluster } from "./lib/cluster.mjs";
 import { backed_up, set_backup } from "./lib/continuous_backup.mjs";
-import { load_alloc, sender, sign_transfer } from "./lib/load.mjs";
+import { load_alloc, recipient, sender, sign_transfer } from "./lib/load.mjs";
 import { Machines } from "./lib/machines.mjs";
 
 describe("a continuous backup", () => {
@@ -35,7 +35,7 @@ describe("a continuous backup", () => {
         await backed_up(node);
         const [month] = fs.readdirSync(place).sort();
         for (let nonce = 0; nonce < 4; nonce++) {
-            const raw = await sign_transfer(sender(0), cluster.chain_id, nonce);
+            const raw = await sign_transfer(sender(0), cluster.chain_id, nonce, { to: recipient(0) });
             const receipt = await node.rpc.call("eth_sendRawTransactionSync", [raw], 30_000);
             const block = Number(receipt.blockNumber);
             await backed_up(node, block);
