@@ -27,12 +27,6 @@ std::string cursor_heading(const Config& config) {
     return config.backup.to + '\n';
 }
 
-Status save_cursor(const Config& config, const node::TailCursor& cursor) {
-    Bytes bytes = to_bytes(view_of(cursor_heading(config)));
-    append(bytes, node::encode_cursor(cursor));
-    return storage::write_file(cursor_file(config), bytes, 0644);
-}
-
 node::TailOptions tail_options(const BackupContext& context) {
     node::TailOptions options{.before_signing = context.config.backup.before_signing};
     // A node that keeps few blocks must copy them before it deletes them. A busy ledger makes less
@@ -69,6 +63,7 @@ BackupTail::BackupTail(const BackupContext& context, node::TailCursor cursor, ui
     : context_(context),
       options_(tail_options(context)),
       progress_{.reach = cursor.stored.reach, .bytes = bytes},
+      cursor_(cursor),
       writer_since_(context.clock.now()),
       writer_(std::move(cursor), crypto::NodeKey(context.transport_key), options_, writer_since_),
       bytes_(bytes) {
@@ -79,6 +74,19 @@ BackupTail::BackupTail(const BackupContext& context, node::TailCursor cursor, ui
         progress_.has_ended = true;
     });
     ::pthread_setname_np(thread_.native_handle(), "backup tail");
+}
+
+void BackupTail::make_current() {
+    const MutexLock lock(cursor_mutex_);
+    save_cursor();
+    is_current_ = true;
+}
+
+// Without the file, the next start only takes a new base. So a failure stops no upload.
+void BackupTail::save_cursor() {
+    Bytes bytes = to_bytes(view_of(cursor_heading(context_.config)));
+    append(bytes, node::encode_cursor(cursor_));
+    std::ignore = storage::write_file(cursor_file(context_.config), bytes, 0644);
 }
 
 BackupTail::Progress BackupTail::progress() const {
@@ -115,11 +123,12 @@ void BackupTail::drop_pauses() {
 Result<bool> BackupTail::upload_next(storage::Objects& place) {
     const auto upload =
         TRY(writer_.next(ledger::LedgerView(context_.store.snapshot()), context_.clock.now()));
-    if (upload && upload->is_new) is_saved_ = false;
-    // Without the file, the next start only takes a new base. So a failure stops no upload.
-    if (acts_as_current_ && !std::exchange(is_saved_, true))
-        std::ignore = save_cursor(context_.config, writer_.cursor());
     if (!upload) return false;
+    if (upload->is_new) {
+        const MutexLock lock(cursor_mutex_);
+        cursor_ = writer_.cursor();
+        if (is_current_) save_cursor();
+    }
 
     const auto existing = put(place, *upload);
     if (!existing) {

@@ -48,9 +48,9 @@ class BackupTail {
 
     // All these are thread-safe.
 
-    /// The base is stored, and no other tail is current: this one saves its cursor, and reports its
-    /// reach.
-    void make_current() { is_current_ = true; }
+    /// The base is stored, and no other tail is current: this one saves its cursor at once and from
+    /// then on, and reports its reach.
+    void make_current();
     /// The store no longer changes. The tail uploads the rest at once, and ends.
     void finish() { is_finishing_ = true; }
     /// Interrupts an upload. `has_ended` follows within about a second.
@@ -65,6 +65,7 @@ class BackupTail {
     /// As put_segment. Errors: also errc::no_backup, if the base has disappeared.
     Result<std::optional<Bytes>> put(storage::Objects& place, const node::TailUpload& upload);
     void drop_pauses();
+    void save_cursor() REQUIRES(cursor_mutex_);
     void publish();
 
     const BackupContext& context_;
@@ -72,13 +73,15 @@ class BackupTail {
     std::atomic<bool> is_current_ = false, is_finishing_ = false;
     mutable Mutex mutex_;
     Progress progress_ GUARDED_BY(mutex_);
+    Mutex cursor_mutex_;                                 ///< held while the file is written
+    node::TailCursor cursor_ GUARDED_BY(cursor_mutex_);  ///< as of the newest upload
 
     // Only for the thread.
     Instant writer_since_;
     node::TailWriter writer_;
     uint64_t bytes_;
     std::optional<Error> failure_;
-    bool acts_as_current_ = false, is_saved_ = false;
+    bool acts_as_current_ = false;
     std::optional<node::BackupReach> reported_;
     Instant look_for_base_at_;
     std::jthread thread_;  ///< last: it ends before what it uses
