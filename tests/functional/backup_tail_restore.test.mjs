@@ -35,7 +35,8 @@ describe("a continuous backup", () => {
         await backed_up(node);
         const [month] = fs.readdirSync(place).sort();
         for (let nonce = 0; nonce < 4; nonce++) {
-            const raw = await sign_transfer(sender(0), cluster.chain_id, nonce, { to: recipient(0) });
+            const to = recipient(0);
+            const raw = await sign_transfer(sender(0), cluster.chain_id, nonce, { to });
             const receipt = await node.rpc.call("eth_sendRawTransactionSync", [raw], 30_000);
             const block = Number(receipt.blockNumber);
             await backed_up(node, block);
@@ -75,7 +76,8 @@ describe("a continuous backup", () => {
             const segment = path.join(tail, `${paid[1].segments + 1}`);
             cause(path.join(copy, segment));
             const restored = await restore(copy);
-            for (const { code, error_out } of [restored, await holdfast(["backup", "check", copy])]) {
+            const checked = await holdfast(["backup", "check", copy]);
+            for (const { code, error_out } of [restored, checked]) {
                 assert.equal(code, 4, error_out);
                 assert.ok(error_out.includes(`backup.segment_${fault}`), error_out);
                 assert.ok(error_out.includes(segment), error_out);

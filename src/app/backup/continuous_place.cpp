@@ -282,9 +282,10 @@ Result<ContinuousBackup> open_continuous(storage::Objects& place, const Hash32& 
         fmt::format("owner:        {}\n", to_hex(crypto::sha256(owner.take()).view()));
     const std::string marker(continuous_marker);
     if (!TRY(has_object(place, marker))) {
-        if (TRY(has_object(place, "latest")) || TRY(has_object(place, "config.toml")))
-            return fail(errc::backup_not_empty,
-                        "the place has other backups, and a continuous one needs its own");
+        for (const std::string_view of_others : {"latest", "config.toml"})
+            if (TRY(has_object(place, of_others)))
+                return fail(errc::backup_not_empty,
+                            "the place has other backups, and a continuous one needs its own");
         TRY(place.put_new(marker, view_of(std::string(continuous_notice) + line)));
     }
     const Bytes text = TRY(place.get(marker)).value_or(Bytes{});
