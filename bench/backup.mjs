@@ -3,11 +3,12 @@
 // by `bench/run --backup`; writes bench/backup.md.
 import { writeFileSync } from "node:fs";
 import path from "node:path";
+import { recipients } from "../tests/functional/lib/age_keys.mjs";
+import { holdfast_ok } from "../tests/functional/lib/binary.mjs";
 import { BucketServer } from "../tests/functional/lib/bucket_server.mjs";
 import { engine, few } from "../tests/functional/lib/cluster.mjs";
 import { backed_up, restored_height } from "../tests/functional/lib/continuous_backup.mjs";
 import { set_backup } from "../tests/functional/lib/continuous_backup.mjs";
-import { recipients } from "../tests/functional/lib/age_keys.mjs";
 import { pause } from "../tests/functional/lib/wait.mjs";
 import { command, facts, folder, here, in_turns, machine, middle, quick } from "./figures.mjs";
 import { ratio_of, table, whole } from "./figures.mjs";
@@ -18,7 +19,7 @@ import { Holdfast } from "./systems.mjs";
 const turns = quick ? 1 : 7;
 const seconds = quick ? 1 : 3;
 const warm_seconds = 1;
-const signed_a_second_max = quick ? 1_000 : 15_000;
+const signed_a_second_max = quick ? 8_000 : 27_000;
 const outage_steps = quick ? 2 : 4;
 const outage_step_transfers = quick ? 200 : 40_000;
 const short_tail_transfers = quick ? 100 : 8_000;
@@ -82,6 +83,7 @@ async function measure_cost() {
 }
 
 async function measure_outage() {
+    /** @type {any} */
     const bucket = await BucketServer.start({ after: () => {} });
     Object.assign(process.env, bucket.environment);
     const without = await start("off", 1);
@@ -110,8 +112,10 @@ async function measure_restore(transfers) {
     await pay(system, transfers);
     const height = await node.height();
     await system.cluster.stop();
-    const began = performance.now();
     const place = path.join(node.folder, "copies");
+    if (JSON.parse(await holdfast_ok(["backup", "list", place, "--json"])).length !== 1)
+        throw new Error("the node took a second base, so the tail is shorter than planned");
+    const began = performance.now();
     if ((await restored_height(node.folder, place, { within: 600_000 })) < height)
         throw new Error("the backup lacks blocks");
     return performance.now() - began;
@@ -144,7 +148,7 @@ ${table(["transfers", "MB without a backup", "MB without the bucket", "differenc
 
 ## Restoring
 
-The base has only block 0, so \`holdfast restore\` executes each transfer. The target is at most 12
+The base has no transfer, so \`holdfast restore\` executes each transfer. The target is at most 12
 times the time for 10 times the transfers.
 
 ${table(

@@ -17,6 +17,7 @@ import { examine } from "./lib/doctor.mjs";
 import { Load, load_alloc } from "./lib/load.mjs";
 import { NodeProcess } from "./lib/node_process.mjs";
 import { free_port_block } from "./lib/ports.mjs";
+import { in_touch_without, let_go_on, plan_way_back } from "./lib/recovery.mjs";
 import { until } from "./lib/wait.mjs";
 import { restart_ahead } from "./lib/wrong_clock.mjs";
 import { create_observer, decide } from "./observers/admit.mjs";
@@ -48,6 +49,7 @@ async function pay(cluster) {
 async function start_bucket(t) {
     const bucket = Object.assign(await BucketServer.start(t), { mode: "works", held: [] });
     const serve = bucket.serve.bind(bucket);
+    bucket.set_mode = (mode) => (bucket.mode = mode);
     bucket.serve = (request, response) => {
         const is_of_base = request.method === "PUT" && !request.url.includes("/tail/");
         if (bucket.mode === "hangs" || (bucket.mode === "holds bases" && is_of_base))
@@ -106,7 +108,8 @@ it("a stop uploads the rest, and each start continues the same tail", supported,
         await node.start();
     }
     const paid = await pay(cluster);
-    await until("a certificate", async () => (await node.status()).certified >= paid);
+    const is_certified = async () => is_pow || (await node.status()).certified >= paid;
+    await until("a certificate", is_certified);
     await node.stop();
     assert.ok((await restored_height(cluster.folder, place)) >= paid);
     assert.equal((await bases_in(place)).length, 1);
@@ -117,7 +120,7 @@ it("an unreachable bucket delays no payment, and the backup catches up", support
     const env = bucket.environment;
     const { cluster, node } = await create(t, { to: in_bucket }, { env });
     await backed_up(node, 0);
-    bucket.mode = "fails";
+    bucket.set_mode("fails");
     const paid = await pay(cluster);
     const ill = await diagnosed(cluster, node, "backup.behind");
     assert.match(ill.found, /s behind; bucket\.unreachable/);
@@ -129,12 +132,12 @@ it("an unreachable bucket delays no payment, and the backup catches up", support
     const metrics = await (await fetch(`http://127.0.0.1:${node.rpc_port}/metrics`)).text();
     assert.match(metrics, /^holdfast_backup_lag_seconds \+Inf$/m);
 
-    bucket.mode = "works";
+    bucket.set_mode("works");
     await backed_up(node, paid);
     assert.ok((await restored_height(cluster.folder, in_bucket, { env })) >= paid);
     assert.equal((await bases_in(in_bucket, { env })).length, 1);
 
-    bucket.mode = "hangs";
+    bucket.set_mode("hangs");
     await pay(cluster);
     await until("an upload to hang", () => bucket.held.length > 0);
     await node.stop();
@@ -151,14 +154,14 @@ it("a check finds damage, and blocks flow while the new base hangs", supported, 
     await node.stop();
     // The check of any day reads one of these.
     for (const name of segments().slice(0, 7)) bucket.objects.set(name, Buffer.from("damaged"));
-    bucket.mode = "holds bases";
+    bucket.set_mode("holds bases");
     await node.start({ env });
     await until("the new base to hang", () => bucket.held.length > 0);
     assert.match((await diagnosed(cluster, node, "backup.upkeep_failed")).found, /segment_damaged/);
     const paid = await pay(cluster);
     assert.equal((await backed_up(node, paid)).takesBase, true);
 
-    bucket.mode = "works";
+    bucket.set_mode("works");
     for (const serve of bucket.held) await serve();
     await until("a sound backup", async () => (await backup_line(cluster, node)).health === "good");
     assert.ok((await restored_height(cluster.folder, in_bucket, { env })) >= paid);
@@ -176,6 +179,39 @@ it("a node with a new store takes a new base, and replaces nothing", of_members,
     assert.equal((await bases_in(place)).length, 2);
     for (const [file, bytes] of before) assert.deepEqual(fs.readFileSync(file), bytes);
     assert.ok((await restored_height(cluster.folder, place)) >= paid);
+});
+
+it("the backup follows a recovery, also with before_signing", of_members, async (t) => {
+    const { cluster, node, place } = await create(t, { before_signing: true }, { nodes: few });
+    await backed_up(node, await pay(cluster));
+    await cluster.stop();
+    const lost = cluster.nodes.slice(1);
+    await let_go_on(cluster, (await plan_way_back(cluster, [node], lost)).file, node);
+    await node.start();
+    await in_touch_without(node, lost);
+    const paid = await pay(cluster);
+    await backed_up(node, paid);
+    assert.ok((await restored_height(cluster.folder, place)) >= paid);
+});
+
+it("blocks that are pruned during an outage lead to a new base", of_members, async (t) => {
+    const bucket = await start_bucket(t);
+    const env = bucket.environment;
+    const { cluster, node } = await create(t, { to: in_bucket }, { env });
+    await backed_up(node, 0);
+    await node.stop();
+    bucket.set_mode("fails");
+    node.set_config("store", "blocks_kept", 16);
+    await node.start({ env });
+    const load = new Load({ cluster, senders }).start();
+    // A node prunes at every 64th block.
+    const far = (await node.height()) + 3 * 64;
+    while (paid_upto(load) < far) await load.more(20);
+    await load.stop();
+    bucket.set_mode("works");
+    await node.logged(/needs a new base: the store lacks/);
+    await backed_up(node, paid_upto(load));
+    assert.ok((await restored_height(cluster.folder, in_bucket, { env })) >= paid_upto(load));
 });
 
 it("a second copy of a member stops before it writes", of_members, async (t) => {
@@ -245,12 +281,12 @@ it("certificates wait for the backup with before_signing", of_members, async (t)
     const { cluster, node } = await create(t, settings, { env: bucket.environment });
     const certified = async () => (await node.status()).certified;
     await backed_up(node, await pay(cluster));
-    bucket.mode = "fails";
+    bucket.set_mode("fails");
     const paid = await pay(cluster);
     const ill = await diagnosed(cluster, node, "backup.delays_certificates");
     assert.equal(ill.health, "bad");
     assert.ok((await certified()) < paid);
-    bucket.mode = "works";
+    bucket.set_mode("works");
     await until("the certificate", async () => (await certified()) >= paid);
     await backed_up(node, paid);
 });

@@ -26,8 +26,9 @@ export async function backed_up(node, height) {
 export const paid_upto = (load) => Math.max(...load.acknowledged.map((one) => one.block_number));
 
 /** Restores the place into a new folder below `folder`, and returns the newest block there. */
-export async function restored_height(folder, place, { options = [], ...how } = {}) {
+export async function restored_height(folder, place, how = {}) {
+    const { options = [], ...running } = how;
     const out = path.join(mkdtempSync(path.join(folder, "restored-")), "node");
-    await holdfast_ok(["restore", place, "--out", out, ...options], how);
+    await holdfast_ok(["restore", place, "--out", out, ...options], running);
     return JSON.parse(readFileSync(path.join(out, "data/backup.json"), "utf8")).height;
 }
