@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 
 #include "base/check.h"
+#include "storage/damage_marker.h"
 #include "storage/files.h"
 #include "storage/posix.h"
 
@@ -39,8 +40,9 @@ std::unexpected<Error> cannot_move(const fs::path& path, const std::error_code& 
 
 /// RocksDB's LOCK and LOG say nothing about the data, and even a failed start creates them.
 bool is_of_kind(std::string_view name, std::string_view kind) {
-    constexpr std::string_view of_store[] = {"#.sst",    "#.log",   "#.blob",     "CURRENT",
-                                             "IDENTITY", "FLUSHED", "MANIFEST-#", "OPTIONS-#"};
+    constexpr std::string_view of_store[] = {"#.sst",      "#.log",     "#.blob",
+                                             "CURRENT",    "IDENTITY",  "FLUSHED",
+                                             "MANIFEST-#", "OPTIONS-#", damage_marker_name};
     std::string form;  // with "#" for each number
     for (const char one : name) {
         const bool is_digit = one >= '0' && one <= '9';

@@ -28,6 +28,7 @@
 #include "base/check.h"
 #include "base/codec.h"
 #include "base/mutex.h"
+#include "storage/damage_marker.h"
 #include "storage/disk_space.h"
 #include "storage/memtable.h"
 #include "storage/placed_folder.h"
@@ -158,6 +159,7 @@ class Database {
              std::vector<rocksdb::ColumnFamilyHandle*> columns, std::unique_ptr<LogContinuity> logs,
              bool read_only)
         : path_(std::move(path)),
+          is_read_only_(read_only),
           logs_(std::move(logs)),
           db_(std::move(db)),
           columns_(std::move(columns)) {
@@ -188,7 +190,7 @@ class Database {
         rocksdb::PinnableSlice value;
         const auto status = db_->Get(options, column(which), slice(key), &value);
         if (status.IsNotFound()) return std::nullopt;
-        if (!status.ok()) store_failed("read from", path_, status);
+        if (!status.ok()) read_failed(status);
         return to_bytes(view(value));
     }
 
@@ -214,8 +216,8 @@ class Database {
             }
             if (!visit(view(all->key()), view(all->value()))) return;
         }
-        if (!all->status().ok()) store_failed("read from", path_, all->status());
-        if (alive && !alive->status().ok()) store_failed("read from", path_, alive->status());
+        if (!all->status().ok()) read_failed(all->status());
+        if (alive && !alive->status().ok()) read_failed(alive->status());
     }
 
     /// Call it before the first range of the column is deleted in this run.
@@ -230,6 +232,10 @@ class Database {
   private:
     using Cursor = std::unique_ptr<rocksdb::Iterator>;
     enum class Ranges : uint8_t { unknown, none, some };
+
+    [[noreturn]] void read_failed(const rocksdb::Status& status) const {
+        store_failed("read from", path_, status, is_read_only_);
+    }
 
     [[nodiscard]] Cursor cursor(const rocksdb::Snapshot* at, Column which,
                                 bool ignore_range_deletions) const {
@@ -247,7 +253,7 @@ class Database {
         if (known == Ranges::unknown) {
             rocksdb::TablePropertiesCollection tables;
             const auto status = db_->GetPropertiesOfAllTables(column(which), &tables);
-            if (!status.ok()) store_failed("read from", path_, status);
+            if (!status.ok()) read_failed(status);
             const bool some = std::ranges::any_of(
                 tables, [](const auto& table) { return table.second->num_range_deletions > 0; });
             auto expected = Ranges::unknown;
@@ -257,6 +263,7 @@ class Database {
     }
 
     std::string path_;
+    bool is_read_only_;
     mutable std::array<std::atomic<Ranges>, env::column_count> deleted_ranges_;
     std::unique_ptr<LogContinuity> logs_;  ///< the database keeps a pointer to it
     std::unique_ptr<rocksdb::DB> db_;
@@ -485,7 +492,12 @@ uint64_t space_to_open(const std::filesystem::path& folder) {
 
 /// Checks that all flushed data is here.
 Status check_whole(const std::filesystem::path& folder, const Database& database) {
+    std::error_code ignored;
     const auto flushed = read_flushed(folder);
+    // A file that is there and cannot be read proves no damage.
+    if (!flushed && flushed.error().code != errc::damaged && is_there(folder / flushed_name) &&
+        std::filesystem::file_size(folder / flushed_name, ignored) <= flushed_bytes_max)
+        return std::unexpected(flushed.error());
     if (!flushed)
         return fail(errc::damaged, fmt::format("store: {}; what it should hold cannot be told; {}",
                                                describe(flushed.error()), resync));
@@ -513,10 +525,8 @@ std::optional<uint64_t> last_write_in_tables(
     return database->GetLatestSequenceNumber();
 }
 
-}  // namespace
-
-Result<std::unique_ptr<env::StateStore>> open_rocks_store(const std::filesystem::path& folder,
-                                                          const RocksOptions& wanted) {
+Result<std::unique_ptr<env::StateStore>> open_and_check(const std::filesystem::path& folder,
+                                                        const RocksOptions& wanted) {
     TRY(finish_move(folder));
     // On a full disk, RocksDB does not just fail to open: it may end the process.
     if (!wanted.read_only) TRY(check_free_space(folder, space_to_open(folder)));
@@ -541,6 +551,19 @@ Result<std::unique_ptr<env::StateStore>> open_rocks_store(const std::filesystem:
         if (const auto good = database->db().VerifyChecksum(); !good.ok())
             return std::unexpected(open_error(folder.native(), good));
     return std::make_unique<RocksStore>(folder, std::move(database), wanted);
+}
+
+}  // namespace
+
+Result<std::unique_ptr<env::StateStore>> open_rocks_store(const std::filesystem::path& folder,
+                                                          const RocksOptions& wanted) {
+    auto store = open_and_check(folder, wanted);
+    if (store || store.error().code != errc::damaged || wanted.read_only) return store;
+    std::string_view found = store.error().detail;
+    found = found.substr(0, found.find(fmt::format("; {}", resync)));
+    // Without the marker, the caller still gets the error, and an operator repairs the store.
+    std::ignore = mark_damaged(folder, found);
+    return store;
 }
 
 }  // namespace holdfast::storage

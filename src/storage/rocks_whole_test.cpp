@@ -6,9 +6,11 @@
 #include <gtest/gtest.h>
 #include <rocksdb/db.h>
 
+#include "storage/damage_marker.h"
 #include "storage/disk_space.h"
 #include "storage/rocks_open.h"
 #include "storage/rocks_store.h"
+#include "storage/store_errors.h"
 #include "storage/testing/test_support.h"
 
 namespace holdfast::storage::whole {
@@ -130,6 +132,34 @@ TEST(RocksWholeDeathTest, ARottenTableAmongOthersIsNotLeftOutOfAScan) {
     for (const bool read_only : {false, true})
         EXPECT_EXIT(scan(**open(state, false, read_only)), testing::ExitedWithCode(70),
                     "Corruption.*--rejoin");
+}
+
+// The style "fast" forks, so the child marks the folder of this process.
+TEST(RocksWholeDeathTest, AStoreIsMarkedOnlyForDamageAndOnlyIfItIsOpenForWriting) {
+    GTEST_FLAG_SET(death_test_style, "fast");
+    const TemporaryFolder folder;
+    const auto fails = [&](const rocksdb::Status& status, bool is_read_only = false) {
+        EXPECT_EXIT(store_failed("read from", folder.path(), status, is_read_only),
+                    testing::ExitedWithCode(70), "");
+        return is_marked_damaged(folder.path());
+    };
+    const auto damage = rocksdb::Status::Corruption("block checksum mismatch");
+    EXPECT_FALSE(fails(rocksdb::Status::NoSpace()));
+    EXPECT_FALSE(fails(rocksdb::Status::IOError("While pread", errno_text(EIO))));
+    EXPECT_FALSE(fails(rocksdb::Status::Corruption("Can't access 1.sst", errno_text(EIO))));
+    EXPECT_FALSE(fails(damage, true));
+    EXPECT_TRUE(fails(damage));
+    EXPECT_EQ(marked_damage(folder.path()), damage.ToString());
+}
+
+TEST(RocksWhole, ADamagedStoreIsMarkedWhenItIsOpenedForWriting) {
+    const TemporaryFolder folder;
+    const auto state = folder.path() / "state";
+    fs::remove(make_several_tables(state));
+    EXPECT_EQ(open(state, false, true).error().code, errc::damaged);
+    EXPECT_FALSE(is_marked_damaged(state));
+    EXPECT_EQ(open(state).error().code, errc::damaged);
+    EXPECT_TRUE(is_marked_damaged(state));
 }
 
 TEST(RocksWholeDeathTest, NorWhereARangeWasDeleted) {

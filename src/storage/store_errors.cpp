@@ -1,11 +1,14 @@
 // An error of RocksDB has a kind and a text. The cause is often only at the end of the text.
 #include "storage/store_errors.h"
 
+#include <algorithm>
+#include <array>
 #include <cerrno>
 
 #include <fmt/format.h>
 
 #include "base/check.h"
+#include "storage/damage_marker.h"
 #include "storage/disk_space.h"
 #include "storage/files.h"
 #include "storage/posix.h"
@@ -21,6 +24,15 @@ bool is_full(const rocksdb::Status& status) {
     return status.IsNoSpace() || is_caused_by(status, EDQUOT);
 }
 
+/// RocksDB also calls it corruption if it could not read a file that its manifest names. That file
+/// may well be intact.
+bool is_damage(const rocksdb::Status& status) {
+    constexpr std::array passing{EIO, EACCES, EPERM, EMFILE, ENFILE, ENOMEM, ENOSPC, EDQUOT};
+    return status.IsCorruption() && std::ranges::none_of(passing, [&](int number) {
+               return status.ToString().contains(": " + errno_text(number));
+           });
+}
+
 /// RocksDB's own words are before the path, which may contain any word.
 bool is_locked(const rocksdb::Status& status) {
     const std::string text = status.ToString();
@@ -31,10 +43,15 @@ bool is_locked(const rocksdb::Status& status) {
 
 }  // namespace
 
-void store_failed(std::string_view step, const std::string& path, const rocksdb::Status& status) {
+void store_failed(std::string_view step, const std::string& path, const rocksdb::Status& status,
+                  bool is_read_only) {
+    const bool is_marked =
+        is_damage(status) && !is_read_only && mark_damaged(path, status.ToString());
     const std::string_view remedy =
-        is_full(status)         ? "free space and restart; nothing acknowledged is lost"
-        : status.IsCorruption() ? resync
+        is_full(status) ? "free space and restart; nothing acknowledged is lost"
+        : is_marked     ? "start the node again: it then replaces the store if that is safe, as "
+                          "`holdfast init --rejoin` does"
+        : is_damage(status) ? resync
         : is_caused_by(status, EMFILE) || is_caused_by(status, ENFILE)
             ? "allow more open files (ulimit -n, LimitNOFILE), then restart; nothing acknowledged "
               "is lost"
@@ -60,9 +77,9 @@ Error open_error(const std::string& path, const rocksdb::Status& status) {
                 fmt::format("store {}: another process has it open; stop that one first "
                             "({})",
                             path, text)};
-    if (status.IsCorruption())
+    if (is_damage(status))
         return {errc::damaged, fmt::format("store {}: {}; {}", path, text, resync)};
-    if (status.IsIOError() && !status.IsPathNotFound())
+    if (status.IsCorruption() || (status.IsIOError() && !status.IsPathNotFound()))
         return {errc::cannot_read, fmt::format("store {}: {}", path, text),
                 repair_of_status(status)};
     return {errc::cannot_open,

@@ -13,9 +13,10 @@ namespace holdfast::storage {
 inline constexpr std::string_view resync =
     "run `holdfast init --rejoin`: it keeps the journal, and the state comes back from the peers";
 
-/// For a running store: ends the process.
+/// For a running store: ends the process. If the store is damaged, this first marks it
+/// (storage/damage_marker.h), unless it was opened only for reading.
 [[noreturn]] void store_failed(std::string_view step, const std::string& path,
-                               const rocksdb::Status& status);
+                               const rocksdb::Status& status, bool is_read_only = false);
 
 /// For Error::repair. Empty unless the cause is an error of the system that has a repair.
 std::string_view repair_of_status(const rocksdb::Status& status);
