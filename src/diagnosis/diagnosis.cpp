@@ -66,6 +66,12 @@ constexpr auto rows = std::to_array<ProblemRow>({
     {no_seat, "node.no_seat", Finding::outsider, bad, Remedy::decide,
      "the operators have not admitted this node, or have given it up",
      "keep it running, and ask the operators to admit it: see docs/operate/change-members.md"},
+    {given_up, "node.given_up", Finding::outsider, bad, Remedy::decide,
+     "the ledger has recovered without this member, so the members send it no blocks",
+     "stop it, and keep its data. To follow the ledger again, create an observer with a new id, "
+     "and send the operators the command that this prints: `holdfast init --join --observer "
+     "--genesis genesis.json --id NEW_ID --host HOST --rpc MEMBER:8545 --out FOLDER`. For a new "
+     "seat, leave out --observer"},
     {awaits_seat, "node.awaits_seat", Finding::outsider, bad, Remedy::wait,
      "this node is approved as a member, and waits for its seat",
      "wait. If no member reports that it runs, give any member a report_key with money"},
@@ -87,6 +93,14 @@ constexpr auto rows = std::to_array<ProblemRow>({
     {disk_filling, "disk.filling", Finding::disk, warning, Remedy::free_space,
      "the disk may be full soon, if it keeps filling at its present rate",
      "free some space, or keep fewer blocks: store.blocks_kept"},
+    {store_incomplete, "node.store_incomplete", Finding::noted, warning, Remedy::wait,
+     "this node has replaced its damaged store, and the new store is not complete",
+     "keep the old store, because it may have the only copy of some blocks. Start the members "
+     "that are down. If the new store stays incomplete, see docs/operate/repair.md"},
+    {store_replaced, "node.store_replaced", Finding::noted, warning, Remedy::decide,
+     "this node has replaced its damaged store, and has caught up",
+     "check the disk and the memory of this machine. Then delete the old store, which ends this "
+     "problem"},
     {must_rejoin, "node.must_rejoin", Finding::noted, warning, Remedy::rejoin_without_data,
      "this node cannot take part with the data that it has",
      "stop it, let it join again without its data, and start it"},
