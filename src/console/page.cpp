@@ -74,6 +74,7 @@ class Page {
             html_ += plots_of(past->steps, past->until_ms, texts_, links_);
         members();
         observers();
+        given_up();
         add(R"(<div class="pair">)");
         if (facts_.past) events();
         checks();
@@ -279,6 +280,16 @@ class Page {
                           : one.is_connected          ? "observer.connected"
                                                       : "observer.elsewhere"),
                 one.head ? grouped(one.head->value) : "–");
+        add("</table></section>");
+    }
+
+    void given_up() {
+        add(R"(<section id="given-up"{}>)", status_.given_up.empty() ? " hidden" : "");
+        if (status_.given_up.empty()) return add("</section>");
+        add(R"(<h2>{}</h2> <small>{}</small><table class="card"><tbody>)", translate("given_up"),
+            translate("given_up.about"));
+        for (const chain::Member& one : status_.given_up)
+            add(R"(<tr><td><b>{}</b> <bdi>{}</bdi>)", one.id, escaped(one.endpoint));
         add("</table></section>");
     }
 

@@ -222,7 +222,9 @@ void Node::on_message(NodeId from, const Buffer& bytes) {
         const bool is_fed = context_.observes && std::holds_alternative<FeedReply>(*message);
         return is_fed ? dispatch(from, *message) : observer_service_.on_message(from, *message);
     }
-    if (!finality_->accepts_from(from, *message)) {
+    const bool is_shut_out =
+        context_.outsiders.has_given_up(from) && !Peers::given_up_may_send(*message);
+    if (is_shut_out || !finality_->accepts_from(from, *message)) {
         ++context_.counters.messages_refused;
         return;
     }
@@ -478,6 +480,7 @@ NodeStatus Node::status() const {
     status.round_trip = context_.connectivity.round_trip;
     status.members = context_.members;
     status.observers = context_.outsiders.observers;
+    status.given_up = context_.outsiders.given_up;
     status.can_sign = context_.signing->problem().empty();
     status.rules = context_.rules;
     status.newest_rules = context_.config.newest_rules;

@@ -136,6 +136,48 @@ TEST_F(UntrustedSource, ASecondRecoveryOfOneInstanceStopsTheNodeOnlyIfItIsApprov
     EXPECT_EQ(machine(1).stopped->code, ledger::errc::histories_conflict);
 }
 
+TEST_F(UntrustedSource, AMemberThatWasGivenUpMayConnectButGetsNothing) {
+    execute_each(0, 2);
+    chain::Recovery recovery{.instance = chain::genesis_hash(genesis_),
+                             .members = genesis_.members,
+                             .lost = {member(6)}};
+    ++recovery.members.epoch;
+    env::Batch batch;
+    ledger::put_recoveries(batch, {recovery});
+    ledger::put_recoveries_reached(batch, 1);
+    machine(1).crash();
+    machine(1).store.write(batch);
+    machine(1).device = {};
+    ASSERT_TRUE(journal::Journal::create(machine(1).device,
+                                         {.genesis = recovery.name(), .node = NodeId(1)},
+                                         journal::JoinMode::newborn, 1));
+    machine(1).start();
+    EXPECT_EQ(machine(1).followers, std::vector{member(6)}) << "it gets the greeting";
+    EXPECT_EQ(machine(1).status().given_up, std::vector{member(6)});
+
+    std::map<NodeId, size_t> replies;
+    tamper_ = [&replies](const Wire::Item& item) {
+        if (item.from == NodeId(1)) ++replies[item.to];
+    };
+    const std::vector<Message> requests{BlocksRequest{.from = Height(1)},
+                                        SnapshotRequest{},
+                                        HistoryRequest{},
+                                        CertificatesRequest{},
+                                        EarlierRequest{},
+                                        PieceRequest{},
+                                        FeedRequest{},
+                                        Transactions{}};
+    for (const Message& request : requests)
+        machine(1).node->on_message(NodeId(6), encode_message(request));
+    run_until_idle();
+    EXPECT_EQ(replies[NodeId(6)], 0U);
+    EXPECT_EQ(machine(1).status().counters.messages_refused, requests.size());
+    replies.clear();
+    machine(1).node->on_message(NodeId(2), encode_message(requests.front()));
+    run_until_idle();
+    EXPECT_GT(replies[NodeId(2)], 0U);
+}
+
 TEST_F(UntrustedSource, AnEpochsBlocksAreTakenOnceItsMembersAreKnown) {
     const uint64_t epoch = genesis_.bft.epoch_blocks;
     execute_each(0, epoch + 20);

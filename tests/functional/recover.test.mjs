@@ -58,7 +58,7 @@ describe("a quorum that is gone for ever", { skip }, () => {
         const after = new Load({ cluster, senders: 4, first_sender: 4, nodes: () => left }).start();
         await after.more(50);
 
-        // Given up, and only cut off: it follows, and nobody heeds it.
+        // Given up, and only cut off. With stakes, it follows from jail.
         const [back] = lost;
         await back.start();
         await until("it to say what became of it", async () => {
@@ -68,9 +68,11 @@ describe("a quorum that is gone for ever", { skip }, () => {
         await after.more(50);
         await after.stop();
         const height = Math.max(...after.acknowledged.map((one) => Number(one.block_number)));
-        await wait_for_height([...left, back], height);
-        await check_same_blocks([...left, back], 0, height);
-        await check_acknowledged([...left, back], [...before.acknowledged, ...after.acknowledged]);
+        const readers = has_stakes ? [...left, back] : left;
+        await wait_for_height(readers, height);
+        await check_same_blocks(readers, 0, height);
+        await check_acknowledged(readers, [...before.acknowledged, ...after.acknowledged]);
+        if (!has_stakes) assert.ok((await back.height()) <= plan.block);
 
         const genesis = (await left[0].rpc.call("holdfast_genesis", [])).hash;
         const proof = path.join(cluster.folder, "proof.json");
@@ -83,7 +85,7 @@ describe("a quorum that is gone for ever", { skip }, () => {
         for (const node of [...left, back]) {
             const found = await verified(node);
             assert.equal(found.sound, true, JSON.stringify(found.problems));
-            assert.equal(found.continuations, 1);
+            if (readers.includes(node)) assert.equal(found.continuations, 1);
         }
     });
 

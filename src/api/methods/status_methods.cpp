@@ -187,6 +187,15 @@ void write_server_details(JsonOut& out, const Service& service) {
     out.end_object();
 }
 
+void write_given_up(JsonOut& out, std::span<const chain::Member> all) {
+    out.array();
+    for (const chain::Member& one : all) {
+        out.object().key("id").number(one.id.value).key("endpoint").text(one.endpoint);
+        out.key("operatorAccount").data(one.operator_account).end_object();
+    }
+    out.end_array();
+}
+
 void write_node_details(JsonOut& out, Service& service, const node::NodeStatus& status) {
     out.key("pool").object().key("transactions").number(status.pending_transactions);
     out.key("ready").number(status.ready_transactions);
@@ -195,6 +204,7 @@ void write_node_details(JsonOut& out, Service& service, const node::NodeStatus& 
     out.key("members").number(uint64_t{status.members.members.size()});
     out.key("membersEpoch").number(status.members.epoch);
     write_observers(out.key("observers"), observers_of(service, status));
+    if (!status.given_up.empty()) write_given_up(out.key("givenUp"), status.given_up);
     if (status.work) out.key("mining").raw(work_json(*status.work));
     if (status.archive.ranges != 0) write_archive(out.key("archive"), status);
     write_counters(out.key("counters"), status.counters);

@@ -171,13 +171,6 @@ Status check_not_ahead(const StatusResponse::Facts& observer, const chain::Recov
             planned ? "has another block there" : fmt::format("ends with block {}", plan.height)));
 }
 
-/// Members that a recovery gave up stay among the followers, but most of them no longer exist.
-bool was_given_up(const ledger::LedgerView& reader, NodeId id) {
-    return std::ranges::any_of(ledger::recoveries(reader.view()), [id](const chain::Recovery& one) {
-        return std::ranges::find(one.lost, id, &chain::Member::id) != one.lost.end();
-    });
-}
-
 }  // namespace
 
 Result<JournalCopy> read_journal(const fs::path& folder, const Hash32& instance) {
@@ -301,8 +294,7 @@ Status check_observers(const chain::Recovery& plan, const ledger::LedgerView& re
                                 plan.height, observers.size() == 1 ? "observer" : "the observers",
                                 fmt::join(observers, ",")));
     for (const chain::Member& one : ledger::followers(reader, genesis))
-        if (!settled.contains(one.id.value) && !was_given_up(reader, one.id))
-            standbys.push_back(one.id.value);
+        if (!settled.contains(one.id.value)) standbys.push_back(one.id.value);
     if (!standbys.empty())
         print_err(
             "holdfast: these nodes follow the ledger without a seat, and may have blocks "

@@ -15,15 +15,6 @@ namespace holdfast::ledger {
 
 namespace {
 
-/// Members that a recovery gave up. They may have been only cut off.
-std::vector<chain::Member> given_up(const LedgerView& reader) {
-    std::vector<chain::Member> result;
-    for (const chain::Recovery& one : recoveries(reader.view()))
-        for (const chain::Member& member : one.lost)
-            if (result.size() < followers_max) result.push_back(member);
-    return result;
-}
-
 /// In force from the end of the epoch on.
 std::vector<chain::Member> joining_members(const LedgerView& reader) {
     StateAtHead at_head(reader);
@@ -57,8 +48,7 @@ std::optional<chain::Member> expected_member(const LedgerView& reader,
 
 std::vector<chain::Member> followers(const LedgerView& reader, const chain::Genesis& genesis) {
     if (!genesis.has_stakes()) {
-        std::vector<chain::Member> result = given_up(reader);
-        std::ranges::move(expected_members(reader), std::back_inserter(result));
+        std::vector<chain::Member> result = expected_members(reader);
         std::ranges::move(joining_members(reader), std::back_inserter(result));
         std::ranges::sort(result, {}, &chain::Member::id);
         return result;
@@ -83,6 +73,24 @@ std::vector<chain::Member> followers(const LedgerView& reader, const chain::Gene
     for (const auto& [stake, id] : order) result.push_back(store.member(id));
     std::ranges::sort(result, {}, &chain::Member::id);
     return result;
+}
+
+std::vector<chain::Member> given_up(const LedgerView& reader, const chain::Genesis& genesis) {
+    if (genesis.has_stakes()) return {};
+    std::vector<chain::Member> result;
+    for (const chain::Recovery& one : recoveries(reader.view()))
+        result.insert(result.begin(), one.lost.begin(), one.lost.end());
+    if (result.size() > followers_max) result.resize(followers_max);
+    std::ranges::sort(result, {}, &chain::Member::id);
+    return result;
+}
+
+std::optional<Height> given_up_after(const LedgerView& reader, const chain::Genesis& genesis,
+                                     NodeId id) {
+    if (genesis.has_stakes()) return std::nullopt;
+    for (const chain::Recovery& one : recoveries(reader.view()))
+        if (std::ranges::count(one.lost, id, &chain::Member::id) != 0) return one.height;
+    return std::nullopt;
 }
 
 // Older rules leave these slots empty.
@@ -115,6 +123,7 @@ std::optional<chain::Member> named_peer(const LedgerView& reader, const chain::G
     if (members && members->find(id) != nullptr) return *members->find(id);
     std::vector<chain::Member> all = followers(reader, genesis);
     std::ranges::move(observers(reader), std::back_inserter(all));
+    std::ranges::move(given_up(reader, genesis), std::back_inserter(all));
     const auto place = std::ranges::find(all, id, &chain::Member::id);
     return place == all.end() ? std::nullopt : std::optional(*place);
 }

@@ -13,9 +13,16 @@ inline constexpr size_t followers_max = 64;
 
 /// At the reader's head, by ascending id: listed candidates that are not members now, have at least
 /// `stake_min`, and are not excluded permanently. Of equal stakes, the lower id wins. Without
-/// stakes: approved members that have no seat yet, and members given up by a recovery. Reads a few
-/// slots of each.
+/// stakes: approved members that have no seat yet. Reads a few slots of each.
 std::vector<chain::Member> followers(const LedgerView& reader, const chain::Genesis& genesis);
+
+/// The newest `followers_max` members that a recovery gave up, by ascending id. They may connect,
+/// so that they learn of it, but may read nothing. It includes recoveries that the store has not
+/// reached. None with stakes: there they are candidates in jail, whose stake lets them follow.
+std::vector<chain::Member> given_up(const LedgerView& reader, const chain::Genesis& genesis);
+/// The last block before the recovery that gave up this member. Null with stakes, as above.
+std::optional<Height> given_up_after(const LedgerView& reader, const chain::Genesis& genesis,
+                                     NodeId id);
 
 /// By ascending id, each with the weight 0. They are not among the followers, because members trust
 /// nothing that they send.
@@ -23,7 +30,7 @@ std::vector<chain::Member> observers(const LedgerView& reader);
 /// True also after its removal or promotion.
 bool was_observer(const LedgerView& reader, NodeId id);
 
-/// A member, follower or observer with this id, as in the ledger's state.
+/// A member, follower, observer or given-up member with this id, as in the ledger's state.
 std::optional<chain::Member> named_peer(const LedgerView& reader, const chain::Genesis& genesis,
                                         NodeId id);
 

@@ -133,7 +133,7 @@ TEST_F(ArchivedBlocks, AreReadRightAfterAStart) {
     EXPECT_EQ(fetched(2, 5).value_or(Bytes{}), old_);
 }
 
-// Members that a recovery has given up stay followers. Each request to one would wait in vain.
+// A follower may never connect. Each request to such a follower would wait in vain.
 TEST_F(ArchivedBlocks, AreRequestedOnlyFromConnectedFollowers) {
     const ledger::LedgerView reader(machine(1).store.snapshot());
     for (const uint8_t id : {uint8_t{1}, uint8_t{2}, uint8_t{3}})

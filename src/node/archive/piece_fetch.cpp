@@ -27,7 +27,8 @@ std::vector<NodeId> peers_with_old_blocks(const Context& context) {
     for (const NodeId former : context.outsiders.former_members) peers.push_back(former);
     // A follower is never unreachable, and a member that a recovery has given up may never return.
     for (const NodeId connected : context.neighbours)
-        if (context.is_follower(connected)) peers.push_back(connected);
+        if (context.is_follower(connected) || context.outsiders.has_given_up(connected))
+            peers.push_back(connected);
     std::erase_if(peers, [&](NodeId one) {
         return one == context.config.self || context.is_unreachable(one);
     });

@@ -25,6 +25,8 @@ void Peers::start() {
     const ledger::LedgerView reader = context_.reader();
     outsiders_.followers = ledger::followers(reader, context_.genesis);
     outsiders_.observers = ledger::observers(reader);
+    // It changes only with a recovery, for which the node is opened again.
+    outsiders_.given_up = ledger::given_up(reader, context_.genesis);
     const NodeId self = context_.config.self;
     if (context_.observes && !is_promoted(context_) && !outsiders_.has_observer(self) &&
         ledger::was_observer(reader, self))
@@ -132,6 +134,9 @@ PeerSet Peers::with_outsiders(chain::MemberSet members) const {
     std::ranges::for_each(outsiders_.observers, add);
     for (const Leaving& one : leaving_)
         if (!chain::shares_id_or_key(peers.followers, one.peer)) add(one.peer);
+    // The greeting has the recoveries. Without it, these nodes could continue as a second ledger.
+    for (const chain::Member& one : outsiders_.given_up)
+        if (!chain::shares_id_or_key(peers.followers, one)) add(one);
     return peers;
 }
 
@@ -209,6 +214,10 @@ bool Peers::is_request(const Message& message) {
 bool Peers::follower_may_send(const Message& message) {
     return is_request(message) || is_any_of<Transactions, BlocksReply, RulesKnown, ArrivalNotice,
                                             PieceReply, EarlierReply>(message);
+}
+
+bool Peers::given_up_may_send(const Message& message) {
+    return is_any_of<BlocksReply, PieceReply, EarlierReply>(message);
 }
 
 bool Peers::any_peer_may_send(const Message& message) {

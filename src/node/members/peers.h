@@ -1,5 +1,5 @@
 // Which peers a node has: the members, former members as long as the engine counts them, and
-// followers and observers without a seat. Also which messages of followers count.
+// followers, observers and given-up members without a seat. Also which of their messages count.
 #pragma once
 
 #include <functional>
@@ -30,6 +30,9 @@ class Peers {
     /// Whether members accept this message from a follower. It has no vote: it can only send
     /// transactions, request blocks and certificates, and answer requests for blocks.
     [[nodiscard]] static bool follower_may_send(const Message& message);
+    /// Whether the message is accepted from a member that a recovery gave up. It can request
+    /// nothing, but it may have the only copy of some old blocks.
+    [[nodiscard]] static bool given_up_may_send(const Message& message);
     /// Whether the message is accepted on a ledger with proof of work, where any node can be a
     /// peer.
     [[nodiscard]] static bool any_peer_may_send(const Message& message);

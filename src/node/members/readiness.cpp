@@ -8,7 +8,6 @@
 #include "chain/members/epochs.h"
 #include "consensus/proof_of_work.h"
 #include "ledger/queries/followers.h"
-#include "ledger/recovery/recoveries.h"
 #include "node/members/observing.h"
 
 namespace holdfast::node {
@@ -50,6 +49,8 @@ Readiness::Readiness(const Context& context, Connectivity& connectivity,
       led_(started_),
       lacking_(started_),
       target_set_at_(context.now()),
+      given_up_after_(
+          ledger::given_up_after(context.reader(), context.genesis, context.config.self)),
       leader_gate_(news_gate()),
       gate_(news_gate()),
       clock_gate_(news_gate()),
@@ -112,11 +113,6 @@ void Readiness::look_at_seat() {
         outside_epoch_.reset();
     } else if (outside_epoch_ != context_.members.epoch) {
         removed_at_ = removed_at(context_.reader(), context_.config.self);
-        is_given_up_ = std::ranges::any_of(
-            ledger::recoveries(context_.reader().view()), [this](const auto& one) {
-                return std::ranges::find(one.lost, context_.config.self, &chain::Member::id) !=
-                       one.lost.end();
-            });
         outside_epoch_ = context_.members.epoch;
     }
 }
@@ -218,6 +214,12 @@ ProblemKind Readiness::Verdict::kind() const {
 }
 
 Readiness::Verdict Readiness::judge() const {
+    if (given_up_after_)
+        return {.reason = NotReadyReason::removed,
+                .why = fmt::format("given up when the ledger recovered after block {}: it gets no "
+                                   "more blocks",
+                                   *given_up_after_),
+                .special = ProblemKind::given_up};
     const Facts facts = facts_();
     if (context_.genesis.traits().is_open) return judge_open(facts);
     if (is_declared_observer(context_) && !context_.awaited) return judge_observer(facts);
@@ -361,13 +363,6 @@ std::string Readiness::why_it_waits_for_its_seat() const {
 
 // If operators appoint the members, other nodes are not accepted for long.
 Readiness::Verdict Readiness::judge_outsider(const Facts& facts) const {
-    if (removed_at_ && is_given_up_)
-        return {
-            .reason = NotReadyReason::removed,
-            .why = fmt::format("given up when the ledger recovered after block {}: it follows, and "
-                               "has no vote; for a new seat: `holdfast init --join`",
-                               *removed_at_),
-            .special = ProblemKind::no_seat};
     // The certificate of the removal needs a quorum of the former members, perhaps with this one.
     if (removed_at_ && context_.genesis.traits().members_vote &&
         context_.reader().certified() < *removed_at_)
@@ -482,7 +477,11 @@ void Readiness::describe(NodeStatus& status) const {
     status.clock_ms = now;
     status.uptime = context_.now() - started_.at;
     status.head_age_ms = now > status.head_time_ms ? now - status.head_time_ms : 0;
-    if (context_.genesis.traits().members_vote) {
+    // The members send nothing to a node that was given up, and it will never take part again.
+    if (given_up_after_) {
+        status.is_member = false;
+        status.agreement.note.clear();
+    } else if (context_.genesis.traits().members_vote) {
         status.members_in_touch = contact_.count().members_here;
         status.missing = contact_.missing();
         status.clock_ahead_ms = context_.clock_ahead_ms();

@@ -114,7 +114,7 @@ class Readiness {
     Height target_;
     Instant target_set_at_;
     std::optional<Height> removed_at_;
-    bool is_given_up_ = false;               ///< by a recovery
+    std::optional<Height> given_up_after_;   ///< by a recovery; null: it was not
     std::optional<uint64_t> outside_epoch_;  ///< of the members that were searched for it
 
     NodeId leader_logged_;

@@ -101,7 +101,7 @@ struct PeerSet {
     /// The members, and former members whose votes the engine may need until it has followed the
     /// ledger's last change. The epoch is the newest.
     chain::MemberSet members;
-    /// Others that may follow (ledger/queries/followers.h), without this node. This node accepts
+    /// Others that may connect (ledger/queries/followers.h), without this node. This node accepts
     /// their connections, but does not dial them: any endpoint can be invented at no cost.
     std::vector<chain::Member> followers;
     NodeId upstream = {};  ///< the one of them that it does dial: the observer that it follows

@@ -33,12 +33,17 @@ struct NonMembers {
     /// Since this node started, each with a block that has its removal. Their messages may still
     /// be in a queue.
     std::map<NodeId, Height> removed_observers = {};
+    /// By a recovery. They may connect, and get nothing: ledger/queries/followers.h.
+    std::vector<chain::Member> given_up = {};
 
     [[nodiscard]] bool has_follower(NodeId id) const {
         return std::ranges::find(followers, id, &chain::Member::id) != followers.end();
     }
     [[nodiscard]] bool has_observer(NodeId id) const {
         return std::ranges::find(observers, id, &chain::Member::id) != observers.end();
+    }
+    [[nodiscard]] bool has_given_up(NodeId id) const {
+        return std::ranges::find(given_up, id, &chain::Member::id) != given_up.end();
     }
 };
 

@@ -141,6 +141,7 @@ struct NodeStatus {
     NodeId follows;  ///< where an observer gets its blocks; null id: nowhere
     chain::MemberSet members;
     std::vector<chain::Member> observers;  ///< all that the ledger admits
+    std::vector<chain::Member> given_up;   ///< by a recovery; they get no blocks
     chain::RuleSet rules;                  ///< of the next block
     chain::RuleSet newest_rules;           ///< known here
     /// Known to peers, by their recent reports.

@@ -31,13 +31,9 @@ bool can_vote(const Machine& machine) {
 /// New members that have arrived, and wait for the end of the epoch. With stakes, standbys too.
 std::vector<NodeId> about_to_get_seats(const ledger::LedgerView& reader,
                                        const chain::Genesis& genesis) {
-    std::set<NodeId> given_up;
-    for (const chain::Recovery& one : ledger::recoveries(reader.view()))
-        for (const chain::Member& member : one.lost) given_up.insert(member.id);
     std::vector<NodeId> ids;
     for (const chain::Member& one : ledger::followers(reader, genesis))
-        if (!given_up.contains(one.id) && !ledger::expected_member(reader, genesis, one.id))
-            ids.push_back(one.id);
+        if (!ledger::expected_member(reader, genesis, one.id)) ids.push_back(one.id);
     return ids;
 }
 

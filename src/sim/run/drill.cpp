@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "journal/recovery.h"
+#include "ledger/queries/followers.h"
 #include "ledger/recovery/recoveries.h"
 #include "ledger/verify/verify.h"
 #include "sim/plan/draw.h"
@@ -353,14 +354,17 @@ bool Drill::is_over() const {
     return restarted_members_ > members_.size() - cluster_.quorum_of(members_.size());
 }
 
-/// A new transfer was executed, and all nodes that are there have it.
+/// A new transfer was executed, and all members have it. Nodes that were given up know that.
 bool Drill::is_settled() {
     if (is_over()) return true;
     if (!is_done_) return false;
     if (goal_ == Height{}) goal_ = head(newest());
     return std::ranges::all_of(all_, [&](NodeId id) {
-        return std::ranges::find(lost_, id) != lost_.end() ||
-               (machine(id).up() && head(id) >= goal_);
+        if (std::ranges::find(lost_, id) != lost_.end()) return true;
+        const bool is_member = std::ranges::find(members_, id) != members_.end();
+        return machine(id).up() &&
+               (is_member ? head(id) >= goal_
+                          : ledger::given_up_after(reader(id), cluster_.genesis(), id).has_value());
     });
 }
 
@@ -378,8 +382,11 @@ void Drill::compare() {
             if (one && other && *one != *other)
                 violated(fmt::format("nodes {} and {} differ in block {}", id, best, height));
         }
-        if (ledger::newest_instance(store.view(), {}) !=
-            ledger::newest_instance(reference.view(), {}))
+        const auto last = ledger::given_up_after(store, cluster_.genesis(), id);
+        if (last && store.head() > *last)
+            violated(fmt::format("node {} was given up, and has block {}", id, store.head()));
+        if (!last && ledger::newest_instance(store.view(), {}) !=
+                         ledger::newest_instance(reference.view(), {}))
             violated(fmt::format("node {} is in another instance than {}", id, best));
     }
     for (const std::string& problem : ledger::verify(reference, cluster_.genesis(), {}).problems)

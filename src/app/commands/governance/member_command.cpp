@@ -38,6 +38,21 @@ json::array observers_json(const std::vector<chain::Member>& observers) {
     return all;
 }
 
+/// The part of holdfast_status about the members that a recovery gave up.
+struct GivenUp {
+    struct Entry {
+        uint64_t id = 0;
+        std::string endpoint;
+        Address operator_account;
+        void read(Fields& json) {
+            json("id", id)("endpoint", endpoint)("operatorAccount", operator_account);
+        }
+    };
+    std::vector<Entry> all;
+    json::value whole = json::array{};  ///< only to be printed
+    void read(Fields& json) { json.if_present("givenUp", all).if_present("givenUp", whole); }
+};
+
 Result<ExitCode> list_members(const MemberArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
     auto listed = TRY(client->fetch<MembersResponse>("holdfast_members"));
@@ -48,6 +63,8 @@ Result<ExitCode> list_members(const MemberArguments& options) {
     for (const auto& [id, last_block] : removals)
         leaving.push_back(json::object{{"id", id.value}, {"boundary", last_block.value}});
     listed.whole.emplace("leaving", std::move(leaving));
+    const auto given_up = TRY(client->fetch<GivenUp>("holdfast_status"));
+    listed.whole.emplace("givenUp", given_up.whole);
     if (options.json) return print_json(listed.whole);
     print_out("{:<4} {:<22} {:>6}  {}\n", "id", "endpoint", "weight", "operator");
     for (const MembersResponse::Entry& one : listed.members) {
@@ -63,6 +80,13 @@ Result<ExitCode> list_members(const MemberArguments& options) {
     for (const chain::Member& one : observers)
         print_out("{:<4} {:<20} observer  {}\n", one.id.value, chain::escaped_text(one.endpoint),
                   crypto::with_checksum(one.operator_account));
+    for (const GivenUp::Entry& one : given_up.all)
+        print_out("{:<4} {:<20} given up  {}\n", one.id, chain::escaped_text(one.endpoint),
+                  crypto::with_checksum(one.operator_account));
+    if (!given_up.all.empty())
+        print_out(
+            "Members that a recovery gave up get no blocks. To read the ledger again, one needs a "
+            "new id: holdfast init --join --observer\n");
     return ExitCode::ok;
 }
 
