@@ -219,6 +219,25 @@ groups:
             It differs from the clocks of the other members. Safety does not depend on clocks, but
             the times of blocks do. Run `timedatectl set-ntp true` on its machine.
 
+      - alert: HoldfastStoreReplaced
+        expr: holdfast_store_replaced == 1
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.instance }} has replaced its damaged store.
+          description: >-
+            Check its disk and its memory. `holdfast doctor` on its machine says when you can delete
+            the old store, which ends this alert.
+
+      - alert: HoldfastStoreIncomplete
+        expr: holdfast_store_incomplete == 1
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: The new store of node {{ $labels.instance }} still lacks blocks.
+          description: >-
+            Keep the old store, because it may have their only copy. `holdfast doctor` on its
+            machine names the blocks that no peer has supplied.
+
       - alert: HoldfastDiskAlmostFull
         expr: holdfast_disk_free_bytes < 2e9
         for: 2m

@@ -75,6 +75,22 @@ tests:
         eval_time: 10m
         exp_samples: [{labels: '{alertname="HoldfastDiskFillsUp", instance="b"}', value: 1}]
 
+  - name: a replaced store is reported at once, and an incomplete one after an hour
+    interval: 1m
+    input_series:
+      - {series: 'up{job="holdfast"}', values: 1+0x70}
+      - {series: 'holdfast_store_replaced{instance="a"}', values: 1+0x65 0+0x4}
+      - {series: 'holdfast_store_incomplete{instance="a"}', values: 1+0x65 0+0x4}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 1m
+        exp_samples: [{labels: '{alertname="HoldfastStoreReplaced"}', value: 1}]
+      - expr: count(ALERTS{alertstate="firing"})
+        eval_time: 62m
+        exp_samples: [{labels: '{}', value: 2}]
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 68m
+
   - name: a proposal may wait for an hour, and its alert has the deadline if there is one
     interval: 1m
     input_series:

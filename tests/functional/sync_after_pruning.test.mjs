@@ -5,34 +5,18 @@ import assert from "node:assert/strict";
 import { it } from "node:test";
 import { check_everything, wait_for_height } from "./lib/check.mjs";
 import { Cluster, few } from "./lib/cluster.mjs";
-import { all_recipients, Load, load_alloc, recipient, sender, sign_transfer } from "./lib/load.mjs";
+import { all_recipients, Load, load_alloc, recipient } from "./lib/load.mjs";
+import { write_megabytes, writers } from "./lib/megabytes.mjs";
 import { check_account_proof } from "./lib/trie_proof.mjs";
 import { until } from "./lib/wait.mjs";
 
 const senders = 2;
-const writers = 8;
 const blocks_kept = 32;
 
 async function start_load(cluster) {
     const load = new Load({ cluster, senders }).start();
     await load.more(100);
     return load;
-}
-/** Transactions of 100 kB each, several accounts at once. */
-async function write_megabytes(cluster, megabytes) {
-    const data = `0x${"00".repeat(100_000)}`;
-    const { rpc } = cluster.running[0];
-    const each = Math.ceil((megabytes * 10) / writers);
-    await Promise.all(
-        Array.from({ length: writers }, async (_, index) => {
-            const account = sender(senders + index);
-            const fields = { to: account.address, data, gas: 1_100_000n };
-            for (let nonce = 0; nonce < each; nonce++) {
-                const raw = await sign_transfer(account, cluster.chain_id, nonce, fields);
-                await rpc.call("eth_sendRawTransactionSync", [raw], 30_000);
-            }
-        }),
-    );
 }
 
 /** It has lost everything and gets it back; its status then. */
@@ -68,7 +52,7 @@ it("beyond what the leader keeps: fetches blocks, or a state that is proved", as
     const load = await start_load(cluster);
     const node = cluster.node(3);
     await node.kill();
-    await write_megabytes(cluster, 70);
+    await write_megabytes(cluster, 70, senders);
     const from_blocks = (await catch_up_from_nothing(cluster, node)).counters;
     assert.ok(from_blocks.blocksSynced > 0, JSON.stringify(from_blocks));
     assert.equal(from_blocks.snapshotsSynced, 0, JSON.stringify(from_blocks));

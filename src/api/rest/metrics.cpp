@@ -150,6 +150,15 @@ void render_node(Text& text, const node::NodeStatus& status) {
                        *status.space->full_in_seconds);
     }
     if (!status.is_observer) render_contact(text, status);
+    const auto has = [&](node::ProblemKind kind) {
+        return static_cast<uint64_t>(
+            std::ranges::count(status.problems, kind, &node::Problem::kind));
+    };
+    text.gauge("store_replaced",
+               "1 while a damaged store that this node has replaced is on its disk",
+               has(node::ProblemKind::store_replaced) + has(node::ProblemKind::store_incomplete));
+    text.gauge("store_incomplete", "1 while that store may have blocks that the new one lacks",
+               has(node::ProblemKind::store_incomplete));
     text.gauge("last_height", "highest position known", status.agreement.last.value);
     text.gauge("members", "members of the ledger", status.members.members.size());
     text.gauge("members_epoch", "changes of membership so far", status.members.epoch);

@@ -57,6 +57,13 @@ void Telemetry::add_non_voters(node::NodeStatus& status) const {
         status.phase = node::Phase::degraded;
     if (own_problem_ && status.state != node::NodeState::stopped)
         status.problems.push_back({.kind = *own_problem_});
+    if (store_problem_ && status.state != node::NodeState::stopped)
+        status.problems.push_back(*store_problem_);
+}
+
+void Telemetry::set_store_problem(std::optional<node::Problem> problem) {
+    const MutexLock lock(mutex_);
+    store_problem_ = std::move(problem);
 }
 
 void Telemetry::set_own_problem(std::optional<node::ProblemKind> kind) {

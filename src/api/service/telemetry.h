@@ -65,10 +65,12 @@ class Telemetry {
     console::Event add(console::Event event);
     void record_machine_report(NodeId from, node::MachineReport machine_report, WallMillis now_ms);
     /// Names the members whose reports have shown for a while that they do not vote. Also adds the
-    /// problem of `set_own_problem`.
+    /// problems of `set_own_problem` and `set_store_problem`.
     void add_non_voters(node::NodeStatus& status) const;
     /// One that only the program around the node can find. Null: there is none.
     void set_own_problem(std::optional<node::ProblemKind> kind);
+    /// The node has replaced a damaged store. Null: no such store is left.
+    void set_store_problem(std::optional<node::Problem> problem);
     void forget_peers(const std::function<bool(NodeId)>& is_gone);
     void set_lies(std::map<NodeId, uint64_t> lies);
     using OpenDecisions = std::vector<console::OpenDecision>;
@@ -102,6 +104,7 @@ class Telemetry {
     std::deque<console::Event> events_ GUARDED_BY(mutex_);
     std::map<NodeId, console::Contact> contacts_ GUARDED_BY(mutex_);
     std::optional<node::ProblemKind> own_problem_ GUARDED_BY(mutex_);
+    std::optional<node::Problem> store_problem_ GUARDED_BY(mutex_);
     std::map<NodeId, uint64_t> lies_ GUARDED_BY(mutex_);
     std::shared_ptr<const OpenDecisions> decisions_ GUARDED_BY(mutex_);
 };

@@ -15,6 +15,10 @@
 
 namespace holdfast::app {
 
+/// A file in the data folder. It was written when the node last replaced its store by itself, and
+/// has the name of the ledger's instance at that time, in hex.
+inline constexpr std::string_view store_replaced_name = "store-replaced";
+
 struct StoreNotes {
     /// What this node has heard of another member's journal: node/members/stale_copy.h.
     struct PeerJournal {

@@ -3,6 +3,7 @@
 
 #include "api/methods/overview_methods.h"
 #include "app/config/data_folder.h"
+#include "app/node/replaced_store.h"
 #include "app/private/restart_files.h"
 #include "ledger/recovery/recoveries.h"
 
@@ -84,6 +85,7 @@ void Monitor::on_tick() {
         awaits_resend_ = false;
         telemetry_.set_own_problem(node::ProblemKind::awaits_restart);
     }
+    look_at_replaced_store(status);
     const bool is_halted = status.state == node::NodeState::stopped;
     if (is_halted && !std::exchange(has_failed_, true))
         note({.time_ms = status.clock_ms,
@@ -103,6 +105,25 @@ void Monitor::on_tick() {
     // Snapshots and new members change proposals without a log, so they are also read in turns.
     const bool reads_ledger = is_over || have_decisions_changed_;
     if (reads_ledger || !unwritten_.events.empty()) write_later(reads_ledger);
+}
+
+// A store is only set aside while no node runs. So once none is left, the search ends.
+void Monitor::look_at_replaced_store(const node::NodeStatus& status) {
+    if (!std::exchange(may_have_old_store_, false)) return;
+    const bool has_caught_up =
+        status.is_ready &&
+        (!status.is_member || node::participation_of(status) == node::Participation::votes);
+    const auto problem = std::make_shared<std::optional<node::Problem>>();
+    parts_->lanes.run(
+        env::Lane::bulk,
+        [this, problem, has_caught_up, archived = status.archive.upto] {
+            *problem = replaced_store_problem(config_, parts_->backend.genesis(),
+                                              parts_->backend.reader(), has_caught_up, archived);
+        },
+        [this, problem] {
+            may_have_old_store_ = problem->has_value();
+            telemetry_.set_store_problem(std::move(*problem));
+        });
 }
 
 void Monitor::leave(node::StopReason why) {
@@ -165,7 +186,8 @@ void Monitor::report(const node::NodeStatus& status, node::StopReason leaving) {
     for (const console::Contact& peer : telemetry_.contacts())
         if (peer.received_ms + responded_within_ms >= status.clock_ms) greeted_.erase(peer.id);
     for (const NodeId id : parts_->connected)
-        if (!greeted_.contains(id))
+        if (!greeted_.contains(id) &&
+            std::ranges::count(status.given_up, id, &chain::Member::id) == 0)
             parts_->transport.send(id, env::Priority::bulk,
                                    status.members.find(id) != nullptr ? for_members : for_others);
     greeted_ = parts_->connected;

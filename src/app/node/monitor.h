@@ -54,6 +54,7 @@ class Monitor {
     void measure(const node::NodeStatus& status, std::span<const console::Contact> contacts);
     void close_sample(WallMillis next_ms);
     void note(const console::Event& event);
+    void look_at_replaced_store(const node::NodeStatus& status);
     void write_later(bool reads_ledger);
     void write(const Unwritten& records);
 
@@ -69,7 +70,8 @@ class Monitor {
     std::set<NodeId> greeted_;
     console::EventFinder finder_;
     bool has_failed_ = false;
-    bool awaits_resend_ = false;  ///< see has_lost_transactions
+    bool awaits_resend_ = false;      ///< see has_lost_transactions
+    bool may_have_old_store_ = true;  ///< false once none is left, and while a job looks for one
     console::Sample sample_;
     uint64_t executed_ = 0;
     Unwritten unwritten_;

@@ -63,7 +63,7 @@ bool has_left(const StoreNotes& notes, const Hash32& instance) {
 
 /// Compares the journal with the old store, with the file of notes, and with the new store.
 Result<JournalVerdict> judge_journal(const Config& config, std::optional<StoreNotes> of_old,
-                                     const StoreNotes& of_new) {
+                                     const StoreNotes& of_new, bool keeps_empty = false) {
     const fs::path data = config.path(config.data);
     if (!storage::has_content(journal_folder(data)))
         return JournalVerdict{.why_not = "was missing"};
@@ -75,13 +75,19 @@ Result<JournalVerdict> judge_journal(const Config& config, std::optional<StoreNo
     if (found.finding == journal::Finding::unsupported)
         return fail_to_keep(journal::errc::unsupported, "the journal has " + found.note);
     if (found.finding != journal::Finding::intact) return JournalVerdict{.why_not = "was damaged"};
-    if (found.records.empty()) return JournalVerdict{.why_not = "had no votes"};
 
     const uint64_t incarnation = found.newest_header.incarnation;
     const Hash32 instance = found.newest_header.identity.genesis;
     auto of_file = TRY(read_store_notes(data));
     if (of_file && of_file->genesis != of_new.genesis) of_file.reset();
     if (of_old && of_old->genesis != of_new.genesis) of_old.reset();
+    // An empty journal may be a copy from before the first vote, unless the notes know of no vote
+    // either. That is the case at an observer.
+    const bool never_voted =
+        of_file && of_file->instance() == instance && of_file->journal.last == consensus::Token{};
+    if (found.records.empty() && never_voted && keeps_empty)
+        return JournalVerdict{.notes = of_file};
+    if (found.records.empty()) return JournalVerdict{.why_not = "had no votes"};
     // A store may be a copy of another member's, but the file is always this node's own.
     const bool is_confirmed = of_old && of_old->journal.incarnation == incarnation;
     bool is_old = of_file && of_file->journal.incarnation != incarnation && !is_confirmed;
@@ -158,6 +164,25 @@ Result<ReplacedStore> replace_store(const Config& config, const chain::Genesis& 
                          ? "The journal is intact and stays, so the node keeps its votes"
                          : fmt::format("The journal {}, so it is marked as lost", verdict.why_not);
     return result;
+}
+
+Result<Hash32> replace_only_store(const Config& config, const chain::Genesis& genesis,
+                                  const fs::path& draft) {
+    const fs::path data = config.path(config.data);
+    auto store = TRY(storage::open_rocks_store(store_folder(draft), {}));
+    const auto verdict =
+        judge_journal(config, std::nullopt, notes_of(*store), /*keeps_empty=*/true);
+    if (!verdict && !verdict.error().code.name.starts_with("journal."))
+        return std::unexpected(verdict.error());
+    if (verdict && !verdict->notes)
+        return fail(errc::journal_cannot_stay, fmt::format("its journal {}", verdict->why_not));
+    if (!verdict || !carry_over(*verdict->notes, *store, genesis))
+        return fail(errc::journal_cannot_stay, "its journal does not fit the file store-notes");
+    store.reset();
+    TRY(storage::sync_tree(store_folder(draft)));
+    TRY(storage::set_aside(store_folder(data)));
+    TRY(storage::put_in_place(store_folder(draft), store_folder(data)));
+    return verdict->notes->instance();
 }
 
 }  // namespace holdfast::app

@@ -1,6 +1,6 @@
-// Gives a stopped node another store, for `init --rejoin` and `restore`. An intact journal stays: a
-// member without its journal cannot vote until a quorum of others has answered, so a few such
-// members stop the ledger. Nothing is deleted.
+// Gives a stopped node another store, for `init --rejoin`, `restore` and a node's own repair. An
+// intact journal stays: a member without its journal cannot vote until a quorum of others has
+// answered, so a few such members stop the ledger. Nothing is deleted.
 #pragma once
 
 #include <filesystem>
@@ -10,6 +10,11 @@
 #include "app/setup/init.h"
 
 namespace holdfast::app {
+
+namespace errc {
+/// Its detail is a clause, such as "its journal was damaged". No operator sees this name.
+inline constexpr Errc journal_cannot_stay{"journal.cannot_stay"};
+}  // namespace errc
 
 /// Whether the data folder has a store with a ledger, and every byte matches its checksum. Errors:
 /// those of storage::open_rocks_store that do not prove damage, such as errc::cannot_read.
@@ -27,5 +32,9 @@ struct ReplacedStore {
 Result<ReplacedStore> replace_store(const Config& config, const chain::Genesis& genesis,
                                     const std::filesystem::path& draft, Discard discard,
                                     bool may_be_sound = true);
+/// The same for a damaged store, if the journal stays. Returns the journal's instance. Errors:
+/// errc::journal_cannot_stay, with store and journal unchanged; those of files.
+Result<Hash32> replace_only_store(const Config& config, const chain::Genesis& genesis,
+                                  const std::filesystem::path& draft);
 
 }  // namespace holdfast::app

@@ -14,15 +14,13 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { type } from "../lib/binary.mjs";
 import { signal_group, take_port } from "../lib/children.mjs";
+import { damage_each_table } from "../lib/store_file.mjs";
 
 const remove = (name) => (node) => rmSync(path.join(node.data, name), { recursive: true });
-function damage_each_table(node) {
-    const store = path.join(node.data, "store");
-    for (const name of readdirSync(store).filter((file) => file.endsWith(".sst"))) {
-        const bytes = readFileSync(path.join(store, name));
-        bytes.fill(0x55, 0, Math.floor(bytes.length / 2));
-        writeFileSync(path.join(store, name), bytes);
-    }
+/** Without its notes, the node does not replace the store by itself. */
+function damage_store_and_notes(node) {
+    damage_each_table(path.join(node.data, "store"));
+    rmSync(path.join(node.data, "store-notes"));
 }
 
 /** One line of config.toml is another one. */
@@ -72,7 +70,7 @@ const squatted = (port_of) => ({
 export const starts = {
     "journal.missing": { happens: remove("journal") },
     "storage.cannot_open": { happens: remove("store") },
-    "storage.damaged": { happens: damage_each_table },
+    "storage.damaged": { happens: damage_store_and_notes },
     "config.syntax": {
         happens: (node) => write_line(node, /^\[listen\]$/m, "[listen"),
         mend: (node, text) => take_from_example(node, text, "[listen]"),

@@ -167,6 +167,22 @@ describe(`alerts with ${engine}`, { concurrency: 3 }, () => {
         await prometheus.to_be_silent();
     });
 
+    it("a node has replaced its store, and no peer can fill the new one", of_members, async (t) => {
+        const cluster = await Cluster.create(t, { nodes: 2 });
+        const [first, last] = cluster.nodes;
+        await cluster.stop();
+        const store = path.join(last.data, "store");
+        writeFileSync(path.join(store, "FLUSHED"), "rot");
+        await last.start();
+        const prometheus = await Prometheus.start(t, [last]);
+        const expected = { HoldfastStoreReplaced: last, HoldfastStoreIncomplete: last };
+        await prometheus.expect({ ...expected, HoldfastNoQuorum: null }, { within: 240_000 });
+        await first.start();
+        await voter_again(last);
+        rmSync(`${store}.discarded-1`, { recursive: true });
+        await prometheus.to_be_silent();
+    });
+
     it("clients send more than a node can take", async (t) => {
         const configure = (node) => {
             node.set_config("queues", "calls_max", 256);

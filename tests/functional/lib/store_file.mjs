@@ -9,3 +9,11 @@ export function damage_a_table(store) {
     bytes[Math.floor(bytes.length / 3)] ^= 0x10;
     writeFileSync(table, bytes);
 }
+
+/** The first half of every table, so that a node meets the damage soon after its start. */
+export function damage_each_table(store) {
+    for (const name of readdirSync(store).filter((file) => file.endsWith(".sst"))) {
+        const bytes = readFileSync(path.join(store, name));
+        writeFileSync(path.join(store, name), bytes.fill(0x55, 0, Math.floor(bytes.length / 2)));
+    }
+}

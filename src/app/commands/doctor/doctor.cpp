@@ -34,6 +34,7 @@
 #include "ledger/ledger_view.h"
 #include "node/members/readiness.h"
 #include "sockets/listen.h"
+#include "storage/damage_marker.h"
 #include "storage/files.h"
 #include "storage/placed_folder.h"
 #include "storage/posix.h"
@@ -383,6 +384,10 @@ void Examination::look_at_store(const fs::path& data) {
     if (!store && store.error().code == storage::errc::damaged && can_fetch)
         return bad("store", store.error(), init("--rejoin"));
     if (!store) return bad("store", store.error());
+    if (storage::is_marked_damaged(folder))
+        add("store", Health::warning,
+            "the node found damage when it last ran: " + storage::marked_damage(folder),
+            "start the node: it checks all of the store, and replaces it if that is safe");
     const ledger::LedgerView reader((*store)->snapshot());
     if (genesis_ && reader.genesis() != chain::genesis_hash(*genesis_))
         return bad("store", {ledger::errc::wrong_genesis,

@@ -16,7 +16,9 @@
 #include "app/config/data_folder.h"
 #include "app/node/logging.h"
 #include "app/node/service_manager.h"
+#include "app/setup/repair_store.h"
 #include "base/mutex.h"
+#include "storage/damage_marker.h"
 
 namespace holdfast::app {
 namespace {
@@ -137,6 +139,20 @@ Status take_turn(const Config& config, const RunningNode::PendingRestart& turn) 
     return apply_recovery(config, plan, turn.join_mode);
 }
 
+/// Opening the store can find damage, and then marks it. The first repair may find the store sound,
+/// and the second then replaces it.
+Result<std::unique_ptr<RunningNode>> repair_and_start(const Config& config, const Logger& logger,
+                                                      const EngineMaker& maker) {
+    constexpr int attempts_max = 3;
+    for (int attempt = 1;; ++attempt) {
+        TRY(repair_store(config, logger));
+        auto node = RunningNode::start(config, logger, maker);
+        if (node || attempt == attempts_max ||
+            !storage::is_marked_damaged(store_folder(config.path(config.data))))
+            return node;
+    }
+}
+
 }  // namespace
 
 ExitCode run_node(const std::string& config_file, const EngineMaker& maker) {
@@ -167,7 +183,7 @@ ExitCode run_node(const std::string& config_file, const EngineMaker& maker) {
         return true;
     };
     for (bool is_first = true;; is_first = false) {
-        auto node = RunningNode::start(shown, logger, maker);
+        auto node = repair_and_start(shown, logger, maker);
         if (!node) return refuse(shown, config_file, logger, node.error());
         // Members of a private ledger have no connections.
         const bool is_private = !shown.shared.nodes.empty();
