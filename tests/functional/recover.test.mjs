@@ -138,10 +138,16 @@ describe("a quorum that is gone for ever", { skip }, () => {
         await ahead.start();
         await behind.start();
         await in_touch_without(ahead, lost);
+        await check_acknowledged([ahead], load.acknowledged);
+        // With Raft and Paxos, the plan gives the other member up.
+        if (!is_bft) {
+            await diagnosed(cluster, behind, "node.given_up");
+            return;
+        }
         // At the last old block, a node opens its ledger again, and answers nothing meanwhile.
         await until("the other one to follow", () =>
             behind.height().then((now) => now > height, () => false),
         );
-        await check_acknowledged([ahead, behind], load.acknowledged);
+        await check_acknowledged([behind], load.acknowledged);
     });
 });
