@@ -230,7 +230,7 @@ groups:
 
       - alert: HoldfastStoreIncomplete
         expr: holdfast_store_incomplete == 1
-        for: 1h
+        for: 30m
         labels: {severity: warning}
         annotations:
           summary: The new store of node {{ $labels.instance }} still lacks blocks.

@@ -17,8 +17,8 @@ WITH_MORE_ENGINES: dict[str, tuple[str, ...]] = {
     **dict.fromkeys(("crash_kill", "crash_kill_several", "damaged_stores", "disk_damage",
                      "disk_full", "disk_lost_node", "disk_read_errors", "fault_matrix",
                      "kept_copies", "lone_restart", "observers_losses", "old_copy", "power_cut",
-                     "recover", "recover_copies", "restart_from_backup", "store_self_repair"),
-                    ENGINES),
+                     "recover", "recover_copies", "restart_from_backup"), ENGINES),
+    "store_self_repair": (*ENGINES, "bft-pos"),
     **dict.fromkeys(("malicious_member", "stake_followers"), STAKES),
     "upgrade_rolling": (*ENGINES, *STAKES)}
 SAMPLE_RUNS = 24

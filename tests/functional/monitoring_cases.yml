@@ -75,7 +75,7 @@ tests:
         eval_time: 10m
         exp_samples: [{labels: '{alertname="HoldfastDiskFillsUp", instance="b"}', value: 1}]
 
-  - name: a replaced store is reported at once, and an incomplete one after an hour
+  - name: a replaced store is reported at once, and an incomplete one after half an hour
     interval: 1m
     input_series:
       - {series: 'up{job="holdfast"}', values: 1+0x70}

@@ -1,7 +1,7 @@
 // Nodes replace their damaged stores by themselves. No operator types a command: only the service
 // manager starts them again. Where that is not safe, they exit so that it leaves them down.
 // @run none
-// @engines bft raft paxos
+// @engines bft raft paxos bft-pos
 // @covers src/app/setup/repair_store src/app/node/replaced_store src/storage/damage_marker
 import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
@@ -9,13 +9,15 @@ import path from "node:path";
 import { it } from "node:test";
 import { type } from "./lib/binary.mjs";
 import { check_everything } from "./lib/check.mjs";
-import { Cluster, engine, few, is_bft, is_voter, voter_again } from "./lib/cluster.mjs";
+import { Cluster, engine, few, has_stakes, is_bft, is_voter, voter_again } from "./lib/cluster.mjs";
 import { diagnosed, with_space } from "./lib/diagnosis.mjs";
 import { all_recipients, Load, load_alloc } from "./lib/load.mjs";
 import { write_megabytes, writers } from "./lib/megabytes.mjs";
+import { member_ids } from "./lib/operators.mjs";
 import { http_exchange } from "./lib/rpc.mjs";
 import { damage_each_table } from "./lib/store_file.mjs";
 import { until } from "./lib/wait.mjs";
+import { create_observer, decide, follows } from "./observers/admit.mjs";
 
 const senders = 4;
 const store_of = (node) => path.join(node.data, "store");
@@ -99,7 +101,7 @@ it("one member of four repairs its store under load, and then two at once", asyn
     await check_everything(cluster, [load]);
 });
 
-const of_bft = { skip: !is_bft && "a leader still has the payloads of the deleted blocks" };
+const of_bft = { skip: (!is_bft || has_stakes) && "a leader would still have the payloads" };
 it("the node names old blocks that no peer can supply", of_bft, async (t) => {
     const configure = (node) => node.id < few && node.set_config("store", "blocks_kept", 8);
     const init = ["--rules", 1]; // these have no archive, so pruning deletes blocks
@@ -130,6 +132,39 @@ it("all stores are damaged at once, and short journals replay the ledger", async
     await load.more(20);
     await load.stop();
     await check_everything(cluster, [load]);
+});
+
+it("an observer repairs its store too", async (t) => {
+    const { cluster, load } = await create(t, { nodes: few });
+    const members = [...cluster.nodes];
+    const { node: observer, proposal } = await create_observer(cluster, few + 1);
+    await load.stop();
+    await decide(members, proposal);
+    for (let start = 0; start < 2; start++) {
+        await observer.start();
+        await follows(observer, members);
+        await observer.stop();
+    }
+    damage_each_table(store_of(observer));
+    await repairs_itself(observer);
+    await check_everything(cluster, [load], { only_transfers: false });
+});
+
+const by_stake = { skip: !has_stakes && "only stakes have a jail" };
+it("a member that was jailed meanwhile is advised to return", by_stake, async (t) => {
+    // By newer rules, no member loses a seat within two minutes.
+    const init = ["--epoch-blocks", 16, "--rules", 5];
+    const { cluster, load } = await create(t, { init, bft: { missedPerMille: 900 } });
+    const last = cluster.nodes.at(-1);
+    await damage([last]);
+    while ((await member_ids(cluster.node(1))).includes(last.id)) await load.more(20);
+    await repairs_itself(last);
+    await until("the advice", async () =>
+        /in jail.*holdfast stake unjail/.test(
+            JSON.stringify(await problem_of(last, "node.store_replaced")),
+        ),
+    );
+    await load.stop();
 });
 
 const skip = engine !== "raft" && "the simulator has this case for each engine";

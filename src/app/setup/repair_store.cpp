@@ -121,7 +121,9 @@ class StoreRepair {
                           "again: holdfast init --rejoin --discard-store --config FILE");
         const uint64_t buffers = 2 * config_.store.write_buffer_bytes;
         const uint64_t needed = storage::store_bytes(store_, buffers) + buffers;
-        if (!storage::check_free_space(store_, needed))
+        // Only a trial shows a quota, but a trial that fails can fill the disk for a moment.
+        const auto space = storage::disk_space_at(store_);
+        if ((space && space->free_bytes < needed) || !storage::check_free_space(store_, needed))
             return refuse(fmt::format("a second store needs {} MB, and the disk has less space",
                                       needed / 1'000'000 + 1),
                           "free that space, and start the node again");
