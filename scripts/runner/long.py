@@ -105,8 +105,10 @@ def combinations(tally: Tally, _: list[str]) -> None:
 
 
 def drills(tally: Tally, _: list[str]) -> None:
-    """1,000 simulated recoveries from a lost quorum with each engine"""
+    """1,000 simulated recoveries from a lost quorum with each engine, and 1,000 runs of
+    `holdfast recover`"""
     holdfast = program(tally)
+    step(tally, "recoveries", [holdfast, "sim", "--recoveries", "--seeds", "1000", "--quiet"])
     for engine in ("raft", "paxos", "bft"):
         step(tally, f"drills-{engine}",
              [holdfast, "sim", "--drill", "--engine", engine, "--seeds", "1000", "--quiet"])

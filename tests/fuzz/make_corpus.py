@@ -461,6 +461,28 @@ def record_seeds():
             for form, seeds in enumerate(forms) for name, data in seeds.items()}
 
 
+def recovery_exchange_seeds():
+    one, two = struct.pack("<Q", 1), struct.pack("<Q", 2)
+    word = bytes([9] * 32)
+    attachment = word + one
+    block = blob(rlp(HEADER)) + blob(b"mark") + b"\0" + counted(blob(b"\xc0"))
+    terms = word + one + two + word + counted() + member_set(1, 2) + bytes(8)
+    terms += counted(member_set(3)[12:])
+    plan = terms + counted(bytes(65)) + counted() + attachment + b"\1"
+    report = b"\0" + one * 2 + word + one + two + b"\1" + attachment * 2
+    report += b"\1" + one + blob(b"mark") + b"\0\0\1" + counted(word) + blob(b"host:1")
+    report += counted(one) + counted(two) + counted(two + blob(b"host:2"))
+    messages = {"report": report + b"\0\0\0\0", "request": b"\1" + word + one,
+                "other_name": report + b"\1" + word + b"\1" + plan + b"\1\0",
+                "part": b"\2" + word + one + blob(b"part")}
+    forms = [messages, {"blocks": counted(block, block)},
+             {"journals": counted(counted(one + blob(b"record"), two + blob(b"")), counted())},
+             {"number": word + b"\0" + counted() + bytes(3),
+              "plan": word + b"\1" + plan + counted(block) + b"\1\1\0"}]
+    return {f"{form}_{name}": bytes([form]) + data
+            for form, seeds in enumerate(forms) for name, data in seeds.items()}
+
+
 def main():
     subjects = {"rlp": rlp_seeds, "transaction": transaction_seeds, "payload": payload_seeds,
                 "header": header_seeds, "receipt": receipt_seeds,
@@ -469,7 +491,8 @@ def main():
                 "lanes": lanes_seeds, "ethereum_block": ethereum_block_seeds,
                 "bft_message": bft_message_seeds, "bundle": bundle_seeds,
                 "node_message": node_message_seeds, "source_map": source_map_seeds,
-                "age": age_seeds, "private_post": private_post_seeds, "record": record_seeds}
+                "age": age_seeds, "private_post": private_post_seeds, "record": record_seeds,
+                "recovery_exchange": recovery_exchange_seeds}
     for subject, seeds in subjects.items():
         folder = os.path.join(HERE, "corpus", subject)
         os.makedirs(folder, exist_ok=True)

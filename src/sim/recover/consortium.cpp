@@ -214,7 +214,7 @@ void Consortium::act(Operator& one) {
     const node::RecoveryProgress progress = one.command->progress();
     const Duration waited = script_.now() - one.stage_since;
     if (progress.stage == RecoveryStage::confirming)
-        return one.command->confirm(progress.plan.value().recovery.name());
+        return confirm(one, progress.plan.value().recovery.name());
     if (progress.stage == RecoveryStage::approving) return collect_approvals(one);
     if (progress.stage == RecoveryStage::storing && waited > abandon_after) return abandon_plans();
 
@@ -231,9 +231,23 @@ void Consortium::act(Operator& one) {
     if (progress.stage == RecoveryStage::gap && waited > phone_after) {
         script_.note(fmt::format("{} accepts a loss: {}", one.id, progress.problem));
         script_.count("loss accepted after a gap");
+        rules_.note_gap();
         has_new_options = one.options.accepts_loss = true;
     }
     if (has_new_options) repeat_command(one);
+}
+
+void Consortium::confirm(Operator& one, const Hash32& name) {
+    one.command->confirm(name);
+    if (!std::exchange(loss_.isolates_first, false)) return;
+    script_.note(fmt::format("{} stores a plan, and is cut off", one.id));
+    script_.count("member cut off with a stored plan");
+    Network& network = site_.cluster().context().network;
+    const Fault cut{.kind = FaultKind::isolate, .node = one.id, .peer = {}};
+    network.begin(cut);
+    script_.after(script_.a_while(15s, 45s), [&network, cut] { network.end(cut); });
+    for (auto& [id, other] : operators_)
+        if (id != one.id) other.acts_at = script_.now() + node::RecoveryExchange::silence_time + 1s;
 }
 
 bool Consortium::handle_source(Operator& one, const node::SourceProgress& source,
@@ -249,9 +263,8 @@ bool Consortium::handle_source(Operator& one, const node::SourceProgress& source
         return true;
     };
     if (is_gone(id)) return source.is_member ? add_once(one.options.lost, id) : leave_out();
-    const bool is_disputed =
-        source.state == SourceState::conflicting ||
-        (one.stage == RecoveryStage::comparing && blocking_for > stop_node_after);
+    const bool is_disputed = !source.detail.empty() || (one.stage == RecoveryStage::comparing &&
+                                                        blocking_for > stop_node_after);
     if (id == loss_.forger && is_disputed) {
         script_.count("forger left out");
         script_.after(script_.a_while({}, forger_leaves_within), [this, id] { lose_machine(id); });

@@ -24,6 +24,8 @@ class Consortium {
         /// Its operator leaves once its command has stored a plan, and is away from then on.
         NodeId distracted;
         uint64_t interruptions = 0;  ///< that are still to come
+        /// The first member that stores a plan is cut off, and the other operators hesitate.
+        bool isolates_first = false;
     };
     /// The operators of `first` begin at once. The others do when their node blocks a plan.
     void begin(Loss loss, const std::vector<NodeId>& first);
@@ -70,6 +72,7 @@ class Consortium {
     void on_failure(Operator& one);
     void on_new_stage(Operator& one);
     void act(Operator& one);
+    void confirm(Operator& one, const Hash32& name);
     /// Returns whether the options have changed.
     bool handle_source(Operator& one, const node::SourceProgress& source, Duration blocking_for);
     void collect_approvals(Operator& one);

@@ -56,6 +56,7 @@ void RecoveryRules::on_block(NodeId node, const ledger::Executed& executed) {
 // The operators cannot be held to a plan of which no trace is left.
 void RecoveryRules::note_loss(const std::function<bool(const Hash32&)>& is_known) {
     copies_.clear();
+    has_gap_ = false;
     for (auto& [name, instance] : instances_)
         if (instance.plan && !is_known(instance.plan->name())) instance.plan.reset();
 }
@@ -63,16 +64,17 @@ void RecoveryRules::note_loss(const std::function<bool(const Hash32&)>& is_known
 void RecoveryRules::note_copy(NodeId source) {
     Machine& machine = site_.machine(source);
     const ledger::LedgerView store = ledger::reader_at_head(machine.store_disk());
+    // An observer is not trusted, so only what it can prove counts.
+    const bool observes = site_.cluster().context().observers.contains(source);
+    const Height head = observes ? store.certified() : store.head();
     // A journal can be of a later instance than a store that comes from a backup.
     const Hash32 voted_in = boots_.contains(source) ? boots_.at(source).instance : site_.id();
-    const Hash32 instance =
-        chain::instance_at(ledger::recoveries(store.view()), store.head().next(), site_.id());
-    Copy& copy = copies_[source] = {.instance = instance,
-                                    .head = store.head(),
-                                    .block = store.block_hash(store.head()).value(),
-                                    .journal = {}};
-    copy.journal =
-        journal::scan(machine.journal_disk(), {.genesis = voted_in, .node = source}).records;
+    copies_[source] = {
+        .instance = chain::instance_at(ledger::recoveries(store.view()), head.next(), site_.id()),
+        .head = head,
+        .block = store.block_hash(head).value(),
+        .journal =
+            journal::scan(machine.journal_disk(), {.genesis = voted_in, .node = source}).records};
 }
 
 void RecoveryRules::note_approved(const chain::Recovery& plan,
@@ -113,13 +115,18 @@ void RecoveryRules::check_kept(const chain::Recovery& plan,
         stored = std::max(stored, copy.head);
     }
     const Instance& instance = instances_[plan.instance];
-    for (Height height = stored.next();
-         instance.blocks.contains(height) && instance.payloads.contains(height); ++height) {
-        const auto has_payload = [&](const consensus::JournalRecord& record) {
-            return !std::ranges::search(*record.bytes, *instance.payloads.at(height)).empty();
-        };
+    const auto has_payload = [&](const Copy& copy, Height height) {
+        const auto payload = instance.payloads.find(height);
+        return payload != instance.payloads.end() &&
+               std::ranges::any_of(copy.journal, [&](const consensus::JournalRecord& record) {
+                   return !std::ranges::search(*record.bytes, *payload->second).empty();
+               });
+    };
+    for (Height height = stored.next(); instance.blocks.contains(height); ++height) {
+        // If a journal begins with this block, it may lack an entry that the engine has before it.
         const auto holder = std::ranges::find_if(copies_, [&](const auto& one) {
-            return counts(one.first) && std::ranges::any_of(one.second.journal, has_payload);
+            return counts(one.first) && has_payload(one.second, height) &&
+                   (!has_gap_ || has_payload(one.second, height.previous()));
         });
         if (holder == copies_.end()) return;
         if (plan.block_at(height) != instance.blocks.at(height))

@@ -27,6 +27,8 @@ class RecoveryRules final : public Checker {
     void note_loss(const std::function<bool(const Hash32&)>& is_known);
     /// The disk of this honest source survives as it is now.
     void note_copy(NodeId source);
+    /// An operator has accepted that a journal does not continue any store.
+    void note_gap() { has_gap_ = true; }
     /// Enough operators have signed the plan. `counts`: whether it must keep a source's blocks.
     void note_approved(const chain::Recovery& plan, const std::function<bool(NodeId)>& counts);
     /// The time of an approved plan's last block.
@@ -62,6 +64,7 @@ class RecoveryRules final : public Checker {
     std::map<NodeId, Copy> copies_;
     std::map<NodeId, Boot> boots_;
     uint64_t transactions_ = 0;
+    bool has_gap_ = false;
 };
 
 }  // namespace holdfast::sim

@@ -303,6 +303,7 @@ void RecoveryRun::hinder(Consortium::Loss& loss, bool may_split) {
     for (const NodeId id : loss.away)
         script_.after(script_.a_while(3s, 50s),
                       [this, id] { consortium_.bring_back(id, random().chance(1, 2)); });
+    loss.isolates_first = may_split && random().chance(1, 5);
     if (!may_split || random().chance(2, 3)) return;
     const Fault split{.kind = FaultKind::split,
                       .node = {},
