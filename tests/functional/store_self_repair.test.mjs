@@ -9,7 +9,7 @@ import path from "node:path";
 import { it } from "node:test";
 import { type } from "./lib/binary.mjs";
 import { check_everything } from "./lib/check.mjs";
-import { Cluster, engine, few, has_stakes, is_bft, is_voter, voter_again } from "./lib/cluster.mjs";
+import { Cluster, few, has_stakes, is_bft, is_voter, voter_again } from "./lib/cluster.mjs";
 import { diagnosed, with_space } from "./lib/diagnosis.mjs";
 import { all_recipients, Load, load_alloc } from "./lib/load.mjs";
 import { write_megabytes, writers } from "./lib/megabytes.mjs";
@@ -120,7 +120,8 @@ it("the node names old blocks that no peer can supply", of_bft, async (t) => {
             JSON.stringify(await problem_of(keeper, "node.store_incomplete")),
         ),
     );
-    assert.match((await diagnosed(cluster, keeper, "node.store_incomplete")).repair, /keep the old/);
+    const { repair } = await diagnosed(cluster, keeper, "node.store_incomplete");
+    assert.match(repair, /keep the old store/);
     assert.equal(await metric(keeper, "store_incomplete"), 1);
     await load.stop();
 });
@@ -167,14 +168,15 @@ it("a member that was jailed meanwhile is advised to return", by_stake, async (t
     await load.stop();
 });
 
-const skip = engine !== "raft" && "the simulator has this case for each engine";
+const skip = has_stakes && "stakes do not change the journal";
 it("journals that were pruned stay valid next to empty stores", { skip }, async (t) => {
-    const { cluster, load } = await create(t, { nodes: 3 });
-    const [first, ...hit] = cluster.nodes;
+    const { cluster, load } = await create(t, { nodes: few });
+    const [first] = cluster.nodes;
+    const hit = cluster.nodes.slice(-2);
     const journal_files = (node) =>
         readdirSync(path.join(node.data, "journal")).filter((name) => name.endsWith(".journal"));
     const oldest = cluster.nodes.map((node) => journal_files(node).sort()[0]);
-    await write_megabytes(cluster, 140, senders);
+    await write_megabytes(cluster, is_bft ? 50 : 140, senders);
     await until("the journals to lose their first files", () =>
         cluster.nodes.every((node, index) => !journal_files(node).includes(oldest[index])),
     );

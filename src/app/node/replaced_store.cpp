@@ -37,11 +37,16 @@ std::optional<node::Problem> replaced_store_problem(const Config& config,
         fmt::format("the old store is {} in the data folder", fmt::join(names, " and "))};
     if (!has_caught_up) facts.push_back(fmt::format("the new store is at block {}", reader.head()));
     const Height lowest = reader.lowest_block();
-    const bool keeps_all = config.store.blocks_kept == 0 && config.store.block_bytes_kept == 0;
-    const bool lacks_blocks = keeps_all && lowest > archived.next();
+    const uint64_t kept = config.store.blocks_kept, head = reader.head().value;
+    const Height wanted =
+        std::max(archived.next(), Height(kept == 0 || kept > head ? 0 : head - kept + 1));
+    // How many blocks fit into a number of bytes is not known without the blocks.
+    const bool lacks_blocks = lowest > wanted && config.store.block_bytes_kept == 0;
     if (lacks_blocks)
-        facts.push_back(fmt::format("no peer has supplied blocks {} to {} so far", archived.next(),
-                                    lowest.previous()));
+        facts.push_back(
+            fmt::format("no peer has supplied blocks {} to {} so far", wanted, lowest.previous()));
+    else if (lowest > archived.next())
+        facts.push_back(fmt::format("the new store begins at block {}", lowest));
     if (config.store.old_states && reader.oldest_state() > Height(1))
         facts.push_back(fmt::format("only the old store can have the states before block {}",
                                     reader.oldest_state()));
