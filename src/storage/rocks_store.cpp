@@ -559,10 +559,8 @@ Result<std::unique_ptr<env::StateStore>> open_rocks_store(const std::filesystem:
                                                           const RocksOptions& wanted) {
     auto store = open_and_check(folder, wanted);
     if (store || store.error().code != errc::damaged || wanted.read_only) return store;
-    std::string_view found = store.error().detail;
-    found = found.substr(0, found.find(fmt::format("; {}", resync)));
     // Without the marker, the caller still gets the error, and an operator repairs the store.
-    std::ignore = mark_damaged(folder, found);
+    std::ignore = mark_damaged(folder, store.error().detail);
     return store;
 }
 
