@@ -112,7 +112,10 @@ void Hub::set_peers(std::vector<Peer> peers) {
     {
         const auto turn = shared_.turn.take();
         // A stranger stays one until the ledger lists it.
-        for (const Peer& peer : peers) strangers_.erase(peer.id);
+        for (const Peer& peer : peers) {
+            strangers_.erase(peer.id);
+            if (!strangers_.empty()) strangers_.erase(number_of(peer.transport_key));
+        }
         for (const auto& [id, stranger] : strangers_) peers.push_back(stranger);
         keys_.clear();
         for (Peer& peer : peers) {

@@ -390,6 +390,11 @@ void Link::apply(session::Output output) {
             [&to = shared_.callbacks, id = peer_.id, notice = output.recovery_notice] {
                 to.recovery_notice(id, notice);
             });
+    if (output.other_id != NodeId{} && shared_.callbacks.other_id_seen)
+        shared_.reports.emplace_back(
+            [&to = shared_.callbacks, id = output.other_id, key = peer_.transport_key] {
+                to.other_id_seen({.id = id, .transport_key = key, .endpoint = {}});
+            });
     if (!output.close || !current_) return;
     const std::string remote = current_->remote();
     current_->close();

@@ -78,6 +78,9 @@ class Network : public env::Transport {
         /// A copy of this node answers at the endpoint that the ledger has for this node. The
         /// members expect the node there, so this process is the surplus one.
         std::function<void(std::string where)> own_endpoint_taken;
+        /// A node has proved its key, and has given itself another id than expected. It is refused
+        /// until `set_peers` names it. Only with unknown nodes allowed can the key be a new one.
+        std::function<void(const Peer&)> other_id_seen = {};
     };
 
     /// Errors: net.cannot_listen.

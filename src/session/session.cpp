@@ -132,6 +132,7 @@ Status Session::on_hello(const Hello& hello, Output& out) {
     }
     if (hello.self == identity_.self)
         return fail(errc::own_identity, fmt::format("the peer calls itself {} too", hello.self));
+    if (hello.self != peer_id_) out.other_id = hello.self;
     if (hello.self != peer_id_ || hello.peer != identity_.self)
         return fail(errc::wrong_peer,
                     fmt::format("node {} calling node {}, expected {} calling {}", hello.self,

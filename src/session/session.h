@@ -70,6 +70,7 @@ struct Output {
     std::vector<Buffer> messages;  ///< received once each, in the sender's order for each priority
     std::optional<Error> close;    ///< the connection must be closed, for this reason
     Buffer recovery_notice;        ///< recoveries of the peer's ledger; or null
+    NodeId other_id;               ///< that the peer has given itself, if it was not expected
 };
 
 /// Complete messages sent, received and dropped; frames sent again and received again.

@@ -4,7 +4,7 @@
 // @engines bft bft-pos raft paxos
 // @covers src/app/recover src/node/recover src/app/commands/backup/recover_command
 import assert from "node:assert/strict";
-import { cpSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { cpSync, readdirSync, renameSync, rmSync, truncateSync } from "node:fs";
 import path from "node:path";
 import { it } from "node:test";
 import { holdfast } from "./lib/binary.mjs";
@@ -89,6 +89,33 @@ it("three members are gone: five commands keep what an observer has", async (t) 
     await follows(observer, [left]);
     await left.stop();
     await left.verify();
+});
+
+it("all disks are lost: an observer that no store names has every payment", async (t) => {
+    const { cluster, members, observer, load } = await busy_ledger(t, { with_observer: true });
+    await load.stop();
+    const last = Math.max(...load.acknowledged.map((one) => one.block_number));
+    await until("the observer", async () => (await observer.height()) >= last);
+    await lose_disks(members);
+    await recover_all(t, members);
+    await each(members, voter_again);
+    await check_everything(cluster, [load]);
+});
+
+it("a damaged journal is named in the plan, and --yes does not accept that", async (t) => {
+    const { cluster, members, load } = await crash_and_lose_two_disks(t);
+    const [first, ...others] = members;
+    const journal = path.join(first.data, "journal");
+    truncateSync(path.join(journal, readdirSync(journal).find((one) => /journal$/.test(one))), 400);
+    const runs = others.map((node) => new Recovering(t, node));
+    const scripted = new Recovering(t, first, ["--yes"], { accepts: false });
+    await scripted.printed(/A damaged copy may have had later blocks, at these nodes: 1\./);
+    await scripted.printed(/Type yes/);
+    await each(runs, (run) => run.finish());
+    await scripted.finish();
+    await load.more(20, 120_000);
+    await load.abandon();
+    await cluster.stop();
 });
 
 it("the members have new addresses, and their operators' keys are offline", async (t) => {

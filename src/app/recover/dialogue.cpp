@@ -42,6 +42,8 @@ Status RecoveryDialogue::on_tick(Instant now, node::RecoveryExchange& exchange) 
     const node::RecoveryProgress& progress = exchange.progress();
     show_progress(now, progress);
     Status done;
+    // The same plan may return, and its prompt is then no longer the last thing on the screen.
+    if (progress.stage != RecoveryStage::confirming) offered_.reset();
     if (progress.stage == RecoveryStage::confirming) done = confirm(exchange, read_lines());
     if (progress.stage == RecoveryStage::approving) done = approve(now, exchange, read_lines());
     std::fflush(stdout);
@@ -70,15 +72,16 @@ Status RecoveryDialogue::confirm(node::RecoveryExchange& exchange,
     const Hash32 name = plan.recovery.name();
     const bool is_new = std::exchange(offered_, name) != name;
     if (is_new) print_text(stdout, plan_text(exchange.progress()));
+    const bool is_complete = plan.dropped.empty() && plan.partly_read.empty() && !plan.has_gap;
     const bool is_typed = !is_new && !lines.empty();
     if (is_typed && !boost::iequals(lines.front(), "yes"))
         return fail(errc::recovery_not_confirmed, "the reply was not \"yes\"");
-    if (is_typed || (options_.is_confirmed && (plan.dropped.empty() || options_.accept_loss))) {
+    if (is_typed || (options_.is_confirmed && (is_complete || options_.accept_loss))) {
         exchange.confirm(name);
         return {};
     }
     if (has_input_ended_ && options_.is_confirmed)
-        return fail(errc::recovery_not_confirmed, "the plan lacks transactions",
+        return fail(errc::recovery_not_confirmed, "the plan may lack transactions",
                     "to accept the plan all the same, add --accept-loss");
     if (has_input_ended_) return fail(errc::recovery_not_confirmed, "there is no more input");
     if (is_new)

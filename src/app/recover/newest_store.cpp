@@ -54,6 +54,8 @@ class StoreChoice {
         const ledger::LedgerView reader = ledger::reader_at_head(*store);
         if (reader.genesis() != chain::genesis_hash(genesis_))
             return fail(ledger::errc::wrong_genesis, store_folder(data_).string());
+        had_store_ = reader.head() > Height{} || storage::has_content(journal_folder(data_));
+        certified_ = reader.certified();
         print_out("This member's store reaches block {}. Its journal may have later ones.\n",
                   reader.head());
         return {};
@@ -64,6 +66,7 @@ class StoreChoice {
             storage::open_rocks_store(folder, {.read_only = true, .check_tables = true});
         if (!store) {
             print_out("{} cannot be read: {}\n", folder.string(), describe(store.error()));
+            has_damaged_copy_ = true;
             return {};
         }
         if (!TRY(is_newer(folder.string(), **store))) return {};
@@ -76,7 +79,7 @@ class StoreChoice {
         print_out("Reading the backup in {}.\n", from.place);
         clear_draft();
         const auto restored = restore_backup(from, scratch_, TailEnd::executed);
-        if (!restored && restored.error().code == errc::no_backup && !is_required) {
+        if (!restored && restored.error().code == errc::no_backup && !is_required && had_store_) {
             print_out("There is no backup yet.\n");
             return {};
         }
@@ -86,6 +89,7 @@ class StoreChoice {
         for (const Error& error : restored->skipped)
             print_out("A part of the backup is not used: {}\n", describe(error));
         if (!restored->note.empty()) print_out("The backup may lack blocks: {}\n", restored->note);
+        has_damaged_copy_ = has_damaged_copy_ || restored->early_end;
         if (restored->early_end)
             print_out("The backup may have had later blocks: {}\n", describe(*restored->early_end));
         auto store = TRY(storage::open_rocks_store(store_folder(draft_), {.read_only = true}));
@@ -100,6 +104,10 @@ class StoreChoice {
         TRY(create_store(draft_, genesis_, options_.state));
         return use_draft("An empty store");
     }
+
+    [[nodiscard]] bool has_damaged_copy() const { return has_damaged_copy_; }
+    /// In the member's own store, before any other was chosen; null: it has none.
+    [[nodiscard]] std::optional<Height> certified() const { return certified_; }
 
   private:
     [[nodiscard]] Result<std::unique_ptr<env::StateStore>> open_own() const {
@@ -131,11 +139,15 @@ class StoreChoice {
         const auto store = TRY(open_own());
         const ledger::LedgerView own = ledger::reader_at_head(*store);
         const size_t reached = ledger::recoveries_reached(*store);
-        if (ledger::recoveries_reached(copy) != reached)
-            return ledger::recoveries_reached(copy) > reached;
-        const Height common = std::min(own.head(), theirs.head());
+        if (ledger::recoveries_reached(copy) < reached) return false;
+        if (ledger::recoveries_reached(copy) > reached) {
+            TRY(show_dropped_blocks(data_, genesis_, *store, ledger::recoveries(copy)));
+            return true;
+        }
+        // With proof of work, blocks that are not final may differ.
+        const Height common = std::min(own.finalized(), theirs.finalized());
         const auto here = own.block_hash(common), there = theirs.block_hash(common);
-        if (!here || !there || here == there) return theirs.head() > own.head();
+        if (!here || !there || here == there) return theirs.finalized() > own.finalized();
         if (options_.accept_loss) return false;
         return fail(errc::recovery_drops_blocks,
                     fmt::format("{} has another block {} than this member's store", name, common),
@@ -165,21 +177,25 @@ class StoreChoice {
     const RecoverOptions& options_;
     fs::path data_;
     fs::path scratch_, draft_;  ///< a node's folder as a restore writes it, and its data folder
-    bool has_store_ = false;
+    bool has_store_ = false, has_damaged_copy_ = false;
+    /// If the member has lost its data, a place without backups is more likely not mounted.
+    bool had_store_ = false;
+    std::optional<Height> certified_;
 };
 
 Status look_at_backups(StoreChoice& choice, const Config& config, const chain::Genesis& genesis,
                        const RecoverOptions& options) {
     const NodeKeys keys = TRY(read_keys(config, genesis));
     auto identities = TRY(read_identities(options.identities));
-    BackupChoice from{.place = config.backup_place(),
+    BackupChoice from{.place = {},
                       .identities = std::move(identities),
                       .own_key = crypto::NodeKey(keys.transport).public_key()};
     for (const std::string& place : options.backups) {
         from.place = place;
         TRY(choice.look_at_backup(from, true));
     }
-    if (!options.backups.empty() || from.place.empty() || options.without_backup) return {};
+    from.place = config.backup_place();
+    if (from.place.empty() || options.without_backup) return {};
     Status read = choice.look_at_backup(from, false);
     if (!read && read.error().code != errc::recovery_drops_blocks)
         read.error().detail += ". To continue without this backup, add --without-backup";
@@ -188,16 +204,36 @@ Status look_at_backups(StoreChoice& choice, const Config& config, const chain::G
 
 }  // namespace
 
-Status use_newest_store(const Config& config, const chain::Genesis& genesis,
-                        const RecoverOptions& options, bool reads_backups) {
+Result<StoreFindings> use_newest_store(const Config& config, const chain::Genesis& genesis,
+                                       const RecoverOptions& options,
+                                       std::optional<Height> enough) {
     const fs::path store = store_folder(config.path(config.data));
     TRY(storage::finish_move(store));
     const std::vector<fs::path> discarded = discarded_copies_of(store);
     StoreChoice choice(config, genesis, options);
     TRY(choice.look_at_own_store());
+    if (enough && choice.certified() >= enough) return StoreFindings{};
     for (const fs::path& folder : discarded) TRY(choice.look_at_discarded_store(folder));
-    if (reads_backups) TRY(look_at_backups(choice, config, genesis, options));
-    return choice.make_sure_of_store();
+    TRY(look_at_backups(choice, config, genesis, options));
+    TRY(choice.make_sure_of_store());
+    return StoreFindings{.has_damaged_copy = choice.has_damaged_copy()};
+}
+
+Result<bool> show_dropped_blocks(const fs::path& data, const chain::Genesis& genesis,
+                                 const env::StateView& store, const chain::Recoveries& all) {
+    TRY(ledger::check_way(ledger::reader_at_head(store), all));
+    const size_t known = ledger::recoveries(store).size();
+    if (known >= all.size()) return false;
+    print_out("The operators have already approved that the ledger continues after block {}.\n",
+              all[known].height);
+    const LocalCopies copies = TRY(read_local_copies(data, store, genesis));
+    const std::string lacking = what_is_dropped(all[known], store, genesis, copies);
+    if (!lacking.empty())
+        print_out(
+            "{}. Those transactions must be sent again. This member's store and journal are kept "
+            "as *.discarded-N.\n",
+            lacking);
+    return !lacking.empty();
 }
 
 Status keep_copy_of_store(const fs::path& data) {

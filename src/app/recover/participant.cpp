@@ -25,14 +25,18 @@ namespace holdfast::app {
 namespace {
 
 constexpr Duration exchange_tick = 100ms;
+/// A running node dials a peer that has been away every five seconds.
+constexpr Duration stranger_wait = 8s;
+constexpr size_t unknown_connections_max = 32;
 
 /// The peers repeat whatever a full queue has dropped.
 class ReceivedQueue {
   public:
+    enum class Kind : uint8_t { message, recovery_notice, key_of_stranger };
     struct Item {
         NodeId from;
         Buffer bytes;
-        bool is_recovery_notice = false;
+        Kind kind = Kind::message;
     };
 
     void push(Item item) {
@@ -98,13 +102,30 @@ chain::MemberSet bootstrap_members(const Config::Bootstrap& bootstrap) {
     return set;
 }
 
+/// The command may run in several instances, and the journal belongs to one of them.
+Status add_named_journal(LocalCopies& copies, const std::string& folder,
+                         const env::StateView& store) {
+    const Hash32 genesis = ledger::reader_at_head(store).genesis();
+    auto journal = read_journal(folder, ledger::newest_instance(store, genesis));
+    if (journal) copies.journals.push_back(std::move(*journal));
+    if (journal || journal.error().code != journal::errc::wrong_genesis)
+        return journal ? Status() : std::unexpected(journal.error());
+    const auto was_read = [&](const chain::Recovery& one) {
+        return read_journal(folder, one.instance).has_value();
+    };
+    if (std::ranges::none_of(ledger::recoveries(store), was_read))
+        copies.not_comparable.push_back(folder + " is of a later recovery, or of another ledger");
+    return {};
+}
+
 Result<node::ExchangeConfig> exchange_config(const Participant& it, const NodeKeys& keys,
                                              const env::StateView& store,
                                              node::RecoveryRecord record) {
     const Config& config = it.config;
     const RecoverOptions& options = it.options;
-    const LocalCopies copies =
-        TRY(read_local_copies(config.path(config.data), store, it.genesis, options.journals));
+    LocalCopies copies = TRY(read_local_copies(config.path(config.data), store, it.genesis));
+    for (const std::string& folder : options.journals)
+        TRY(add_named_journal(copies, folder, store));
     auto journals = copies.records();
     std::erase_if(journals, [](const auto& one) { return one.empty(); });
     if (journals.size() > node::reported_journals_max)
@@ -115,6 +136,7 @@ Result<node::ExchangeConfig> exchange_config(const Participant& it, const NodeKe
     for (const std::string& why : copies.not_comparable)
         print_out("This journal is not used: {}.\n", why);
     auto own_journal = TRY(read_own_journal(config, ledger::reader_at_head(store)));
+    const bool may_lack_observers = !own_journal || own_journal->records.empty();
     return node::ExchangeConfig{
         .self = NodeId(config.id),
         .run = random_number(),
@@ -123,12 +145,15 @@ Result<node::ExchangeConfig> exchange_config(const Participant& it, const NodeKe
         .own_journal = std::move(own_journal),
         .journals = std::move(journals),
         .has_unread_journal = !copies.not_comparable.empty(),
+        .has_damaged_copy =
+            it.has_damaged_copy || std::ranges::any_of(copies.journals, &JournalCopy::is_damaged),
         .bootstrap = bootstrap_members(bootstrap_for(store, config.bootstrap)),
         .address = options.address,
         .lost = {options.lost.begin(), options.lost.end()},
         .without = {options.without.begin(), options.without.end()},
         .accepts_loss = options.accept_loss,
-        .may_take_snapshot = it.may_take_snapshot};
+        .may_take_snapshot = it.may_take_snapshot,
+        .stranger_time = may_lack_observers ? stranger_wait : Duration{}};
 }
 
 Result<std::unique_ptr<net::Network>> start_network(const Participant& it, const NodeKeys& keys,
@@ -146,19 +171,24 @@ Result<std::unique_ptr<net::Network>> start_network(const Participant& it, const
                         now = keys.transport] { return adjacent_keys(file, now); },
         .listen = config.listen.peers,
         .limits = {},
-        .strangers_max = it.options.peers.size(),
+        .strangers_max = unknown_connections_max,
         .addresses = it.options.peers};
-    const auto received = [&queue](bool is_notice) {
-        return [&queue, is_notice](NodeId from, Buffer bytes) {
-            queue.push({.from = from, .bytes = std::move(bytes), .is_recovery_notice = is_notice});
+    using enum ReceivedQueue::Kind;
+    const auto received = [&queue](ReceivedQueue::Kind kind) {
+        return [&queue, kind](NodeId from, Buffer bytes) {
+            queue.push({.from = from, .bytes = std::move(bytes), .kind = kind});
         };
     };
+    const auto other_id_seen = [to = received(key_of_stranger)](const net::Peer& peer) {
+        to(peer.id, make_buffer(to_bytes(peer.transport_key.view())));
+    };
     return net::Network::start(network, {},
-                               {.received = received(false),
+                               {.received = received(message),
                                 .link_changed = {},
-                                .recovery_notice = received(true),
+                                .recovery_notice = received(recovery_notice),
                                 .own_key_seen = {},
-                                .own_endpoint_taken = {}},
+                                .own_endpoint_taken = {},
+                                .other_id_seen = other_id_seen},
                                Logger());
 }
 
@@ -168,6 +198,18 @@ std::vector<net::Peer> as_peers(const std::vector<chain::Member>& nodes) {
         peers.push_back(
             {.id = one.id, .transport_key = one.transport_key, .endpoint = one.endpoint});
     return peers;
+}
+
+void deliver(const ReceivedQueue::Item& item, node::RecoveryExchange& exchange) {
+    switch (item.kind) {
+        case ReceivedQueue::Kind::message:
+            return exchange.on_message(item.from, item.bytes);
+        case ReceivedQueue::Kind::recovery_notice:
+            return exchange.on_recovery_notice(item.from, *item.bytes);
+        case ReceivedQueue::Kind::key_of_stranger:
+            return exchange.on_stranger(item.from,
+                                        crypto::NodePublicKey::from(*item.bytes).value());
+    }
 }
 
 }  // namespace
@@ -204,10 +246,7 @@ Result<node::RecoveryOutcome> take_part(const Participant& participant,
                               participant.genesis.quorum_rule());
     while (!exchange->outcome()) {
         for (const ReceivedQueue::Item& item : queue.take_within(exchange_tick))
-            if (item.is_recovery_notice)
-                exchange->on_recovery_notice(item.from, *item.bytes);
-            else
-                exchange->on_message(item.from, item.bytes);
+            deliver(item, *exchange);
         exchange->on_tick();
         network->flush();
         TRY(dialogue.on_tick(clock.now(), *exchange));

@@ -13,6 +13,7 @@ struct Participant {
     const chain::Genesis& genesis;
     const RecoverOptions& options;
     std::vector<crypto::AccountKey> operator_keys;
+    bool has_damaged_copy = false;  ///< a store or a backup
     bool may_take_snapshot = false;
 };
 

@@ -133,9 +133,14 @@ std::string headline_of(const RecoveryProgress& progress, chain::QuorumRule rule
 std::string loss_text(const RecoveryProgress& progress) {
     constexpr size_t shown_max = 20;
     const std::vector<Hash32>& dropped = progress.plan->dropped;
-    if (dropped.empty()) return "  No transaction that the copies have is lost.\n";
-    std::string text =
-        fmt::format("  The copies have {} transactions that the plan lacks:\n", dropped.size());
+    std::string text;
+    if (!progress.plan->partly_read.empty())
+        text += fmt::format("  A damaged copy may have had later blocks, at these nodes: {}.\n",
+                            fmt::join(progress.plan->partly_read, ", "));
+    if (progress.plan->has_gap)
+        text += "  A journal may have later blocks, but no store leads to them.\n";
+    if (dropped.empty()) return text + "  No transaction that could be read is lost.\n";
+    text += fmt::format("  The copies have {} transactions that the plan lacks:\n", dropped.size());
     for (const Hash32& hash : dropped | std::views::take(shown_max))
         text += fmt::format("    {}\n", to_hex0x(hash.view()));
     if (dropped.size() > shown_max)

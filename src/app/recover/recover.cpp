@@ -2,6 +2,11 @@
 // that it has missed, until the node can be started.
 #include "app/recover/recover.h"
 
+#include <csignal>
+#include <thread>
+
+#include <unistd.h>
+
 #include "app/client/operator_approvals.h"
 #include "app/client/operators_line.h"
 #include "app/config/data_folder.h"
@@ -38,6 +43,23 @@ Result<std::vector<crypto::AccountKey>> read_operator_keys(const Config& config,
     return keys;
 }
 
+/// Root runs this command for a service, and may interrupt it. The service must then be able to
+/// open the new files. Call it before any other thread starts, so that all block these signals.
+void restore_owner_if_interrupted(const Config& config) {
+    if (::geteuid() != 0) return;
+    sigset_t signals;
+    ::sigemptyset(&signals);
+    for (const int one : {SIGINT, SIGTERM, SIGHUP}) ::sigaddset(&signals, one);
+    ::pthread_sigmask(SIG_BLOCK, &signals, nullptr);
+    std::thread([config, signals] {
+        int received = 0;
+        if (::sigwait(&signals, &received) != 0) return;
+        restore_owner(config);
+        ::pthread_sigmask(SIG_UNBLOCK, &signals, nullptr);
+        std::ignore = ::raise(received);
+    }).detach();
+}
+
 Status check_options(const Config& config, const chain::Genesis& genesis,
                      const RecoverOptions& options) {
     const auto refuse = [](std::string why, std::string_view repair) {
@@ -72,16 +94,16 @@ Result<bool> is_observer(const Config& config, const chain::Genesis& genesis) {
     return named ? named->weight == 0 : config.observer.on;
 }
 
-/// The record of an interrupted run, or a new one. A plan is void once the store has followed
-/// another recovery in its place.
+/// The record of an interrupted run, or a new one. A plan is void once the store has left its
+/// instance, unless this command was interrupted while it applied that very plan.
 Result<node::RecoveryRecord> current_record(const fs::path& data) {
     auto record = TRY(read_recovery_record(data));
     const chain::Recoveries known = TRY(stored_recoveries(data));
-    const auto replaces_plan = [&](const chain::Recovery& one) {
-        const chain::Recovery& planned = record->plan->recovery;
-        return one.instance == planned.instance && one.name() != planned.name();
+    const auto is_void = [&](const chain::Recovery& planned) {
+        return std::ranges::count(known, planned.instance, &chain::Recovery::instance) > 0 &&
+               !(record->is_approved && known.back().name() == planned.name());
     };
-    if (record && !(record->plan && std::ranges::any_of(known, replaces_plan))) return *record;
+    if (record && !(record->plan && is_void(record->plan->recovery))) return *record;
     const node::RecoveryRecord fresh{.number = random_hash()};
     TRY(write_recovery_record(data, fresh));
     return fresh;
@@ -109,18 +131,7 @@ Status show_and_keep_dropped_blocks(const Config& config, const chain::Genesis& 
                                     const chain::Recoveries& all) {
     const fs::path data = config.path(config.data);
     auto store = TRY(storage::open_rocks_store(store_folder(data), {.read_only = true}));
-    const ledger::LedgerView reader = ledger::reader_at_head(*store);
-    TRY(ledger::check_way(reader, all));
-    const chain::Recovery& next = all.at(ledger::recoveries(*store).size());
-    print_out("The operators have already approved that the ledger continues after block {}.\n",
-              next.height);
-    const std::string lacking =
-        what_is_dropped(next, *store, genesis, TRY(read_local_copies(data, *store, genesis)));
-    if (lacking.empty()) return {};
-    print_out(
-        "{}. Those transactions must be sent again. This member's store and journal are kept as "
-        "*.discarded-N.\n",
-        lacking);
+    if (!TRY(show_dropped_blocks(data, genesis, *store, all))) return {};
     store.reset();
     return keep_copy_of_store(data);
 }
@@ -169,7 +180,7 @@ Result<bool> run_round(Participant& participant) {
     }
     if (const auto* resume = std::get_if<node::ResumeLedger>(&outcome)) {
         TRY(prepare_to_resume(config, participant.genesis));
-        print_out("{}, so no plan is needed, and nothing is lost.\nStart the node:\n  {}\n",
+        print_out("{}, so no plan is needed.\nStart the node:\n  {}\n",
                   resume->is_running ? "The ledger is running" : "A quorum has its journals",
                   start_command(participant.options.config_file));
         return true;
@@ -206,12 +217,15 @@ Status recover_member(const Config& config, const RecoverOptions& options) {
     const fs::path data = config.path(config.data);
     TRY(check_links(data));
     TRY(make_folder(data));
+    restore_owner_if_interrupted(config);
     {
         const auto lock = TRY(storage::FolderLock::take(data));
         const auto record = TRY(read_recovery_record(data));
-        // A stored plan no longer changes, so no backup could add to it.
-        const bool needs_backups = !record || !record->plan || !TRY(store_exists(data));
-        TRY(use_newest_store(config, whole, options, needs_backups));
+        // A stored plan no longer changes, so no other copy could add to it.
+        std::optional<Height> enough;
+        if (record && record->plan) enough = record->plan->recovery.certified;
+        participant.has_damaged_copy =
+            TRY(use_newest_store(config, whole, options, enough)).has_damaged_copy;
         TRY(finish_recovery(data, instance_of(data, genesis)));
         if (!genesis.traits().members_vote || TRY(is_observer(config, genesis))) {
             TRY(prepare_to_resume(config, genesis));

@@ -18,7 +18,7 @@ struct RecoverOptions {
     std::string config_file;
     std::vector<std::string> keys;  ///< of operators; none: keys/operator.key, if it is there
     std::vector<std::string> approvals;
-    std::vector<std::string> backups;  ///< none: the setting `backup.to`
+    std::vector<std::string> backups;  ///< in addition to the setting `backup.to`
     bool without_backup = false;
     std::vector<std::string> identities;
     std::vector<std::string> journals;  ///< of members that cannot take part

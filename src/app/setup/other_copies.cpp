@@ -185,8 +185,10 @@ Result<JournalCopy> read_journal(const fs::path& folder, const Hash32& instance)
     if (found.finding == journal::Finding::unsupported)
         return fail(journal::errc::unsupported, fmt::format("{}: {}", folder.string(), found.note));
     if (!found.note.empty()) print_err("holdfast: {}: {}\n", folder.string(), found.note);
-    return JournalCopy{
-        .folder = folder, .member = identity.node, .records = std::move(found.records)};
+    return JournalCopy{.folder = folder,
+                       .member = identity.node,
+                       .records = std::move(found.records),
+                       .is_damaged = found.finding == journal::Finding::damaged};
 }
 
 std::vector<consensus::JournalRecords> LocalCopies::records() const {

@@ -28,6 +28,7 @@ struct JournalCopy {
     std::filesystem::path folder;
     NodeId member;
     consensus::JournalRecords records;
+    bool is_damaged = false;  ///< later records are missing
 };
 
 /// Reads the journal of any member of this instance. Warns on standard error if it is damaged.

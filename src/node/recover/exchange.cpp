@@ -7,6 +7,7 @@
 #include "ledger/recovery/recoveries.h"
 #include "node/engines/engines.h"
 #include "node/members/observing.h"
+#include "node/members/peers.h"
 #include "node/shared/engine_view.h"
 
 namespace holdfast::node {
@@ -15,6 +16,7 @@ namespace {
 constexpr Duration report_interval = 1s;
 /// How long a participant with an outcome waits for the others to have theirs.
 constexpr Duration leave_timeout = 5s;
+constexpr size_t strangers_max = 16;
 /// A request for blocks from here on gets none, but shows that a node runs, and its head.
 constexpr Height beyond_all_blocks{uint64_t{1} << 62};
 
@@ -26,7 +28,8 @@ RecoveryExchange::RecoveryExchange(ExchangeConfig config, ExchangePorts ports,
       ports_(std::move(ports)),
       genesis_(std::move(genesis)),
       attachments_(ports_.outside.transport, ports_.outside.clock),
-      opened_at_(now()) {}
+      opened_at_(now()),
+      plan_at_(opened_at_ + std::max(first_contact_time, config_.stranger_time)) {}
 
 Result<std::unique_ptr<RecoveryExchange>> RecoveryExchange::open(ExchangeConfig config,
                                                                  ExchangePorts ports,
@@ -51,6 +54,7 @@ Result<std::unique_ptr<RecoveryExchange>> RecoveryExchange::open(ExchangeConfig 
     own.number = self.config_.record.number;
     own.journals = self.attachments_.add(encode_journals(self.config_.journals));
     own.has_unread_journal = self.config_.has_unread_journal;
+    own.has_damaged_copy = self.config_.has_damaged_copy;
     for (const crypto::VotingKey& key : self.config_.voting_keys)
         own.voting_keys.push_back(key.public_key());
     own.address = self.config_.address;
@@ -82,6 +86,7 @@ void RecoveryExchange::on_message(NodeId from, const Buffer& bytes) {
                      [&](AttachmentPart& it) { attachments_.on_part(from, it); }},
             *content);
     }
+    if (source.is_stranger && Peers::is_request(*message)) return;
     if (const auto* reply = std::get_if<BlocksReply>(&*message); reply && !report_of(from)) {
         if (!source.replied_at && source.is_member)
             first_running_head_ = std::max(first_running_head_, reply->head);
@@ -118,6 +123,16 @@ void RecoveryExchange::on_recovery_notice(NodeId from, ByteView recoveries) {
     const auto source = sources_.find(from);
     fetch_->on_recovery_notice(from, recoveries,
                                source != sources_.end() && !source->second.is_observer);
+}
+
+// The plan waits until it has connected again, now as a peer.
+void RecoveryExchange::on_stranger(NodeId id, const crypto::NodePublicKey& transport_key) {
+    const chain::Member stranger{.id = id, .transport_key = transport_key};
+    if (strangers_.size() == strangers_max || chain::shares_id_or_key(strangers_, stranger) ||
+        chain::shares_id_or_key(peers_, stranger))
+        return;
+    strangers_.push_back(stranger);
+    if (!draft_) plan_at_ = std::max(plan_at_, now() + silence_time);
 }
 
 void RecoveryExchange::on_tick() {
@@ -188,6 +203,9 @@ void RecoveryExchange::update_peers() {
     add_members(store.members(store.certified()));
     add(ledger::followers(store, genesis_), false, false);
     add(ledger::observers(store), false, true);
+    if (merge_) add(ledger::observers(ledger::reader_at_head(*merge_->merged.store)), false, true);
+    for (const chain::Member& one : strangers_)
+        found.try_emplace(one.id, Source{.member = one, .is_observer = true, .is_stranger = true});
     found.erase(config_.self);
     std::erase_if(sources_, [&](const auto& one) { return !found.contains(one.first); });
 
@@ -203,8 +221,8 @@ void RecoveryExchange::update_peers() {
     std::vector<chain::Member> peers;
     for (auto& [id, one] : found) {
         Source& source = sources_.try_emplace(id, one).first->second;
-        std::tie(source.member, source.is_member, source.is_observer) =
-            std::tie(one.member, one.is_member, one.is_observer);
+        std::tie(source.member, source.is_member, source.is_observer, source.is_stranger) =
+            std::tie(one.member, one.is_member, one.is_observer, one.is_stranger);
         if (addresses.contains(id)) one.member.endpoint = addresses[id];
         if (!chain::shares_id_or_key(peers, one.member)) peers.push_back(one.member);
     }

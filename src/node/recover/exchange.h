@@ -29,7 +29,7 @@ struct ExchangeConfig {
     std::optional<OwnJournal> own_journal;       ///< null unless it is intact, and of this instance
     /// All that could be read, of this instance: the own one, and those that were set aside.
     std::vector<consensus::JournalRecords> journals;
-    bool has_unread_journal = false;
+    bool has_unread_journal = false, has_damaged_copy = false;  ///< as in Report
     /// Transport keys and endpoints of members. They count while the store has an older epoch.
     chain::MemberSet bootstrap;
 
@@ -37,6 +37,8 @@ struct ExchangeConfig {
     std::vector<NodeId> lost, without;  ///< they count for all participants
     bool accepts_loss = false;          ///< it counts only here: each operator must accept a loss
     bool may_take_snapshot = false;
+    /// How long to wait for observers that the store may be too old to name. They dial seldom.
+    Duration stranger_time{};
 };
 
 struct ExchangePorts {
@@ -65,6 +67,9 @@ class RecoveryExchange {
     void on_message(NodeId from, const Buffer& bytes);
     /// A peer has greeted with another instance, and has sent the recoveries that led to it.
     void on_recovery_notice(NodeId from, ByteView recoveries);
+    /// A node that is no peer has dialled, or was dialled. It may be an observer or a member that
+    /// this store is too old to name. It becomes a source of certified blocks, and gets no data.
+    void on_stranger(NodeId id, const crypto::NodePublicKey& transport_key);
     /// Call it every 100 ms, and after the messages that have arrived together.
     void on_tick();
 
@@ -84,6 +89,7 @@ class RecoveryExchange {
         chain::Member member;
         bool is_member = false;  ///< after the certified blocks, or after the plan's
         bool is_observer = false;
+        bool is_stranger = false;  ///< it then counts as an observer too
         std::optional<Report> report = {};
         std::optional<Instant> reported_at = {}, replied_at = {};
         Height head = {};  ///< by its last reply
@@ -183,9 +189,10 @@ class RecoveryExchange {
     chain::Genesis genesis_;
     Attachments attachments_;
     std::unique_ptr<CertifiedFetch> fetch_;
-    Instant opened_at_, report_again_at_;
+    Instant opened_at_, plan_at_, report_again_at_;
 
     std::map<NodeId, Source> sources_;  ///< without this member
+    std::vector<chain::Member> strangers_;
     std::vector<chain::Member> peers_;  ///< as they were last given to `on_peers`
     /// The highest block that a running member has claimed in its first reply.
     Height first_running_head_;

@@ -52,13 +52,16 @@ Status RecoveryExchange::plan() {
     }
     for (const auto& [id, source] : sources_) {
         SourceProgress one = collect(id, source);
-        // A ledger can have many standbys, and they have no duty to run.
-        if (source.is_member || source.is_observer || one.state != SourceState::silent)
+        // A ledger can have many standbys, and they have no duty to run. Any node can be a
+        // stranger.
+        const bool is_awaited = source.is_member || (source.is_observer && !source.is_stranger);
+        if (source.is_stranger && one.state == SourceState::conflicting)
+            one.state = SourceState::left_out;
+        if (is_awaited || one.state != SourceState::silent)
             progress_.sources.push_back(std::move(one));
     }
     const bool is_collected =
-        own_.is_complete && !fetch_->is_before_recovery() &&
-        now() >= opened_at_ + first_contact_time &&
+        own_.is_complete && !fetch_->is_before_recovery() && now() >= plan_at_ &&
         !has(progress_.sources | std::views::transform(&SourceProgress::state),
              SourceState::sending);
     const bool is_adopted = is_collected && TRY(adopt_stored_plan());
@@ -342,9 +345,19 @@ PlanSummary RecoveryExchange::summary_of(const chain::Recovery& recovery,
         if (auto copy = copy_of(id, *source.report)) known.push_back(std::move(*copy));
     }
     const auto last = ledger::reader_at_head(history).header(recovery.height);
+    std::vector<NodeId> partly_read;
+    const auto look_at = [&](NodeId id, const Report& report) {
+        if (report.has_damaged_copy || report.has_unread_journal) partly_read.push_back(id);
+    };
+    look_at(config_.self, own_);
+    for (const auto& [id, source] : sources_)
+        if (source.report) look_at(id, *source.report);
+    std::ranges::sort(partly_read);
     return {.recovery = recovery,
             .time_ms = last ? chain::block_time_ms(*last) : 0,
-            .dropped = dropped_transactions(history, ports_.outside.store, genesis_, known)};
+            .dropped = dropped_transactions(history, ports_.outside.store, genesis_, known),
+            .partly_read = std::move(partly_read),
+            .has_gap = merge_ && !merge_->merged.gap.empty()};
 }
 
 bool RecoveryExchange::is_shared(const std::optional<Hash32>& name) const {

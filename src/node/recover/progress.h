@@ -45,6 +45,9 @@ struct PlanSummary {
     chain::Recovery recovery;
     WallMillis time_ms = 0;       ///< of its last block
     std::vector<Hash32> dropped;  ///< transactions that some source has, and the plan lacks
+    /// The sources with a copy that could not be read to its end. What follows there is unknown.
+    std::vector<NodeId> partly_read = {};
+    bool has_gap = false;  ///< the same for a journal that no store leads to
     bool operator==(const PlanSummary&) const = default;
 };
 

@@ -49,7 +49,8 @@ void fields(auto& codec, Like<SharedPlan> auto& it) {
 }
 void fields(auto& codec, Like<Report> auto& it) {
     codec(it.run, it.serial, it.number, it.certified, it.head, it.is_complete, it.blocks,
-          it.journals, it.resume, it.resume_by_observer, it.has_unread_journal, it.keeps_votes);
+          it.journals, it.resume, it.resume_by_observer, it.has_unread_journal, it.has_damaged_copy,
+          it.keeps_votes);
     codec.list(it.voting_keys, reported_keys_max);
     codec.bytes(it.address, chain::endpoint_bytes_max);
     codec.list(it.lost, participants_max);

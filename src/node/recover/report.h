@@ -55,6 +55,8 @@ struct Report {
     std::optional<ResumePoint> resume_by_observer;  ///< an observer's word, for lack of a member's
     /// It has a journal that it cannot compare with its store, and which may have later blocks.
     bool has_unread_journal = false;
+    /// It could read one of its copies only up to some damage, or not at all.
+    bool has_damaged_copy = false;
     bool keeps_votes = false;  ///< its journal has all its votes in this instance
     std::vector<crypto::NodePublicKey> voting_keys;  ///< that it can sign with
 

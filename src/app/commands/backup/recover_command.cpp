@@ -50,16 +50,16 @@ Result<ExitCode> approve_recovery(const ApproveRecoveryArguments& options) {
 void add_sources(CLI::App& command, RecoverOptions& options) {
     CliCommand(command)
         .option("--from", options.backups,
-                "Backup to read, instead of the setting backup.to; may be repeated")
-        .option("--without-backup", options.without_backup, "Do not read backup.to",
-                opt::excludes("--from"))
+                "Backup to read, besides the setting backup.to; may be repeated")
+        .option("--without-backup", options.without_backup, "Do not read backup.to")
         .option("--identity", options.identities,
                 "File of `age-keygen`, if a backup is encrypted; may be repeated")
         .option("--journal", options.journals,
                 "Copy of data/journal of a member that cannot take part; may be repeated")
         .option("--state", options.state, "The file that `init --state` was given, if any")
         .option("--address", options.address, "This member's new HOST:PORT for its peers")
-        .option("--peer", options.peers, "The new HOST:PORT of another member; may be repeated")
+        .option("--peer", options.peers,
+                "The new HOST:PORT of another member or of an observer; may be repeated")
         .option("--lost", options.lost, "Ids of members that are gone permanently, such as 3,4",
                 opt::comma_list)
         .option("--without", options.without,
@@ -85,7 +85,7 @@ void add_recover_command(CLI::App& app, Run& chosen) {
         .option("--approval", options.approvals,
                 "Line that `recover approve` has printed; may be repeated")
         .option("--yes", options.is_confirmed,
-                "Accept the plan without being prompted, unless it lacks known transactions")
+                "Accept the plan without being prompted, unless it may lack transactions")
         .option("--accept-loss", options.accept_loss,
                 "Continue although a copy may have blocks that the plan cannot keep")
         .option("--abandon", arguments->abandon,
