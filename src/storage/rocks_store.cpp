@@ -183,13 +183,13 @@ class Database {
     }
     [[nodiscard]] const std::string& path() const { return path_; }
 
-    [[nodiscard]] std::optional<Bytes> get(const rocksdb::Snapshot* at, Column which,
-                                           ByteView key) const {
+    [[nodiscard]] std::optional<Bytes> get(const rocksdb::Snapshot* at, Column which, ByteView key,
+                                           bool hides_errors = false) const {
         rocksdb::ReadOptions options;
         options.snapshot = at;
         rocksdb::PinnableSlice value;
         const auto status = db_->Get(options, column(which), slice(key), &value);
-        if (status.IsNotFound()) return std::nullopt;
+        if (status.IsNotFound() || (hides_errors && !status.ok())) return std::nullopt;
         if (!status.ok()) read_failed(status);
         return to_bytes(view(value));
     }
@@ -525,12 +525,9 @@ std::optional<uint64_t> last_write_in_tables(
     return database->GetLatestSequenceNumber();
 }
 
-Result<std::unique_ptr<env::StateStore>> open_and_check(const std::filesystem::path& folder,
-                                                        const RocksOptions& wanted) {
-    TRY(finish_move(folder));
-    // On a full disk, RocksDB does not just fail to open: it may end the process.
-    if (!wanted.read_only) TRY(check_free_space(folder, space_to_open(folder)));
-    auto options = options_for(folder, wanted);
+Result<std::shared_ptr<Database>> open_unchecked(const std::filesystem::path& folder,
+                                                 rocksdb::Options options,
+                                                 const RocksOptions& wanted) {
     std::vector<rocksdb::ColumnFamilyDescriptor> columns;
     for (const auto name : column_names) {
         // RocksDB requires a column called "default": it is used as `meta`.
@@ -542,8 +539,31 @@ Result<std::unique_ptr<env::StateStore>> open_and_check(const std::filesystem::p
     options.wal_filter = logs.get();
     auto [status, opened, handles] = open_database(options, folder, columns, wanted.read_only);
     if (!status.ok()) return std::unexpected(open_error(folder.native(), status));
-    auto database = std::make_shared<Database>(
-        folder.native(), std::move(opened), std::move(handles), std::move(logs), wanted.read_only);
+    return std::make_shared<Database>(folder.native(), std::move(opened), std::move(handles),
+                                      std::move(logs), wanted.read_only);
+}
+
+class DamagedStore final : public env::StateView {
+  public:
+    explicit DamagedStore(std::shared_ptr<Database> database) : database_(std::move(database)) {}
+    [[nodiscard]] std::optional<Bytes> get(Column column, ByteView key) const override {
+        return database_->get(nullptr, column, key, /*hides_errors=*/true);
+    }
+    void scan(Column /*column*/, ByteView /*from*/,
+              const std::function<bool(ByteView, ByteView)>& /*visit*/) const override {
+        CHECK(false, "storage: a damaged store is read by keys");
+    }
+
+  private:
+    std::shared_ptr<Database> database_;
+};
+
+Result<std::unique_ptr<env::StateStore>> open_and_check(const std::filesystem::path& folder,
+                                                        const RocksOptions& wanted) {
+    TRY(finish_move(folder));
+    // On a full disk, RocksDB does not just fail to open: it may end the process.
+    if (!wanted.read_only) TRY(check_free_space(folder, space_to_open(folder)));
+    auto database = TRY(open_unchecked(folder, options_for(folder, wanted), wanted));
     if (wanted.create && !std::filesystem::exists(folder / flushed_name))
         TRY(note_flushed(folder, 0));
     TRY(check_whole(folder, *database));
@@ -554,6 +574,16 @@ Result<std::unique_ptr<env::StateStore>> open_and_check(const std::filesystem::p
 }
 
 }  // namespace
+
+// Each table is opened only when a key needs it, so that a damaged one hides only its own keys.
+Result<std::unique_ptr<env::StateView>> open_damaged_store(const std::filesystem::path& folder) {
+    const RocksOptions wanted{.read_only = true};
+    rocksdb::Options options = options_for(folder, wanted);
+    options.paranoid_checks = false;
+    options.skip_stats_update_on_db_open = true;
+    options.skip_checking_sst_file_sizes_on_db_open = true;
+    return std::make_unique<DamagedStore>(TRY(open_unchecked(folder, options, wanted)));
+}
 
 Result<std::unique_ptr<env::StateStore>> open_rocks_store(const std::filesystem::path& folder,
                                                           const RocksOptions& wanted) {

@@ -38,4 +38,9 @@ struct RocksOptions {
 Result<std::unique_ptr<env::StateStore>> open_rocks_store(const std::filesystem::path& folder,
                                                           const RocksOptions& options);
 
+/// Opens a damaged store for reading what is left. `get` takes a record that it cannot read for a
+/// missing one, and `scan` must not be called. Errors: as above, if even the list of its files is
+/// damaged.
+Result<std::unique_ptr<env::StateView>> open_damaged_store(const std::filesystem::path& folder);
+
 }  // namespace holdfast::storage

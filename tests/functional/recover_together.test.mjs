@@ -4,7 +4,7 @@
 // @engines bft bft-pos raft paxos
 // @covers src/app/recover src/node/recover src/app/commands/backup/recover_command
 import assert from "node:assert/strict";
-import { cpSync, readdirSync, renameSync, rmSync, truncateSync } from "node:fs";
+import { cpSync, readdirSync, readFileSync, renameSync, rmSync, truncateSync } from "node:fs";
 import path from "node:path";
 import { it } from "node:test";
 import { holdfast } from "./lib/binary.mjs";
@@ -98,6 +98,25 @@ it("all disks are lost: an observer that no store names has every payment", asyn
     await until("the observer", async () => (await observer.height()) >= last);
     await lose_disks(members);
     await recover_all(t, members);
+    await each(members, voter_again);
+    await check_everything(cluster, [load]);
+});
+
+it("all journals are lost and all stores are damaged: their blocks are read", async (t) => {
+    const { cluster, members, load } = await busy_ledger(t);
+    await load.stop();
+    await cluster.stop();
+    await cluster.start(); // writes the stores' logs into tables
+    await cluster.stop();
+    for (const node of members) {
+        const store = path.join(node.data, "store");
+        const tables = readdirSync(store).filter((name) => name.endsWith(".sst"));
+        for (const file of tables.map((name) => path.join(store, name)))
+            if (readFileSync(file).includes("accounts")) truncateSync(file, 100);
+        rmSync(path.join(node.data, "journal"), { recursive: true });
+    }
+    for (const text of await recover_all(t, members))
+        assert.match(text, /is damaged, but has given the blocks up to [^]*could be read is lost/);
     await each(members, voter_again);
     await check_everything(cluster, [load]);
 });

@@ -13,7 +13,10 @@
 #include "app/config/store_notes.h"
 #include "app/setup/other_copies.h"
 #include "app/setup/replace_store.h"
+#include "ledger/history/block_records.h"
 #include "ledger/recovery/recoveries.h"
+#include "ledger/state/store_layout.h"
+#include "node/shared/sync_block.h"
 #include "storage/files.h"
 #include "storage/placed_folder.h"
 #include "storage/rocks_store.h"
@@ -28,6 +31,11 @@ Status copy_store(const fs::path& from, const fs::path& to) {
     TRY(make_folder(to));
     TRY(storage::copy_store_files(from, to));
     return storage::sync_tree(to);
+}
+
+std::optional<Height> head_of_damaged(const env::StateView& copy) {
+    const auto head = copy.get(env::Column::meta, view_of(ledger::keys::head));
+    return head.and_then(ledger::decode_head).transform([](const auto& one) { return one.height; });
 }
 
 /// Chooses among the copies, one at a time.
@@ -48,7 +56,9 @@ class StoreChoice {
         has_store_ = TRY(has_sound_store(data_));
         if (!has_store_) {
             print_out("This member's store is missing or damaged.\n");
-            return {};
+            return storage::has_content(store_folder(data_))
+                       ? storage::set_aside(store_folder(data_))
+                       : Status();
         }
         const auto store = TRY(open_own());
         const ledger::LedgerView reader = ledger::reader_at_head(*store);
@@ -65,8 +75,7 @@ class StoreChoice {
         const auto store =
             storage::open_rocks_store(folder, {.read_only = true, .check_tables = true});
         if (!store) {
-            print_out("{} cannot be read: {}\n", folder.string(), describe(store.error()));
-            has_damaged_copy_ = true;
+            damaged_.push_back(folder);
             return {};
         }
         if (!TRY(is_newer(folder.string(), **store))) return {};
@@ -103,6 +112,27 @@ class StoreChoice {
         clear_draft();
         TRY(create_store(draft_, genesis_, options_.state));
         return use_draft("An empty store");
+    }
+
+    /// Damage to the state leaves the blocks readable, and the blocks give the state again.
+    Status look_at_damaged_stores() {
+        for (bool is_longer = !damaged_.empty(); std::exchange(is_longer, false);)
+            for (const fs::path& folder : damaged_)
+                if (const auto copy = storage::open_damaged_store(folder))
+                    is_longer = TRY(take_blocks_from(folder, **copy)) || is_longer;
+        const auto store = TRY(open_own());
+        const ledger::LedgerView own = ledger::reader_at_head(*store);
+        for (const fs::path& folder : damaged_) {
+            const auto copy = storage::open_damaged_store(folder);
+            const auto head = copy ? head_of_damaged(**copy) : std::nullopt;
+            if (head && *head <= own.head()) continue;
+            has_damaged_copy_ = true;
+            print_out("{} is damaged, and {}.\n", folder.string(),
+                      head ? fmt::format("reaches block {}. Block {} cannot be read there", *head,
+                                         own.head().next())
+                           : "its newest block is unknown");
+        }
+        return {};
     }
 
     [[nodiscard]] bool has_damaged_copy() const { return has_damaged_copy_; }
@@ -155,6 +185,33 @@ class StoreChoice {
                     "out of the data folder, or add --accept-loss to use this member's store");
     }
 
+    /// Executes the blocks that follow the store's, until one cannot be read. Returns whether there
+    /// was any.
+    Result<bool> take_blocks_from(const fs::path& folder, const env::StateView& copy) {
+        const auto store = TRY(storage::open_rocks_store(store_folder(data_), {}));
+        const Hash32 genesis = chain::genesis_hash(genesis_);
+        if (!genesis_.traits().members_vote ||
+            ledger::newest_instance(copy, genesis) != ledger::newest_instance(*store, genesis))
+            return false;
+        auto ledger = TRY(ledger::Ledger::open(*store, genesis_));
+        ledger->keep_past(config_.store.old_states);
+        const Height before = ledger->head();
+        const ledger::LedgerView theirs = ledger::reader_at_head(copy);
+        while (const auto block = node::read_sync_block(theirs, ledger->head().next())) {
+            if (!node::execute_sync_block(*ledger, *block)) break;
+            if (block->certificate)
+                std::ignore = node::keep_certificate(*store, genesis_, *block->certificate);
+            if (!ledger->is_at_turn()) continue;
+            ledger = TRY(ledger::Ledger::open(*store, genesis_));
+            ledger->keep_past(config_.store.old_states);
+        }
+        store->flush();
+        if (ledger->head() == before) return false;
+        print_out("{} is damaged, but has given the blocks up to {}.\n", folder.string(),
+                  ledger->head());
+        return true;
+    }
+
     // A store that forgot a recovery could start a second one in its place.
     Status use_draft(const std::string& name) {
         if (const auto known = TRY(known_recoveries()); !known.empty()) {
@@ -181,6 +238,7 @@ class StoreChoice {
     /// If the member has lost its data, a place without backups is more likely not mounted.
     bool had_store_ = false;
     std::optional<Height> certified_;
+    std::vector<fs::path> damaged_;
 };
 
 Status look_at_backups(StoreChoice& choice, const Config& config, const chain::Genesis& genesis,
@@ -209,13 +267,14 @@ Result<StoreFindings> use_newest_store(const Config& config, const chain::Genesi
                                        std::optional<Height> enough) {
     const fs::path store = store_folder(config.path(config.data));
     TRY(storage::finish_move(store));
-    const std::vector<fs::path> discarded = discarded_copies_of(store);
     StoreChoice choice(config, genesis, options);
     TRY(choice.look_at_own_store());
     if (enough && choice.certified() >= enough) return StoreFindings{};
-    for (const fs::path& folder : discarded) TRY(choice.look_at_discarded_store(folder));
+    for (const fs::path& folder : discarded_copies_of(store))
+        TRY(choice.look_at_discarded_store(folder));
     TRY(look_at_backups(choice, config, genesis, options));
     TRY(choice.make_sure_of_store());
+    TRY(choice.look_at_damaged_stores());
     return StoreFindings{.has_damaged_copy = choice.has_damaged_copy()};
 }
 
