@@ -117,7 +117,7 @@ TEST_F(Console, ReportsHowManyHaveToComeBack) {
     lose_quorum();
     EXPECT_EQ(title(), "Node 1 cannot accept transactions.");
     EXPECT_TRUE(verdict_text().contains("as soon as 2 of them are back"));
-    EXPECT_EQ(commands().back(), "holdfast recover plan --config node1/config.toml --lost 2,3,4,5");
+    EXPECT_EQ(commands().back(), "holdfast recover --config node1/config.toml --lost 2,3,4,5");
     EXPECT_EQ(diagnosis::steps_of(overview().problems, status.self).back().place, status.self);
     EXPECT_EQ(overview().level, Level::stopped);
     EXPECT_EQ(commands().front(), "");  // this node may be the one that is cut off

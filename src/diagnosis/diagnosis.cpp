@@ -41,19 +41,21 @@ constexpr auto rows = std::to_array<ProblemRow>({
      "start a node that keeps these blocks, or do what the message of this node offers instead"},
     {too_few_run, "node.too_few_run", Finding::standstill, bad, Remedy::follow_up,
      "too few members run and vote, so the ledger has stopped",
-     "repair the members that are missing or do not vote. If too many are lost permanently, see "
-     "docs/operate/recover.md"},
+     "repair the members that are missing or do not vote. If too many have lost their disks or are "
+     "gone permanently, all that remain run `holdfast recover`: see docs/operate/recover.md"},
     {no_quorum, "node.no_quorum", Finding::standstill, bad, Remedy::follow_up,
      "too few members are in touch with this node",
-     "repair the missing members first. If too many are lost permanently, or all machines have new "
-     "addresses, see docs/operate/recover.md"},
+     "repair the missing members first. If too many have lost their disks or are gone permanently, "
+     "all that remain run `holdfast recover`: see docs/operate/recover.md, also if all machines "
+     "have new addresses"},
     {no_progress, "node.no_progress", Finding::standstill, bad, Remedy::provide,
      "members are connected, but decide no blocks",
      "run `holdfast doctor` at each member, and check the connections between them and the speed "
      "of their disks"},
-    {journals_lost, "node.journals_lost", Finding::standstill, bad, Remedy::decide,
+    {journals_lost, "node.journals_lost", Finding::standstill, bad, Remedy::recover,
      "this node has no journal, and too few members can confirm how it voted",
-     "do what the message of this node says; docs/operate/recover.md has the steps"},
+     "if this lasts, every member stops its node and runs `holdfast recover`, which shows its plan "
+     "before it applies it: see docs/operate/recover.md"},
     {no_miner, "node.no_miner", Finding::standstill, bad, Remedy::mine,
      "no miner sends blocks to this node",
      "start a miner, repair the network to it, or let this node mine"},
@@ -179,6 +181,7 @@ bool has_finding(std::span<const Problem> problems, Finding finding) {
     return std::ranges::count(problems, finding, finding_of) != 0;
 }
 
+/// `holdfast recover` would follow the recovery that has discarded these blocks, or stop at it.
 std::string plan_to_keep_blocks(const Problem& problem, const Installation& there) {
     if (problem.lost.empty()) return {};
     std::string plan = fmt::format("recover plan --lost {}", fmt::join(problem.lost, ","));
@@ -193,7 +196,7 @@ bool discards(Remedy remedy) {
 
 bool stops_node(Remedy remedy) {
     return discards(remedy) || remedy == Remedy::stop || remedy == Remedy::rejoin ||
-           remedy == Remedy::plan_recovery;
+           remedy == Remedy::recover || remedy == Remedy::plan_recovery;
 }
 
 struct Action {
@@ -225,6 +228,8 @@ Action action_for(const Problem& problem, const Installation& there) {
             return {"refetch", there.stop_and_run("init --rejoin --discard-store")};
         case Remedy::rejoin_without_data:
             return {"refetch", there.stop_and_run("init --rejoin --discard")};
+        case Remedy::recover:
+            return {"journals", there.stop_and_recover()};
         case Remedy::plan_recovery:
             return {"keep", plan_to_keep_blocks(problem, there)};
         case Remedy::mine:
@@ -268,11 +273,13 @@ void add_standstill_steps(std::span<const Problem> problems, const Problem& stan
     }
     const Installation here = Installation::at(standstill.config, standstill.data);
     if (!away.empty())
-        steps.push_back(
-            {"recover", away,
-             fmt::format("{} --lost {}", here.run("recover plan"), fmt::join(away, ",")), self});
+        steps.push_back({"recover", away,
+                         fmt::format("{} --lost {}", here.stop_and_recover(), fmt::join(away, ",")),
+                         self});
+    else if (has(problems, journals_lost))  // that problem has its own step
+        return;
     else if (is_everywhere && !abstaining.empty())  // they wait for a quorum that needs them
-        steps.push_back({"journals", abstaining, "", self});
+        steps.push_back({"journals", abstaining, here.stop_and_recover(), self});
     else if (!has_finding(problems, Finding::not_voting))
         steps.push_back({"doctor", {self}, here.run("doctor"), self});
 }
@@ -327,6 +334,9 @@ std::vector<Diagnosis> diagnose(std::span<const Problem> problems, const Install
             command = action_for(problem, known).command;
         else
             one.repair = "keep its data, and first restore the quorum";
+        // This is the last resort, so it is not the `command`, which a script may run.
+        if (problem.kind == too_few_run && !here.config.empty())
+            one.repair += ". To recover on this machine: " + known.stop_and_recover();
         if (is_standstill && row.finding == Finding::weakened) {
             one.health = bad;
         } else if (is_expected(problem)) {

@@ -49,6 +49,7 @@ enum class Remedy : uint8_t {
     rejoin,
     rejoin_without_store,
     rejoin_without_data,
+    recover,
     plan_recovery,
     mine,
     set_clock,

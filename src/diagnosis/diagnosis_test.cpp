@@ -144,6 +144,35 @@ TEST_F(Diagnose, OffersNoRecoveryAtANodeThatIsBehind) {
     EXPECT_FALSE(offers("recover"));
 }
 
+TEST_F(Diagnose, NamesTheRecoveryOnlyAsTheLastResortWhileMembersAreAway) {
+    lose_quorum("refused", true);
+    status.uptime = 60s;
+    EXPECT_EQ(steps_of(problems(), status.self).back().command,
+              "holdfast recover --config '/a b/node1/c.toml' --lost 3,4");
+    const Diagnosis here = diagnose(problems(), Installation::at("/etc/holdfast/c.toml", "")).at(0);
+    EXPECT_EQ(here.command, "");
+    EXPECT_TRUE(here.repair.ends_with(
+        ": systemctl stop holdfast && holdfast recover --config /etc/holdfast/c.toml"));
+    EXPECT_FALSE(diagnose(problems()).at(0).repair.contains("--config"));
+}
+
+TEST_F(Diagnose, LetsEveryMemberRecoverIfTooManyJournalsAreLost) {
+    const std::string recover = "holdfast recover --config '/a b/node1/c.toml'";
+    const auto offered = [&] {
+        return std::ranges::count(steps_of(problems(), status.self), recover, &Step::command);
+    };
+    status.is_ready = status.has_quorum = false;
+    status.problems = {{.kind = ProblemKind::no_progress}};
+    for (const uint64_t id : {3U, 4U})
+        status.not_voting.push_back({.id = NodeId(id), .cause = node::Participation::abstains});
+    EXPECT_EQ(offered(), 1) << "at a member that has its journal";
+    status.problems = {{.kind = ProblemKind::journals_lost}};
+    EXPECT_EQ(offered(), 1);
+    EXPECT_EQ(diagnose(problems(), {.config = "c", .user = "holdfast", .pid = 7}).at(0).command,
+              "kill 7 && tail --pid=7 -f /dev/null && holdfast recover --config c");
+    EXPECT_EQ(diagnose(problems()).at(0).command, "holdfast doctor --config '/a b/node1/c.toml'");
+}
+
 TEST_F(Diagnose, NamesABackupThatFailsOrLagsForTwoMinutes) {
     using enum ProblemKind;
     status.backup = {.lag = 119s};

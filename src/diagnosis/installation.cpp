@@ -59,6 +59,10 @@ std::string Installation::stop_and_run(std::string_view what) const {
     return first.empty() ? run(what) : first + " && " + run(what);
 }
 
+std::string Installation::stop_and_recover() const {
+    return Installation{.config = config, .pid = pid}.stop_and_run("recover");
+}
+
 std::string Installation::list_largest_files() const {
     if (data.empty()) return "df -h";
     return fmt::format(R"sh(du -axh "$(stat -c %m {})" | sort -rh | head -20)sh",

@@ -27,6 +27,9 @@ struct Installation {
     [[nodiscard]] std::string stop() const;
     /// Stops the node if `stop` knows how, waits for its end, and then does `run`.
     [[nodiscard]] std::string stop_and_run(std::string_view what) const;
+    /// The same for `holdfast recover`, but not as `user`, who has no key of an operator. The
+    /// command gives its files to that user itself.
+    [[nodiscard]] std::string stop_and_recover() const;
     [[nodiscard]] std::string list_largest_files() const;
     /// For the node of a private ledger. Empty if it is not in the folder of its member's node.
     [[nodiscard]] std::string send_lost_transactions() const;

@@ -99,9 +99,10 @@ Status Refounding::check_founder() const {
 
 Status Refounding::check_may_move() const {
     if (!setup_.recoveries.empty()) return {};
+    // `holdfast recover` does not restart a ledger that works.
     return fail(errc::private_no_inbox,
                 "the ledger can move to another inbox only after a restart of the shared ledger: "
-                "holdfast init --refound");
+                "holdfast init --refound, as docs/reference/older-commands.md describes");
 }
 
 Result<std::optional<Address>> Refounding::claimed_inbox() {

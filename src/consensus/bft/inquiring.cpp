@@ -81,8 +81,7 @@ void Core::inquire() {
         if (forgetful_ && !epoch_.can_replace_journal_of(config_.self))
             note_ =
                 "the journal was lost, and without this node the others are no quorum that could "
-                "tell what it has said: the members begin again from one store, `holdfast init "
-                "--refound --discard`";
+                "tell what it has said: every member stops its node and runs `holdfast recover`";
     }
     if (!round_ || now_ < round_->repeat_at) return;
     round_->repeat_at = now_ + config_.delta * 2;

@@ -48,10 +48,12 @@ std::string ids_of(const std::vector<chain::Member>& members) {
     return text;
 }
 
-/// How to save the blocks that were certified here and discarded by `other`.
+/// How to save the blocks that were certified here and discarded by `other`. `holdfast recover`
+/// never goes against an approved plan. The doctors of released programs read the quoted command.
 std::string way_to_keep(const chain::Recovery& other) {
     if (chain::is_restart(other))
-        return "To keep this node's blocks, back it up, and restart every member from that backup";
+        return "To keep this node's blocks, back it up, and restart every member from that backup, "
+               "as docs/reference/older-commands.md describes";
     return fmt::format(
         "To keep this node's blocks, stop the other nodes and begin with `holdfast recover plan "
         "--lost {} --without-journal {}`, which changes nothing",

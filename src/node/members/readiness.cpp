@@ -421,12 +421,14 @@ std::optional<Readiness::Verdict> Readiness::judge_progress(const Facts& facts) 
         is_elected() && facts.leader == NodeId{} && context_.now() >= led_.at + problem_after;
     // All members may wait for one that remembers a ledger, though there never was one.
     const bool has_run = context_.has_run || newest(facts) > Height{} || context_.awaited;
+    // The doctors of released programs take a command with options as complete, and offer it.
     const std::string_view beginning =
         facts.role != "abstaining" || !contact_.missing().empty() ? ""
-        : has_run ? "; where too many have lost their journals, the members begin "
-                    "again from one store: `holdfast init --refound --discard`"
+        : has_run ? "; if too many members have lost their journals, every member stops its node "
+                    "and runs `holdfast recover`"
                   : "; if this ledger has never run, every founder sets its data "
-                    "folder aside and gives `holdfast init --found`";
+                    "folder aside and gives `holdfast init --found`. After the loss of all disks, "
+                    "every member runs `holdfast recover` instead";
     const auto kind = beginning.empty() ? ProblemKind::no_progress : ProblemKind::journals_lost;
     if (quiet >= problem_after && lacks_leader)
         return Verdict{.reason = NotReadyReason::no_leader,

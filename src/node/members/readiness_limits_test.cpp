@@ -158,9 +158,10 @@ TEST(ReadinessLimits, AbstainingMembersThatAreAllThereGetAdvice) {
     node.clock.advance(5s);
     EXPECT_TRUE(node.mentions("--found"));
     node.facts.delivered = Height(1);
-    EXPECT_TRUE(node.mentions("--refound"));
+    EXPECT_TRUE(node.mentions("`holdfast recover`"));
+    EXPECT_FALSE(node.mentions("--found"));
     node.readiness.on_neighbours(nodes({2, 3}));
-    EXPECT_FALSE(node.mentions("found"));
+    EXPECT_FALSE(node.mentions("holdfast"));
 }
 
 TEST(ReadinessLimits, ANodeMayTrailByAThousandBlocks) {

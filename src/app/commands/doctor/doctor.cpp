@@ -26,6 +26,7 @@
 #include "app/config/keys.h"
 #include "app/config/node_keys.h"
 #include "app/config/oidc_settings.h"
+#include "app/config/recovery_record.h"
 #include "app/node/restored.h"
 #include "app/private/own_keys.h"
 #include "app/setup/founder.h"
@@ -339,6 +340,13 @@ void Examination::look_at_data() {
     if (running_)
         return good("data", fmt::format("{}: in use by the running process {}", data.string(),
                                         running_->pid));
+    const auto record = read_recovery_record(data);
+    if (!record) return bad("recovery", record.error());
+    if (*record && (*record)->plan)
+        return add("recovery", Health::bad,
+                   "this member has accepted a plan for a recovery, and has not applied it",
+                   "finish the recovery, together with the other members",
+                   installation_of(config_, file_).stop_and_recover());
     const auto usable = check_data(config_, genesis_.value_or(chain::Genesis{}));
     if (!usable && usable.error().code == journal::errc::missing && ledger_height_ > 0)
         return add("data", Health::bad,

@@ -213,7 +213,9 @@ void add_new_proposal_command(CLI::App& proposals, Run& chosen) {
     add_change_kinds(command, chosen);
     add_link_kinds(command, chosen);
     command.verb("recovery", "Continue without members that are lost")
-        .with(add_recovery_plan, chosen);
+        .with(add_recovery_plan, chosen)
+        .app()
+        .group("");
 }
 
 }  // namespace holdfast::app

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <iostream>
 #include <iterator>
+#include <ranges>
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
@@ -343,6 +344,20 @@ void add_again_options(CLI::App& command, InitArguments& options) {
         .option("--rejoin", options.rejoin,
                 "Replace a node's store or journal if it is lost or damaged, and keep what is "
                 "intact. Needs --config or --data")
+        .config(options.config, "the node, for --found and --rejoin")
+        .option("--data", options.data,
+                "With --rejoin: data folder of the node, if config.toml is next to it")
+        .option("--discard-store", options.discard_store,
+                "With --rejoin: set the store aside even if it seems intact, and keep the journal",
+                opt::needs("--rejoin"))
+        .option("--discard", options.discard,
+                "With --rejoin: set journal and store aside even if they seem intact");
+}
+
+/// The help hides these: see docs/reference/older-commands.md.
+void add_restart_options(CLI::App& command, InitArguments& options) {
+    const size_t shown = command.get_options().size();
+    CliCommand(command)
         .option("--refound", options.refound,
                 "Restart a ledger that lost all disks, from the store in place, which must be "
                 "the same for all members. Needs --config")
@@ -351,19 +366,6 @@ void add_again_options(CLI::App& command, InitArguments& options) {
                 "ID=HOST:PORT; may be repeated")
         .option("--key", options.key,
                 "With --refound: key file of the operator (default: keys/operator.key)")
-        .config(options.config, "the node, for --found, --rejoin and --refound")
-        .option("--data", options.data,
-                "With --rejoin: data folder of the node, if config.toml is next to it")
-        .option("--discard-store", options.discard_store,
-                "With --rejoin: set the store aside even if it seems intact, and keep the journal",
-                opt::needs("--rejoin"))
-        .option("--discard", options.discard,
-                "With --rejoin: set journal and store aside even if they seem intact. With "
-                "--refound: set only the journal aside, and keep its blocks");
-}
-
-void add_restart_options(CLI::App& command, InitArguments& options) {
-    CliCommand(command)
         .option("--journal", options.journals,
                 "With --refound, for the first member: copy of another member's folder "
                 "data/journal, so that its blocks are kept; may be repeated",
@@ -380,6 +382,8 @@ void add_restart_options(CLI::App& command, InitArguments& options) {
                 "With --refound: continue although a journal or store of this member has "
                 "transactions that the restart cannot keep",
                 opt::needs("--refound"));
+    const auto all = command.get_options();
+    for (CLI::Option* option : all | std::views::drop(shown)) option->group("");
 }
 
 using InitAction = Result<ExitCode> (*)(const InitArguments&);
