@@ -16,8 +16,8 @@ groups:
           summary: Ledger {{ $labels.ledger }} has no quorum, and accepts no transactions.
           description: >-
             No node that Prometheus reaches sees enough members decide. `holdfast status` gives the
-            reason, and lists the missing members: start them, or repair the network. Only if they
-            are lost permanently, with their disks, use `holdfast recover`.
+            reason, and lists the missing members: start them, or repair the network. If too many
+            have lost their disks or are gone permanently, all that remain run `holdfast recover`.
 
       - alert: HoldfastMemberMissing
         expr: max by (job, ledger) (holdfast_members_missing and holdfast_quorum == 1) > 0

@@ -35,7 +35,7 @@ it("the console says how the ledger is, and what to do", async (t) => {
     });
     const plain = await Pages.open(browser, console_of(one), { javaScriptEnabled: false });
     await plain.say(titles.stopped);
-    assert.match(await plain.command("recover"), /recover plan --config \S+ --lost 2,3/);
+    assert.match(await plain.command("recover"), /holdfast recover --config \S+ --lost 2,3/);
 
     await Promise.all([two.start(), three.start()]);
     await pages.say(titles.well, "well");

@@ -74,6 +74,11 @@ const commands = new Map(
         [...section.matchAll(/^\| `([^`]+)`/gm)].flatMap(([, names]) => names.split(/[, ]+/)),
     ]),
 );
+for (const section of read("reference/older-commands.md").split(/^#+ (?=holdfast )/m).slice(1)) {
+    const [command] = section.split(/ --|\n/);
+    const names = [...section.matchAll(/^\| `([^` ]+)/gm)].map(([, name]) => name);
+    commands.set(command, [...(commands.get(command) ?? []), ...names]);
+}
 
 /** @param {string} line a command, from `holdfast` on */
 function unknown_words(line) {

@@ -84,5 +84,8 @@ describe("blocks with other tools", { skip: Machines.lacking ?? false }, () => {
         const evictions = (await type(kubectl, ...page.take("Eviction"))).trim().split("\n");
         const pods = evictions.map((line) => JSON.parse(line).metadata.name);
         assert.deepEqual(pods, [1, 2, 3, 4].map((id) => `member${id}-0`));
+        const pod = await type(kubectl, "n=2 image=holdfast", ...page.take("kubectl attach"));
+        assert.match(pod, /^ {2}name: recover2$/m);
+        assert.doesNotMatch(pod, /@[A-Z]+@/);
     });
 });

@@ -2,11 +2,12 @@
 import { readFileSync } from "node:fs";
 import { parseAllDocuments } from "yaml";
 
-export function objects_in(file, { id = 1, init = "--found" } = {}) {
+export function objects_in(file, { id = 1, init = "--found", options = "" } = {}) {
     const text = readFileSync(new URL(`../../../packaging/kubernetes/${file}`, import.meta.url))
         .toString()
         .replaceAll("@N@", id)
         .replaceAll("@INIT@", init)
+        .replaceAll("@OPTIONS@", options)
         .replaceAll("@IMAGE@", "registry.example/holdfast:0.3.0");
     return parseAllDocuments(text).map((one) => one.toJS());
 }
