@@ -11,7 +11,7 @@ import { jail } from "./advice/jail.mjs";
 import { links } from "./advice/links.mjs";
 import * as members from "./advice/members.mjs";
 import { parts } from "./advice/parts.mjs";
-import { recovery } from "./advice/recovery.mjs";
+import { recovery, recovery_by_one_command } from "./advice/recovery.mjs";
 import { relayers } from "./advice/relayers.mjs";
 import { rights } from "./advice/rights.mjs";
 import * as stake from "./advice/stake.mjs";
@@ -111,7 +111,8 @@ it("each refusal of the manual that names a command is followed", () => {
     const named = rows.flatMap(([, name, repair]) =>
         /holdfast |--[a-z]|chmod|chown|ulimit|ss -|init --/.test(repair) ? [name] : [],
     );
-    const own = [starts, commands, recovery].flatMap((table) => Object.keys(table));
+    const tables = [starts, commands, recovery, recovery_by_one_command];
+    const own = tables.flatMap((table) => Object.keys(table));
     const known = [...own.map((one) => one.split(",")[0]), ...Object.keys(elsewhere)];
     assert.deepEqual(named.filter((one) => !known.includes(one)), [], "nobody follows these");
     for (const [name, file] of Object.entries(elsewhere)) {

@@ -3,10 +3,11 @@
 import { rmSync } from "node:fs";
 import path from "node:path";
 import { after, before, describe, it } from "node:test";
-import { recovery } from "./advice/recovery.mjs";
+import { recovery, recovery_by_one_command } from "./advice/recovery.mjs";
 import { holdfast_ok } from "./lib/binary.mjs";
 import { check_acknowledged, wait_for_height } from "./lib/check.mjs";
 import { Cluster, is_bft, is_pow, voter_again } from "./lib/cluster.mjs";
+import { with_space } from "./lib/diagnosis.mjs";
 import { Load, load_alloc } from "./lib/load.mjs";
 import { until } from "./lib/wait.mjs";
 
@@ -49,5 +50,28 @@ describe("what a refusal to recover advises", { skip }, () => {
         await until("the ledger to go on", async () => (await world.behind.status()).ready);
         await wait_for_height(left, height);
         await check_acknowledged(left, load.acknowledged);
+    });
+});
+
+describe("what a recovery that is not finished advises", { skip }, () => {
+    let cluster, load, world;
+    before(async () => {
+        cluster = await Cluster.create(null, { nodes: 1, alloc: load_alloc(4), ...with_space });
+        world = { cluster, node: cluster.node(1) };
+        load = new Load({ cluster, senders: 4 }).start();
+        await load.more(20);
+        await load.stop();
+        await world.node.stop();
+        rmSync(path.join(world.node.data, "journal"), { recursive: true });
+    });
+    after(() => cluster?.destroy());
+
+    for (const [name, follow] of Object.entries(recovery_by_one_command))
+        it(`continues after ${name}`, () => follow(world));
+
+    it("costs no payment", async () => {
+        await cluster.start();
+        await voter_again(world.node);
+        await check_acknowledged([world.node], load.acknowledged);
     });
 });

@@ -15,7 +15,7 @@ import { few, has_stakes, is_bft, is_pow, voter_again, well_again } from "./lib/
 import { diagnosed, start_by, with_space } from "./lib/diagnosis.mjs";
 import { ask_doctor, mend } from "./lib/doctor.mjs";
 import { let_in, line_in } from "./lib/printed.mjs";
-import { newest_of, operator_key } from "./lib/recovery.mjs";
+import { operator_key } from "./lib/recovery.mjs";
 import { live_through } from "./lib/situations.mjs";
 import { row_of, rows, to_say } from "./lib/status_rows.mjs";
 import { until } from "./lib/wait.mjs";
@@ -25,16 +25,6 @@ const named_by = (words, command) => {
     assert.ok(row_of(words).advice.includes(`\`${command}\``), `${words}: ${command}`);
     return command;
 };
-
-/** "Begin again from one store": as docs/operate/recover.md has it if the newest is a member's. */
-async function give_all_the_newest_store(members) {
-    const newest = await newest_of(members);
-    const store_of = (node) => path.join(node.data, "store");
-    for (const node of members.filter((one) => one !== newest)) {
-        rmSync(store_of(node), { recursive: true });
-        cpSync(store_of(newest), store_of(node), { recursive: true });
-    }
-}
 
 const appointed = {
     async "not a member yet"(at) {
@@ -59,6 +49,9 @@ const appointed = {
         await voter_again(newcomer);
         assert.deepEqual(await ask_doctor(cluster, newcomer), []);
     },
+};
+
+const lost_journals = {
     async "no block since ..., with"({ cluster }) {
         const members = cluster.nodes;
         await Promise.all(members.map((node) => node.stop()));
@@ -69,12 +62,14 @@ const appointed = {
         }
         await Promise.all(members.map((node) => node.start()));
         const said = await to_say(members[1], is_bft ? "no block since ..., with" : "no leader");
+        assert.match(said, /`holdfast recover`/);
         const ask = named_by("no block since ..., with", "holdfast status");
         for (const node of members) assert.match(await type(ask, { rpc: node }), / abstaining /);
-        const [, command] = /`(holdfast .*?)`/.exec(said);
-        await Promise.all(members.map((node) => node.stop()));
-        await give_all_the_newest_store(members);
-        for (const node of members) await type(`${command} --config ${node.config}`);
+        const commands = [];
+        for (const node of members)
+            commands.push((await diagnosed(cluster, node, "node.journals_lost")).command);
+        await Promise.all(commands.map((command) => type(`${command} --yes`)));
+        await Promise.all(members.map((node) => node.exit));
         await Promise.all(members.map((node) => node.start()));
         await Promise.all(members.map(voter_again));
         await well_again(members[1]);
@@ -204,6 +199,11 @@ live_through("what a member's status advises", appointed, {
     init: short_epochs,
     configure: none_pays,
 });
+live_through("what members without journals are advised", lost_journals, {
+    skip: nobody_appointed,
+    init: short_epochs,
+    ...with_space,
+});
 live_through("one diagnosis of a member", { ...absences, ...own_repairs }, {
     skip: nobody_appointed,
     init: short_epochs,
@@ -221,7 +221,7 @@ live_through("what a candidate's status advises", by_stake, {
 
 it("each row that names a command is followed", () => {
     const here = Object.keys({
-        ...appointed, ...own_repairs, ...by_work, ...by_stake, ...elsewhere,
+        ...appointed, ...lost_journals, ...own_repairs, ...by_work, ...by_stake, ...elsewhere,
     });
     const known = here.map(row_of);
     for (const row of rows)

@@ -2,14 +2,16 @@
 // their probe allow. tests/package/image.test.mjs runs their containers.
 // @run none
 import assert from "node:assert/strict";
-import { cpSync, readdirSync, rmSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import path from "node:path";
 import { it } from "node:test";
-import { holdfast, holdfast_ok } from "./lib/binary.mjs";
-import { check_everything } from "./lib/check.mjs";
-import { Cluster, has_stakes, is_voter } from "./lib/cluster.mjs";
+import { holdfast, holdfast_ok, type } from "./lib/binary.mjs";
+import { check_acknowledged, check_everything } from "./lib/check.mjs";
+import { Cluster, has_stakes, is_voter, voter_again } from "./lib/cluster.mjs";
 import { object_in, objects_in } from "./lib/kubernetes.mjs";
 import { all_recipients, Load, load_alloc } from "./lib/load.mjs";
+import { start_typing } from "./lib/printed.mjs";
+import { operator_key } from "./lib/recovery.mjs";
 import { is_missing, program_of } from "./lib/released.mjs";
 import { until } from "./lib/wait.mjs";
 
@@ -22,7 +24,7 @@ const is_ready = async (node) =>
 it("each object fits the schema of its kind", async () => {
     const files = readdirSync(new URL("../../packaging/kubernetes", import.meta.url));
     const objects = files.flatMap((file) => objects_in(file));
-    assert.equal(objects.length, 12);
+    assert.equal(objects.length, 13);
     for (const object of objects) {
         const models = await import(`kubernetes-models/${object.apiVersion}`);
         new models[object.kind](object).validate();
@@ -43,6 +45,55 @@ it("the budget does not count observers", () => {
 it("nodes have safe retries, as those of `init` do", () => {
     for (const file of ["member.yaml", "observer.yaml"])
         assert.match(object_in(file, "ConfigMap").data["config.toml"], /^safe_retries = true$/m);
+});
+
+const recovering = object_in("recover.yaml", "Pod");
+
+it("the pod of a recovery has the member's address, disk and bucket, and is never ready", () => {
+    const [container] = recovering.spec.containers;
+    const service = object_in("member.yaml", "Service").spec;
+    assert.deepEqual(recovering.metadata.labels, service.selector);
+    assert.ok(service.publishNotReadyAddresses);
+    assert.deepEqual(container.readinessProbe.exec.command, ["false"]);
+    assert.deepEqual(container.envFrom, template.spec.containers[0].envFrom);
+    assert.deepEqual(recovering.spec.securityContext, template.spec.securityContext);
+    const job = object_in("init.yaml", "Job").spec.template.spec;
+    assert.deepEqual(container.volumeMounts, job.containers[0].volumeMounts);
+    const without_secret = ({ volumes }) => volumes.filter(({ name }) => name !== "secret");
+    assert.deepEqual(without_secret(recovering.spec), without_secret(template.spec));
+});
+
+it("the pods of a recovery bring the ledger back, with offline keys of operators", async (t) => {
+    const cluster = await Cluster.create(t, { nodes: 4, alloc: load_alloc(4) });
+    const load = new Load({ cluster, senders: 4, nodes: () => [cluster.node(1)] }).start();
+    await load.more(20);
+    await load.stop();
+    await cluster.stop();
+    for (const node of cluster.nodes.slice(2)) rmSync(node.data, { recursive: true });
+    const offline = (node) => path.join(cluster.folder, `operator${node.id}.key`);
+    const pods = cluster.nodes.map((node) => {
+        renameSync(operator_key(node), offline(node));
+        mkdirSync(path.join(node.folder, "mounted"));
+        const script = recovering.spec.containers[0].command
+            .at(-1)
+            .replace("/run/keys", path.join(node.folder, "mounted"))
+            .replace("/run/secret", path.join(node.folder, "keys"))
+            .replace("/etc/holdfast/node/config.toml", node.config);
+        return start_typing(script);
+    });
+    t.after(() => Promise.all(pods.map((pod) => pod.interrupt())));
+    for (const [prompt, reply] of [[/Press Enter/, ""], [/Type yes/, "yes"]])
+        for (const pod of pods) {
+            await pod.to_print(prompt);
+            pod.enter(reply);
+        }
+    const [, approve] = await pods[0].to_print(/(holdfast recover approve .* --key) /);
+    for (const node of cluster.nodes.slice(1))
+        pods[0].enter(/^0x\w{130}$/m.exec(await type(`${approve} ${offline(node)}`))[0]);
+    assert.deepEqual(await Promise.all(pods.map((pod) => pod.exit)), [0, 0, 0, 0]);
+    await cluster.start();
+    await Promise.all(cluster.nodes.map(voter_again));
+    await check_acknowledged(cluster.nodes, load.acknowledged);
 });
 
 it("upgrades, drains and moves under load never take the quorum", async (t) => {

@@ -2,12 +2,13 @@
 // refusal, in the order of the story. Each goes on by what was printed. `world` has the nodes:
 // `behind` lacks the newest blocks, `ahead` has them, `lost` are gone.
 import assert from "node:assert/strict";
-import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import path from "node:path";
 import { holdfast_ok, type } from "../lib/binary.mjs";
 import { is_bft } from "../lib/cluster.mjs";
-import { refused } from "../lib/printed.mjs";
+import { ask_doctor } from "../lib/doctor.mjs";
+import { refused, start_typing } from "../lib/printed.mjs";
 import { operator_key, verified } from "../lib/recovery.mjs";
 
 /** The name stands in brackets there. */
@@ -80,5 +81,32 @@ export const recovery = {
         for (const node of cluster.nodes)
             await type(`${command} ${file} --key ${operator_key(node)}`);
         await holdfast_ok(apply);
+    },
+};
+
+/** The refusals around `holdfast recover`. `node` is the only member, and has lost its journal. */
+export const recovery_by_one_command = {
+    async "recovery.not_confirmed"(world) {
+        const recover = ["recover", "--config", world.node.config];
+        const said = await refused_by("recovery.not_confirmed", recover);
+        [, world.consent] = /accept the plan in advance: (--yes)/.exec(said);
+    },
+
+    /** Without the operator's key, the command waits for an approval. It is interrupted there. */
+    async "recovery.unfinished"({ cluster, node, consent }) {
+        const offline = path.join(cluster.folder, "offline.key");
+        renameSync(operator_key(node), offline);
+        const waiting = start_typing(`holdfast recover --config '${node.config}' ${consent}`);
+        await waiting.to_print(/holdfast recover approve --text/);
+        await waiting.interrupt();
+        renameSync(offline, operator_key(node));
+
+        const { code, text } = await node.start_refused();
+        assert.equal(code, 4);
+        assert.match(text, /recovery\.unfinished/);
+        const [ill] = await ask_doctor(cluster, node);
+        assert.equal(ill.command, `holdfast recover --config '${node.config}'`);
+        assert.ok(text.includes(ill.command), text);
+        assert.match(await type(ill.command), /The plan is approved and applied/);
     },
 };
