@@ -67,7 +67,7 @@ describe("what a recovery that is not finished advises", { skip }, () => {
     after(() => cluster?.destroy());
 
     for (const [name, follow] of Object.entries(recovery_by_one_command))
-        it(`continues after ${name}`, () => follow(world));
+        it(`continues after ${name}`, (t) => follow(world, t));
 
     it("costs no payment", async () => {
         await cluster.start();

@@ -5,12 +5,12 @@ import assert from "node:assert/strict";
 import { cpSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import path from "node:path";
 import { it } from "node:test";
-import { holdfast, holdfast_ok, type } from "./lib/binary.mjs";
+import { find_binary, holdfast, holdfast_ok } from "./lib/binary.mjs";
 import { check_acknowledged, check_everything } from "./lib/check.mjs";
 import { Cluster, has_stakes, is_voter, voter_again } from "./lib/cluster.mjs";
 import { object_in, objects_in } from "./lib/kubernetes.mjs";
 import { all_recipients, Load, load_alloc } from "./lib/load.mjs";
-import { start_typing } from "./lib/printed.mjs";
+import { Recovering } from "./lib/organisations.mjs";
 import { operator_key } from "./lib/recovery.mjs";
 import { is_missing, program_of } from "./lib/released.mjs";
 import { until } from "./lib/wait.mjs";
@@ -71,6 +71,7 @@ it("the pods of a recovery bring the ledger back, with offline keys of operators
     await cluster.stop();
     for (const node of cluster.nodes.slice(2)) rmSync(node.data, { recursive: true });
     const offline = (node) => path.join(cluster.folder, `operator${node.id}.key`);
+    const with_path = `PATH=${path.dirname(find_binary())}:$PATH`;
     const pods = cluster.nodes.map((node) => {
         renameSync(operator_key(node), offline(node));
         mkdirSync(path.join(node.folder, "mounted"));
@@ -79,17 +80,13 @@ it("the pods of a recovery bring the ledger back, with offline keys of operators
             .replace("/run/keys", path.join(node.folder, "mounted"))
             .replace("/run/secret", path.join(node.folder, "keys"))
             .replace("/etc/holdfast/node/config.toml", node.config);
-        return start_typing(script);
+        return new Recovering(t, { id: node.id, under: ["sh", "-ec", `${with_path}\n${script}`] });
     });
-    t.after(() => Promise.all(pods.map((pod) => pod.interrupt())));
-    for (const [prompt, reply] of [[/Press Enter/, ""], [/Type yes/, "yes"]])
-        for (const pod of pods) {
-            await pod.to_print(prompt);
-            pod.enter(reply);
-        }
-    const [, approve] = await pods[0].to_print(/(holdfast recover approve .* --key) /);
-    for (const node of cluster.nodes.slice(1))
-        pods[0].enter(/^0x\w{130}$/m.exec(await type(`${approve} ${offline(node)}`))[0]);
+    for (const pod of pods) {
+        await pod.printed(/Press Enter/);
+        pod.type("");
+    }
+    for (const node of cluster.nodes.slice(1)) await pods[0].approve_by(node, offline(node));
     assert.deepEqual(await Promise.all(pods.map((pod) => pod.exit)), [0, 0, 0, 0]);
     await cluster.start();
     await Promise.all(cluster.nodes.map(voter_again));

@@ -8,7 +8,8 @@ import path from "node:path";
 import { holdfast_ok, type } from "../lib/binary.mjs";
 import { is_bft } from "../lib/cluster.mjs";
 import { ask_doctor } from "../lib/doctor.mjs";
-import { refused, start_typing } from "../lib/printed.mjs";
+import { Recovering } from "../lib/organisations.mjs";
+import { refused } from "../lib/printed.mjs";
 import { operator_key, verified } from "../lib/recovery.mjs";
 
 /** The name stands in brackets there. */
@@ -93,12 +94,12 @@ export const recovery_by_one_command = {
     },
 
     /** Without the operator's key, the command waits for an approval. It is interrupted there. */
-    async "recovery.unfinished"({ cluster, node, consent }) {
+    async "recovery.unfinished"({ cluster, node, consent }, t) {
         const offline = path.join(cluster.folder, "offline.key");
         renameSync(operator_key(node), offline);
-        const waiting = start_typing(`holdfast recover --config '${node.config}' ${consent}`);
-        await waiting.to_print(/holdfast recover approve --text/);
-        await waiting.interrupt();
+        const waiting = new Recovering(t, node, [consent], { accepts: false });
+        await waiting.printed(/holdfast recover approve --text/);
+        await waiting.kill();
         renameSync(offline, operator_key(node));
 
         const { code, text } = await node.start_refused();

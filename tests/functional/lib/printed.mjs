@@ -1,30 +1,7 @@
 // Lines that `holdfast` has printed for operators, as they type them.
 import assert from "node:assert/strict";
-import path from "node:path";
-import { find_binary, holdfast, type } from "./binary.mjs";
-import { signal_group, spawn_owned } from "./children.mjs";
+import { holdfast, type } from "./binary.mjs";
 import { operator_key } from "./recovery.mjs";
-import { until } from "./wait.mjs";
-
-/** Like `type`, for a line that waits for its operator. */
-export function start_typing(line) {
-    const PATH = `${path.dirname(find_binary())}:${process.env.PATH}`;
-    const child = spawn_owned("sh", ["-ec", line], { env: { ...process.env, PATH } });
-    let printed = "";
-    for (const stream of [child.stdout, child.stderr])
-        stream.on("data", (text) => (printed += text));
-    const exit = new Promise((resolve) => child.on("close", resolve));
-    const match = (pattern) => pattern.exec(printed) ?? assert.fail(printed);
-    return {
-        exit,
-        to_print: (pattern) => until(`${pattern}`, () => match(pattern), { within: 90_000 }),
-        enter: (text) => child.stdin.write(`${text}\n`),
-        interrupt() {
-            signal_group(child, "SIGINT");
-            return exit;
-        },
-    };
-}
 
 /** What is printed where `holdfast <arguments>` is refused, with these words in it. */
 export async function refused(words, args) {
