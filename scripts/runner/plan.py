@@ -20,6 +20,7 @@ WITH_MORE_ENGINES: dict[str, tuple[str, ...]] = {
                      "recover", "recover_copies", "recover_from_backups", "restart_from_backup"),
                     ENGINES),
     "recover_together": ("bft", "bft-pos", "raft"),
+    "store_self_repair": (*ENGINES, "bft-pos"),
     **dict.fromkeys(("malicious_member", "stake_followers"), STAKES),
     "upgrade_rolling": (*ENGINES, *STAKES)}
 SAMPLE_RUNS = 24

@@ -12,12 +12,23 @@
 namespace holdfast::node {
 namespace {
 
+/// A machine that was just set up may have a clock that is behind.
+constexpr WallMillis clock_error_max_ms = 600'000;
+
+/// Long enough for the others to leave out the same member, although their times differ.
+constexpr Duration readmission_time = 5 * RecoveryExchange::disagreement_time;
+
 bool has(const auto& all, const auto& one) {
     return std::ranges::find(all, one) != all.end();
 }
 
 chain::MemberSet members_after(Height height, const ledger::LedgerView& reader) {
     return reader.members(height).value_or(chain::MemberSet{});
+}
+
+/// A stored plan has the member's own blocks, and those of sources that may be gone by now.
+const AttachmentName& blocks_of(const Report& report) {
+    return report.stored ? report.stored->blocks : report.blocks;
 }
 
 bool blocks_the_plan(const SourceProgress& source) {
@@ -53,7 +64,18 @@ Status RecoveryExchange::plan() {
     const bool is_adopted = is_collected && TRY(adopt_stored_plan());
     if (is_collected && !is_adopted) TRY(plan_from_copies());
     if (!progress_.plan) draft_.reset();
+    if (progress_.stage != RecoveryStage::confirming) readmit_obstructing();
     return {};
+}
+
+// Honest members can leave each other out for a passing disagreement. If that has not led to a
+// common plan, they compare again.
+void RecoveryExchange::readmit_obstructing() {
+    for (auto& [id, source] : sources_)
+        if (source.is_obstructing && now() > *source.differs_since + readmission_time) {
+            source.is_obstructing = false;
+            source.differs_since.reset();
+        }
 }
 
 Status RecoveryExchange::plan_from_copies() {
@@ -146,7 +168,7 @@ SourceProgress RecoveryExchange::collect(NodeId id, const Source& source) {
     if (source.is_obstructing) one.detail = "does not come to the same plan";
     const bool has_arrived = report != nullptr && attachments_.fetch(id, report->journals) &&
                              report->is_complete && report->certified <= own_.certified &&
-                             attachments_.fetch(id, report->blocks);
+                             attachments_.fetch(id, blocks_of(*report));
     if (report == nullptr && !is_running(source))
         one.state = !source.is_member && source.replied_at && !fetch_->has_more(id)
                         ? SourceState::ready
@@ -168,7 +190,7 @@ SourceProgress RecoveryExchange::collect(NodeId id, const Source& source) {
 }
 
 std::optional<SurvivingCopy> RecoveryExchange::copy_of(NodeId id, const Report& report) {
-    const Buffer blocks = attachments_.fetch(id, report.blocks);
+    const Buffer blocks = attachments_.fetch(id, blocks_of(report));
     const Buffer journals = attachments_.fetch(id, report.journals);
     if (!blocks || !journals) return std::nullopt;
     auto executed = decode_blocks(*blocks);
@@ -185,7 +207,7 @@ Hash32 RecoveryExchange::inputs_of(std::span<const NodeId> owners) const {
     ByteWriter out;
     for (const NodeId id : owners) {
         const Report& report = *report_of(id);
-        out(id, report.blocks.hash, report.journals.hash, is_named(id));
+        out(id, blocks_of(report).hash, report.journals.hash, is_named(id));
         for (const auto& point : {report.resume, report.resume_by_observer}) {
             out(point.has_value(), point.value_or(ResumePoint{}).height);
             out.bytes(point.value_or(ResumePoint{}).checkpoint);
@@ -214,9 +236,11 @@ Result<bool> RecoveryExchange::merge_without_named_conflicts() {
             return copy.owner != config_.self && made.merged.conflicts.contains(copy.owner) &&
                    is_named(copy.owner);
         };
+        const MergeLimits limits{
+            .accepts_loss = config_.accepts_loss,
+            .time_max_ms = ports_.outside.clock.wall_millis() + clock_error_max_ms};
         for (bool is_settled = false; !is_settled;) {
-            made.merged = TRY(
-                merge_copies(ports_.outside.store, genesis_, made.copies, config_.accepts_loss));
+            made.merged = TRY(merge_copies(ports_.outside.store, genesis_, made.copies, limits));
             for (const auto& [id, why] : made.merged.conflicts)
                 if (is_named(id)) made.conflicts[id] = why;
             is_settled = std::erase_if(made.copies, is_left_out) == 0;
@@ -254,6 +278,15 @@ std::optional<RecoveryExchange::Terms> RecoveryExchange::find_terms() const {
             if (!report.address.empty() && members.find(copy.owner) != nullptr)
                 terms.endpoints[copy.owner] = report.address;
         }
+        // A member may have stored the same restart when more took part. Its numbers are as fresh.
+        const auto are_covered = [&terms](const Report& report) {
+            return report.stored && std::ranges::all_of(terms.numbers, [&](const Hash32& one) {
+                       return has(report.stored->numbers, one);
+                   });
+        };
+        for (const SurvivingCopy& copy : merge_->copies)
+            if (const Report& report = *report_of(copy.owner); are_covered(report))
+                terms.numbers = report.stored->numbers;
         return terms;
     }
     std::erase_if(members.members, [&](const chain::Member& member) {
@@ -314,6 +347,19 @@ PlanSummary RecoveryExchange::summary_of(const chain::Recovery& recovery,
             .dropped = dropped_transactions(history, ports_.outside.store, genesis_, known)};
 }
 
+bool RecoveryExchange::is_shared(const std::optional<Hash32>& name) const {
+    const chain::MemberSet members = members_after(own_.certified, reader());
+    uint64_t count = 0, weight = 0;
+    for (const chain::Member& member : members.members)
+        if (const Report* report = report_of(member.id); name && report && report->plan == name) {
+            ++count;
+            weight += member.weight;
+        }
+    return count > 1 && consensus::includes_honest_voter(weight, members.total_weight());
+}
+
+// An operator may have named members long ago, while they were silent. If those agree with each
+// other, it is this member that lacks something.
 void RecoveryExchange::compare_plans() {
     const Hash32 name = draft_->plan.recovery.name();
     bool do_all_agree = true;
@@ -327,7 +373,7 @@ void RecoveryExchange::compare_plans() {
         } else if (source.is_member) {
             do_all_agree = false;
             if (report->stored) one.state = SourceState::stored_other;
-            source.differs_since = source.differs_since.value_or(now());
+            if (!source.differs_since || is_shared(report->plan)) source.differs_since = now();
             source.is_obstructing =
                 now() > *source.differs_since + disagreement_time && has(config_.without, one.id);
         }
@@ -362,7 +408,7 @@ Status RecoveryExchange::draft_from(const SharedPlan& plan, const Hash32& key, B
     const chain::Recovery& recovery = plan.recovery;
     const env::StateView& store = ports_.outside.store;
     const SurvivingCopy mine = copy_of(config_.self, own_).value_or(SurvivingCopy{config_.self});
-    const MergedCopies own = TRY(merge_copies(store, genesis_, {&mine, 1}, false));
+    const MergedCopies own = TRY(merge_copies(store, genesis_, {&mine, 1}));
     if (const auto lacking =
             first_lacking(recovery, ledger::reader_at_head(*own.store), own.sure)) {
         draft_ = {.inputs = key,
@@ -374,7 +420,7 @@ Status RecoveryExchange::draft_from(const SharedPlan& plan, const Hash32& key, B
     }
     const SurvivingCopy theirs{
         .owner = {}, .executed = decode_blocks(encoded).value_or(std::vector<SyncBlock>{})};
-    const MergedCopies merged = TRY(merge_copies(store, genesis_, {&theirs, 1}, false));
+    const MergedCopies merged = TRY(merge_copies(store, genesis_, {&theirs, 1}));
     const ledger::LedgerView history = ledger::reader_at_head(*merged.store);
     if (merged.conflicts.empty() && history.head() == recovery.height &&
         !first_lacking(recovery, history, history.head()))
