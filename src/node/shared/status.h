@@ -58,7 +58,7 @@ struct BackupStatus {
     /// How long the oldest transaction that the backup lacks has waited; zero: it lacks none.
     /// Null: not known, or the place has no complete backup yet.
     std::optional<Duration> lag;
-    Height upto;                  ///< the newest block that it has, if `lag` is known
+    Height upto;                  ///< its newest certified block, if `lag` is known
     bool is_taking_base = false;  ///< it copies the whole store
     bool before_signing = false;
     std::string error;         ///< why new blocks do not reach the place; empty: they do
