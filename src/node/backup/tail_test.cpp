@@ -400,6 +400,19 @@ TEST_F(Tail, NeedsABaseAfterARestartFromAnOlderBlock) {
     EXPECT_EQ(name_of(next_after(60s)), "backup.needs_base");
 }
 
+TEST_F(Tail, NeedsABaseAfterARestartFromBeforeTwoRecoveries) {
+    add_certified(1);
+    const Store older = copy();
+    add_certified(1);
+    recover_without(4);
+    recover_without(3);
+    upload_after();
+    replace_store(older);
+    EXPECT_EQ(upload_after(), 0U);
+    recover_without(4);
+    EXPECT_EQ(name_of(next_after(60s)), "backup.needs_base");
+}
+
 TEST_F(Tail, NeedsABaseForAnotherHistory) {
     const Store empty = copy();
     add_certified(2);

@@ -66,8 +66,11 @@ Result<std::optional<Backlog>> find_backlog(const ledger::LedgerView& reader,
     const chain::Recoveries all = ledger::recoveries(reader.view());
     const size_t copied = cursor.stored.recoveries;
     const size_t reached = std::min(all.size(), ledger::recoveries_reached(reader.view()));
-    if ((copied > 0 && copied <= all.size() && all[copied - 1].name() != instance) ||
-        (copied < all.size() && all[copied].height < certified.height))
+    // A store with fewer recoveries may have other ones. It would never reach the backup's blocks
+    // if its own wait for the backup. A store without any has yet to learn of them.
+    const bool has_others =
+        copied > 0 && !all.empty() && (all.size() < copied || all[copied - 1].name() != instance);
+    if (has_others || (copied < all.size() && all[copied].height < certified.height))
         return other_history(certified.height);
     // A replay applies that recovery at its block, whatever the segments have.
     if (!cursor.awaited.is_zero() &&
