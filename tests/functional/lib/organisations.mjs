@@ -10,7 +10,7 @@ import { operator_key } from "./recovery.mjs";
 import { until, within } from "./wait.mjs";
 
 const first_user = 61_000;
-const recovery_ms = 180_000;
+const recovery_ms = 120_000;
 
 /** Only root can create files of other users. Any other user only gets separate folders. */
 export function separate(folder, nodes) {
