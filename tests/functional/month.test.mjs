@@ -19,7 +19,7 @@ const set_up = new Page("operate/set-up.md", "operate/keys-and-tls.md");
 const decide = new Page("operate/decide.md");
 const observers = new Page("operate/observers.md");
 const rights = new Page("operate/rights.md");
-const disasters = new Page("operate/backup.md", "operate/recover.md");
+const disasters = new Page("operate/backup.md");
 const manual = {
     prepare: set_up.take("init --founder")[0],
     genesis: set_up.take("genesis new")[0],
@@ -36,7 +36,7 @@ const manual = {
     demand: rights.take("holdfast pass"),
     backup: disasters.take("age-keygen")[1],
     drill: disasters.take("holdfast drill")[0],
-    plan: disasters.take("recover plan")[0],
+    plan: "holdfast recover plan --config node1/config.toml --lost 3,4 --journal node2-journal",
 };
 
 const founders = [1, 2, 3, 4];
