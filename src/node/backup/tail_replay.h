@@ -26,6 +26,9 @@ class TailReplay {
         env::StateStore& store, const chain::Genesis& genesis, std::string name,
         std::optional<crypto::NodePublicKey> own_key = {}, Workers& workers = no_workers());
 
+    /// The store's blocks so far count as signed for. Call it first, if they are what `finish` of
+    /// another tail has left.
+    void trust_head() { signed_upto_ = head(); }
     /// The number of the segment that `apply` expects.
     [[nodiscard]] uint64_t next_number() const { return applied_ + 1; }
     /// Takes a segment as `encode_segment` returned it. If the expected one does not exist but a
