@@ -145,26 +145,51 @@ it("an unreachable bucket delays no payment, and the backup catches up", support
     assert.match(node.last_run(), /may lack the last blocks/);
 });
 
-it("a check finds damage, and blocks flow while the new base hangs", supported, async (t) => {
+it("a damaged backup counts as behind until a new base is stored", supported, async (t) => {
     const bucket = await start_bucket(t);
     const env = bucket.environment;
     const { cluster, node } = await create(t, { to: in_bucket }, { env });
     const segments = () => [...bucket.objects.keys()].filter((name) => name.includes("/tail/"));
     while (segments().length < 9) await backed_up(node, await pay(cluster));
     await node.stop();
+    const sound = new Map(bucket.objects);
     // The check of any day reads one of these.
     for (const name of segments().slice(0, 7)) bucket.objects.set(name, Buffer.from("damaged"));
     bucket.set_mode("holds bases");
     await node.start({ env });
     await until("the new base to hang", () => bucket.held.length > 0);
-    assert.match((await diagnosed(cluster, node, "backup.upkeep_failed")).found, /segment_damaged/);
+    assert.match((await diagnosed(cluster, node, "backup.behind")).found, /segment_damaged/);
+    assert.equal((await node.status()).backup.lagMs, undefined);
+
+    // A restart must not continue the damaged tail, even if that day's check would pass.
+    await node.kill();
+    for (const [name, bytes] of sound) bucket.objects.set(name, bytes);
+    bucket.held.length = 0;
+    await node.start({ env });
+    await until("another base to hang", () => bucket.held.length > 0);
     const paid = await pay(cluster);
-    assert.equal((await backed_up(node, paid)).takesBase, true);
+    assert.equal((await node.status()).backup.lagMs, undefined);
 
     bucket.set_mode("works");
     for (const serve of bucket.held) await serve();
+    await backed_up(node, paid);
     await until("a sound backup", async () => (await backup_line(cluster, node)).health === "good");
     assert.ok((await restored_height(cluster.folder, in_bucket, { env })) >= paid);
+});
+
+it("blocks reach the backup while the next base fails", of_members, async (t) => {
+    const { cluster, node, place } = await create(t);
+    await backed_up(node, 0);
+    // A file is in the way of the next month's folder, whichever of the two that is.
+    const [month] = months_in(place);
+    for (const ahead of [1, 2]) {
+        const next = new Date(month);
+        next.setUTCMonth(next.getUTCMonth() + ahead);
+        fs.writeFileSync(path.join(place, next.toISOString().slice(0, 7)), "");
+    }
+    await restart_ahead(node, 31 * 86_400);
+    assert.match((await diagnosed(cluster, node, "backup.upkeep_failed")).found, /storage\./);
+    await backed_up(node, await pay(cluster));
 });
 
 it("a node with a new store takes a new base, and replaces nothing", of_members, async (t) => {
@@ -243,6 +268,20 @@ it("a folder that has disappeared is not created again", supported, async (t) =>
     fs.renameSync(`${place}.away`, place);
     await backed_up(node, paid);
     assert.equal((await bases_in(place)).length, 1);
+});
+
+it("an empty mount point gets a new backup only on request", supported, async (t) => {
+    const { cluster, node, place } = await create(t);
+    await backed_up(node, await pay(cluster));
+    await node.stop();
+    fs.renameSync(place, `${place}.away`);
+    fs.mkdirSync(place);
+    await node.start();
+    const advice = /instead, delete (\S+backup-cursor)/;
+    await node.logged(advice);
+    assert.deepEqual(fs.readdirSync(place), []);
+    fs.rmSync(path.resolve(node.folder, advice.exec(node.last_run())[1]));
+    await backed_up(node, await pay(cluster));
 });
 
 it("an encrypted place gets no plain text, and another node no place", supported, async (t) => {

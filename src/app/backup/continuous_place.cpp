@@ -2,6 +2,7 @@
 #include "app/backup/continuous_place.h"
 
 #include <algorithm>
+#include <charconv>
 #include <chrono>
 #include <ranges>
 
@@ -19,6 +20,7 @@ namespace holdfast::app {
 namespace {
 
 constexpr std::string_view bases_file = "bases.json";
+constexpr std::string_view removal_marker = "removing";
 /// No continuous backup is older. A clock that shows an earlier time writes to this month.
 constexpr std::chrono::year_month earliest_month{std::chrono::year(2027), std::chrono::January};
 constexpr size_t month_name_size = std::string_view("2027-01").size();
@@ -167,6 +169,68 @@ Result<uint64_t> find_last_segment(storage::Objects& place, const TailFolder& fo
     return present;
 }
 
+Result<uint64_t> count_segments(storage::Objects& place, const TailFolder& folder) {
+    uint64_t highest = 0;
+    if (const auto names = TRY(place.names_in(folder.path))) {
+        for (const std::string& name : *names) {
+            uint64_t number = 0;
+            const char* const end = std::to_address(name.end());
+            if (std::from_chars(name.data(), end, number).ptr == end)
+                highest = std::max(highest, number);
+        }
+        return highest;
+    }
+    // Each round passes a gap. The limit also ends the pursuit of a node that writes quickly.
+    constexpr int rounds_max = 16;
+    for (int round = 0; round < rounds_max; ++round) {
+        const auto later = TRY(find_later_segment(place, folder, highest + 1));
+        if (!later) break;
+        highest = TRY(find_last_segment(place, folder, *later));
+    }
+    return highest;
+}
+
+/// Whether a month without bases has the rest of an interrupted base or removal.
+Result<bool> has_own_remains(storage::Objects& place, const std::string& month) {
+    if (TRY(has_object(place, in_month(month, removal_marker)))) return true;
+    const auto tails = TRY(place.names_in(in_month(month, "tail")));
+    return tails && !tails->empty();
+}
+
+/// Whether this folder has a vault, or a single backup.
+Result<bool> has_other_backups(storage::Objects& place, const std::string& folder) {
+    if (TRY(has_object(place, in_month(folder, "latest")))) return true;
+    return has_object(place, in_month(folder, "config.toml"));
+}
+
+/// The node writes into folders with the names of months, and later removes them.
+Status check_unused(storage::Objects& place, WallMillis now_ms) {
+    if (TRY(has_other_backups(place, "")))
+        return fail(errc::backup_not_empty,
+                    "the place has other backups, and a continuous one needs its own");
+    const auto months = TRY(possible_months(place, month_at(now_ms) + std::chrono::months(1)));
+    for (const std::string& month : months) {
+        const auto names = TRY(place.names_in(month));
+        if (names && names->empty()) continue;
+        if (!names && !TRY(has_other_backups(place, month))) continue;
+        const auto bases = TRY(read_month(place, month)).bases;
+        if (bases.empty() && !TRY(has_own_remains(place, month)))
+            return fail(errc::backup_not_empty,
+                        fmt::format("its folder {} has other files, and a continuous backup needs "
+                                    "a place of its own",
+                                    month));
+    }
+    return {};
+}
+
+bool begins_before(const std::vector<BackupBase>& bases, const BackupBase& current) {
+    const auto first_block = [](const BackupBase& base) {
+        return base.backup.first_block.value_or(Height{});
+    };
+    return std::ranges::any_of(
+        bases, [&](const BackupBase& base) { return first_block(base) < first_block(current); });
+}
+
 Result<bool> reaches_beyond(storage::Objects& place, const std::vector<BackupBase>& bases,
                             const LedgerReach& reach) {
     for (const BackupBase& base : bases)
@@ -174,11 +238,16 @@ Result<bool> reaches_beyond(storage::Objects& place, const std::vector<BackupBas
     return false;
 }
 
-/// The lists go first, so that no reader tries a base without its parts.
+/// The lists go first, so that no reader tries a base without its parts. The marker goes with the
+/// last small files, so that an interrupted removal is continued.
 Status remove_month(storage::Objects& place, const std::string& month) {
+    // A full disk refuses the marker, and needs the removal most. A folder has `tail` instead.
+    const Status marked = place.put(in_month(month, removal_marker), {});
+    if (!marked && !TRY(has_own_remains(place, month))) return marked;
     TRY(place.remove(in_month(month, bases_file)));
     TRY(place.remove(in_month(month, "latest")));
-    TRY(place.remove_all(in_month(month, "backups")));
+    for (const std::string_view folder : {"backups", "chunks", "tail"})
+        TRY(place.remove_all(in_month(month, folder)));
     return place.remove_all(month);
 }
 
@@ -252,16 +321,11 @@ Status check_segments(storage::Objects& place, const TailFolder& folder, uint64_
 }
 
 Result<TailExtent> find_tail_extent(storage::Objects& place, const BackupBase& base) {
-    // Each round passes a gap. The limit also ends the pursuit of a node that writes quickly.
-    constexpr int rounds_max = 16;
     const TailFolder folder = tail_folder_of(base);
     TailExtent extent;
-    for (int round = 0; round < rounds_max; ++round) {
-        const auto later = TRY(find_later_segment(place, folder, extent.segments + 1));
-        if (!later) break;
-        extent.segments = TRY(find_last_segment(place, folder, *later));
-    }
+    extent.segments = TRY(count_segments(place, folder));
     extent.last.reach = base.backup.tail->reach();
+    extent.last.instance = base.backup.tail->instance;
     extent.last.time_ms = base.backup.time_ms;
     for (uint64_t back = 0; back < std::min(extent.segments, neighbours_max); ++back) {
         auto segment = get_segment(place, folder, extent.segments - back);
@@ -282,10 +346,7 @@ Result<ContinuousBackup> open_continuous(storage::Objects& place, const Hash32& 
         fmt::format("owner:        {}\n", to_hex(crypto::sha256(owner.take()).view()));
     const std::string marker(continuous_marker);
     if (!TRY(has_object(place, marker))) {
-        for (const std::string_view of_others : {"latest", "config.toml"})
-            if (TRY(has_object(place, of_others)))
-                return fail(errc::backup_not_empty,
-                            "the place has other backups, and a continuous one needs its own");
+        TRY(check_unused(place, now_ms));
         TRY(place.put_new(marker, view_of(std::string(continuous_notice) + line)));
     }
     const Bytes text = TRY(place.get(marker)).value_or(Bytes{});
@@ -293,6 +354,26 @@ Result<ContinuousBackup> open_continuous(storage::Objects& place, const Hash32& 
         return fail(errc::backup_not_empty,
                     marker + " shows that the place belongs to another ledger or node");
     return TRY(find_continuous(place, now_ms)).value_or(ContinuousBackup{});
+}
+
+Status check_encryption(storage::Objects& place, const ContinuousBackup& backup, bool is_encrypted,
+                        WallMillis now_ms) {
+    const bool has_other_kind = std::ranges::any_of(backup.bases, [&](const BackupBase& base) {
+        return !base.is_lost && base.backup.encrypted.has_value() != is_encrypted;
+    });
+    if (is_encrypted)
+        return has_other_kind
+                   ? fail(errc::backup_not_empty,
+                          "the backups there are not encrypted: name a new place in backup.to")
+                   : Status();
+    const auto refusal =
+        fail(errc::no_recipient, "the backups there are encrypted: set backup.recipients");
+    if (has_other_kind) return refusal;
+    // An interrupted base has left only its marker.
+    const auto months = TRY(possible_months(place, month_at(now_ms) + std::chrono::months(1)));
+    for (const std::string& month : months)
+        if (TRY(has_object(place, in_month(month, encrypted_marker)))) return refusal;
+    return {};
 }
 
 std::string new_tail_name(WallMillis now_ms) {
@@ -320,6 +401,7 @@ Result<std::optional<Bytes>> put_segment(storage::Objects& place, const node::Ta
                              .reach = {.recoveries = position.recoveries,
                                        .newest = position.reach.newest.height,
                                        .certified = position.reach.certified.height},
+                             .instance = tag_of_instance(position.reach.instance),
                              .time_ms = now_ms,
                              .tail_bytes = tail_bytes + upload.bytes->size(),
                              .is_encrypted = is_encrypted};
@@ -358,6 +440,7 @@ Result<BackupBase> add_base(storage::Objects& place, const node::TailCursor& beg
     draft.time_ms = now_ms;
     draft.tail = {.name = begun.tail.name,
                   .recoveries = begun.stored.recoveries,
+                  .instance = tag_of_instance(begun.stored.reach.instance),
                   .height = begun.tail.base.height};
     auto added = TRY(add_full_backup(*vault, origin, std::move(draft), [](uint64_t) {}, cipher));
     bases.insert(bases.begin(), {.month = month, .backup = std::move(added.backup)});
@@ -374,31 +457,52 @@ Status check_base(storage::Objects& place, const BackupBase& base) {
     return check_backup(*vault, TRY(backup), [](uint64_t) {});
 }
 
-Result<std::vector<std::string>> remove_old_months(storage::Objects& place,
-                                                   const BackupBase& current,
-                                                   uint64_t months_kept) {
-    std::vector<std::string> removed;
-    if (months_kept == 0) return removed;
+Status check_seventh(storage::Objects& place, const BackupBase& base, uint64_t segments,
+                     uint64_t day) {
+    constexpr uint64_t days = 7;
+    const auto vault = storage::objects_in(place, base.month);
+    VaultBackup backup = TRY(find_backup(*vault, base.backup.name));
+    const auto is_for_other_day = [&](const Hash32& part) {
+        return (part.bytes[0] + day) % days != 0;
+    };
+    std::erase_if(backup.chunks, is_for_other_day);
+    std::erase_if(backup.ranges, [&](const VaultRange& one) { return is_for_other_day(one.hash); });
+    TRY(check_backup(*vault, backup, [](uint64_t) {}));
+    for (uint64_t number = 1 + day % days; number <= segments; number += days)
+        TRY(get_segment(place, tail_folder_of(base), number));
+    return {};
+}
+
+Status remove_old_months(storage::Objects& place, const BackupBase& current, Retention retention,
+                         const std::function<void(const std::string&, OldMonth)>& report) {
+    if (retention.months_kept == 0) return {};
     const auto months = TRY(possible_months(place, month_at(current.backup.time_ms)));
     uint64_t kept = 1;
     std::optional<LedgerReach> reach;  // of `current`, once it is checked
     for (const std::string& month : months | std::views::reverse) {
         if (month >= current.month) continue;
         const auto bases = TRY(read_month(place, month)).bases;
-        if (kept < months_kept) {
+        if (kept < retention.months_kept) {
             kept += bases.empty() ? 0U : 1U;
             continue;
         }
-        if (!bases.empty() && !reach) {
+        if (bases.empty() && !TRY(has_own_remains(place, month))) continue;
+        if (retention.keeps_all_blocks && begins_before(bases, current)) {
+            report(month, OldMonth::kept_for_earlier_blocks);
+            continue;
+        }
+        if (!reach) {
             TRY(check_base(place, current));
             reach = TRY(find_tail_extent(place, current)).last.reach;
         }
-        if (reach && TRY(reaches_beyond(place, bases, *reach))) continue;
-        // Also a month without bases: it may have the rest of an interrupted removal.
+        if (TRY(reaches_beyond(place, bases, *reach))) {
+            report(month, OldMonth::kept_for_later_blocks);
+            continue;
+        }
         TRY(remove_month(place, month));
-        if (!bases.empty()) removed.push_back(month);
+        report(month, OldMonth::removed);
     }
-    return removed;
+    return {};
 }
 
 }  // namespace holdfast::app

@@ -6,6 +6,7 @@
 //   2027-01/latest, ...   see vault.h. Each base names its tail
 //   2027-01/bases.json    the same names again, so that the loss of one list hides no tail
 //   2027-01/tail/ID/N     one segment, which is never replaced: see stored_segment.h
+//   2027-01/removing      only while the node removes this month
 #pragma once
 
 #include "app/backup/stored_segment.h"
@@ -56,7 +57,9 @@ Status check_segments(storage::Objects& place, const TailFolder& folder, uint64_
                       uint64_t last);
 
 struct TailExtent {
-    uint64_t segments = 0;  ///< the highest number that was found, also beyond gaps
+    /// The highest number that was found, also beyond gaps. In a bucket, a gap can hide the
+    /// segments after it, if they are fewer than it lacks.
+    uint64_t segments = 0;
     /// Of the last segment that is sound. Without one: number 0, and the reach and time of the
     /// base.
     SegmentLabel last;
@@ -70,6 +73,11 @@ Result<TailExtent> find_tail_extent(storage::Objects& place, const BackupBase& b
 /// of another ledger, node or kind.
 Result<ContinuousBackup> open_continuous(storage::Objects& place, const Hash32& genesis,
                                          NodeId node, WallMillis now_ms);
+/// A place is encrypted from its first base on, or never. Call this before a tail starts, because
+/// add_base would refuse only after the tail has stored plain text. Errors: errc::no_recipient,
+/// errc::backup_not_empty.
+Status check_encryption(storage::Objects& place, const ContinuousBackup& backup, bool is_encrypted,
+                        WallMillis now_ms);
 /// For node::begin_tail. The name determines the month of the tail and of its base.
 std::string new_tail_name(WallMillis now_ms);
 /// Null: the place has no usable base with this tail.
@@ -95,10 +103,22 @@ Result<BackupBase> add_base(storage::Objects& place, const node::TailCursor& beg
                             BackupOrigin& origin, WallMillis now_ms, const PartCipher* cipher);
 /// Reads all its parts, and compares them with their hashes. Errors: errc::backup_damaged.
 Status check_base(storage::Objects& place, const BackupBase& base);
-/// Keeps `months_kept` months with bases, up to that of `current`; 0: all. It checks `current`
-/// before it removes anything, and keeps a month that has later blocks than `current` and its tail.
-/// Returns the names of the removed months. Errors: also errc::backup_damaged.
-Result<std::vector<std::string>> remove_old_months(storage::Objects& place,
-                                                   const BackupBase& current, uint64_t months_kept);
+/// Reads another seventh of the base's parts and of its segments on each day of the week.
+/// `segments`: as many as the writer has stored, since the place cannot show that its last ones are
+/// lost. Errors: errc::backup_damaged, errc::no_backup, and those of get_segment.
+Status check_seventh(storage::Objects& place, const BackupBase& base, uint64_t segments,
+                     uint64_t day);
+
+struct Retention {
+    uint64_t months_kept = 0;      ///< months with bases, up to the current one; 0: all
+    bool keeps_all_blocks = true;  ///< false: old blocks may leave the backup with their months
+};
+/// What has become of a month that is older than those to keep.
+enum class OldMonth : uint8_t { removed, kept_for_later_blocks, kept_for_earlier_blocks };
+/// It checks `current` before it removes anything, and keeps a month with blocks that `current` and
+/// its tail lack. It leaves a folder alone that only has the name of a month. Errors: also
+/// errc::backup_damaged.
+Status remove_old_months(storage::Objects& place, const BackupBase& current, Retention retention,
+                         const std::function<void(const std::string& month, OldMonth)>& report);
 
 }  // namespace holdfast::app

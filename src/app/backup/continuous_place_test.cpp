@@ -4,6 +4,8 @@
 
 #include "age/file.h"
 #include "app/backup/testing/growing_ledger.h"
+#include "app/config/development.h"
+#include "ledger/recovery/recoveries.h"
 #include "storage/files.h"
 
 namespace holdfast::app {
@@ -85,9 +87,42 @@ class ContinuousPlace : public GrowingLedger {
         const std::string hex = to_hex(base.backup.chunks.front().view());
         damage(fmt::format("{}/chunks/{}/{}", base.month, hex.substr(0, 2), hex));
     }
-    std::vector<std::string> remove_old(const Tail& current, uint64_t kept) const {
-        return remove_old_months(*place, current.base, kept).value();
+    /// Returns the removed months, and notes all outcomes.
+    std::vector<std::string> remove_old(const Tail& current, uint64_t kept,
+                                        bool keeps_all_blocks = true) {
+        std::vector<std::string> removed;
+        EXPECT_TRUE(remove_old_months(*place, current.base, {kept, keeps_all_blocks},
+                                      [&](const std::string& month, OldMonth outcome) {
+                                          outcomes[month] = outcome;
+                                          if (outcome == OldMonth::removed)
+                                              removed.push_back(month);
+                                      }));
+        return removed;
     }
+    void add_nightly_backup(const std::string& month) const {
+        auto origin = origin_of(node).value();
+        ASSERT_TRUE(
+            add_backup(*storage::objects_in(*place, month), origin, now_ms, [](uint64_t) {}));
+    }
+    /// The operator restarts the ledger at its newest block.
+    void restart_ledger() const {
+        const auto store = open_store();
+        const auto ledger = ledger::Ledger::open(*store, genesis).value();
+        chain::Recovery next{.instance = ledger->instance(),
+                             .certified = ledger->head(),
+                             .height = ledger->head(),
+                             .block = ledger->head_block().hash,
+                             .between = {Hash32{new_node_key().bytes}},
+                             .members = ledger->members()};
+        ++next.members.epoch;
+        next.approvals = {
+            crypto::sign(chain::digest_of_text(next.text()), development_accounts()[0].key)
+                .value()};
+        const Status adopted = ledger->adopt({next});
+        ASSERT_TRUE(adopted) << describe(adopted.error());
+    }
+
+    std::map<std::string, OldMonth> outcomes;
 };
 
 TEST_F(ContinuousPlace, RestoresTheBaseAndItsTail) {
@@ -150,6 +185,86 @@ TEST_F(ContinuousPlace, FindsSegmentsBeyondALongGap) {
     for (uint64_t number = 1; number <= 50; ++number)
         ASSERT_TRUE(place->remove(segment_of(tail, number)));
     EXPECT_EQ(restored(), "block 2, backup.segment_missing");
+    Unlisted bucket(*place);
+    EXPECT_EQ(find_tail_extent(bucket, tail.base)->segments, 70U);
+}
+
+TEST_F(ContinuousPlace, FindsAGapThatIsLongerThanTheRest) {
+    Tail tail = begin();
+    append(tail, 30);
+    Unlisted bucket(*place);
+    EXPECT_TRUE(check_seventh(bucket, tail.base, 30, 0));
+    for (uint64_t number = 3; number <= 28; ++number)
+        ASSERT_TRUE(place->remove(segment_of(tail, number)));
+    EXPECT_EQ(restored(), "block 4, backup.segment_missing");
+    for (uint64_t day = 0; day < 7; ++day)
+        EXPECT_EQ(check_seventh(bucket, tail.base, 30, day).error().code,
+                  node::errc::segment_missing);
+}
+
+TEST_F(ContinuousPlace, KeepsTheBlocksOfOneTailIfAnotherBreaks) {
+    Tail broken = begin();
+    Tail sound = begin();
+    remember();
+    const WallMillis before_ms = now_ms;
+    append(sound, 4, false);
+    go_back();
+    now_ms = before_ms;
+    append(broken, 1);  // the same block 3, but with its certificate
+    append(broken, 5, false);
+    ASSERT_TRUE(place->remove(segment_of(broken, 2)));
+    EXPECT_EQ(restored(TailEnd::executed), "block 6, backup.segment_missing");
+    EXPECT_EQ(restored(), "block 3, backup.segment_missing");
+}
+
+TEST_F(ContinuousPlace, DoesWithoutAnOlderTailForOtherRecipients) {
+    const age::Identity other{Hash32{new_node_key().bytes}};
+    const PartCipher for_other({other.recipient()}, Hash32{new_node_key().bytes});
+    cipher = &for_other;
+    Tail old = begin();
+    append(old, 1);
+    cipher = &for_identities;
+    begin();
+    cipher = &for_other;
+    append(old, 2);
+    EXPECT_EQ(restored(), fmt::format("block 3, {}", age::errc::wrong_identity.name));
+    EXPECT_EQ(restore({.place = place_name, .identities = {identities[0], other}})->manifest.height,
+              Height(5));
+}
+
+TEST_F(ContinuousPlace, RestoresTheHistoryThatWasWrittenLastAndNamesTheOther) {
+    remember();
+    grow(6);
+    restart_ledger();
+    Tail abandoned = begin();
+    append(abandoned, 2);
+    go_back();
+    restart_ledger();
+    Tail current = begin();
+    const auto expect = [&](const std::string& name, uint64_t height, const Tail& other) {
+        const auto made = restore({.place = place_name, .name = name});
+        ASSERT_TRUE(made) << describe(made.error());
+        EXPECT_EQ(made->manifest.height, Height(height));
+        EXPECT_FALSE(made->early_end);
+        ASSERT_EQ(made->skipped.size(), 1U);
+        EXPECT_EQ(made->skipped[0].code, ledger::errc::histories_conflict);
+        EXPECT_TRUE(made->skipped[0].detail.ends_with("--name " + other.base.backup.name));
+    };
+    expect("", 2, abandoned);
+    append(current, 3);
+    expect("", 5, abandoned);
+    expect(current.base.backup.name, 5, abandoned);
+    expect(abandoned.base.backup.name, 10, current);
+    damage(current.base);
+    EXPECT_EQ(restored(), "backup.damaged");
+}
+
+TEST_F(ContinuousPlace, ReportsThatAMissingOrEmptyFolderMayBeUnmounted) {
+    const std::string mount_point = folder / "disk";
+    EXPECT_TRUE(restore({.place = mount_point}).error().detail.contains("mount that"));
+    std::filesystem::create_directory(mount_point);
+    EXPECT_TRUE(restore({.place = mount_point}).error().detail.contains("mount that"));
+    EXPECT_TRUE(restore({.place = place_name}).error().detail.contains("no complete base yet"));
 }
 
 TEST_F(ContinuousPlace, UsesAnOldTailThatIsAheadOfTheNewBase) {
@@ -169,6 +284,7 @@ TEST_F(ContinuousPlace, IsNotSetBackByANodeThatHasLostItsData) {
     now_ms += month_ms;
     const Tail stale = begin();
     EXPECT_TRUE(remove_old(stale, 1).empty());
+    EXPECT_EQ(outcomes.at("2027-01"), OldMonth::kept_for_later_blocks);
     EXPECT_EQ(restored(), "block 7");
 }
 
@@ -284,9 +400,62 @@ TEST_F(ContinuousPlace, RemovesOldMonthsOnlyForASoundBase) {
     EXPECT_TRUE(remove_old(current, 3).empty());
     EXPECT_EQ(remove_old(current, 2), std::vector<std::string>{"2027-01"});
     damage(current.base);
-    EXPECT_EQ(remove_old_months(*place, current.base, 1).error().code, errc::backup_damaged);
+    EXPECT_EQ(
+        remove_old_months(*place, current.base, {.months_kept = 1}, [](const auto&, OldMonth) {})
+            .error()
+            .code,
+        errc::backup_damaged);
     EXPECT_EQ(place->names_in("")->value(),
               (std::vector<std::string>{"2027-03", "2027-05", "continuous.txt"}));
+}
+
+TEST_F(ContinuousPlace, RefusesANewPlaceWithOtherBackupsInAMonth) {
+    const auto open = [&](storage::Objects& objects) {
+        return open_continuous(objects, chain::genesis_hash(genesis), NodeId(1), now_ms);
+    };
+    ASSERT_TRUE(place->remove("continuous.txt"));
+    add_nightly_backup("2027-01");
+    Unlisted bucket(*place);
+    EXPECT_EQ(open(*place).error().code, errc::backup_not_empty);
+    EXPECT_EQ(open(bucket).error().code, errc::backup_not_empty);
+
+    // A place that has only lost its marker is not new.
+    ASSERT_TRUE(place->remove_all("2027-01"));
+    begin();
+    EXPECT_TRUE(open(*place));
+}
+
+TEST_F(ContinuousPlace, RemovesAMonthWithoutBasesOnlyIfItIsItsOwn) {
+    add_nightly_backup("2026-12");
+    ASSERT_TRUE(place->put("2026-11/tail/5f/1", view_of("of an interrupted base")));
+    ASSERT_TRUE(place->put("2026-10/removing", {}));
+    EXPECT_EQ(remove_old(begin(), 1), (std::vector<std::string>{"2026-11", "2026-10"}));
+    EXPECT_EQ(place->names_in("")->value(),
+              (std::vector<std::string>{"2026-12", "2027-01", "continuous.txt"}));
+    EXPECT_TRUE(restore({.place = place_name + "/2026-12"}));
+}
+
+TEST_F(ContinuousPlace, KeepsTheMonthWithBlocksThatASnapshotSkipped) {
+    begin();
+    now_ms += month_ms;
+    Tail current = begin();
+    current.base.backup.first_block = Height(2);
+    EXPECT_TRUE(remove_old(current, 1).empty());
+    EXPECT_EQ(outcomes.at("2027-01"), OldMonth::kept_for_earlier_blocks);
+    EXPECT_EQ(remove_old(current, 1, false), std::vector<std::string>{"2027-01"});
+}
+
+TEST_F(ContinuousPlace, RefusesPlainTextAfterAnInterruptedEncryptedBase) {
+    EXPECT_TRUE(check_encryption(*place, {}, false, now_ms));
+    auto origin = origin_of(node).value();
+    origin.next = []() -> Result<std::optional<Bytes>> { return fail(storage::errc::cannot_read); };
+    const node::TailCursor begun{.tail = {.name = new_tail_name(now_ms)}};
+    ASSERT_FALSE(add_base(*place, begun, origin, now_ms, &for_identities));
+    Unlisted bucket(*place);
+    EXPECT_EQ(check_encryption(*place, {}, false, now_ms).error().code, errc::no_recipient);
+    EXPECT_EQ(check_encryption(bucket, {}, false, now_ms + month_ms).error().code,
+              errc::no_recipient);
+    EXPECT_TRUE(check_encryption(*place, {}, true, now_ms));
 }
 
 TEST(StoredSegment, ShowsEveryChangeAndEveryCut) {

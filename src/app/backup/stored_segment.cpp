@@ -14,11 +14,18 @@ constexpr std::string_view stored_segment_magic = "holdfast tail 1\n";
 
 void label_fields(auto& codec, Like<SegmentLabel> auto& it) {
     codec.bytes(it.tail, node::tail_name_bytes_max);
-    codec(it.number, it.reach.recoveries, it.reach.newest, it.reach.certified, it.time_ms,
-          it.tail_bytes, it.is_encrypted);
+    codec(it.number, it.reach.recoveries, it.reach.newest, it.reach.certified, it.instance,
+          it.time_ms, it.tail_bytes, it.is_encrypted);
 }
 
 }  // namespace
+
+Hash32 tag_of_instance(const Hash32& instance) {
+    ByteWriter out;
+    out.text("holdfast/backup-instance");
+    out(instance);
+    return crypto::sha256(out.take());
+}
 
 Bytes encode_stored_segment(const SegmentLabel& label, ByteView content) {
     ByteWriter out;

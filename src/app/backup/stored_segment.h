@@ -17,10 +17,15 @@ struct LedgerReach {
     auto operator<=>(const LedgerReach&) const = default;
 };
 
+/// Distinguishes histories with equally many recoveries. It is a hash of the instance's name,
+/// because an encrypted backup does not reveal its ledger.
+Hash32 tag_of_instance(const Hash32& instance);
+
 struct SegmentLabel {
     std::string tail;
     uint64_t number = 0;
     LedgerReach reach;        ///< of the base and the tail, with this segment
+    Hash32 instance;          ///< tag_of_instance, after those recoveries
     WallMillis time_ms = 0;   ///< when it was stored
     uint64_t tail_bytes = 0;  ///< of its content, and of all before it
     bool is_encrypted = false;

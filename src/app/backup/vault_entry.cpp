@@ -101,11 +101,14 @@ std::pair<json::array, json::array> labels_and_chunks(const std::map<Hash32, Has
 }  // namespace
 
 void SavedTailStart::read(Fields& json) {
-    json("name", name)("recoveries", recoveries)("height", height);
+    json("name", name)("recoveries", recoveries)("instance", instance)("height", height);
 }
 
 json::object json_of(const TailStart& tail) {
-    return {{"name", tail.name}, {"recoveries", tail.recoveries}, {"height", tail.height.value}};
+    return {{"name", tail.name},
+            {"recoveries", tail.recoveries},
+            {"instance", to_hex(tail.instance.view())},
+            {"height", tail.height.value}};
 }
 
 Bytes sealed_text(const EncryptedBackup& backup) {

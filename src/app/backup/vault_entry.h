@@ -43,6 +43,7 @@ struct BackupEnd {
 struct TailStart {
     std::string name;
     uint64_t recoveries = 0;
+    Hash32 instance;  ///< tag_of_instance, after those recoveries
     Height height;
     [[nodiscard]] LedgerReach reach() const { return {recoveries, height, height}; }
 };

@@ -32,23 +32,6 @@ bool wait_until(const env::Clock& clock, Instant deadline, const std::function<b
     return true;
 }
 
-/// Reads another seventh of the base's parts and of the tail's segments on each day of the week.
-Status check_seventh(storage::Objects& place, const BackupBase& base, uint64_t day) {
-    constexpr uint64_t days = 7;
-    const auto vault = storage::objects_in(place, base.month);
-    VaultBackup backup = TRY(find_backup(*vault, base.backup.name));
-    const auto is_for_other_day = [&](const Hash32& part) {
-        return (part.bytes[0] + day) % days != 0;
-    };
-    std::erase_if(backup.chunks, is_for_other_day);
-    std::erase_if(backup.ranges, [&](const VaultRange& one) { return is_for_other_day(one.hash); });
-    TRY(check_backup(*vault, backup, [](uint64_t) {}));
-    const uint64_t segments = TRY(find_tail_extent(place, base)).segments;
-    for (uint64_t number = 1 + day % days; number <= segments; number += days)
-        TRY(get_segment(place, tail_folder_of(base), number));
-    return {};
-}
-
 bool shows_damage(const Error& error) {
     return is_bad_segment(error) || error.code == errc::backup_damaged ||
            error.code == errc::no_backup;
@@ -97,6 +80,11 @@ node::BackupStatus BackupService::status() const {
                               .upkeep_error = upkeep_error_};
     if (!tail_) return status;
     const BackupTail::Progress tail = tail_->progress();
+    if (tail.damage) {
+        if (status.error.empty())
+            status.error = "the backup is damaged, and needs a new base: " + describe(*tail.damage);
+        return status;
+    }
     status.upto = tail.reach.certified.height;
     if (tail.complete_at) status.lag = context_.clock.now() - *tail.complete_at;
     if (status.error.empty() && tail.failure && status.lag.value_or(usual_lag_max) >= usual_lag_max)
@@ -111,7 +99,8 @@ void BackupService::finish() {
     const auto tail = current_tail();
     if (tail) tail->finish();
     const auto has_ended = [&] { return tail->progress().has_ended; };
-    if (tail && wait_until(context_.clock, deadline, has_ended) && !tail->progress().failure)
+    if (tail && wait_until(context_.clock, deadline, has_ended) && !tail->progress().failure &&
+        !tail->progress().damage)
         return context_.logger.info("backup", "{} has the ledger up to block {}",
                                     context_.config.backup_place(),
                                     tail->progress().reach.certified.height);
@@ -147,7 +136,7 @@ void BackupService::run() {
             else
                 upkeep_at_ = clock.now() + upkeep_retry_.next();
             const MutexLock lock(mutex_);
-            note(kept, upkeep_error_, "the backup has the newest blocks, but its upkeep failed");
+            note(kept, upkeep_error_, "the upkeep of the backup failed");
         }
         wait_until(clock, clock.now() + pause, is_ending);
     }
@@ -176,7 +165,7 @@ Status BackupService::begin() {
     const auto place = TRY(open_backup_place(
         context_.config,
         {.attempts = 1, .stall_timeout = 5s, .is_stopping = [this] { return is_interrupted(); }}));
-    const ContinuousBackup found = TRY(open_place(*place, cursor.has_value()));
+    const ContinuousBackup found = TRY(open_place(*place));
 
     // A tail that has ended could not continue, unless only its place was away.
     const auto ended = current_tail();
@@ -210,25 +199,18 @@ Status BackupService::read_cipher() {
     return {};
 }
 
-Result<ContinuousBackup> BackupService::open_place(storage::Objects& place, bool was_used) {
+Result<ContinuousBackup> BackupService::open_place(storage::Objects& place) {
     const Config& config = context_.config;
-    std::error_code error;
+    const WallMillis now_ms = context_.clock.wall_millis();
     // A new backup would end up on the disk below the mount point.
-    if (was_used && !storage::is_bucket(config.backup.to) && !TRY(is_continuous(place)) &&
-        !std::filesystem::exists(config.backup_place(), error))
+    if (!storage::is_bucket(config.backup.to) && has_used_backup_place(config) &&
+        !TRY(find_continuous(place, now_ms)))
         return fail(errc::no_backup,
-                    config.backup_place() +
-                        " has disappeared: mount its disk, or create the folder for a new backup");
-    auto found = TRY(open_continuous(place, node_.genesis_hash(), NodeId(config.id),
-                                     context_.clock.wall_millis()));
-    // A base would refuse too, but its tail would have stored plain text by then.
-    for (const BackupBase& base : found.bases)
-        if (!base.is_lost && base.backup.encrypted.has_value() != context_.cipher.has_value())
-            return context_.cipher
-                       ? fail(errc::backup_not_empty,
-                              "the backups there are not encrypted: name a new place in backup.to")
-                       : fail(errc::no_recipient,
-                              "the backups there are encrypted: set backup.recipients");
+                    fmt::format("the backup in {} has disappeared: mount its disk. To begin a new "
+                                "backup there instead, delete {}",
+                                config.backup_place(), backup_cursor_file(config).string()));
+    auto found = TRY(open_continuous(place, node_.genesis_hash(), NodeId(config.id), now_ms));
+    TRY(check_encryption(place, found, context_.cipher.has_value(), now_ms));
     return found;
 }
 
@@ -254,6 +236,7 @@ Status BackupService::take_base() {
     const env::Clock& clock = context_.clock;
     const auto place = TRY(
         open_backup_place(context_.config, {.is_stopping = [this] { return is_interrupted(); }}));
+    TRY(open_place(*place));  // it may have changed since the last tail began
     BackupOrigin origin;
     origin.genesis = TRY(node_.whole_genesis());
     origin.config = context_.config;
@@ -290,7 +273,6 @@ Status BackupService::take_base() {
         return std::unexpected(*progress.failure);
     if (is_interrupted()) return {};
     make_current(std::move(tail), std::move(*base));
-    is_damaged_ = false;
     checked_day_ = now_ms / day_ms;
     return {};
 }
@@ -336,7 +318,7 @@ Status BackupService::keep_up(const BackupTail::Progress& tail) {
     const WallMillis now_ms = context_.clock.wall_millis();
     const uint64_t day = now_ms / day_ms;
     const bool is_incomplete = lacks_archived_blocks();
-    if (is_damaged_ || (is_incomplete && now_ms > base_.backup.time_ms + day_ms) ||
+    if (tail.damage || (is_incomplete && now_ms > base_.backup.time_ms + day_ms) ||
         is_base_due(base_, tail.bytes, now_ms, context_.cipher ? &*context_.cipher : nullptr))
         return take_base();
     if (is_incomplete)
@@ -352,19 +334,34 @@ Status BackupService::keep_up(const BackupTail::Progress& tail) {
     const auto is_stopping = [this] { return is_interrupted() || !has_live_tail(); };
     const auto place = TRY(open_backup_place(context_.config, {.is_stopping = is_stopping}));
     if (checked_day_ != day) {
-        const Status checked = check_seventh(*place, base_, day);
-        is_damaged_ = !checked && shows_damage(checked.error());
-        TRY(checked);
+        TRY(note_damage(check_seventh(*place, base_, tail.segments, day)));
         checked_day_ = day;
         return {};
     }
-    const auto removed = remove_old_months(*place, base_, context_.config.backup.months_kept);
-    is_damaged_ = !removed && shows_damage(removed.error());
-    for (const std::string& month : TRY(removed))
-        context_.logger.info("backup", "month {} is deleted, since {} is checked", month,
-                             base_.month);
+    TRY(note_damage(remove_months(*place)));
     pruned_day_ = day;
     return {};
+}
+
+Status BackupService::note_damage(Status checked) {
+    if (!checked && shows_damage(checked.error())) current_tail()->note_damage(checked.error());
+    return checked;
+}
+
+Status BackupService::remove_months(storage::Objects& place) {
+    const Retention retention{.months_kept = context_.config.backup.months_kept,
+                              .keeps_all_blocks = context_.config.store.blocks_kept == 0};
+    return remove_old_months(
+        place, base_, retention, [this](const std::string& month, OldMonth outcome) {
+            if (outcome == OldMonth::removed)
+                context_.logger.info("backup", "month {} is deleted, since {} is checked", month,
+                                     base_.month);
+            else
+                context_.logger.warn(
+                    "backup",
+                    "month {} is kept, because it has {} blocks than the newest base and its tail",
+                    month, outcome == OldMonth::kept_for_earlier_blocks ? "earlier" : "later");
+        });
 }
 
 }  // namespace holdfast::app

@@ -34,7 +34,7 @@ class BackupService {
     /// Until the place has a base whose tail grows.
     Status begin();
     Status read_cipher();
-    Result<ContinuousBackup> open_place(storage::Objects& place, bool was_used);
+    Result<ContinuousBackup> open_place(storage::Objects& place);
     Result<bool> resume(storage::Objects& place, const ContinuousBackup& found,
                         const node::TailCursor& cursor);
     Status take_base();
@@ -43,6 +43,9 @@ class BackupService {
 
     /// While a tail grows.
     Status keep_up(const BackupTail::Progress& tail);
+    Status remove_months(storage::Objects& place);
+    /// Returns the outcome of a check, after it has passed any damage to the current tail.
+    Status note_damage(Status checked);
     [[nodiscard]] bool lacks_archived_blocks() const;
     /// Logs changes, and keeps the error for `status`.
     void note(const Status& outcome, std::string& kept, std::string_view what) REQUIRES(mutex_);
@@ -60,7 +63,7 @@ class BackupService {
     BackupBase base_;  ///< of `tail_`
     Retry base_retry_, upkeep_retry_;
     Instant base_at_, upkeep_at_;
-    bool is_damaged_ = false, is_tail_failing_ = false;
+    bool is_tail_failing_ = false;
     uint64_t checked_day_ = 0, pruned_day_ = 0;
     node::BackupReach replaced_reach_;  ///< of the tail before the current one
     LogGate log_gate_{1min, 10};

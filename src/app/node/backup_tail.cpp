@@ -18,13 +18,17 @@ constexpr std::chrono::seconds segment_stall_timeout = 5s;
 constexpr Duration bucket_look_interval = 1min;
 constexpr size_t cursor_file_bytes_max = 64 << 10;
 
-std::filesystem::path cursor_file(const Config& config) {
-    return config.path(config.data) / "backup-cursor";
-}
-
 /// A cursor is valid only for its place, so the file begins with that.
 std::string cursor_heading(const Config& config) {
     return config.backup.to + '\n';
+}
+
+/// What follows the heading. Null: there is no file for this place.
+std::optional<Bytes> read_cursor_file(const Config& config) {
+    const auto bytes = storage::read_file(backup_cursor_file(config), cursor_file_bytes_max);
+    const std::string heading = cursor_heading(config);
+    if (!bytes || !text_of(*bytes).starts_with(heading)) return std::nullopt;
+    return to_bytes(ByteView(*bytes).subspan(heading.size()));
 }
 
 node::TailOptions tail_options(const BackupContext& context) {
@@ -51,18 +55,23 @@ Result<std::unique_ptr<storage::Objects>> open_backup_place(const Config& config
                        std::move(limits.is_stopping));
 }
 
+std::filesystem::path backup_cursor_file(const Config& config) {
+    return config.path(config.data) / "backup-cursor";
+}
+
+bool has_used_backup_place(const Config& config) {
+    return read_cursor_file(config).has_value();
+}
+
 std::optional<node::TailCursor> read_backup_cursor(const Config& config) {
-    const auto bytes = storage::read_file(cursor_file(config), cursor_file_bytes_max);
-    const std::string heading = cursor_heading(config);
-    if (!bytes || !text_of(*bytes).starts_with(heading)) return std::nullopt;
-    auto cursor = node::decode_cursor(ByteView(*bytes).subspan(heading.size()));
+    auto cursor = node::decode_cursor(read_cursor_file(config).value_or(Bytes{}));
     return cursor ? std::optional(std::move(*cursor)) : std::nullopt;
 }
 
 BackupTail::BackupTail(const BackupContext& context, node::TailCursor cursor, uint64_t bytes)
     : context_(context),
       options_(tail_options(context)),
-      progress_{.reach = cursor.stored.reach, .bytes = bytes},
+      progress_{.reach = cursor.stored.reach, .segments = cursor.stored.segments, .bytes = bytes},
       cursor_(cursor),
       writer_since_(context.clock.now()),
       writer_(std::move(cursor), crypto::NodeKey(context.transport_key), options_, writer_since_),
@@ -82,11 +91,24 @@ void BackupTail::make_current() {
     is_current_ = true;
 }
 
+void BackupTail::note_damage(Error damage) {
+    {
+        const MutexLock lock(mutex_);
+        progress_.damage = std::move(damage);
+    }
+    const MutexLock lock(cursor_mutex_);
+    const std::filesystem::path file = backup_cursor_file(context_.config);
+    std::error_code ignored;
+    if (!storage::write_file(file, view_of(cursor_heading(context_.config)), 0644))
+        std::filesystem::remove(file, ignored);
+}
+
 // Without the file, the next start only takes a new base. So a failure stops no upload.
 void BackupTail::save_cursor() {
+    if (progress().damage) return;
     Bytes bytes = to_bytes(view_of(cursor_heading(context_.config)));
     append(bytes, node::encode_cursor(cursor_));
-    std::ignore = storage::write_file(cursor_file(context_.config), bytes, 0644);
+    std::ignore = storage::write_file(backup_cursor_file(context_.config), bytes, 0644);
 }
 
 BackupTail::Progress BackupTail::progress() const {
@@ -165,10 +187,12 @@ void BackupTail::publish() {
     {
         const MutexLock lock(mutex_);
         progress_.reach = writer_.reach();
+        progress_.segments = writer_.cursor().stored.segments;
         progress_.bytes = bytes_;
         progress_.failure = failure_;
         // A writer does not know how old its first backlog is.
         if (complete_at > writer_since_) progress_.complete_at = complete_at;
+        if (progress_.damage) return;
     }
     if (acts_as_current_ && std::exchange(reported_, writer_.reach()) != writer_.reach())
         context_.on_reach(writer_.reach());

@@ -29,17 +29,22 @@ struct BackupContext {
 Result<std::unique_ptr<storage::Objects>> open_backup_place(const Config& config,
                                                             storage::RequestLimits limits);
 
-/// Where the node's tail ended. Null: the node has not written to this place, or the file is
-/// damaged. The node then takes a new base.
+/// In the data folder. It names the place, and has the cursor unless the backup is damaged.
+std::filesystem::path backup_cursor_file(const Config& config);
+/// Whether the node has stored a base in this place.
+bool has_used_backup_place(const Config& config);
+/// Where the node's tail ended. Null: the node has not written to this place, or the backup or the
+/// file is damaged. The node then takes a new base.
 std::optional<node::TailCursor> read_backup_cursor(const Config& config);
 
 class BackupTail {
   public:
     struct Progress {
         node::BackupReach reach;  ///< confirmed by the place
-        uint64_t bytes = 0;
+        uint64_t segments = 0, bytes = 0;
         std::optional<Instant> complete_at = {};  ///< when it last had everything; null: never
         std::optional<Error> failure = {};        ///< of the last upload
+        std::optional<Error> damage = {};         ///< a restore may end before `reach`
         bool has_ended = false;
     };
 
@@ -51,6 +56,10 @@ class BackupTail {
     /// The base is stored, and no other tail is current: this one saves its cursor at once and from
     /// then on, and reports its reach.
     void make_current();
+    /// The place has lost a part of this tail or of its base. The tail stops reporting its reach,
+    /// and drops its cursor, so that no restart continues it. It keeps uploading, because an older
+    /// base may lead to it.
+    void note_damage(Error damage);
     /// The store no longer changes. The tail uploads the rest at once, and ends.
     void finish() { is_finishing_ = true; }
     /// Interrupts an upload. `has_ended` follows within about a second.
