@@ -277,7 +277,7 @@ it("an empty mount point gets a new backup only on request", supported, async (t
     fs.renameSync(place, `${place}.away`);
     fs.mkdirSync(place);
     await node.start();
-    const advice = /instead, delete (\S+backup-cursor)/;
+    const advice = /instead, delete (.+backup-cursor)/;
     await node.logged(advice);
     assert.deepEqual(fs.readdirSync(place), []);
     fs.rmSync(path.resolve(node.folder, advice.exec(node.last_run())[1]));
