@@ -164,7 +164,7 @@ it("a damaged backup counts as behind until a new base is stored", supported, as
     // A restart must not continue the damaged tail, even if that day's check would pass.
     await node.kill();
     for (const [name, bytes] of sound) bucket.objects.set(name, bytes);
-    bucket.held.length = 0;
+    bucket.held.splice(0);
     await node.start({ env });
     await until("another base to hang", () => bucket.held.length > 0);
     const paid = await pay(cluster);
