@@ -169,7 +169,7 @@ TEST_F(BftSalvage, NoticesAMissingEpochAfterAStoreThatEndsAtABoundary) {
     EXPECT_EQ(salvaged({{voted(NodeId(1), signed_again(later))}}), "salvage.gap");
 }
 
-TEST_F(BftSalvage, MarksWhatAFinalizationProvesWithAllItsAncestors) {
+TEST_F(BftSalvage, ReportsWhatAFinalizationProvesWithAllItsAncestors) {
     const Candidate a = proposed('a', 1), b = proposed('b', 2, &a), c = proposed('c', 3, &b);
     EXPECT_EQ(salvaged({{held(a), held(b), held(c), notarized(c)}, {finalized(b)}}), "ABc");
     const Candidate last = filler(3, b);

@@ -201,6 +201,23 @@ TEST_F(Exchange, GivesAMemberThatHasAbandonedItsPlanTimeToAgree) {
     EXPECT_EQ(plan(2).height, Height(2));
 }
 
+TEST_F(Exchange, ReadmitsAMemberOnceTheOthersAgreeWithIt) {
+    start_three();
+    confirm({1});
+    install(4, store_with("a", 1));
+    all_.at(3).config.without = {NodeId(1)};
+    start({2, 3, 4});
+    for (int run = 0; run < 2; ++run) {
+        start({1});
+        pass(RecoveryExchange::disagreement_time + 2s);
+        ASSERT_EQ(source(3, 1).state, SourceState::left_out);
+    }
+    install(1, store_with("a", 1));
+    start({1});
+    EXPECT_EQ(stage(3), RecoveryStage::confirming);
+    EXPECT_EQ(source(3, 1).state, SourceState::agrees);
+}
+
 // Its operator has named the others while it could not reach them.
 TEST_F(Exchange, DoesNotLeaveOutMembersThatAgreeWithEachOther) {
     for (const uint64_t id : {1U, 2U, 3U, 4U}) install(id, store_with("a", 1));

@@ -64,13 +64,17 @@ Status RecoveryExchange::plan() {
 }
 
 // Honest members can leave each other out for a passing disagreement. If that has not led to a
-// common plan, they compare again.
+// common plan, or others have come to agree with that member, they compare again.
 void RecoveryExchange::readmit_obstructing() {
-    for (auto& [id, source] : sources_)
-        if (source.is_obstructing && now() > *source.differs_since + readmission_time) {
+    for (auto& [id, source] : sources_) {
+        if (!source.is_obstructing) continue;
+        const std::optional<Hash32>& theirs = source.report->plan;
+        if (now() > *source.differs_since + readmission_time ||
+            (theirs != plan_name() && is_shared(theirs))) {
             source.is_obstructing = false;
             source.differs_since.reset();
         }
+    }
 }
 
 Status RecoveryExchange::plan_from_copies() {
