@@ -16,8 +16,8 @@ groups:
           summary: Ledger {{ $labels.ledger }} has no quorum, and accepts no transactions.
           description: >-
             No node that Prometheus reaches sees enough members decide. `holdfast status` gives the
-            reason, and lists the missing members: start them, or repair the network. Only if they
-            are lost permanently, with their disks, use `holdfast recover`.
+            reason, and lists the missing members: start them, or repair the network. If too many
+            have lost their disks or are gone permanently, all that remain run `holdfast recover`.
 
       - alert: HoldfastMemberMissing
         expr: max by (job, ledger) (holdfast_members_missing and holdfast_quorum == 1) > 0
@@ -218,6 +218,25 @@ groups:
           description: >-
             It differs from the clocks of the other members. Safety does not depend on clocks, but
             the times of blocks do. Run `timedatectl set-ntp true` on its machine.
+
+      - alert: HoldfastStoreReplaced
+        expr: holdfast_store_replaced == 1
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.instance }} has replaced its damaged store.
+          description: >-
+            Check its disk and its memory. `holdfast doctor` on its machine says when you can delete
+            the old store, which ends this alert.
+
+      - alert: HoldfastStoreIncomplete
+        expr: holdfast_store_incomplete == 1
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: The new store of node {{ $labels.instance }} still lacks blocks.
+          description: >-
+            Keep the old store, because it may have their only copy. `holdfast doctor` on its
+            machine names the blocks that no peer has supplied.
 
       - alert: HoldfastDiskAlmostFull
         expr: holdfast_disk_free_bytes < 2e9

@@ -117,7 +117,7 @@ TEST_F(Console, ReportsHowManyHaveToComeBack) {
     lose_quorum();
     EXPECT_EQ(title(), "Node 1 cannot accept transactions.");
     EXPECT_TRUE(verdict_text().contains("as soon as 2 of them are back"));
-    EXPECT_EQ(commands().back(), "holdfast recover plan --config node1/config.toml --lost 2,3,4,5");
+    EXPECT_EQ(commands().back(), "holdfast recover --config node1/config.toml --lost 2,3,4,5");
     EXPECT_EQ(diagnosis::steps_of(overview().problems, status.self).back().place, status.self);
     EXPECT_EQ(overview().level, Level::stopped);
     EXPECT_EQ(commands().front(), "");  // this node may be the one that is cut off
@@ -328,7 +328,7 @@ TEST_F(Console, ReportsWhatIsWrongWithThisNode) {
     status.sync_target = Height(9'000);
     EXPECT_TRUE(verdict_text().contains("9000 blocks"));
     status.state = node::NodeState::stopped;
-    status.problem = "journal.damaged";
+    status.problem = status.stop_error = "journal.damaged";
     EXPECT_EQ(title(), "This node has stopped itself.");
     EXPECT_EQ(commands(), Commands{"holdfast doctor --config node1/config.toml"});
     EXPECT_TRUE(page().contains("journal.damaged"));

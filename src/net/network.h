@@ -58,9 +58,9 @@ struct PeerInfo {
     NodeId id;
     std::string endpoint;
     bool connected = false;
-    std::string last_error;        ///< why the last connection ended or failed; empty if none
-    bool has_no_listener = false;  ///< that error: its machine refused the connection
-    uint64_t keys_renewed = 0;     ///< by this side, on the present connection
+    std::string last_error;     ///< why the last connection ended or failed; empty if none
+    Errc last_error_code = {};  ///< its name; empty if it has none
+    uint64_t keys_renewed = 0;  ///< by this side, on the present connection
     session::Counters counters;
 };
 
@@ -78,6 +78,9 @@ class Network : public env::Transport {
         /// A copy of this node answers at the endpoint that the ledger has for this node. The
         /// members expect the node there, so this process is the surplus one.
         std::function<void(std::string where)> own_endpoint_taken;
+        /// A node has proved its key, and has given itself another id than expected. It is refused
+        /// until `set_peers` names it. Only with unknown nodes allowed can the key be a new one.
+        std::function<void(const Peer&)> other_id_seen = {};
     };
 
     /// Errors: net.cannot_listen.

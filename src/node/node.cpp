@@ -224,7 +224,9 @@ void Node::on_message(NodeId from, const Buffer& bytes) {
         const bool is_fed = context_.observes && std::holds_alternative<FeedReply>(*message);
         return is_fed ? dispatch(from, *message) : observer_service_.on_message(from, *message);
     }
-    if (!finality_->accepts_from(from, *message)) {
+    const bool is_shut_out =
+        context_.outsiders.has_given_up(from) && !Peers::given_up_may_send(*message);
+    if (is_shut_out || !finality_->accepts_from(from, *message)) {
         ++context_.counters.messages_refused;
         return;
     }
@@ -395,6 +397,7 @@ Status Node::transfer_leadership(NodeId to) {
 void Node::stop(const Error& reason) {
     if (context_.stopped()) return;
     context_.problem = describe(reason);
+    context_.stop_error = reason.code;
     context_.log().error("node", "stopped: {}", context_.problem);
     host_.stop();
     reads_.fail_all(stopped_error());
@@ -469,10 +472,13 @@ NodeStatus Node::status() const {
     status.self = context_.config.self;
     status.engine = chain::to_string(context_.genesis.engine);
     status.problem = context_.problem.empty() ? proposer_.holding() : context_.problem;
+    status.stop_error = context_.stop_error.name;
     status.state = state();
     status.agreement = host_.status();
-    if (const std::string problem = context_.signing->problem(); !problem.empty())
+    if (const std::string problem = context_.signing->problem(); !problem.empty()) {
         status.agreement.note = problem;
+        status.agreement.must_rejoin = false;
+    }
     status.head = context_.head.number;
     status.head_hash = context_.head_hash;
     status.head_time_ms = chain::block_time_ms(context_.head);
@@ -484,6 +490,7 @@ NodeStatus Node::status() const {
     status.round_trip = context_.connectivity.round_trip;
     status.members = context_.members;
     status.observers = context_.outsiders.observers;
+    status.given_up = context_.outsiders.given_up;
     status.can_sign = context_.signing->problem().empty();
     status.rules = context_.rules;
     status.newest_rules = context_.config.newest_rules;

@@ -28,6 +28,7 @@
 #include "base/check.h"
 #include "base/codec.h"
 #include "base/mutex.h"
+#include "storage/damage_marker.h"
 #include "storage/disk_space.h"
 #include "storage/memtable.h"
 #include "storage/placed_folder.h"
@@ -158,6 +159,7 @@ class Database {
              std::vector<rocksdb::ColumnFamilyHandle*> columns, std::unique_ptr<LogContinuity> logs,
              bool read_only)
         : path_(std::move(path)),
+          is_read_only_(read_only),
           logs_(std::move(logs)),
           db_(std::move(db)),
           columns_(std::move(columns)) {
@@ -181,14 +183,14 @@ class Database {
     }
     [[nodiscard]] const std::string& path() const { return path_; }
 
-    [[nodiscard]] std::optional<Bytes> get(const rocksdb::Snapshot* at, Column which,
-                                           ByteView key) const {
+    [[nodiscard]] std::optional<Bytes> get(const rocksdb::Snapshot* at, Column which, ByteView key,
+                                           bool hides_errors = false) const {
         rocksdb::ReadOptions options;
         options.snapshot = at;
         rocksdb::PinnableSlice value;
         const auto status = db_->Get(options, column(which), slice(key), &value);
-        if (status.IsNotFound()) return std::nullopt;
-        if (!status.ok()) store_failed("read from", path_, status);
+        if (status.IsNotFound() || (hides_errors && !status.ok())) return std::nullopt;
+        if (!status.ok()) read_failed(status);
         return to_bytes(view(value));
     }
 
@@ -214,8 +216,8 @@ class Database {
             }
             if (!visit(view(all->key()), view(all->value()))) return;
         }
-        if (!all->status().ok()) store_failed("read from", path_, all->status());
-        if (alive && !alive->status().ok()) store_failed("read from", path_, alive->status());
+        if (!all->status().ok()) read_failed(all->status());
+        if (alive && !alive->status().ok()) read_failed(alive->status());
     }
 
     /// Call it before the first range of the column is deleted in this run.
@@ -230,6 +232,10 @@ class Database {
   private:
     using Cursor = std::unique_ptr<rocksdb::Iterator>;
     enum class Ranges : uint8_t { unknown, none, some };
+
+    [[noreturn]] void read_failed(const rocksdb::Status& status) const {
+        store_failed("read from", path_, status, is_read_only_);
+    }
 
     [[nodiscard]] Cursor cursor(const rocksdb::Snapshot* at, Column which,
                                 bool ignore_range_deletions) const {
@@ -247,7 +253,7 @@ class Database {
         if (known == Ranges::unknown) {
             rocksdb::TablePropertiesCollection tables;
             const auto status = db_->GetPropertiesOfAllTables(column(which), &tables);
-            if (!status.ok()) store_failed("read from", path_, status);
+            if (!status.ok()) read_failed(status);
             const bool some = std::ranges::any_of(
                 tables, [](const auto& table) { return table.second->num_range_deletions > 0; });
             auto expected = Ranges::unknown;
@@ -257,6 +263,7 @@ class Database {
     }
 
     std::string path_;
+    bool is_read_only_;
     mutable std::array<std::atomic<Ranges>, env::column_count> deleted_ranges_;
     std::unique_ptr<LogContinuity> logs_;  ///< the database keeps a pointer to it
     std::unique_ptr<rocksdb::DB> db_;
@@ -485,15 +492,20 @@ uint64_t space_to_open(const std::filesystem::path& folder) {
 
 /// Checks that all flushed data is here.
 Status check_whole(const std::filesystem::path& folder, const Database& database) {
+    std::error_code ignored;
     const auto flushed = read_flushed(folder);
+    // A file that is there and cannot be read proves no damage.
+    if (!flushed && flushed.error().code != errc::damaged && is_there(folder / flushed_name) &&
+        std::filesystem::file_size(folder / flushed_name, ignored) <= flushed_bytes_max)
+        return std::unexpected(flushed.error());
     if (!flushed)
-        return fail(errc::damaged, fmt::format("store: {}; what it should hold cannot be told; {}",
-                                               describe(flushed.error()), resync));
+        return fail(errc::damaged, fmt::format("store: {}; what it should hold cannot be told",
+                                               describe(flushed.error())));
     const uint64_t found = database.db().GetLatestSequenceNumber();
     if (found < *flushed)
         return fail(errc::damaged,
-                    fmt::format("store {}: it ends at write {}, but {} were on stable storage; {}",
-                                folder.native(), found, *flushed, resync));
+                    fmt::format("store {}: it ends at write {}, but {} were on stable storage",
+                                folder.native(), found, *flushed));
     return {};
 }
 
@@ -513,14 +525,9 @@ std::optional<uint64_t> last_write_in_tables(
     return database->GetLatestSequenceNumber();
 }
 
-}  // namespace
-
-Result<std::unique_ptr<env::StateStore>> open_rocks_store(const std::filesystem::path& folder,
-                                                          const RocksOptions& wanted) {
-    TRY(finish_move(folder));
-    // On a full disk, RocksDB does not just fail to open: it may end the process.
-    if (!wanted.read_only) TRY(check_free_space(folder, space_to_open(folder)));
-    auto options = options_for(folder, wanted);
+Result<std::shared_ptr<Database>> open_unchecked(const std::filesystem::path& folder,
+                                                 rocksdb::Options options,
+                                                 const RocksOptions& wanted) {
     std::vector<rocksdb::ColumnFamilyDescriptor> columns;
     for (const auto name : column_names) {
         // RocksDB requires a column called "default": it is used as `meta`.
@@ -532,8 +539,31 @@ Result<std::unique_ptr<env::StateStore>> open_rocks_store(const std::filesystem:
     options.wal_filter = logs.get();
     auto [status, opened, handles] = open_database(options, folder, columns, wanted.read_only);
     if (!status.ok()) return std::unexpected(open_error(folder.native(), status));
-    auto database = std::make_shared<Database>(
-        folder.native(), std::move(opened), std::move(handles), std::move(logs), wanted.read_only);
+    return std::make_shared<Database>(folder.native(), std::move(opened), std::move(handles),
+                                      std::move(logs), wanted.read_only);
+}
+
+class DamagedStore final : public env::StateView {
+  public:
+    explicit DamagedStore(std::shared_ptr<Database> database) : database_(std::move(database)) {}
+    [[nodiscard]] std::optional<Bytes> get(Column column, ByteView key) const override {
+        return database_->get(nullptr, column, key, /*hides_errors=*/true);
+    }
+    void scan(Column /*column*/, ByteView /*from*/,
+              const std::function<bool(ByteView, ByteView)>& /*visit*/) const override {
+        CHECK(false, "storage: a damaged store is read by keys");
+    }
+
+  private:
+    std::shared_ptr<Database> database_;
+};
+
+Result<std::unique_ptr<env::StateStore>> open_and_check(const std::filesystem::path& folder,
+                                                        const RocksOptions& wanted) {
+    TRY(finish_move(folder));
+    // On a full disk, RocksDB does not just fail to open: it may end the process.
+    if (!wanted.read_only) TRY(check_free_space(folder, space_to_open(folder)));
+    auto database = TRY(open_unchecked(folder, options_for(folder, wanted), wanted));
     if (wanted.create && !std::filesystem::exists(folder / flushed_name))
         TRY(note_flushed(folder, 0));
     TRY(check_whole(folder, *database));
@@ -541,6 +571,27 @@ Result<std::unique_ptr<env::StateStore>> open_rocks_store(const std::filesystem:
         if (const auto good = database->db().VerifyChecksum(); !good.ok())
             return std::unexpected(open_error(folder.native(), good));
     return std::make_unique<RocksStore>(folder, std::move(database), wanted);
+}
+
+}  // namespace
+
+// Each table is opened only when a key needs it, so that a damaged one hides only its own keys.
+Result<std::unique_ptr<env::StateView>> open_damaged_store(const std::filesystem::path& folder) {
+    const RocksOptions wanted{.read_only = true};
+    rocksdb::Options options = options_for(folder, wanted);
+    options.paranoid_checks = false;
+    options.skip_stats_update_on_db_open = true;
+    options.skip_checking_sst_file_sizes_on_db_open = true;
+    return std::make_unique<DamagedStore>(TRY(open_unchecked(folder, options, wanted)));
+}
+
+Result<std::unique_ptr<env::StateStore>> open_rocks_store(const std::filesystem::path& folder,
+                                                          const RocksOptions& wanted) {
+    auto store = open_and_check(folder, wanted);
+    if (store || store.error().code != errc::damaged || wanted.read_only) return store;
+    // Without the marker, the caller still gets the error, and an operator repairs the store.
+    std::ignore = mark_damaged(folder, store.error().detail);
+    return store;
 }
 
 }  // namespace holdfast::storage

@@ -461,6 +461,30 @@ def record_seeds():
             for form, seeds in enumerate(forms) for name, data in seeds.items()}
 
 
+def segment_seeds():
+    """Without signatures and checksums, which the fuzzer adds."""
+    one, word, version = struct.pack("<Q", 1), bytes([9] * 32), struct.pack("<I", 1)
+    tail = version + word + blob(b"monday") + one + word
+    start = tail + one + word * 2
+    certificate = one + word + counted(node_signature(1), node_signature(3))
+    block = blob(rlp(HEADER)) + blob(b"mark") + b"\1" + certificate + counted(blob(b"\xc0"))
+    recovery = word + one * 2 + word + counted(word) + member_set(1, 2) + bytes(12) + counted()
+    position = one + word + one + word + (one + word) * 2
+    return {
+        "empty": start + counted() * 2 + b"\0",
+        "block": start + counted(certificate) + counted(block) + b"\0",
+        "block_twice": start + counted() + counted(block, block) + b"\0",
+        "recovery": start + counted() * 2 + b"\1" + recovery,
+        "newer": b"\2" + start[1:], "cursor": tail + position + counted(word + position) + word,
+    }
+
+
+def stored_segment_seeds() -> dict[str, bytes]:
+    """Without the checksum, which the fuzzer adds."""
+    label = b"holdfast tail 1\n" + blob(b"2027-01.5f0c") + struct.pack("<6Q", 1, 0, 9, 8, 7, 3)
+    return {"plain": label + b"\0" + blob(b"abc"), "encrypted": label + b"\1" + blob(b"")}
+
+
 def recovery_exchange_seeds():
     one, two = struct.pack("<Q", 1), struct.pack("<Q", 2)
     word = bytes([9] * 32)
@@ -470,7 +494,7 @@ def recovery_exchange_seeds():
     terms += counted(member_set(3)[12:])
     plan = terms + counted(bytes(65)) + counted() + attachment + b"\1"
     report = b"\0" + one * 2 + word + one + two + b"\1" + attachment * 2
-    report += b"\1" + one + blob(b"mark") + b"\0\0\1" + counted(word) + blob(b"host:1")
+    report += b"\1" + one + blob(b"mark") + b"\0\0\0\1" + counted(word) + blob(b"host:1")
     report += counted(one) + counted(two) + counted(two + blob(b"host:2"))
     messages = {"report": report + b"\0\0\0\0", "request": b"\1" + word + one,
                 "other_name": report + b"\1" + word + b"\1" + plan + b"\1\0",
@@ -492,6 +516,7 @@ def main():
                 "bft_message": bft_message_seeds, "bundle": bundle_seeds,
                 "node_message": node_message_seeds, "source_map": source_map_seeds,
                 "age": age_seeds, "private_post": private_post_seeds, "record": record_seeds,
+                "segment": segment_seeds, "stored_segment": stored_segment_seeds,
                 "recovery_exchange": recovery_exchange_seeds}
     for subject, seeds in subjects.items():
         folder = os.path.join(HERE, "corpus", subject)

@@ -35,6 +35,7 @@ constexpr uint64_t empty_blocks_max = 1024;
 void cursor_fields(auto& codec, Like<TailCursor> auto& it) {
     codec(it.tail, it.stored);
     codec.list(it.attempts, attempts_max, [&](auto& one) { codec(one.digest, one.position); });
+    codec(it.awaited);
 }
 
 /// What the store has beyond the backup.
@@ -65,9 +66,16 @@ Result<std::optional<Backlog>> find_backlog(const ledger::LedgerView& reader,
     const chain::Recoveries all = ledger::recoveries(reader.view());
     const size_t copied = cursor.stored.recoveries;
     const size_t reached = std::min(all.size(), ledger::recoveries_reached(reader.view()));
-    if ((copied > 0 && copied <= all.size() && all[copied - 1].name() != instance) ||
-        (copied < all.size() && all[copied].height < certified.height))
+    // A store with fewer recoveries may have other ones. It would never reach the backup's blocks
+    // if its own wait for the backup. A store without any has yet to learn of them.
+    const bool has_others =
+        copied > 0 && !all.empty() && (all.size() < copied || all[copied - 1].name() != instance);
+    if (has_others || (copied < all.size() && all[copied].height < certified.height))
         return other_history(certified.height);
+    // A replay applies that recovery at its block, whatever the segments have.
+    if (!cursor.awaited.is_zero() &&
+        std::ranges::count(all, cursor.awaited, &chain::Recovery::name) == 0)
+        return other_history(cursor.tail.base.height);
     const Height head = reader.finalized();
     if (head < certified.height || (head == certified.height && reached < copied))
         return std::nullopt;
@@ -91,11 +99,21 @@ bool may_have_transactions(const ledger::LedgerView& reader, Height after, Heigh
     return false;
 }
 
+/// A node prunes every 64 blocks, so the number that it keeps is at least its present one less
+/// those. Half of them may wait.
+bool is_pruning_near(const ledger::LedgerView& reader, const Backlog& backlog) {
+    constexpr uint64_t pruned_at_once = 64;
+    const Height lowest = reader.lowest_block();
+    const uint64_t waiting = backlog.upto - backlog.after.height;
+    return lowest > Height{} && waiting > 0 && lowest + pruned_at_once + 2 * waiting > backlog.upto;
+}
+
 /// Whether it must not wait as empty blocks do. A restore ends at the newest certified block, so a
 /// payment's certificate is as urgent as the payment.
 bool is_urgent(const ledger::LedgerView& reader, const Backlog& backlog, const BackupReach& reach,
                bool before_signing) {
     return backlog.recovery || (before_signing && backlog.upto > backlog.after.height) ||
+           is_pruning_near(reader, backlog) ||
            may_have_transactions(reader, backlog.after.height, backlog.upto) ||
            may_have_transactions(reader, reach.certified.height, backlog.certified);
 }
@@ -205,7 +223,8 @@ std::optional<TailCursor> begin_tail(const ledger::LedgerView& base, std::string
     if (!hash || ledger::is_installing(base.view())) return std::nullopt;
     const BlockId block{.height = height, .hash = *hash};
     // A restored base applies each recovery whose block it has.
-    const chain::Recoveries reached = chain::before(ledger::recoveries(base.view()), height.next());
+    const chain::Recoveries all = ledger::recoveries(base.view());
+    const chain::Recoveries reached = chain::before(all, height.next());
     const Hash32 instance = reached.empty() ? base.genesis() : reached.back().name();
     return TailCursor{
         .tail = {.genesis = base.genesis(), .name = std::move(name), .base = block},
@@ -213,7 +232,8 @@ std::optional<TailCursor> begin_tail(const ledger::LedgerView& base, std::string
                    .last_segment = {},
                    .recoveries = reached.size(),
                    .reach = {.instance = instance, .certified = block, .newest = block}},
-        .attempts = {}};
+        .attempts = {},
+        .awaited = reached.size() < all.size() ? all.back().name() : Hash32{}};
 }
 
 Bytes encode_cursor(const TailCursor& cursor) {

@@ -6,9 +6,7 @@
 
 #include "base/time.h"
 #include "chain/members/epochs.h"
-#include "consensus/proof_of_work.h"
 #include "ledger/queries/followers.h"
-#include "ledger/recovery/recoveries.h"
 #include "node/members/observing.h"
 
 namespace holdfast::node {
@@ -30,13 +28,6 @@ constexpr Duration work_least = 30s;
 constexpr std::string_view height_unknown =
     "starting: no peer has reported the ledger's height yet";
 
-/// Engines have one note for each case that a command repairs.
-ProblemKind kind_of_note(std::string_view note) {
-    const bool must_rejoin =
-        note == consensus::promises_lost_note || note == consensus::outweighed_note;
-    return must_rejoin ? ProblemKind::must_rejoin : ProblemKind::noted;
-}
-
 }  // namespace
 
 Readiness::Readiness(const Context& context, Connectivity& connectivity,
@@ -50,6 +41,8 @@ Readiness::Readiness(const Context& context, Connectivity& connectivity,
       led_(started_),
       lacking_(started_),
       target_set_at_(context.now()),
+      given_up_after_(
+          ledger::given_up_after(context.reader(), context.genesis, context.config.self)),
       leader_gate_(news_gate()),
       gate_(news_gate()),
       clock_gate_(news_gate()),
@@ -112,11 +105,6 @@ void Readiness::look_at_seat() {
         outside_epoch_.reset();
     } else if (outside_epoch_ != context_.members.epoch) {
         removed_at_ = removed_at(context_.reader(), context_.config.self);
-        is_given_up_ = std::ranges::any_of(
-            ledger::recoveries(context_.reader().view()), [this](const auto& one) {
-                return std::ranges::find(one.lost, context_.config.self, &chain::Member::id) !=
-                       one.lost.end();
-            });
         outside_epoch_ = context_.members.epoch;
     }
 }
@@ -218,6 +206,12 @@ ProblemKind Readiness::Verdict::kind() const {
 }
 
 Readiness::Verdict Readiness::judge() const {
+    if (given_up_after_)
+        return {.reason = NotReadyReason::removed,
+                .why = fmt::format("given up when the ledger recovered after block {}: it gets no "
+                                   "more blocks",
+                                   *given_up_after_),
+                .special = ProblemKind::given_up};
     const Facts facts = facts_();
     if (context_.genesis.traits().is_open) return judge_open(facts);
     if (is_declared_observer(context_) && !context_.awaited) return judge_observer(facts);
@@ -361,13 +355,6 @@ std::string Readiness::why_it_waits_for_its_seat() const {
 
 // If operators appoint the members, other nodes are not accepted for long.
 Readiness::Verdict Readiness::judge_outsider(const Facts& facts) const {
-    if (removed_at_ && is_given_up_)
-        return {
-            .reason = NotReadyReason::removed,
-            .why = fmt::format("given up when the ledger recovered after block {}: it follows, and "
-                               "has no vote; for a new seat: `holdfast init --join`",
-                               *removed_at_),
-            .special = ProblemKind::no_seat};
     // The certificate of the removal needs a quorum of the former members, perhaps with this one.
     if (removed_at_ && context_.genesis.traits().members_vote &&
         context_.reader().certified() < *removed_at_)
@@ -429,12 +416,14 @@ std::optional<Readiness::Verdict> Readiness::judge_progress(const Facts& facts) 
         is_elected() && facts.leader == NodeId{} && context_.now() >= led_.at + problem_after;
     // All members may wait for one that remembers a ledger, though there never was one.
     const bool has_run = context_.has_run || newest(facts) > Height{} || context_.awaited;
+    // The doctors of released programs take a command with options as complete, and offer it.
     const std::string_view beginning =
         facts.role != "abstaining" || !contact_.missing().empty() ? ""
-        : has_run ? "; where too many have lost their journals, the members begin "
-                    "again from one store: `holdfast init --refound --discard`"
+        : has_run ? "; if too many members have lost their journals, every member stops its node "
+                    "and runs `holdfast recover`"
                   : "; if this ledger has never run, every founder sets its data "
-                    "folder aside and gives `holdfast init --found`";
+                    "folder aside and gives `holdfast init --found`. After the loss of all disks, "
+                    "every member runs `holdfast recover` instead";
     const auto kind = beginning.empty() ? ProblemKind::no_progress : ProblemKind::journals_lost;
     if (quiet >= problem_after && lacks_leader)
         return Verdict{.reason = NotReadyReason::no_leader,
@@ -482,7 +471,11 @@ void Readiness::describe(NodeStatus& status) const {
     status.clock_ms = now;
     status.uptime = context_.now() - started_.at;
     status.head_age_ms = now > status.head_time_ms ? now - status.head_time_ms : 0;
-    if (context_.genesis.traits().members_vote) {
+    // The members send nothing to a node that was given up, and it will never take part again.
+    if (given_up_after_) {
+        status.is_member = false;
+        status.agreement.note.clear();
+    } else if (context_.genesis.traits().members_vote) {
         status.members_in_touch = contact_.count().members_here;
         status.missing = contact_.missing();
         status.clock_ahead_ms = context_.clock_ahead_ms();
@@ -499,9 +492,10 @@ void Readiness::describe(NodeStatus& status) const {
     if (!status.is_ready)
         status.problems.push_back({.kind = verdict.kind(), .details = verdict.why});
     if (!status.problem.empty()) status.problems.push_back({.details = status.problem});
+    const auto kind = status.agreement.must_rejoin ? ProblemKind::must_rejoin : ProblemKind::noted;
     if (const std::string& note = status.agreement.note;
         !note.empty() && (is_alone || note != verdict.why))
-        status.problems.push_back({.kind = kind_of_note(note), .details = note});
+        status.problems.push_back({.kind = kind, .details = note});
     if (status.is_ready) return;
     status.has_quorum = verdict.has_quorum();
     if (verdict.reason == NotReadyReason::catching_up) {

@@ -26,6 +26,11 @@ chain::MemberSet members_after(Height height, const ledger::LedgerView& reader) 
     return reader.members(height).value_or(chain::MemberSet{});
 }
 
+/// A stored plan has the member's own blocks, and those of sources that may be gone by now.
+const AttachmentName& blocks_of(const Report& report) {
+    return report.stored ? report.stored->blocks : report.blocks;
+}
+
 bool blocks_the_plan(const SourceProgress& source) {
     return source.state != SourceState::ready && source.state != SourceState::left_out;
 }
@@ -47,13 +52,16 @@ Status RecoveryExchange::plan() {
     }
     for (const auto& [id, source] : sources_) {
         SourceProgress one = collect(id, source);
-        // A ledger can have many standbys, and they have no duty to run.
-        if (source.is_member || source.is_observer || one.state != SourceState::silent)
+        // A ledger can have many standbys, and they have no duty to run. Any node can be a
+        // stranger.
+        const bool is_awaited = source.is_member || (source.is_observer && !source.is_stranger);
+        if (source.is_stranger && one.state == SourceState::conflicting)
+            one.state = SourceState::left_out;
+        if (is_awaited || one.state != SourceState::silent)
             progress_.sources.push_back(std::move(one));
     }
     const bool is_collected =
-        own_.is_complete && !fetch_->is_before_recovery() &&
-        now() >= opened_at_ + first_contact_time &&
+        own_.is_complete && !fetch_->is_before_recovery() && now() >= plan_at_ &&
         !has(progress_.sources | std::views::transform(&SourceProgress::state),
              SourceState::sending);
     const bool is_adopted = is_collected && TRY(adopt_stored_plan());
@@ -167,7 +175,7 @@ SourceProgress RecoveryExchange::collect(NodeId id, const Source& source) {
     if (source.is_obstructing) one.detail = "does not come to the same plan";
     const bool has_arrived = report != nullptr && attachments_.fetch(id, report->journals) &&
                              report->is_complete && report->certified <= own_.certified &&
-                             attachments_.fetch(id, report->blocks);
+                             attachments_.fetch(id, blocks_of(*report));
     if (report == nullptr && !is_running(source))
         one.state = !source.is_member && source.replied_at && !fetch_->has_more(id)
                         ? SourceState::ready
@@ -189,7 +197,7 @@ SourceProgress RecoveryExchange::collect(NodeId id, const Source& source) {
 }
 
 std::optional<SurvivingCopy> RecoveryExchange::copy_of(NodeId id, const Report& report) {
-    const Buffer blocks = attachments_.fetch(id, report.blocks);
+    const Buffer blocks = attachments_.fetch(id, blocks_of(report));
     const Buffer journals = attachments_.fetch(id, report.journals);
     if (!blocks || !journals) return std::nullopt;
     auto executed = decode_blocks(*blocks);
@@ -206,7 +214,7 @@ Hash32 RecoveryExchange::inputs_of(std::span<const NodeId> owners) const {
     ByteWriter out;
     for (const NodeId id : owners) {
         const Report& report = *report_of(id);
-        out(id, report.blocks.hash, report.journals.hash, is_named(id));
+        out(id, blocks_of(report).hash, report.journals.hash, is_named(id));
         for (const auto& point : {report.resume, report.resume_by_observer}) {
             out(point.has_value(), point.value_or(ResumePoint{}).height);
             out.bytes(point.value_or(ResumePoint{}).checkpoint);
@@ -277,6 +285,15 @@ std::optional<RecoveryExchange::Terms> RecoveryExchange::find_terms() const {
             if (!report.address.empty() && members.find(copy.owner) != nullptr)
                 terms.endpoints[copy.owner] = report.address;
         }
+        // A member may have stored the same restart when more took part. Its numbers are as fresh.
+        const auto are_covered = [&terms](const Report& report) {
+            return report.stored && std::ranges::all_of(terms.numbers, [&](const Hash32& one) {
+                       return has(report.stored->numbers, one);
+                   });
+        };
+        for (const SurvivingCopy& copy : merge_->copies)
+            if (const Report& report = *report_of(copy.owner); are_covered(report))
+                terms.numbers = report.stored->numbers;
         return terms;
     }
     std::erase_if(members.members, [&](const chain::Member& member) {
@@ -332,9 +349,19 @@ PlanSummary RecoveryExchange::summary_of(const chain::Recovery& recovery,
         if (auto copy = copy_of(id, *source.report)) known.push_back(std::move(*copy));
     }
     const auto last = ledger::reader_at_head(history).header(recovery.height);
+    std::vector<NodeId> partly_read;
+    const auto look_at = [&](NodeId id, const Report& report) {
+        if (report.has_damaged_copy || report.has_unread_journal) partly_read.push_back(id);
+    };
+    look_at(config_.self, own_);
+    for (const auto& [id, source] : sources_)
+        if (source.report) look_at(id, *source.report);
+    std::ranges::sort(partly_read);
     return {.recovery = recovery,
             .time_ms = last ? chain::block_time_ms(*last) : 0,
-            .dropped = dropped_transactions(history, ports_.outside.store, genesis_, known)};
+            .dropped = dropped_transactions(history, ports_.outside.store, genesis_, known),
+            .partly_read = std::move(partly_read),
+            .has_gap = merge_ && !merge_->merged.gap.empty()};
 }
 
 bool RecoveryExchange::is_shared(const std::optional<Hash32>& name) const {

@@ -33,12 +33,17 @@ struct NonMembers {
     /// Since this node started, each with a block that has its removal. Their messages may still
     /// be in a queue.
     std::map<NodeId, Height> removed_observers = {};
+    /// By a recovery. They may connect, and get nothing: ledger/queries/followers.h.
+    std::vector<chain::Member> given_up = {};
 
     [[nodiscard]] bool has_follower(NodeId id) const {
         return std::ranges::find(followers, id, &chain::Member::id) != followers.end();
     }
     [[nodiscard]] bool has_observer(NodeId id) const {
         return std::ranges::find(observers, id, &chain::Member::id) != observers.end();
+    }
+    [[nodiscard]] bool has_given_up(NodeId id) const {
+        return std::ranges::find(given_up, id, &chain::Member::id) != given_up.end();
     }
 };
 
@@ -89,6 +94,7 @@ struct Context {
     /// How far the journal is synced now; of no incarnation if it holds no promises.
     std::function<journal::SyncPoint()> journal_ending = [] { return journal::SyncPoint{}; };
     std::string problem = {};  ///< why the node stopped; empty while it runs
+    Errc stop_error = {};      ///< the name of that error
 
     // Written by all parts, as they work.
     mutable std::map<NodeId, Instant> last_sent_at = {};  ///< the last message to each peer

@@ -58,7 +58,7 @@ struct BackupStatus {
     /// How long the oldest transaction that the backup lacks has waited; zero: it lacks none.
     /// Null: not known, or the place has no complete backup yet.
     std::optional<Duration> lag;
-    Height upto;                  ///< the newest block that it has, if `lag` is known
+    Height upto;                  ///< its newest certified block, if `lag` is known
     bool is_taking_base = false;  ///< it copies the whole store
     bool before_signing = false;
     std::string error;         ///< why new blocks do not reach the place; empty: they do
@@ -121,7 +121,8 @@ struct NodeStatus {
     std::string engine;
     NodeState state = NodeState::running;
     Phase phase = Phase::stopping;
-    std::string problem;  ///< empty if none
+    std::string problem;     ///< empty if none
+    std::string stop_error;  ///< the name of the error that has stopped this node; empty if none
     /// What `problem` and the note of `agreement` say, by name. diagnosis/problems.h adds those
     /// that follow from the other fields.
     std::vector<Problem> problems;
@@ -153,6 +154,7 @@ struct NodeStatus {
     NodeId follows;  ///< where an observer gets its blocks; null id: nowhere
     chain::MemberSet members;
     std::vector<chain::Member> observers;  ///< all that the ledger admits
+    std::vector<chain::Member> given_up;   ///< by a recovery; they get no blocks
     chain::RuleSet rules;                  ///< of the next block
     chain::RuleSet newest_rules;           ///< known here
     /// Known to peers, by their recent reports.

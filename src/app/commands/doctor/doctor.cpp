@@ -26,6 +26,7 @@
 #include "app/config/keys.h"
 #include "app/config/node_keys.h"
 #include "app/config/oidc_settings.h"
+#include "app/config/recovery_record.h"
 #include "app/node/restored.h"
 #include "app/private/own_keys.h"
 #include "app/setup/founder.h"
@@ -34,6 +35,7 @@
 #include "ledger/ledger_view.h"
 #include "node/members/readiness.h"
 #include "sockets/listen.h"
+#include "storage/damage_marker.h"
 #include "storage/files.h"
 #include "storage/placed_folder.h"
 #include "storage/posix.h"
@@ -133,7 +135,8 @@ Diagnosis examine_issuer(const Config& config) {
 
 class Examination {
   public:
-    explicit Examination(fs::path file) : file_(std::move(file)) {}
+    Examination(fs::path file, std::string reader)
+        : file_(std::move(file)), reader_(std::move(reader)) {}
     std::vector<Diagnosis> run(const std::string& rpc);
 
   private:
@@ -205,6 +208,7 @@ class Examination {
     void compare_clocks(int64_t there_ms, int64_t requested_ms);
 
     fs::path file_;
+    std::string reader_;
     Config config_;
     std::optional<chain::Genesis> genesis_;
     std::optional<NodeKeys> keys_;
@@ -279,7 +283,7 @@ void Examination::look_at_report_key() {
 /// node's API.
 void Examination::fetch_own_members() {
     if (!running_ || running_->is_suspended || genesis_->traits().is_open) return;
-    RpcClient client(own_endpoint(config_), response_ms_max);
+    RpcClient client(own_endpoint(config_), response_ms_max, reader_);
     auto members = fetch_members(client);
     if (const auto own = connect_to(OperatorConnection{.config = file_.string()}); own && !members)
         members = fetch_members(**own);  // it needs no pass
@@ -337,6 +341,13 @@ void Examination::look_at_data() {
     if (running_)
         return good("data", fmt::format("{}: in use by the running process {}", data.string(),
                                         running_->pid));
+    const auto record = read_recovery_record(data);
+    if (!record) return bad("recovery", record.error());
+    if (*record && (*record)->plan)
+        return add("recovery", Health::bad,
+                   "this member has accepted a plan for a recovery, and has not applied it",
+                   "finish the recovery, together with the other members",
+                   installation_of(config_, file_).stop_and_recover());
     const auto usable = check_data(config_, genesis_.value_or(chain::Genesis{}));
     if (!usable && usable.error().code == journal::errc::missing && ledger_height_ > 0)
         return add("data", Health::bad,
@@ -383,6 +394,10 @@ void Examination::look_at_store(const fs::path& data) {
     if (!store && store.error().code == storage::errc::damaged && can_fetch)
         return bad("store", store.error(), init("--rejoin"));
     if (!store) return bad("store", store.error());
+    if (storage::is_marked_damaged(folder))
+        add("store", Health::warning,
+            "the node found damage when it last ran: " + storage::marked_damage(folder),
+            "start the node: it checks all of the store, and replaces it if that is safe");
     const ledger::LedgerView reader((*store)->snapshot());
     if (genesis_ && reader.genesis() != chain::genesis_hash(*genesis_))
         return bad("store", {ledger::errc::wrong_genesis,
@@ -516,7 +531,7 @@ void Examination::compare_clocks(int64_t there_ms, int64_t requested_ms) {
 }
 
 void Examination::compare_with(const std::string& rpc) {
-    RpcClient client(rpc, response_ms_max);
+    RpcClient client(rpc, response_ms_max, reader_);
     const auto requested_ms = static_cast<int64_t>(unix_time_ms());
     const auto status = client.fetch<StatusResponse>("holdfast_status");
     if (!status)
@@ -565,7 +580,7 @@ std::vector<Diagnosis> Examination::run(const std::string& rpc) {
     check_system_limits();
     if (is_private_ledger()) look_at_shared_ledger();
     if (running_)
-        examine_running({config_, file_, *running_, reporter_}, all_);
+        examine_running({config_, file_, *running_, reporter_, reader_}, all_);
     else
         check_process();
     if (!running_ && !config_.tls.certificate.empty()) all_.push_back(examine_certificate(config_));
@@ -577,8 +592,9 @@ std::vector<Diagnosis> Examination::run(const std::string& rpc) {
 
 }  // namespace
 
-std::vector<Diagnosis> examine(const fs::path& config_file, const std::string& rpc) {
-    return Examination(config_file).run(rpc);
+std::vector<Diagnosis> examine(const fs::path& config_file, const std::string& rpc,
+                               const std::string& reader) {
+    return Examination(config_file, reader).run(rpc);
 }
 
 }  // namespace holdfast::app
