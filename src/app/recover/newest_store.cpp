@@ -89,7 +89,7 @@ class StoreChoice {
         clear_draft();
         const auto restored = restore_backup(from, scratch_, TailEnd::executed);
         if (!restored && restored.error().code == errc::no_backup && !is_required && had_store_) {
-            print_out("There is no backup yet.\n");
+            print_out("No backup is used: {}\n", restored.error().detail);
             return {};
         }
         if (!restored) return std::unexpected(restored.error());
