@@ -122,8 +122,10 @@ it("all journals are lost and all stores are damaged: their blocks are read", as
 });
 
 it("a damaged journal is named in the plan, and --yes does not accept that", async (t) => {
-    const { cluster, members, load } = await crash_and_lose_two_disks(t);
+    const { cluster, members, load } = await busy_ledger(t);
     const [first, ...others] = members;
+    await each(members, (node) => node.kill());
+    await lose_disks(members.slice(3));
     const journal = path.join(first.data, "journal");
     truncateSync(path.join(journal, readdirSync(journal).find((one) => /journal$/.test(one))), 400);
     const runs = others.map((node) => new Recovering(t, node));
@@ -132,9 +134,7 @@ it("a damaged journal is named in the plan, and --yes does not accept that", asy
     await scripted.printed(/Type yes/);
     await each(runs, (run) => run.finish());
     await scripted.finish();
-    await load.more(20, 120_000);
-    await load.abandon();
-    await cluster.stop();
+    await nothing_is_lost(cluster, load);
 });
 
 it("the members have new addresses, and their operators' keys are offline", async (t) => {
