@@ -76,7 +76,7 @@ it("three members are gone: five commands keep what an observer has", async (t) 
 
     const recovering = new Recovering(t, left, ["--lost", "2,3,4"]);
     await recovering.printed(/given up permanently: 2, 3, 4/);
-    await recovering.printed(/have not approved: 2, 3, 4/);
+    await recovering.printed(/so far: 1\..* still can: 2, 3, 4/);
     recovering.type(`0x${"11".repeat(65)}`);
     await recovering.printed(/That approval does not count/);
     for (const other of lost.slice(0, 2)) await recovering.approve_by(other);
@@ -116,7 +116,7 @@ it("all journals are lost and all stores are damaged: their blocks are read", as
         rmSync(path.join(node.data, "journal"), { recursive: true });
     }
     for (const text of await recover_all(t, members))
-        assert.match(text, /is damaged, but has given the blocks up to [^]*could be read is lost/);
+        assert.match(text, /is damaged, but has given the blocks up to [^]*keeps every/);
     await each(members, voter_again);
     await check_everything(cluster, [load]);
 });

@@ -42,8 +42,6 @@ Status RecoveryDialogue::on_tick(Instant now, node::RecoveryExchange& exchange) 
     const node::RecoveryProgress& progress = exchange.progress();
     show_progress(now, progress);
     Status done;
-    // The same plan may return, and its prompt is then no longer the last thing on the screen.
-    if (progress.stage != RecoveryStage::confirming) offered_.reset();
     if (progress.stage == RecoveryStage::confirming) done = confirm(exchange, read_lines());
     if (progress.stage == RecoveryStage::approving) done = approve(now, exchange, read_lines());
     std::fflush(stdout);
@@ -58,6 +56,8 @@ void RecoveryDialogue::show_progress(Instant now, const node::RecoveryProgress& 
     if (current_ != shown_ && now >= current_since_ + settle_time) {
         shown_ = current_;
         print_text(stdout, shown_);
+        // The same plan may return, and its prompt must then be the last thing on the screen.
+        if (!shown_.empty()) offered_.reset();
     }
     if (now < show_height_at_ || progress.plan) return;
     show_height_at_ = now + height_interval;
@@ -115,7 +115,8 @@ Status RecoveryDialogue::approve(Instant now, node::RecoveryExchange& exchange,
     std::ranges::for_each(lines, add_typed);
     if (now >= *signed_at_ + settle_time && !std::exchange(has_shown_command_, true))
         print_out(
-            "An operator whose key is elsewhere runs this command there:\n"
+            "An operator whose key is elsewhere runs this command there. It signs at once, and an "
+            "approval cannot be withdrawn:\n"
             "  {}\n"
             "Paste the line that it prints here, and press Enter.\n",
             approve_command(recovery));

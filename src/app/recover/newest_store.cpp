@@ -104,14 +104,14 @@ class StoreChoice {
         auto store = TRY(storage::open_rocks_store(store_folder(draft_), {.read_only = true}));
         const bool is_better = TRY(is_newer("The backup", *store));
         store.reset();
-        return is_better ? use_draft("The backup") : Status();
+        return is_better ? use_draft("the backup") : Status();
     }
 
     Status make_sure_of_store() {
         if (has_store_) return {};
         clear_draft();
         TRY(create_store(draft_, genesis_, options_.state));
-        return use_draft("An empty store");
+        return use_draft("an empty store");
     }
 
     /// Damage to the state leaves the blocks readable, and the blocks give the state again.
@@ -225,7 +225,8 @@ class StoreChoice {
             replaced = replace_store(config_, genesis_, draft_, Discard::everything, has_store_);
         TRY(replaced);
         has_store_ = true;
-        print_out("{} is this member's store now. {}.\n", name, replaced->journal);
+        print_out("This member continues with {}, and gets any later blocks from the others.\n",
+                  name);
         return {};
     }
 

@@ -47,7 +47,8 @@ std::string state_of(const SourceProgress& source, const RecoveryProgress& progr
         detail.empty() ? "" : fmt::format(". It reaches block {}, and {}", source.head, detail);
     switch (source.state) {
         case SourceState::silent:
-            return "does not respond" + advice_for_silent(source, progress);
+            return progress.plan ? "does not take part"
+                                 : "does not respond" + advice_for_silent(source, progress);
         case SourceState::runs:
             return "its node runs, but no quorum makes blocks. Its operator must stop the node, "
                    "and "
@@ -64,7 +65,9 @@ std::string state_of(const SourceProgress& source, const RecoveryProgress& progr
             if (!progress.plan || !source.is_member) return "has reported" + late;
             return "has not come to this plan: its command shows what it waits for" + late;
         case SourceState::agrees:
-            return "has the same plan" + late;
+            return (progress.stage == RecoveryStage::storing ? "its operator has not typed yes yet"
+                                                             : "has the same plan") +
+                   late;
         case SourceState::stored:
             return "has accepted the plan" + late;
         case SourceState::stored_other:
@@ -117,12 +120,12 @@ std::string headline_of(const RecoveryProgress& progress, chain::QuorumRule rule
             return "Waiting for a quorum of members to accept the plan:";
         case RecoveryStage::approving:
             return fmt::format(
-                "Waiting for approvals, from {}. The operators of these members have not approved: "
-                "{}.",
+                "Waiting for approvals, from {}. Approvals so far: {}. The operators of these "
+                "members still can: {}.",
                 rule == chain::QuorumRule::majority
                     ? "more than half of the operators"
                     : "operators with more than two thirds of the weight",
-                fmt::join(progress.not_approved, ", "));
+                progress.plan->recovery.approvals.size(), fmt::join(progress.not_approved, ", "));
         case RecoveryStage::confirming:
         case RecoveryStage::ending:
             break;
@@ -139,7 +142,8 @@ std::string loss_text(const RecoveryProgress& progress) {
                             fmt::join(progress.plan->partly_read, ", "));
     if (progress.plan->has_gap)
         text += "  A journal may have later blocks, but no store leads to them.\n";
-    if (dropped.empty()) return text + "  No transaction that could be read is lost.\n";
+    if (dropped.empty())
+        return text + "  It keeps every transaction of the copies that were read.\n";
     text += fmt::format("  The copies have {} transactions that the plan lacks:\n", dropped.size());
     for (const Hash32& hash : dropped | std::views::take(shown_max))
         text += fmt::format("    {}\n", to_hex0x(hash.view()));
@@ -180,7 +184,8 @@ std::string plan_text(const RecoveryProgress& progress) {
             unread.push_back(name_of(source));
     if (!unread.empty())
         text +=
-            fmt::format("  Blocks that only these have are lost: {}.\n", fmt::join(unread, ", "));
+            fmt::format("  These were not read, so any later blocks that they have are lost: {}.\n",
+                        fmt::join(unread, ", "));
     return text;
 }
 
