@@ -213,8 +213,6 @@ void Node::on_message(NodeId from, const Buffer& bytes) {
                              describe(message.error()));
         return;
     }
-    // Only an operator can make a node take part in a recovery, by stopping it.
-    if (std::holds_alternative<RecoveryMessage>(*message)) return;
     // The node of a private ledger reads its earlier posts again.
     if (from == context_.config.self) {
         if (std::holds_alternative<Attestations>(*message)) dispatch(from, *message);
@@ -224,6 +222,8 @@ void Node::on_message(NodeId from, const Buffer& bytes) {
         const bool is_fed = context_.observes && std::holds_alternative<FeedReply>(*message);
         return is_fed ? dispatch(from, *message) : observer_service_.on_message(from, *message);
     }
+    // Only an operator can make a node take part in a recovery, by stopping it.
+    if (std::holds_alternative<RecoveryMessage>(*message)) return;
     const bool is_shut_out =
         context_.outsiders.has_given_up(from) && !Peers::given_up_may_send(*message);
     if (is_shut_out || !finality_->accepts_from(from, *message)) {

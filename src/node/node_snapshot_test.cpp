@@ -75,8 +75,8 @@ class SnapshotTest : public NodeTest, public ::testing::WithParamInterface<chain
         EXPECT_EQ(changes(6), changes(1));
         EXPECT_TRUE(ledger::verify(reader(6), genesis_, {}).problems.empty());
     }
-    /// The ledger recovers at its newest block, once without each of the `lost` members. While
-    /// node 6 is behind, node 1 alone certifies no later block.
+    /// The ledger recovers at its newest block, once without each of the `lost` members; 0 stands
+    /// for a restart. While node 6 is behind, node 1 alone certifies no later block.
     void recover_without(std::initializer_list<uint64_t> lost,
                          std::initializer_list<uint64_t> running = {1, 6}) {
         const NodeStatus last = machine(1).status();
@@ -88,8 +88,12 @@ class SnapshotTest : public NodeTest, public ::testing::WithParamInterface<chain
         chain::Recoveries all;
         for (const uint64_t id : lost) {
             ++next.members.epoch;
-            next.lost = {*next.members.find(NodeId(id))};
-            std::erase(next.members.members, next.lost.front());
+            if (id == 0) {
+                next.between = {last.head_hash};  // as its random number
+            } else {
+                next.lost = {*next.members.find(NodeId(id))};
+                std::erase(next.members.members, next.lost.front());
+            }
             all.push_back(next);
             for (uint8_t voter = 1; voter <= 6; ++voter)
                 all.back().approvals.push_back(
@@ -152,7 +156,7 @@ TEST_P(SnapshotTest, OfABlockWithTwoRecoveriesHasTheMembersOfTheSecond) {
 }
 
 TEST_P(SnapshotTest, AfterARecoveryBringsTheHistoryToo) {
-    recover_without({6}, {1, 2, 3, 6});
+    recover_without({0}, {1, 2, 3, 6});
     const Height recovered = reader(1).head();
     execute_each(130, 132);
     ASSERT_GT(reader(1).certified(), recovered);

@@ -14,6 +14,7 @@ import { diagnosed, with_space } from "./lib/diagnosis.mjs";
 import { all_recipients, Load, load_alloc } from "./lib/load.mjs";
 import { write_megabytes, writers } from "./lib/megabytes.mjs";
 import { member_ids } from "./lib/operators.mjs";
+import { separate } from "./lib/organisations.mjs";
 import { http_exchange } from "./lib/rpc.mjs";
 import { damage_each_table } from "./lib/store_file.mjs";
 import { until } from "./lib/wait.mjs";
@@ -26,9 +27,11 @@ const each = (nodes, action) => Promise.all(nodes.map(action));
 const unit = readFileSync(new URL("../../packaging/holdfast.service.in", import.meta.url), "utf8");
 const final_exits = /^RestartPreventExitStatus=(.*)/m.exec(unit)[1].split(" ").map(Number);
 
-async function create(t, options = {}) {
-    const alloc = load_alloc(senders + writers);
-    const cluster = await Cluster.create(t, { nodes: 4, alloc, ...with_space, ...options });
+async function create(t, { are_separate = false, ...options } = {}) {
+    const usual = { nodes: 4, alloc: load_alloc(senders + writers), start: false };
+    const cluster = await Cluster.create(t, { ...usual, ...with_space, ...options });
+    if (are_separate) separate(cluster.folder, cluster.nodes);
+    await cluster.start();
     cluster.also_watch(all_recipients);
     const load = new Load({ cluster, senders }).start();
     await load.more(20);
@@ -72,7 +75,7 @@ async function metric(node, name) {
 }
 
 it("one member of four repairs its store under load, and then two at once", async (t) => {
-    const { cluster, load } = await create(t);
+    const { cluster, load } = await create(t, { are_separate: true });
     const [, second, third, fourth] = cluster.nodes;
     for (const hit of [[fourth], [second, third]]) {
         await damage(hit);
