@@ -87,6 +87,9 @@ it("three members are gone: five commands keep what an observer has", async (t) 
     await after.more(5);
     await after.stop();
     await follows(observer, [left]);
+    await lose_disks([observer]);
+    const [text] = await recover_all(t, [observer]);
+    assert.match(text, /is an observer. If it has become a member since, set observer.on/);
     await left.stop();
     await left.verify();
 });

@@ -85,13 +85,14 @@ Result<chain::Recoveries> stored_recoveries(const fs::path& data) {
         *TRY(storage::open_rocks_store(store_folder(data), {.read_only = true})));
 }
 
-/// The ledger decides, unless the store is too old to name this node.
+/// The store may be too old to know of a promotion. So the operator can correct this by the
+/// setting.
 Result<bool> is_observer(const Config& config, const chain::Genesis& genesis) {
     const auto store =
         TRY(storage::open_rocks_store(store_folder(config.path(config.data)), {.read_only = true}));
     const auto named =
         ledger::named_peer(ledger::reader_at_head(*store), genesis, NodeId(config.id));
-    return named ? named->weight == 0 : config.observer.on;
+    return config.observer.on && (!named || named->weight == 0);
 }
 
 /// The record of an interrupted run, or a new one. A plan is void once the store has left its
@@ -227,7 +228,12 @@ Status recover_member(const Config& config, const RecoverOptions& options) {
         participant.has_damaged_copy =
             TRY(use_newest_store(config, whole, options, enough)).has_damaged_copy;
         TRY(finish_recovery(data, instance_of(data, genesis)));
-        if (!genesis.traits().members_vote || TRY(is_observer(config, genesis))) {
+        const bool observes = !enough && TRY(is_observer(config, genesis));
+        if (observes)
+            print_out(
+                "This node is an observer. If it has become a member since, set observer.on to "
+                "false, and repeat this command.\n");
+        if (observes || !genesis.traits().members_vote) {
             TRY(prepare_to_resume(config, genesis));
             print_out(
                 "This node has no vote, so it needs no plan. The others fetch its blocks while it "
