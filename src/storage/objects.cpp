@@ -119,7 +119,7 @@ class FolderObjects final : public Objects {
     static Result<fs::path> write_draft(const fs::path& path, ByteView bytes) {
         // Processes in containers have equal ids, also after a crash.
         std::random_device random;
-        const fs::path draft = fmt::format("{}.{:x}{:x}.new", path.native(), random(), random());
+        fs::path draft = fmt::format("{}.{:x}{:x}.new", path.native(), random(), random());
         const FileHandle file(::open(draft.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644));
         if (!file) return fail_at(errc::cannot_write, path);
         if (write_all(file.fd(), bytes, 0) && ::fsync(file.fd()) == 0) return draft;

@@ -42,6 +42,7 @@ class IncrementRecords {
   public:
     using Part = ledger::keys::BlockPart;
     /// Certificates have a column of their own, and are counted like a part of their block.
+    // NOLINTNEXTLINE(bugprone-invalid-enum-default-initialization): no real part has the number 0
     static constexpr Part certificate_part{};
     enum class Next : uint8_t { more, done, impossible };
 

@@ -27,7 +27,7 @@ namespace fs = std::filesystem;
 
 /// The settings of a backup that is a node's folder; null: it is of another kind.
 std::optional<fs::path> settings_in(const std::string& place) {
-    const fs::path file = fs::path(place) / "config.toml";
+    fs::path file = fs::path(place) / "config.toml";
     std::error_code error;
     if (storage::is_bucket(place) || !fs::exists(file, error)) return std::nullopt;
     return file;

@@ -105,7 +105,7 @@ Result<node::RecoveryRecord> current_record(const fs::path& data) {
                !(record->is_approved && known.back().name() == planned.name());
     };
     if (record && !(record->plan && is_void(record->plan->recovery))) return *record;
-    const node::RecoveryRecord fresh{.number = random_hash()};
+    node::RecoveryRecord fresh{.number = random_hash()};
     TRY(write_recovery_record(data, fresh));
     return fresh;
 }

@@ -199,7 +199,8 @@ class BranchChoice {
     /// The newest proposal after the branch whose parent cannot be proven, such as an early one.
     /// It displaces no block of the branch. Null if there is none.
     const Candidate* next_after(const Branch& branch) {
-        const Anchor tip = branch.empty() ? root_ : anchor_at(branch.back()->proposal);
+        const Anchor tip = branch.empty() ? Anchor{root_.view, root_.digest, root_.height}
+                                          : anchor_at(branch.back()->proposal);
         for (const auto& [view, rivals] : by_view_) {
             if (view <= tip.view) break;
             const Candidate* best = best_of(rivals, [&](const Candidate& one) {
