@@ -119,14 +119,23 @@ struct RuleSet {
     [[nodiscard]] constexpr bool has_issued_assets() const { return number >= 8; }
     /// On a private ledger founded under these rules, members have sealing keys for it alone.
     [[nodiscard]] constexpr bool has_own_sealing_keys() const { return number >= 8; }
+
+    /// For each sender and name, at most one transaction succeeds. Before, a name was only data.
+    [[nodiscard]] constexpr bool has_named_transactions() const { return number >= 9; }
+    /// One approval pays a list of the payments that a restart has lost, each of them at most once.
+    [[nodiscard]] constexpr bool has_release_lists() const { return number >= 9; }
+    /// The account of a member's operator can be replaced: by both keys together, or by a proposal.
+    [[nodiscard]] constexpr bool replaces_operators() const { return number >= 9; }
+    /// A member can have a name that people recognise.
+    [[nodiscard]] constexpr bool has_member_names() const { return number >= 9; }
 };
 
 /// From this set on, accounts can have roles and quotas.
 inline constexpr RuleSet first_rules_with_rights{5};
 /// The newest set that this program knows.
-inline constexpr RuleSet newest_rules{8};
+inline constexpr RuleSet newest_rules{9};
 /// The set that new ledgers start with. Once it is released, it never changes. A ledger under newer
 /// rules is an experiment, and a later program may not open it.
-inline constexpr RuleSet final_rules{8};
+inline constexpr RuleSet final_rules{9};
 
 }  // namespace holdfast::chain

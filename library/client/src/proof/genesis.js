@@ -6,7 +6,7 @@ import { Reader, big_endian, bytes_of, joined, need } from "./proof_bytes.js";
 import { sized, u32, u64, utf8 } from "./proof_bytes.js";
 import { read_members } from "./proof_file.js";
 
-const newest_rules = 8n;
+const newest_rules = 9n;
 const transaction_gas_usual = 16_777_216n;
 /** A private ledger is encoded as one with raft. */
 const engines = { raft: 0, paxos: 1, bft: 2, pow: 3, hosted: 0 };
