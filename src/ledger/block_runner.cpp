@@ -191,6 +191,7 @@ bool BlockRunner::run_block(const OrderedPayload& payload, BlockRun& run) {
     executed.members_changed = state.slots().contains(validators_address()) &&
                                load_members_epoch(state) != newest_.members.epoch;
     executed.members = executed.members_changed ? load_members(state) : newest_.members;
+    executed.rules = rules.set;
     executed.next_rules = rules_of_proposals(state, rules.set);
     return true;
 }

@@ -70,6 +70,7 @@ struct Executed {
     chain::MemberSet members;                  ///< in force in the state after this block
     bool members_changed = false;              ///< by this block
     std::vector<chain::AccountFunds> changed;  ///< new nonces or balances, by ascending address
+    chain::RuleSet rules = {};                 ///< of this block
     chain::RuleSet next_rules;                 ///< for the next block
     std::shared_ptr<const chain::Genesis> next_genesis;  ///< if its parameters change
     bool is_at_turn = false;                             ///< see Ledger::is_at_turn
