@@ -44,7 +44,20 @@ CallResult<std::vector<LogResponse>> fetch_link_logs(RpcClient& client,
 }
 
 json::object Executed::to_json() const {
-    return {{"transaction", to_hex0x(transaction.view())}, {"block", height()}};
+    json::object result{{"transaction", nullptr}, {"block", height()}};
+    if (transaction != Hash32{}) result["transaction"] = to_hex0x(transaction.view());
+    add_reference(result);
+    return result;
+}
+
+void Executed::add_reference(json::object& result) const {
+    if (reference.empty()) return;
+    result["reference"] = reference;
+    result["repeated"] = is_repeat;
+}
+
+std::string Executed::transaction_text() const {
+    return transaction == Hash32{} ? "(deleted by this node)" : to_hex0x(transaction.view());
 }
 
 std::vector<chain::Log> Executed::logs() const {

@@ -31,12 +31,20 @@ struct ContractSend {
 };
 struct Executed {
     Hash32 transaction;
+    /// Of a repeat whose block the node has deleted, only the block's number is known.
     ReceiptResponse receipt;
+    std::string reference;   ///< empty: the transaction has no name
+    bool is_repeat = false;  ///< an earlier run has sent it
     [[nodiscard]] uint64_t height() const { return receipt.block.value; }
     [[nodiscard]] std::vector<chain::Log> logs() const;
-    /// For --json: the transaction and its block.
+    /// For --json: the transaction and its block, and what `add_reference` adds.
     [[nodiscard]] boost::json::object to_json() const;
+    /// Adds `reference` and `repeated`, if the transaction has a name.
+    void add_reference(boost::json::object& result) const;
+    /// The hash, or words that say that it is not known.
+    [[nodiscard]] std::string transaction_text() const;
 };
+/// For transactions that are no step of a command's action: see action.h for those.
 /// Sends a transaction and waits for its receipt. If it would revert, the node refuses to estimate
 /// it, and it costs nothing. errc::reverted: the state has changed since the estimate.
 Result<Executed> execute(RpcClient& client, const crypto::AccountKey& key,

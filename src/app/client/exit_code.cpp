@@ -372,6 +372,21 @@ constexpr std::array advices{
            "the message gives the reason; `holdfast status` shows the state of the node"},
     Advice{"rpc.malformed", ExitCode::failed, "the answer is invalid",
            "use a node's API (listen.api), not its port for peers"},
+    Advice{"action.conflict", ExitCode::conflict,
+           "not done: this account has used the reference for something else",
+           "compare the arguments with that transaction; for a new action, choose a new reference"},
+    Advice{"action.unknown", ExitCode::unknown, "it is not known whether the action happens",
+           "run the same command with the same reference, later or at another node: the action "
+           "then happens once. With another reference, it can happen twice"},
+    Advice{"action.unprotected", ExitCode::failed,
+           "nothing was sent: only a ledger with rules 9 remembers a reference, and this node "
+           "has older rules or an older program",
+           "use an upgraded node, and adopt rules 9. Without --reference the command works, but "
+           "each run counts"},
+    Advice{"offline.bad_file", ExitCode::failed, "this is not a valid file of transactions",
+           "copy the file that a command wrote with --signer and --out again, and do not edit it"},
+    Advice{"offline.file_exists", ExitCode::failed, "the file of --out was not replaced",
+           "give another name, or delete the file if you no longer need it"},
     Advice{"transfer.no_receipt", ExitCode::failed, "not acknowledged in time",
            "it may still be acknowledged: `holdfast transaction HASH` shows it. Another run of the "
            "command can pay twice, also at another member"},

@@ -16,6 +16,8 @@ enum class ExitCode : int {
     bad_data = 4,       ///< the data folder is missing, in use, damaged, or belongs to another node
     cannot_listen = 5,  ///< an address is in use, or does not belong to this machine
     stopped = 6,        ///< the node stopped itself to prevent damage
+    conflict = 7,       ///< the --reference was used with other arguments
+    unknown = 8,        ///< it is not known whether the action of this --reference happens
     usage = 64,         ///< wrong command line
     machine_failed = 70,  ///< no disk space, or no threads: a later start may succeed
     // Only `holdfast sim` uses these. Of the codes above, it uses only `ok` and `usage`.

@@ -9,6 +9,7 @@
 #include "app/client/node_problems.h"
 #include "app/config/keys.h"
 #include "base/retry.h"
+#include "chain/transactions/transaction_name.h"
 #include "crypto/hash.h"
 #include "mempool/mempool.h"
 #include "node/shared/config.h"
@@ -202,7 +203,8 @@ Result<chain::Transaction> prepare(RpcClient& client, const Address& from, const
                                                   {"to", to_hex0x(to.view())},
                                                   {"value", value.to_hex_quantity()},
                                                   {"data", to_hex0x(data)}}}));
-        gas = data.empty() ? estimated : estimated + gas_to_spare;
+        const auto named = chain::named_call(to, data);
+        gas = (named ? named->call.empty() : data.empty()) ? estimated : estimated + gas_to_spare;
     }
     chain::Transaction transaction;
     transaction.chain_id = chain_id;

@@ -4,7 +4,9 @@
 #include <boost/json/serialize.hpp>
 #include <fmt/format.h>
 
+#include "app/client/action.h"
 #include "app/client/connection.h"
+#include "base/check.h"
 
 namespace holdfast::app {
 
@@ -23,6 +25,55 @@ CliCommand& CliCommand::runs(Run& chosen, Run run, std::function<void(CLI::App&)
         chosen = run;
     });
     is_runnable_ = true;
+    return *this;
+}
+
+struct CliCommand::Sending {
+    ActionOptions options;
+    bool needs_signer = false;
+};
+
+CliCommand& CliCommand::sends(Run& chosen, std::function<Result<ExitCode>(Action&)> act,
+                              std::function<void(CLI::App&)> after_parsing) {
+    sending_ = std::make_shared<Sending>();
+    // A script's unset variable would make all its actions the same one.
+    const auto is_usable = opt::checked_by([](const std::string& text) -> std::string {
+        if (text.empty()) return "it is empty";
+        if (text.size() <= reference_bytes_max) return {};
+        return fmt::format("it has more than {} bytes", reference_bytes_max);
+    });
+    option("--reference", sending_->options.reference,
+           "Any text, such as an invoice's number: with the same one, the action happens only "
+           "once (default: a random one)",
+           is_usable);
+    const auto complete = [sending = sending_, after = std::move(after_parsing)](CLI::App& given) {
+        if (sending->needs_signer && given.count("--key") == 0 && given.count("--signer") == 0)
+            throw CLI::RequiredError("--key");
+        const CLI::Option* json = given.get_option_no_throw("--json");
+        sending->options.is_json = json != nullptr && json->count() > 0;
+        if (after) after(given);
+    };
+    const auto run = [sending = sending_, act = std::move(act)] {
+        Action action(sending->options);
+        return action.conclude(act(action));
+    };
+    return runs(chosen, run, complete);
+}
+
+CliCommand& CliCommand::key_or_signer(std::string& source, std::string_view owner,
+                                      bool is_optional) {
+    CHECK(sending_ != nullptr, "`sends` comes first");
+    sending_->needs_signer = !is_optional;
+    const auto not_empty =
+        opt::checked_by([](const std::string& text) { return text.empty() ? "it is empty" : ""; });
+    key(source, owner);
+    option("--signer", sending_->options.signer,
+           "Address of that account, if its key stays offline; --key is then only for reading",
+           not_empty);
+    option("--out", sending_->options.out,
+           "With --signer: send nothing, and write this file for `holdfast offline sign`",
+           not_empty, opt::needs("--signer"));
+    app_->get_option("--signer")->needs("--out");
     return *this;
 }
 

@@ -17,6 +17,7 @@
 
 namespace holdfast::app {
 
+class Action;
 struct Connection;
 struct OperatorConnection;
 
@@ -71,6 +72,19 @@ class CliCommand {
     }
     CliCommand& runs(Run& chosen, Run run, std::function<void(CLI::App&)> after_parsing = {});
 
+    /// `runs` for a command that sends transactions: the program runs `act(*options, action)`, and
+    /// gives one of the four answers. It adds --reference. See app/client/action.h.
+    template <class Options, class Act = Result<ExitCode> (*)(const Options&, Action&)>
+    CliCommand& sends(Run& chosen, const std::shared_ptr<Options>& options, Act act,
+                      std::function<void(CLI::App&)> after_parsing = {}) {
+        return sends(
+            chosen,
+            [options, act](Action& action) -> Result<ExitCode> { return act(*options, action); },
+            std::move(after_parsing));
+    }
+    CliCommand& sends(Run& chosen, std::function<Result<ExitCode>(Action&)> act,
+                      std::function<void(CLI::App&)> after_parsing = {});
+
     /// A bool makes it a flag. A name without dashes makes it a positional argument.
     template <class Value, class... Rules>
     CliCommand& option(const char* name, Value& value, const std::string& help,
@@ -108,6 +122,10 @@ class CliCommand {
             fmt::format("Key of {}: a file, a PKCS#11 URI, 0x..., or dev:0 to dev:9", owner),
             rules...);
     }
+    /// After `sends`: --key, or else --signer and --out for a key that stays offline. The command
+    /// passes `source` to Action::signer. Unless `is_optional`, one of the two ways is required.
+    CliCommand& key_or_signer(std::string& source, std::string_view owner,
+                              bool is_optional = false);
     /// `node` is for example "the stopped node".
     CliCommand& config(std::string& file, std::string_view node, const auto&... rules) {
         return option("--config", file, fmt::format("config.toml of {}", node), rules...);
@@ -143,6 +161,8 @@ class CliCommand {
 
     CLI::App* app_;
     bool is_runnable_ = false;
+    struct Sending;
+    std::shared_ptr<Sending> sending_;  ///< null before `sends`
 };
 
 /// Prints the value on one line, and returns `ok`, for commands that end with it.

@@ -4,9 +4,9 @@
 
 #include <fmt/format.h>
 
+#include "app/client/action.h"
 #include "app/client/connection.h"
-#include "app/client/contract_client.h"
-#include "app/client/rights_client.h"
+#include "app/commands/client/local_payment.h"
 #include "app/commands/links/token_commands.h"
 #include "app/commands/verbs.h"
 #include "app/config/development.h"
@@ -14,7 +14,6 @@
 #include "app/lab/load.h"
 #include "app/links/link_transfer.h"
 #include "crypto/typed_address.h"
-#include "ledger/contracts/links/links.h"
 
 namespace holdfast::app {
 namespace {
@@ -78,59 +77,32 @@ Result<ExitCode> transfer_elsewhere(const TransferArguments& options, const Remo
     return is_well ? ExitCode::ok : ExitCode::failed;
 }
 
-/// Another ledger's money is a token here, which the links contract moves.
-Result<ContractSend> payment_of(const TransferArguments& options, const Address& to,
-                                const U256& value, const crypto::AccountKey& key) {
-    if (options.asset.empty()) return ContractSend{.to = to, .value = value, .data = {}};
-    if (!options.is_unchecked) TRY(check_receiver(to));
-    const auto money = TRY(money_of(options.ledgers, options.asset, key));
-    return ContractSend{
-        .to = ledger::links_address(), .value = {}, .data = ledger::encode_send(money, to, value)};
-}
-
-/// Examples name the development accounts, so they are easily copied to other ledgers.
-void warn_of_public_key(RpcClient& client, const Address& to) {
-    if (!is_well_known(to)) return;
-    const auto chain_id = fetch_number(client, "eth_chainId");
-    if (chain_id && *chain_id != development_chain_id)
-        print_err("holdfast: warning: the key of {} is public, so the money can be stolen\n",
-                  to_hex0x(to.view()));
-}
-
-Result<ExitCode> transfer_once(const TransferArguments& options) {
-    const auto key = TRY(read_account_key(options.key));
+Result<ExitCode> transfer_once(const TransferArguments& options, Action& action) {
     const auto far = parse_remote_address(options.to);
     const auto value = parse_amount(options.value);
     if (!value)
         return refuse_option(
             "--value is not an amount: use wei, or for example 20gwei or 1.5ether");
-    if (far) return transfer_elsewhere(options, *far, *value, key);
-    const auto to = TRY(crypto::typed_address(options.to));
-    const auto sending = TRY(payment_of(options, to, *value, key));
-    const auto connected = connect_to(options.endpoints, options.key);
-    RpcClient& client = *connected;
-    warn_of_public_key(client, to);
-    const auto make = [&]() -> Result<chain::Transaction> {
-        auto payment = prepare(client, account_of(key), sending.to, sending.value, sending.data);
-        if (!payment || !options.is_stamped) return payment;
-        payment->gas_limit += ledger::stamp_gas;
-        const auto stamp = TRY(make_stamp(client,
-                                          {.chain_id = payment->chain_id.value_or(0),
-                                           .sender = account_of(key),
-                                           .nonce = payment->nonce},
-                                          payment->gas_limit));
-        payment->access_list.push_back(stamp);
-        return payment;
-    };
-    const auto sent = TRY(build_and_send(client, key, make, options.wait_ms));
-    const auto done = TRY(executed_of(sent));
-    if (options.json) return print_json(done.receipt.whole);
-    print_out("{} is in block {}, final\n", to_hex0x(done.transaction.view()), done.height());
-    return ExitCode::ok;
+    if (far && action.may_be_repeat())
+        return refuse_option("to another ledger, --reference needs --token");
+    if (far) return transfer_elsewhere(options, *far, *value, TRY(read_account_key(options.key)));
+    const Address to = TRY(crypto::typed_address(options.to));
+    return pay_locally({.endpoints = options.endpoints,
+                        .ledgers = options.ledgers,
+                        .key = options.key,
+                        .asset = options.asset,
+                        .to = to,
+                        .value = *value,
+                        .wait_ms = options.wait_ms,
+                        .is_stamped = options.is_stamped,
+                        .is_unchecked = options.is_unchecked,
+                        .is_json = options.json},
+                       action);
 }
 
 // --value counts the smallest unit. With a token, users would expect either that or whole tokens.
-Result<ExitCode> transfer_tokens(const TransferArguments& options) {
+Result<ExitCode> transfer_tokens(TransferArguments options, Action& action) {
+    options.token.reference = action.given_reference();
     if (!options.value.empty() || (options.token.amount.empty() && options.token.item.empty()))
         return refuse_option(
             "with --token, give --amount as wallets show it, such as 12.5, or --item for an "
@@ -209,9 +181,9 @@ Result<ExitCode> run_load(TransferArguments options) {
     return done.unacknowledged == 0 && done.acknowledged > 0 ? ExitCode::ok : ExitCode::failed;
 }
 
-Result<ExitCode> transfer(const TransferArguments& options) {
-    if (options.has_token) return transfer_tokens(options);
-    return options.load ? run_load(options) : transfer_once(options);
+Result<ExitCode> transfer(const TransferArguments& options, Action& action) {
+    if (options.has_token) return transfer_tokens(options, action);
+    return options.load ? run_load(options) : transfer_once(options, action);
 }
 
 }  // namespace
@@ -222,12 +194,20 @@ void add_transfer_command(CLI::App& app, Run& chosen) {
     const auto check = [options](CLI::App& given) {
         options->endpoints = endpoints_of(options->connection);
         options->has_token = given.count("--token") > 0;
+        const bool is_offline = given.count("--signer") > 0;
+        if (is_offline && (options->load || options->has_token || !options->asset.empty() ||
+                           options->is_stamped || parse_remote_address(options->to)))
+            throw CLI::ValidationError(
+                "--signer", "only a plain payment within one ledger can be signed offline");
+        if (options->load && given.count("--reference") > 0)
+            throw CLI::ValidationError("--reference", "it does not work with --load");
         if (options->load) return;
         if (options->to.empty()) throw CLI::RequiredError("--to");
-        if (options->key.empty()) throw CLI::RequiredError("--key");
+        if (options->key.empty() && !is_offline) throw CLI::RequiredError("--key");
         if (!options->has_token && options->value.empty()) throw CLI::RequiredError("--value");
     };
     CliCommand(app, "transfer", "Send money or tokens, and wait for the receipt")
+        .sends(chosen, options, transfer, check)
         .rpc_or_cluster(options->connection)
         .option("--to", options->to, "Receiving account, or LEDGER:ACCOUNT on another ledger")
         .option("--ledger", options->ledgers,
@@ -242,7 +222,7 @@ void add_transfer_command(CLI::App& app, Run& chosen) {
                 "To another ledger: seconds until an incomplete payment is returned",
                 opt::shows_default)
         .option("--value", options->value, "Amount in wei, or for example 1.5ether or 20gwei")
-        .key(options->key, "the payer")
+        .key_or_signer(options->key, "the payer", true)
         .option("--stamp", options->is_stamped,
                 "Pay with work if the payer's quota of gas is used up")
         .wait_ms(options->wait_ms)
@@ -257,8 +237,7 @@ void add_transfer_command(CLI::App& app, Run& chosen) {
                 "To another ledger, or with --money-of: pay although the money cannot arrive "
                 "now, or would be lost",
                 opt::excludes("--token"))
-        .json(options->json, "Print the receipt or the measurements as JSON")
-        .runs(chosen, options, transfer, check);
+        .json(options->json, "Print the receipt or the measurements as JSON");
 }
 
 }  // namespace holdfast::app

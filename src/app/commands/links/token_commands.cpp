@@ -173,9 +173,6 @@ Result<ExitCode> run_token_transfer(const TokenArguments& options, const TokenRo
 }
 
 void add_token_options(CLI::App& transfer, TokenArguments& options) {
-    // A script's unset variable would make all its payments the same one.
-    const auto not_empty =
-        opt::checked_by([](const std::string& text) { return text.empty() ? "it is empty" : ""; });
     CliCommand(transfer)
         .option("--token", options.contract,
                 "Address of an ERC-20 or ERC-721 on the payer's ledger; or `money`, which "
@@ -186,11 +183,7 @@ void add_token_options(CLI::App& transfer, TokenArguments& options) {
                 "Decimals with which --amount counts; needed only if the token has changed them",
                 opt::needs("--amount"))
         .option("--item", options.item, "Token id of an ERC-721", opt::needs("--token"),
-                opt::excludes("--amount"))
-        .option("--reference", options.reference,
-                "Any text, such as an invoice's number: equal transfers with the same one "
-                "happen only once (default: none)",
-                opt::needs("--token"), not_empty);
+                opt::excludes("--amount"));
 }
 
 // holdfast link balance and withdraw: what an account has on each ledger, and how it gets a token
