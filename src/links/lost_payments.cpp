@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "ledger/contracts/links/links_stock.h"
+#include "ledger/contracts/links/release_lists.h"
 #include "links/linked_ledger.h"
 #include "links/open_payments.h"
 
@@ -34,11 +35,12 @@ Result<bool> can_arrive_again(const LosingLedger& receiver, const OpenPayment& i
     if (it.at_payer != chain::BundleStatus::committed || !it.is_cleared) return false;
     if (!it.receiver_decides && (!it.payer_decides || it.receiver_pays)) return false;
     const std::array keys{ledger::forgotten_slot(it.deadline), ledger::released_at_slot(),
-                          ledger::window_end_slot(receiver.instance, it.payer)};
+                          ledger::window_end_slot(receiver.instance, it.payer),
+                          ledger::corrected_slot(it.bundle)};
     const auto values = TRY(receiver.books.slots(keys));
     const uint64_t released_at = values[1].low64(), window_end = values[2].low64();
     return !ledger::is_forgotten_in(values[0], it.deadline) && it.deadline > released_at &&
-           (window_end == 0 || window_end > receiver.time);
+           (window_end == 0 || window_end > receiver.time) && values[3].is_zero();
 }
 
 /// How much of what the receiver holds alone was really paid. The payer has no record of these

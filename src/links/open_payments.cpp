@@ -50,7 +50,8 @@ OpenPayment payment_of(const chain::Bundle& bundle, const chain::Move& move,
                        const BundleSide& payer, const BundleSide& receiver) {
     const ledger::StatusRecord& end = receiver.known();
     const uint64_t payer_bit = ledger::participant_bit(bundle, move.from_ledger);
-    OpenPayment it{.payer = move.from_ledger,
+    OpenPayment it{.bundle = bundle.name(),
+                   .payer = move.from_ledger,
                    .receiver = move.to_ledger,
                    .amount = move.amount,
                    .deadline = bundle.deadline,

@@ -9,7 +9,7 @@ namespace holdfast::links {
 /// blocks, which can be older than the totals. Where a certified block does not know the bundle,
 /// the newest block counts.
 struct OpenPayment {
-    Hash32 payer, receiver;
+    Hash32 bundle, payer, receiver;
     U256 amount;
     uint64_t deadline = 0;
     chain::BundleStatus at_payer = chain::BundleStatus::unknown,

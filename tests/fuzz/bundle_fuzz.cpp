@@ -9,6 +9,7 @@
 #include "ledger/contracts/links/links_corrections.h"
 #include "ledger/contracts/links/links_install.h"
 #include "ledger/contracts/links/links_sources.h"
+#include "ledger/contracts/links/release_lists.h"
 #include "linked_world.h"
 #include "links/token_link.h"
 #include "memory_bound.h"
@@ -28,6 +29,7 @@ void check_decoders(ByteView input) {
     check_decoder(input, chain::decode_storage_proof);
     check_decoder(input, chain::decode_member_step);
     check_decoder(input, pow::decode_run);
+    check_decoder(input, ledger::decode_list_page);
     if (const auto page = ledger::decode_asset_page(input))
         CHECK(equal(encode_asset_page(*page), input), "one encoding per page");
     (void)fuzz::bounded(input, links::token_link::decode_token);

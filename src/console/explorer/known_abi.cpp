@@ -51,6 +51,7 @@ constexpr auto native_declarations = std::to_array<std::string_view>({
     "function repay(bytes32 ledger, bytes32 asset, uint64 number, uint256 amount)",
     "function release(bytes32 ledger, bytes32 asset, uint64 number, address to, uint256 amount, "
     "bytes approvals)",
+    "function releaseList(bytes32 ledger, uint64 number, bytes page, bytes approvals)",
     "function send(bytes32 asset, address to, uint256 amount)",
     "function sendFrom(bytes32 asset, address from, address to, uint256 amount)",
     "function approve(bytes32 asset, address spender, uint256 amount)",
@@ -98,6 +99,9 @@ constexpr auto native_declarations = std::to_array<std::string_view>({
     "event BundleBegun(bytes32 indexed bundle, address indexed by, bytes moves)",
     "event BundleFate(bytes32 indexed bundle, uint64 indexed fate)",
     "event BundlePaid(bytes32 indexed bundle, bytes32 indexed ledger, uint64 fate)",
+    "event PaymentReleased(bytes32 indexed bundle, bytes32 indexed ledger, uint64 move, "
+    "address to, bytes32 asset, uint256 paid, uint256 offset, uint256 released)",
+    "event PaymentSkipped(bytes32 indexed bundle, bytes32 indexed ledger, uint64 move, uint64 why)",
     "event Sent(bytes32 indexed asset, address indexed to, address from, uint256 amount)",
     "event Described(bytes32 indexed asset, address indexed issuer, bytes32 home, bytes32 id, "
     "bool unique)",

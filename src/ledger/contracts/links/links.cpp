@@ -231,7 +231,8 @@ uint64_t Links::confirmed_keepers(const Bundle& bundle, uint64_t total_keepers) 
 }
 
 bool Links::may_be_over(const Bundle& bundle) {
-    return store_.may_have_forgotten(bundle.deadline) || is_left_to_operators(bundle);
+    return store_.may_have_forgotten(bundle.deadline) || is_left_to_operators(bundle) ||
+           is_corrected(bundle);
 }
 
 Reason Links::acknowledge(BundleStep& step) {

@@ -61,7 +61,7 @@ namespace holdfast::ledger {
 ///   homeOf(address account) view returns (bytes32)    zero: accounts are not spread
 ///   adopt(uint64 rules, uint64 until, bytes approvals)    a vote for newer rules, from rules 6 on:
 ///                           changes nothing here, see ledger/rules/rules_vote.h
-///   repay, release, reopen, arrivalOf     after lost blocks: links_corrections.h, links_arrivals.h
+///   repay, release, releaseList, reopen, arrivalOf    see links_corrections.h, links_arrivals.h
 ///   issue, redeem, describe, approve, sendFrom and their views: see issued_assets.h
 ///   install                 a contract with one address on all ledgers: see links_install.h
 ///   event LedgerAdmitted(bytes32 indexed ledger, uint64 indexed engine, uint256 allowance)

@@ -31,6 +31,8 @@ inline constexpr std::string_view adopt_signature = "adopt(uint64,uint64,bytes)"
 inline constexpr std::string_view repay_signature = "repay(bytes32,bytes32,uint64,uint256)";
 inline constexpr std::string_view release_signature =
     "release(bytes32,bytes32,uint64,address,uint256,bytes)";
+inline constexpr std::string_view release_list_signature =
+    "releaseList(bytes32,uint64,bytes,bytes)";
 inline constexpr std::string_view reopen_signature = "reopen(bytes32,uint64,bytes32,bytes32,bytes)";
 inline constexpr std::string_view arrival_of_signature =
     "arrivalOf(bytes32,address,address,uint64)";

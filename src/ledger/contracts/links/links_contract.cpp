@@ -62,6 +62,8 @@ std::span<const Method<Links>> Links::methods() {
         {adopt_signature, false, &Links::since<&chain::RuleSet::accepts_votes, &Links::on_adopt>},
         {repay_signature, false, &Links::since<totals, &Links::on_repay>},
         {release_signature, false, &Links::since<totals, &Links::on_release>},
+        {release_list_signature, false,
+         &Links::since<&chain::RuleSet::has_release_lists, &Links::on_release_list>},
         {reopen_signature, false, &Links::since<totals, &Links::on_reopen>},
         {arrival_of_signature, false, &Links::since<totals, &Links::on_arrival_of>},
         {issue_signature, false, &Links::since<assets, &Links::on_issue>},

@@ -6,6 +6,7 @@
 #include "ledger/contracts/links/links_accounts.h"
 #include "ledger/contracts/links/links_calls.h"
 #include "ledger/contracts/links/links_follow.h"
+#include "ledger/contracts/links/release_lists.h"
 
 namespace holdfast::ledger {
 
@@ -50,6 +51,7 @@ class Links {
     Reason on_adopt(abi::Decoder& in);
     Reason on_repay(abi::Decoder& in);
     Reason on_release(abi::Decoder& in);
+    Reason on_release_list(abi::Decoder& in);
     Reason on_reopen(abi::Decoder& in);
     Reason on_arrival_of(abi::Decoder& in);
     Reason on_issue(abi::Decoder& in);
@@ -155,13 +157,34 @@ class Links {
     }
 
     /// For a bundle that is unknown here after its deadline: whether it was perhaps forgotten, or
-    /// replaced by a release. If not, it has had no effect here, and may still arrive.
+    /// corrected by the operators. If not, it has had no effect here, and may still arrive.
     [[nodiscard]] bool may_be_over(const chain::Bundle& bundle);
     /// Whether only `release` may pay what this overdue bundle brings.
     [[nodiscard]] bool is_left_to_operators(const chain::Bundle& bundle);
     /// Call it when a lost payment arrives again. It uses up the number of the next release,
     /// because the operators may be about to pay out the same money.
     void void_releases(const chain::Bundle& bundle);
+    /// Why the operators have not approved the text; null if they have.
+    Reason refuse_correction(ByteView approvals, std::string_view text);
+    /// A release and a repayment in one, so only totals change. A home that has lost an asset's
+    /// issuer together with a round trip can do neither of them alone.
+    void offset_debt(const Hash32& ledger, const Hash32& asset, const U256& amount);
+
+    // What other functions must note for lists (release_lists.h). Before rules 9, they do nothing.
+
+    /// Whether a list or a late arrival has paid any move of the bundle.
+    [[nodiscard]] bool is_corrected(const chain::Bundle& bundle);
+    void mark_as_corrected(const chain::Bundle& bundle);
+    void count_repayment(const Hash32& ledger, const Hash32& asset, const Address& account,
+                         const U256& amount);
+    /// Voids each list for that ledger, except for the one that continues with `next_page`.
+    void advance_lists(const Hash32& ledger, const Hash32& next_page);
+
+    /// Pays or skips the entry, and logs which.
+    Reason release_entry(const Hash32& ledger, const ListEntry& entry);
+    std::optional<SkipReason> reason_to_skip(const BundleStep& step, const ListEntry& entry);
+    /// Books all effects of a paid entry, except for `credit`: what its receiver has got.
+    void record_entry(const BundleStep& step, const ListEntry& entry, const chain::Move& credit);
 
     /// Whether the bundle's salt is an idempotency key: see links_arrivals.h.
     [[nodiscard]] bool has_key(const chain::Bundle& bundle) const;

@@ -60,21 +60,6 @@ bool is_for_debt(const Address& receiver) {
     return receiver == links_address();
 }
 
-/// A release and a repayment in one, so only totals change. A home that has lost an asset's issuer
-/// together with a round trip can do neither of them alone.
-void offset_debt(LinksStore& store, const Correction& correction) {
-    store.add_total(correction.ledger, correction.asset, Total::received, correction.amount);
-    store.add_total(correction.ledger, correction.asset, Total::sent, correction.amount);
-    store.add_total(correction.ledger, correction.asset, Total::repayments, 1);
-}
-
-Reason refuse_correction(LinksStore& store, const Rules& rules, ByteView approvals,
-                         std::string_view text) {
-    if (approvals.size() % chain::approval_bytes != 0) return links::malformed;
-    if (!rules.traits().has_operators) return "proof of work has no operators";
-    return refuse_approvals(store.storage(), rules, approvals, text);
-}
-
 /// A private ledger makes new blocks before its restart, also at the height of a lost change of
 /// members. Then no step up to that restart starts from the known members.
 bool can_follow(const Link& known, const chain::Recovery& next,
@@ -156,6 +141,7 @@ bool Links::is_left_to_operators(const chain::Bundle& bundle) {
 
 void Links::void_releases(const chain::Bundle& bundle) {
     if (!rules_.set.counts_link_totals()) return;
+    mark_as_corrected(bundle);
     for (const chain::Move& move : bundle.moves) {
         if (!is_incoming(move, here_)) continue;
         const uint64_t end = store_.window_end(rules_.genesis, move.from_ledger);
@@ -166,12 +152,25 @@ void Links::void_releases(const chain::Bundle& bundle) {
     }
 }
 
+void Links::offset_debt(const Hash32& ledger, const Hash32& asset, const U256& amount) {
+    store_.add_total(ledger, asset, Total::received, amount);
+    store_.add_total(ledger, asset, Total::sent, amount);
+    store_.add_total(ledger, asset, Total::repayments, 1);
+}
+
+Reason Links::refuse_correction(ByteView approvals, std::string_view text) {
+    if (approvals.size() % chain::approval_bytes != 0) return links::malformed;
+    if (!rules_.traits().has_operators) return "proof of work has no operators";
+    return refuse_approvals(store_.storage(), rules_, approvals, text);
+}
+
 Reason Links::on_repay(abi::Decoder& in) {
     Correction correction = read_correction(in);
     correction.amount = in.number();
     if (!in.done()) return links::malformed;
     if (!can_pay(caller_)) return links::native_payer;
     if (const Reason why = use_number(store_, correction, Total::repayments)) return why;
+    count_repayment(correction.ledger, correction.asset, caller_, correction.amount);
     store_.storage().emit(repaid_event, correction.ledger, correction.asset,
                           abi::Encoder().address(caller_).word(correction.amount).take());
     return accounts_.repeat_debit({.from_ledger = here_,
@@ -190,14 +189,16 @@ Reason Links::on_release(abi::Decoder& in) {
     const ByteView approvals = in.bytes(links::argument_bytes_max);
     if (!in.done()) return links::malformed;
     if (const Reason why = use_number(store_, correction, Total::releases)) return why;
-    if (const Reason why = refuse_correction(store_, rules_, approvals,
-                                             release_text(rules_.genesis, correction, to)))
+    if (const Reason why =
+            refuse_correction(approvals, release_text(rules_.genesis, correction, to)))
         return why;
     store_.put_released_at(now());
     store_.storage().emit(released_event, correction.ledger, correction.asset,
                           abi::Encoder().address(to).word(correction.amount).take());
+    // A release names no bundle, so any entry of a list can be the same payment.
+    advance_lists(correction.ledger, {});
     if (is_for_debt(to)) {
-        offset_debt(store_, correction);
+        offset_debt(correction.ledger, correction.asset, correction.amount);
         return std::nullopt;
     }
     return accounts_.repeat_credit({.from_ledger = correction.ledger,
@@ -220,8 +221,7 @@ Reason Links::on_reopen(abi::Decoder& in) {
     if (!in.done()) return links::malformed;
     if (!known) return "this ledger is not known here";
     if (next.instance == known->instance) return "that restart is followed already";
-    if (const Reason why =
-            refuse_correction(store_, rules_, approvals, reopen_text(here_, ledger, *known, next)))
+    if (const Reason why = refuse_correction(approvals, reopen_text(here_, ledger, *known, next)))
         return why;
     store_.put_link(ledger, next);
     if (chain::traits_of(next.engine).is_mined)

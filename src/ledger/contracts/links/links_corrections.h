@@ -13,7 +13,7 @@
 //   event Released(bytes32 indexed ledger, bytes32 indexed asset, address to, uint256 amount)
 //
 // `number` counts the earlier calls of that function, so a repeated call cannot pay twice. For
-// `release`, it also counts lost payments that have arrived again by their proofs.
+// `release`, it also counts lost payments that have come by their proofs or by release_lists.h.
 //
 // `release` needs no proof. It has the limits of any credit, so it can give away only what was sent
 // to that ledger, and a quorum of operators can do that anyway.

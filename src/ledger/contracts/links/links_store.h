@@ -17,7 +17,7 @@
 //   14 second  256 to a slot: 1 if a bundle with that deadline was forgotten
 //   15 total   by SHA-256 of {ledger, asset}: the fields are those of Total
 //   16 descriptions, 17 allowances, 18 lists of assets: see issued_assets.h; 19: links_arrivals.h
-//   20 window  by SHA-256 of {instance, paying ledger}: see links_corrections.cpp
+//   20 window  by SHA-256 of {instance, payer}: links_corrections.cpp; 21 to 23: release_lists.h
 #pragma once
 
 #include <functional>
