@@ -8,6 +8,7 @@
 #include "dev/fork/forked_store.h"
 #include "ledger/forked_ledger.h"
 #include "ledger/history/block_records.h"
+#include "ledger/named_transactions.h"
 #include "ledger/state/store_layout.h"
 
 namespace holdfast::dev {
@@ -219,6 +220,7 @@ void Chain::make_pool(const std::vector<ledger::TransactionPtr>& pooled) {
 }
 
 Status Chain::add(ledger::TransactionPtr transaction, mempool::Admit admit) {
+    TRY(ledger::check_tag(transaction->transaction, ledger_->next_rules()));
     return pool_->add(std::move(transaction), next_base_fee(), admit);
 }
 

@@ -10,6 +10,7 @@
 #include "dev/gzip.h"
 #include "ledger/contracts/block_hashes.h"
 #include "ledger/contracts/contract.h"
+#include "ledger/contracts/used_names.h"
 #include "ledger/history/block_records.h"
 #include "ledger/simulate/replay.h"
 #include "ledger/state/store_layout.h"
@@ -22,7 +23,9 @@ namespace json = boost::json;
 /// Every address that may have an account, with the slots that may have a value.
 using Places = std::map<Address, std::set<Hash32>>;
 
-bool is_native(const Address& address) {
+/// A network has its own state there. But used names belong to the balances that they have paid.
+bool is_left_out(const Address& address) {
+    if (address == ledger::names_address()) return false;
     const auto natives = ledger::native_contracts();
     return address == ledger::block_hashes_address() ||
            std::ranges::find(natives, address, &ledger::NativeContract::address) != natives.end();
@@ -130,7 +133,7 @@ Bytes dump_state(const Chain& chain) {
     write_block(out.key("block"), chain.head().header);
     out.key("accounts").object();
     for (const auto& [address, slots] : places_of(chain))
-        if (!is_native(address)) write_account(out, reader, address, slots);
+        if (!is_left_out(address)) write_account(out, reader, address, slots);
     out.end_object().key("best_block_number").number(loaded_at);
     out.key("blocks").array().end_array().key("transactions").array().end_array();
     return gzip(view_of(out.key("historical_states").null().end_object().take()));
@@ -157,7 +160,7 @@ std::expected<StateDump, std::string> read_dump(ByteView data) {
     for (const auto& account : accounts->get_object()) {
         const auto address = fixed_from_hex<Address>(account.key());
         if (!address) return std::unexpected("accounts: a name is no address");
-        if (is_native(*address)) continue;
+        if (is_left_out(*address)) continue;
         ledger::AccountOverride given{.address = *address};
         if (auto problem = read_account(account.value(), given); !problem.empty())
             return std::unexpected(to_hex0x(address->view()) + ": " + problem);

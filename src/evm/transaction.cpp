@@ -55,7 +55,7 @@ void warm_up(Execution& execution, const Address& sender, const chain::Transacti
 
 TxResult run_transaction(Execution& execution, const Address& sender,
                          const chain::Transaction& transaction, const PayFees& pay_fees,
-                         Beneficiary beneficiary) {
+                         Beneficiary beneficiary, const CallWrapper& wrapper) {
     Host& host = execution.host();
     const Revision revision = execution.revision();
     // For a new contract, its creation raises the nonce.
@@ -63,16 +63,16 @@ TxResult run_transaction(Execution& execution, const Address& sender,
     set_delegates(execution, transaction);
     warm_up(execution, sender, transaction, beneficiary);
     const Address to = transaction.to.value_or(Address{});
-    Result result =
-        execution.run({.kind = transaction.to ? CallKind::call : CallKind::create,
-                       .gas = static_cast<int64_t>(transaction.gas_limit -
-                                                   chain::intrinsic_gas(transaction, revision)),
-                       .caller = sender,
-                       .recipient = to,
-                       .code_address = to,
-                       .value = transaction.value,
-                       .input = transaction.data,
-                       .salt = {}});
+    const uint64_t intrinsic = chain::intrinsic_gas(transaction, revision) + wrapper.gas;
+    const Message message{.kind = transaction.to ? CallKind::call : CallKind::create,
+                          .gas = static_cast<int64_t>(transaction.gas_limit - intrinsic),
+                          .caller = sender,
+                          .recipient = to,
+                          .code_address = to,
+                          .value = transaction.value,
+                          .input = transaction.data,
+                          .salt = {}};
+    Result result = wrapper.run ? wrapper.run(message) : execution.run(message);
 
     const uint64_t most = transaction.gas_limit - static_cast<uint64_t>(result.gas_left);
     uint64_t used = most;

@@ -18,6 +18,7 @@
 #include "ledger/contracts/staking/staking_store.h"
 #include "ledger/dev_state.h"
 #include "ledger/history/block_records.h"
+#include "ledger/named_transactions.h"
 #include "ledger/state/store_layout.h"
 #include "ledger/transition.h"
 
@@ -28,13 +29,14 @@ namespace {
 constexpr uint64_t waiting_blocks = 8;
 
 /// The accounts that payments read.
-std::vector<Address> touched_by(const std::vector<TransactionPtr>& transactions) {
+std::vector<Address> touched_by(const std::vector<TransactionPtr>& transactions,
+                                chain::RuleSet rules) {
     std::vector<Address> touched;
     touched.reserve(2 * transactions.size());
     for (const TransactionPtr& transaction : transactions) {
         touched.push_back(transaction->sender);
         const auto& to = transaction->transaction.to;
-        if (to && transaction->transaction.data.empty()) touched.push_back(*to);
+        if (to && call_data(transaction->transaction, rules).empty()) touched.push_back(*to);
     }
     return touched;
 }
@@ -170,7 +172,7 @@ bool BlockRunner::run_block(const OrderedPayload& payload, BlockRun& run) {
     JournaledState& state = run.state;
     Executed& executed = run.executed;
     const chain::Header& header = executed.block.header;
-    state.expect(touched_by(payload.transactions));
+    state.expect(touched_by(payload.transactions, rules.set));
     if (run.is_ahead())
         begin_native_contracts(state, header.number, rules, rules_->recoveries);
     else

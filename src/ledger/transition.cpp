@@ -16,6 +16,7 @@
 #include "ledger/contracts/members/seat_recovered_members.h"
 #include "ledger/contracts/members/validators.h"
 #include "ledger/contracts/proposals/proposals.h"
+#include "ledger/named_transactions.h"
 #include "ledger/senders.h"
 
 namespace holdfast::ledger {
@@ -65,7 +66,7 @@ std::expected<void, Refusal> check_against_state(JournaledState& state,
                                                  const chain::RecoveredTransaction& recovered,
                                                  uint64_t gas_left, const Rules& rules) {
     const chain::Transaction& transaction = recovered.transaction;
-    const uint64_t gas_least = chain::least_gas(transaction, rules.revision);
+    const uint64_t gas_least = least_gas(transaction, rules.set, rules.revision);
     if (transaction.gas_limit < gas_least) {
         return refuse(chain::errc::tx_gas_below_intrinsic,
                       fmt::format("gas {} of {}", transaction.gas_limit, gas_least), false);
@@ -127,7 +128,9 @@ evm::TxResult run_in_machine(JournaledState& state, const EvmContext& machine,
     evm::Execution execution =
         begin_execution(state, machine, rules, {.address = recovered.sender, .gas_price = price},
                         recovered.transaction.blob_hashes);
-    return evm::run_transaction(execution, recovered.sender, recovered.transaction, pay_fees);
+    return evm::run_transaction(execution, recovered.sender, recovered.transaction, pay_fees,
+                                evm::Beneficiary::warm,
+                                name_guard(execution, recovered.transaction, rules.set));
 }
 
 evm::TxResult run_without_contracts(JournaledState& state, const EvmContext& machine,
@@ -191,6 +194,7 @@ void begin_native_contracts(JournaledState& state, Height height, const Rules& r
         if (rules.has_links()) put_native_code(state, links_address());
         if (rules.set.changes_parameters()) put_native_code(state, parameters_address());
         if (rules.set.has_proposals()) put_native_code(state, proposals_address());
+        if (rules.set.has_named_transactions()) put_native_code(state, names_address());
         count_standstill(state, rules);
         state.end_transaction();
     }

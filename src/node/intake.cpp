@@ -8,6 +8,7 @@
 #include "crypto/batch.h"
 #include "ledger/contracts/links/homes.h"
 #include "ledger/contracts/stamp.h"
+#include "ledger/named_transactions.h"
 #include "ledger/senders.h"
 #include "ledger/validators_slots.h"
 #include "mempool/fee_floor.h"
@@ -96,6 +97,7 @@ void drop_forbidden(const Context& context, mempool::Mempool& pool) {
     for (const TransactionPtr& one : pool.all()) {
         Status allowed = check_lowest_fee(context, one->transaction);
         if (allowed) allowed = chain::check_transaction(one->transaction, rules);
+        if (allowed) allowed = ledger::check_tag(one->transaction, context.rules);
         if (!allowed) pool.drop(one->hash, allowed.error());
     }
 }
@@ -177,6 +179,7 @@ Status Intake::add(const TransactionPtr& transaction, mempool::Admit admit,
     if (transaction->transaction.type > chain::TxType::dynamic_fee &&
         !context_.rules.runs_contracts())
         return fail(chain::errc::tx_type_refused, "until the ledger's members vote for rules 3");
+    TRY(ledger::check_tag(transaction->transaction, context_.rules));
     if (decision_ != 0) TRY(check_home(*transaction));
     if (!rights_.are_off()) TRY(check_rights(context_, head_reader_, rights_, pool_, *transaction));
     // One that was executed when fees were lower must fail for its nonce.
@@ -387,6 +390,11 @@ void Intake::forget_own_that_left() {
 void Intake::on_rolled_back(const ledger::RolledBack& taken) {
     see_head();
     pool_.rolled_back(taken.blocks, context_.next_base_fee);
+    // The next block may be from before the vote for names, and would execute them as plain data.
+    if (!context_.rules.has_named_transactions())
+        for (const TransactionPtr& one : pool_.all())
+            if (Status counts = ledger::check_tag(one->transaction, context_.rules); !counts)
+                pool_.drop(one->hash, counts.error());
     for (const chain::Block& block : taken.blocks)
         for (const TransactionPtr& transaction : block.transactions)
             if (pool_.find(transaction->hash)) adopt(transaction);

@@ -7,6 +7,8 @@
 #include "api/wire/json.h"
 #include "api/wire/rpc_error.h"
 #include "evm/frame.h"
+#include "ledger/named_transactions.h"
+#include "ledger/rules/rules_vote.h"
 #include "ledger/senders.h"
 #include "ledger/simulate/ethereum_rules.h"
 #include "ledger/simulate/simulate.h"
@@ -24,6 +26,9 @@ constexpr uint64_t estimate_parts = 50, stipend = 2'300;
 
 RpcError reverted(ByteView output, std::string reason) {
     if (reason.empty()) reason = revert_reason(output);
+    if (const auto used = ledger::decode_name_used(output))
+        reason = fmt::format("the name was used in block {}, for {} content", used->block,
+                             used->same_content ? "the same" : "other");
     std::string message = "execution reverted";
     if (!reason.empty()) message.append(": ").append(reason);
     return {rpc_code::execution_reverted, std::move(message), json_data(output)};
@@ -197,12 +202,17 @@ std::expected<uint64_t, RpcError> search_gas(Service& service, const Call& call,
 std::expected<uint64_t, RpcError> estimated_gas(Service& service, const Call& call,
                                                 const ledger::LedgerView& reader,
                                                 const CallRequest& request) {
-    const auto gas = search_gas(service, call, reader, request);
     // With overrides, or for an old block, the client asks about something else than sending.
-    const bool is_for_sending = gas && call.params().absent(2) && call.params().absent(3) &&
+    const bool is_for_sending = call.params().absent(2) && call.params().absent(3) &&
                                 state_height(call, 1, reader).value_or(Height{}) == reader.head() &&
                                 !ledger::forks_in(reader.view());
-    if (!is_for_sending) return gas;
+    // Under older rules a tag is data, and the receiver's complaint about it would hide the cause.
+    if (is_for_sending && chain::named_call(request.call.to, request.call.data)) {
+        const auto rules = ledger::rules_after(reader.head(), reader, service.backend().genesis());
+        if (Status may = ledger::check_names_supported(rules); !may) return rpc_fail(may.error());
+    }
+    const auto gas = search_gas(service, call, reader, request);
+    if (!gas || !is_for_sending) return gas;
     if (Status may = check_sendable(service, reader, request, *gas); !may)
         return rpc_fail(may.error());
     return gas;

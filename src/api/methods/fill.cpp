@@ -9,8 +9,11 @@
 #include "chain/errors.h"
 #include "chain/rlp.h"
 #include "crypto/hash.h"
+#include "ledger/named_transactions.h"
+#include "ledger/rules/rules_vote.h"
 #include "ledger/senders.h"
 #include "ledger/simulate/ethereum_rules.h"
+#include "ledger/validators_slots.h"
 #include "mempool/fee_floor.h"
 #include "mempool/mempool.h"
 
@@ -35,6 +38,10 @@ chain::Transaction with_any_signature(const CallRequest& request, uint64_t gas, 
     transaction.signature.r.bytes.fill(1);
     transaction.signature.s.bytes.fill(1);
     return transaction;
+}
+
+chain::RuleSet next_rules(Service& service, const ledger::LedgerView& reader) {
+    return ledger::rules_after(reader.head(), reader, service.backend().genesis());
 }
 
 Status check_payment(Service& service, const ledger::LedgerView& reader, const CallRequest& request,
@@ -73,6 +80,7 @@ Status check_sendable(Service& service, const ledger::LedgerView& reader,
         return fail(chain::errc::tx_too_large,
                     fmt::format("{} bytes, at most {}", bytes, rules.bytes_max));
     TRY(chain::check_transaction(transaction, rules));
+    TRY(ledger::check_tag(transaction, next_rules(service, reader)));
     // Test suites ask what something will cost before they have the money.
     if (request.fee_cap.is_zero() || service.config().is_for_one) return {};
     return check_payment(service, reader, request, gas);
@@ -92,21 +100,25 @@ bool leaves_safety_to_node(const Call& call) {
     return call.retries() == Retries::safe && call.caller().consistency == Consistency::usual;
 }
 
-void confirm_until(Service& service, const Call& call, Instant end,
+using LinearizableRead = void (Backend::*)(std::function<void(Result<Height>)>);
+
+void confirm_until(Service& service, const Call& call, LinearizableRead read, Instant end,
                    const std::function<void(Status)>& then) {
     if (const Status current = call.check_current(); !current) return then(current);
     const auto self = service.shared_from_this();
-    const auto on_result = [self, call, end, then](const Result<Height>& point) {
+    const auto on_result = [self, call, read, end, then](const Result<Height>& point) {
         if (point) return then({});
         const bool may_pass = point.error().code == node::errc::no_leader ||
                               point.error().code == node::errc::read_timeout;
-        const auto again = [self, call, end, then] { confirm_until(*self, call, end, then); };
+        const auto again = [self, call, read, end, then] {
+            confirm_until(*self, call, read, end, then);
+        };
         if (may_pass && self->now() < end && !call.is_over() &&
             self->later(confirmation_pause, again))
             return;
         then(std::unexpected(point.error()));
     };
-    service.backend().linearizable_if_offered([self, on_result](const Result<Height>& point) {
+    (service.backend().*read)([self, on_result](const Result<Height>& point) {
         self->dispatch([on_result, point] { on_result(point); });
     });
 }
@@ -116,7 +128,18 @@ void confirm_until(Service& service, const Call& call, Instant end,
 void await_acknowledged(Service& service, const Call& call,
                         const std::function<void(Status)>& then) {
     if (!leaves_safety_to_node(call)) return then(call.check_current());
-    confirm_until(service, call, service.now() + confirmation_time_max, then);
+    confirm_until(service, call, &Backend::linearizable_if_offered,
+                  service.now() + confirmation_time_max, then);
+}
+
+void await_linearizable(Service& service, const Call& call,
+                        const std::function<void(Status)>& then) {
+    if (call.caller().consistency == Consistency::linearizable) return then({});
+    const chain::EngineTraits traits = service.backend().genesis().traits();
+    const LinearizableRead read = traits.is_open || traits.is_private
+                                      ? &Backend::linearizable_if_offered
+                                      : &Backend::linearizable;
+    confirm_until(service, call, read, service.now() + confirmation_time_max, then);
 }
 
 void read_signing_nonce(Service& service, const Call& call, const Address& account,
@@ -235,6 +258,10 @@ RpcResult filled(Service& service, const Call& call, const ledger::LedgerView& r
     if (fill.transaction.gas_limit == 0) {
         fill.transaction.gas_limit = TRY(estimated_gas(service, call, reader, fill.request));
     } else {
+        if (const auto used = ledger::find_repeat(ledger::slots_of(reader, ledger::names_address()),
+                                                  fill.from.value_or(Address{}), fill.transaction,
+                                                  next_rules(service, reader)))
+            return std::unexpected(reverted(ledger::encode_name_used(*used), {}));
         Status may = check_sendable(service, reader, fill.request, fill.transaction.gas_limit);
         if (may && fill.from)
             may = ledger::may_send(reader, service.backend().genesis(), *fill.from,

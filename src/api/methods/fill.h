@@ -50,6 +50,12 @@ Status check_sendable(Service& service, const ledger::LedgerView& reader,
 void await_acknowledged(Service& service, const Call& call,
                         const std::function<void(Status)>& then);
 
+/// The same wait before an answer that only the ledger as a whole can give, whatever the client and
+/// the settings ask for. A node without a seat refuses it. With proof of work and on private
+/// ledgers, a node that cannot offer such reads only checks that it is current.
+void await_linearizable(Service& service, const Call& call,
+                        const std::function<void(Status)>& then);
+
 /// The next nonce of the account after that wait, with this node's pool. `then` comes on any
 /// thread. An error is the reply to `call`.
 void read_signing_nonce(Service& service, const Call& call, const Address& account,

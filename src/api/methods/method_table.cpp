@@ -135,6 +135,7 @@ const std::vector<Method>& table() {
             {"holdfast_faults", 0, &method::faults, other},
             {"holdfast_slotProof", 3, LongRead{&method::slot_proof}},
             {"holdfast_status", 0, &method::status, other, anyone},
+            {"holdfast_transactionByName", 2, &method::transaction_by_name},
             {"holdfast_transactionFate", 1,
              &method::transaction_status},  // former name of the next
             {"holdfast_transactionStatus", 1, &method::transaction_status},

@@ -97,6 +97,9 @@ void pool_content_from(Service& service, const Call& call);
 void pool_inspect(Service& service, const Call& call);
 void pool_status(Service& service, const Call& call);
 
+// name_methods.cpp
+void transaction_by_name(Service& service, const Call& call);
+
 // fee_methods.cpp
 RpcResult gas_price(Service& service, const Call& call, const LedgerView& reader);
 RpcResult max_priority_fee(Service& service, const Call& call);

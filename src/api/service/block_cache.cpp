@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "ledger/named_transactions.h"
+
 namespace holdfast::api {
 namespace {
 
@@ -163,6 +165,7 @@ BlockPtr BlockCache::load(const ledger::LedgerView& reader, Height height) {
     // Genesis has no receipts, and pruning may come between the two reads.
     if (!receipts && !block->transactions.empty()) return nullptr;
     auto loaded = std::make_shared<ledger::Executed>();
+    loaded->rules = ledger::rules_for_tags(reader, *block);
     loaded->block = std::move(*block);
     if (receipts) loaded->receipts = std::move(*receipts);
     const MutexLock lock(mutex_);

@@ -3,6 +3,7 @@
 
 #include "chain/transactions/contract_address.h"
 #include "ethereum/block.h"
+#include "ledger/named_transactions.h"
 #include "ledger/simulate/ethereum_rules.h"
 
 namespace holdfast::api {
@@ -224,6 +225,8 @@ void write_receipt_fields(JsonOut& out, const ledger::Executed& executed, size_t
         for (const chain::Log& log : receipt.logs) write_log(out, log, block, index, log_index++);
         out.end_array().key("logsBloom").data(receipt.logs_bloom);
     }
+    if (const auto named = ledger::named_call(transaction, executed.rules))
+        out.key("name").data(named->name);
     if (rest.root)
         out.key("root").data(*rest.root);
     else

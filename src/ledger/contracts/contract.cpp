@@ -10,6 +10,7 @@
 #include "ledger/contracts/members/validators.h"
 #include "ledger/contracts/proposals/proposals.h"
 #include "ledger/contracts/staking/staking.h"
+#include "ledger/contracts/used_names.h"
 
 namespace holdfast::ledger {
 namespace {
@@ -74,6 +75,10 @@ std::span<const NativeContract> native_contracts() {
         NativeContract{.address = proposals_address(),
                        .is_there = [](const Rules& rules) { return rules.set.has_proposals(); },
                        .run = &call_proposals},
+        NativeContract{
+            .address = names_address(),
+            .is_there = [](const Rules& rules) { return rules.set.has_named_transactions(); },
+            .run = &call_names},
     };
     return all;
 }

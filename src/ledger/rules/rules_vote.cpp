@@ -9,6 +9,7 @@
 #include "ledger/contracts/governance/approvals.h"
 #include "ledger/contracts/links/links_calls.h"
 #include "ledger/ledger.h"
+#include "ledger/named_transactions.h"
 #include "ledger/recovery/recoveries.h"
 #include "ledger/state/meta.h"
 #include "ledger/state/store_layout.h"
@@ -129,7 +130,7 @@ chain::RuleSet rules_after(const chain::Block& block, chain::RuleSet now,
     chain::RuleSet next = now;
     for (const auto& transaction : block.transactions) {
         if (transaction->transaction.to != rules_address()) continue;
-        const auto vote = decode_rules_vote(transaction->transaction.data);
+        const auto vote = decode_rules_vote(call_data(transaction->transaction, now));
         if (vote && vote->rules > next && vote->until >= height &&
             is_operator_quorum(approving_operators(*vote, members, reader.genesis()), members,
                                genesis.quorum_rule()))

@@ -133,7 +133,8 @@ BlockContext context_of(const ethereum::Forks& forks, const chain::Header& heade
 
 Rules rules_of(const ethereum::Forks& forks, const chain::Header& header) {
     Rules rules;
-    rules.set = chain::final_rules;
+    // Later rules would read a name in the data of a transaction, which Ethereum does not.
+    rules.set = chain::RuleSet{8};
     rules.revision = forks.at(header).revision;
     return rules;
 }

@@ -9,6 +9,7 @@
 #include "ledger/contracts/links/homes.h"
 #include "ledger/dev_state.h"
 #include "ledger/ledger.h"
+#include "ledger/named_transactions.h"
 #include "ledger/rules/rules_vote.h"
 #include "ledger/senders.h"
 #include "ledger/simulate/ethereum_rules.h"
@@ -51,7 +52,8 @@ CallResult run(JournaledState& state, const Call& call, const chain::Transaction
     const bool is_unknown = call.is_estimate && !call.block.beneficiary;
     evm::TxResult tx_result =
         evm::run_transaction(execution, call.from, shape, {},
-                             is_unknown ? evm::Beneficiary::cold : evm::Beneficiary::warm);
+                             is_unknown ? evm::Beneficiary::cold : evm::Beneficiary::warm,
+                             name_guard(execution, shape, rules.set));
     const bool has_ended = tx_result.success || tx_result.exit == evm::Exit::revert;
     return {.success = tx_result.success,
             .output = std::move(tx_result.output),
@@ -108,16 +110,18 @@ Result<CallResult> simulate(const LedgerView& reader, const chain::Genesis& gene
     }
     const auto moved = TRY(move_precompiles(call.overrides, rules));
     const chain::Account sender = state.account(call.from);
-    if (sender.balance < call.value) {
-        return fail(
-            errc::insufficient_funds,
-            fmt::format("has {}, sends {}", sender.balance.to_decimal(), call.value.to_decimal()));
-    }
     const auto links = [&state](const Hash32& key) { return state.storage(links_address(), key); };
     const uint64_t nonce = next_nonce(links, call.from, sender, genesis.parameters);
     if (nonce != sender.nonce) state.set_nonce(call.from, nonce);
     const chain::Transaction shape = shape_of(call, block, nonce);
-    const uint64_t least = chain::least_gas(shape, rules.revision);
+    // The first payment may have taken the money. Its repeat must not look like one that is unpaid.
+    const auto names = [&state](const Hash32& key) { return state.storage(names_address(), key); };
+    if (sender.balance < call.value && !find_repeat(names, call.from, shape, rules.set)) {
+        return fail(
+            errc::insufficient_funds,
+            fmt::format("has {}, sends {}", sender.balance.to_decimal(), call.value.to_decimal()));
+    }
+    const uint64_t least = least_gas(shape, rules.set, rules.revision);
     if (shape.gas_limit < least) {
         return fail(chain::errc::tx_gas_below_intrinsic,
                     fmt::format("gas {} of {}", shape.gas_limit, least));

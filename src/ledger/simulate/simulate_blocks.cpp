@@ -12,6 +12,7 @@
 #include "ledger/contracts/links/homes.h"
 #include "ledger/dev_state.h"
 #include "ledger/ledger.h"
+#include "ledger/named_transactions.h"
 #include "ledger/rules/rules_vote.h"
 #include "ledger/senders.h"
 #include "ledger/simulate/commit_state.h"
@@ -352,7 +353,7 @@ Result<U256> Simulation::check(JournaledState& state, const SimulatedTransaction
                       fmt::format("{} have {} want {}", who, sender.balance.to_decimal(),
                                   cost ? cost->to_decimal() : "more than any account can hold"));
     if (!forks_) TRY(check_payer(requested.from, *cost, rules_));
-    const uint64_t least = chain::least_gas(shape, rules_.revision);
+    const uint64_t least = least_gas(shape, rules_.set, rules_.revision);
     if (shape.gas_limit < least)
         return refuse(chain::errc::tx_gas_below_intrinsic,
                       fmt::format("have {}, want {}", shape.gas_limit, least));
