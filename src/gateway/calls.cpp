@@ -6,6 +6,7 @@
 #include "api/service/sending.h"
 #include "chain/genesis/genesis.h"
 #include "chain/transactions/transaction.h"
+#include "chain/transactions/transaction_name.h"
 #include "crypto/hash.h"
 #include "gateway/router.h"
 #include "ledger/contracts/abi.h"
@@ -76,7 +77,8 @@ boost::asio::awaitable<api::RpcResult> GatewayRouter::estimate_at_home(RoutedCal
     const auto home = co_await settled_home_of(wanted->call.from, is_linearizable(routed));
     if (!home) co_return std::unexpected(home.error());
     if (wanted->call.to) {
-        auto refused = co_await refusal(*wanted->call.to, *home);
+        auto refused = co_await name_revert(wanted->call);
+        if (!refused) refused = co_await refusal(*wanted->call.to, *home);
         if (refused) co_return std::unexpected(std::move(*refused));
     }
     co_return co_await forward(routed, *home);
@@ -105,7 +107,10 @@ boost::asio::awaitable<api::RpcResult> GatewayRouter::send(RoutedCall routed) {
         if (part.number == transaction->nonce >> chain::Parameters::part_shift)
             ledger = part.ledger;
     if (transaction->to) {
-        auto refused = co_await refusal(*transaction->to, ledger);
+        std::optional<api::RpcError> refused;
+        if (chain::named_call(transaction->to, transaction->data))
+            refused = co_await name_refusal(*raw, ledger);
+        if (!refused) refused = co_await refusal(*transaction->to, ledger);
         if (refused) co_return std::unexpected(std::move(*refused));
     }
     sent_to_.put(crypto::keccak256(*raw), ledger);

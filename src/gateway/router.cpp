@@ -93,6 +93,7 @@ std::span<const GatewayRouter::Row> GatewayRouter::rows() {
         {"holdfast_transactionFate", &Self::transaction_by_hash},
         {"holdfast_transactionStatus", &Self::transaction_by_hash},
         {"holdfast_receiptProof", &Self::transaction_by_hash},
+        {"holdfast_transactionByName", &Self::transaction_by_name},
         {"eth_getBlockByHash", &Self::by_hash},
         {"eth_getHeaderByHash", &Self::by_hash},
         {"eth_getRawTransactionByBlockHashAndIndex", &Self::by_hash},

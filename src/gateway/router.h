@@ -42,6 +42,8 @@ namespace errc {
 inline constexpr Errc contract_elsewhere{"gateway.contract_elsewhere"};
 /// A cursor is a position in one ledger, and the logs may be on several.
 inline constexpr Errc several_ledgers{"gateway.several_ledgers"};
+/// A named transaction is not signed for the only ledger that claims its sender.
+inline constexpr Errc home_unsettled{"gateway.home_unsettled"};
 }  // namespace errc
 
 class GatewayRouter {
@@ -98,6 +100,13 @@ class GatewayRouter {
     Awaitable<RpcResult> estimate(RoutedCall routed);
     Awaitable<RpcResult> estimate_at_home(RoutedCall routed);
     Awaitable<RpcResult> send(RoutedCall routed);
+    // names.cpp
+    Awaitable<RpcResult> transaction_by_name(RoutedCall routed);
+    /// The error for a transaction with a name that is signed for this ledger. Null: it can be
+    /// sent.
+    Awaitable<std::optional<api::RpcError>> name_refusal(Bytes raw, Hash32 at);
+    /// The revert of an estimate whose name is used on any ledger. Null: it is not known to be.
+    Awaitable<std::optional<api::RpcError>> name_revert(ledger::Call call);
     // logs.cpp
     Awaitable<RpcResult> logs(RoutedCall routed);
     Awaitable<RpcResult> logs_at(RoutedCall routed, Hash32 ledger);
@@ -144,6 +153,8 @@ class GatewayRouter {
                                                    CallOptions how) {
         return query_all(std::move(upstream_calls), how, nullptr);
     }
+    /// holdfast_transactionByName on all parts.
+    Awaitable<std::vector<LedgerResult>> query_name(Address sender, Hash32 name);
     /// Forwards the call to the ledger that has an answer to `upstream_call`, or to this node's own
     /// if none has.
     Awaitable<RpcResult> forward_to_holder(RoutedCall routed, UpstreamCall upstream_call);

@@ -109,6 +109,16 @@ std::optional<Hash32> home_in(std::span<const AccountReport> seen) {
     return most == votes.end() ? std::nullopt : std::optional(most->first);
 }
 
+std::vector<Hash32> claims_in(std::span<const AccountReport> seen) {
+    const bool has_chosen = std::ranges::any_of(
+        seen, [](const AccountReport& one) { return one.is_here && one.is_chosen; });
+    std::vector<Hash32> claims;
+    for (const AccountReport& one : seen)
+        if (one.is_here && (!has_chosen || one.is_chosen || one.has_sent))
+            claims.push_back(one.ledger);
+    return claims;
+}
+
 bool is_settled(std::span<const AccountReport> seen) {
     return std::ranges::all_of(seen, [](const AccountReport& account_report) {
         return account_report.is_chosen || account_report.code != CodeKind::none ||

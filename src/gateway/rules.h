@@ -44,6 +44,9 @@ using AccountReports = std::vector<AccountReport>;
 
 /// The account's home ledger. Null: no ledger has answered.
 std::optional<Hash32> home_in(std::span<const AccountReport> seen);
+/// The ledgers that would execute a payment of the account. If it has chosen one, a ledger that has
+/// only the hash ring for its claim does not count: nothing ever ends that claim.
+std::vector<Hash32> claims_in(std::span<const AccountReport> seen);
 /// Money that is on another ledger than the account's home counts too.
 U256 balance_in(std::span<const AccountReport> seen);
 /// Neither the account nor any of its money is about to move.
