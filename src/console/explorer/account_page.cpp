@@ -21,7 +21,7 @@ std::string history_panel(const Context& context, Names& names, const Address& a
     using End = History::End;
     std::string items, footnote, links;
     for (const Executed& one : past.found)
-        items += list_item(names, *one.transaction, one.receipt,
+        items += list_item(names, *one.transaction, one.rules, one.receipt,
                            names.translate("explorer.block.at",
                                            {names.block(one.height), time_text(one.timestamp)}),
                            address);

@@ -5,6 +5,7 @@
 #include "console/explorer/progress.h"
 #include "console/explorer/sentence.h"
 #include "console/format.h"
+#include "ledger/named_transactions.h"
 #include "ledger/queries/account_history.h"
 
 namespace holdfast::console::explorer {
@@ -25,8 +26,9 @@ std::string transactions_panel(const Context& context, Names& names, const chain
     const size_t first = std::min<size_t>(context.page_query.from.value_or(0), count - 1);
     const size_t end = std::min(first + transactions_shown, count);
     std::string items, links;
+    const chain::RuleSet rules = ledger::rules_for_tags(context.reader, block);
     for (size_t i = first; i < end; ++i)
-        items += list_item(names, *block.transactions[i], receipts[i], "");
+        items += list_item(names, *block.transactions[i], rules, receipts[i], "");
     const auto link = [&](std::string_view key, size_t from) {
         links += names.link(fmt::format("/console/block/{}", height), names.translate(key),
                             fmt::format("from={}", from));
@@ -124,7 +126,7 @@ std::string newest_panel(const Context& context) {
                                              .blocks_max = newest_blocks_searched});
     std::string items;
     for (const Executed& one : newest.found)
-        items += list_item(names, *one.transaction, one.receipt,
+        items += list_item(names, *one.transaction, one.rules, one.receipt,
                            names.translate("explorer.block.number", {names.block(one.height)}));
     return names.panel("explorer.newest",
                        items.empty() ? paragraph(names.translate("explorer.newest.none",

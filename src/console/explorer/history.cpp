@@ -1,6 +1,7 @@
 // The index skips most blocks. The newest ones are not indexed yet, and are read one by one.
 #include "console/explorer/history.h"
 
+#include "ledger/named_transactions.h"
 #include "ledger/queries/account_history.h"
 #include "ledger/validators_slots.h"
 
@@ -40,8 +41,8 @@ bool search_block(const Context& context, const HistorySearch& search, History& 
             result.index = i + 1;
             return false;
         }
-        result.found.push_back(
-            {result.next, block->header.timestamp, block->transactions[i], receipt});
+        result.found.push_back({result.next, block->header.timestamp, block->transactions[i],
+                                receipt, ledger::rules_for_tags(context.reader, *block)});
     }
     return true;
 }

@@ -27,6 +27,7 @@ struct Executed {
     uint64_t timestamp = 0;
     ledger::TransactionPtr transaction;
     chain::Receipt receipt;
+    chain::RuleSet rules;  ///< see ledger::rules_for_tags
 };
 
 struct History {

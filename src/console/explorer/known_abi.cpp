@@ -4,6 +4,7 @@
 #include "ledger/contracts/governance/parameters.h"
 #include "ledger/contracts/governance/rights.h"
 #include "ledger/contracts/proposals/proposals.h"
+#include "ledger/contracts/used_names.h"
 
 namespace holdfast::console::explorer {
 namespace {
@@ -119,6 +120,7 @@ constexpr auto native_declarations = std::to_array<std::string_view>({
     "event Proposed(bytes32 indexed id, address indexed proposer, uint64 number, uint64 deadline)",
     "event Answered(bytes32 indexed id, address indexed account, uint64 verdict, uint64 counter)",
     "event Closed(bytes32 indexed id, uint64 indexed state, string reason)",
+    "function nameUse(address sender, bytes32 name)",
     "event ObserverAdded(uint64 indexed id, address indexed account)",
     "event ObserverRemoved(uint64 indexed id, address indexed account)",
     "event ObserverPromoted(uint64 indexed id, address indexed account)",
@@ -165,6 +167,7 @@ std::string_view native_name(const Address& address) {
     if (address == ledger::rights_address()) return "explorer.native.rights";
     if (address == ledger::parameters_address()) return "explorer.native.parameters";
     if (address == ledger::proposals_address()) return "explorer.native.proposals";
+    if (address == ledger::names_address()) return "explorer.native.names";
     return {};
 }
 

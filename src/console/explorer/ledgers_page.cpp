@@ -81,7 +81,7 @@ std::string private_panel(const Context& context, Names& names) {
                                             .blocks_max = blocks_searched});
     std::string items;
     for (const Executed& one : posts.found)
-        items += list_item(names, *one.transaction, one.receipt,
+        items += list_item(names, *one.transaction, one.rules, one.receipt,
                            names.translate("explorer.block.at",
                                            {names.block(one.height), time_text(one.timestamp)}));
     return names.panel(

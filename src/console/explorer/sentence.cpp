@@ -7,6 +7,7 @@
 #include "console/format.h"
 #include "console/picture.h"
 #include "crypto/hash.h"
+#include "ledger/named_transactions.h"
 #include "private/sealing/post_event.h"
 
 namespace holdfast::console::explorer {
@@ -41,21 +42,22 @@ std::string transfer_sentence(Names& names, const Address& sender,
 }
 
 /// "transfer of Crown 0xee170e…5200", or only the contract.
-std::string called(Names& names, const chain::Transaction& transaction) {
-    const auto decoded = names.call(*transaction.to, transaction.data);
+std::string called(Names& names, const chain::Transaction& transaction, ByteView data) {
+    const auto decoded = names.call(*transaction.to, data);
     const std::string contract = names.account(*transaction.to);
     return decoded ? names.translate("explorer.function.of", {Names::name_of(*decoded), contract})
                    : contract;
 }
 
-std::string request_sentence(Names& names, const chain::RecoveredTransaction& recovered) {
+std::string request_sentence(Names& names, const chain::RecoveredTransaction& recovered,
+                             ByteView data) {
     const chain::Transaction& it = recovered.transaction;
     const std::string signer = names.address(recovered.sender);
     if (!it.to) return names.translate("explorer.asked.create", {signer});
-    if (it.data.empty())
+    if (data.empty())
         return names.translate("explorer.asked.pay",
                                {signer, names.ether(it.value), names.account(*it.to)});
-    return names.translate("explorer.asked.call", {signer, called(names, it)});
+    return names.translate("explorer.asked.call", {signer, called(names, it, data)});
 }
 
 }  // namespace
@@ -82,9 +84,10 @@ const chain::Log* post_log(const chain::Receipt& receipt) {
 }
 
 std::string sentence(Names& names, const chain::RecoveredTransaction& transaction,
-                     const chain::Receipt* receipt) {
-    if (receipt == nullptr || !receipt->success) return request_sentence(names, transaction);
+                     chain::RuleSet rules, const chain::Receipt* receipt) {
     const chain::Transaction& it = transaction.transaction;
+    const ByteView data = ledger::call_data(it, rules);
+    if (receipt == nullptr || !receipt->success) return request_sentence(names, transaction, data);
     const std::string signer = names.address(transaction.sender);
     // Any contract can emit the log of a post, so each sentence names the contract.
     const chain::Log* only =
@@ -102,13 +105,13 @@ std::string sentence(Names& names, const chain::RecoveredTransaction& transactio
     }
     if (const auto transfer = only_transfer(it, *receipt))
         return transfer_sentence(names, transaction.sender, *transfer);
-    if (it.data.empty())
+    if (data.empty())
         return names.translate("explorer.did.pay",
                                {signer, names.ether(it.value), names.account(*it.to)});
     if (it.value.is_zero())
-        return names.translate("explorer.did.call", {signer, called(names, it)});
+        return names.translate("explorer.did.call", {signer, called(names, it, data)});
     return names.translate("explorer.did.call.pay",
-                           {signer, called(names, it), names.ether(it.value)});
+                           {signer, called(names, it, data), names.ether(it.value)});
 }
 
 std::string transfer_text(Names& names, const ledger::TokenTransfer& transfer) {
@@ -120,9 +123,9 @@ std::string transfer_text(Names& names, const ledger::TokenTransfer& transfer) {
 }
 
 std::string list_item(Names& names, const chain::RecoveredTransaction& transaction,
-                      const chain::Receipt& receipt, std::string_view place,
+                      chain::RuleSet rules, const chain::Receipt& receipt, std::string_view place,
                       const std::optional<Address>& account) {
-    std::string text = sentence(names, transaction, &receipt);
+    std::string text = sentence(names, transaction, rules, &receipt);
     if (!receipt.success)
         text = fmt::format("<b>{}</b> {}", names.translate("explorer.failed"), text);
     std::string transfers;

@@ -11,7 +11,9 @@
 #include "ledger/bundle_logs.h"
 #include "ledger/contracts/links/links.h"
 #include "ledger/history/pruning.h"
+#include "ledger/named_transactions.h"
 #include "ledger/queries/link_proof.h"
+#include "ledger/rules/rules_vote.h"
 #include "ledger/validators_slots.h"
 
 namespace holdfast::console::explorer {
@@ -40,18 +42,48 @@ std::string authorizations_row(Names& names, const chain::Transaction& transacti
                      line_list(items) + soft(names.translate("explorer.delegations.text")));
 }
 
+std::string name_row(Names& names, const chain::Transaction& transaction, chain::RuleSet rules) {
+    const auto named = chain::named_call(transaction.to, transaction.data);
+    if (!named) return {};
+    if (!rules.has_named_transactions())
+        return names.row("explorer.name", names.translate("explorer.name.unsupported"));
+    return names.row("explorer.name", hex_code(named->name.view()) + " " +
+                                          soft(names.translate("explorer.name.text")));
+}
+
+/// Why a transaction has failed, if its name was used before it. The name's slot shows that also
+/// where the block cannot be executed again, and no contract can feign it.
+std::optional<std::string> repeat_reason(const Context& context, Names& names,
+                                         const chain::Block& block,
+                                         const std::vector<chain::Receipt>& receipts,
+                                         uint32_t index, chain::RuleSet rules) {
+    const chain::RecoveredTransaction& it = *block.transactions[index];
+    const auto used = ledger::find_repeat(ledger::slots_of(context.reader, ledger::names_address()),
+                                          it.sender, it.transaction, rules);
+    if (!used || used->block > block.header.number) return std::nullopt;
+    const Hash32 name = ledger::named_call(it.transaction, rules)->name;
+    if (used->block == block.header.number &&
+        ledger::index_of_name(block, receipts, it.sender, name) > index)
+        return std::nullopt;
+    return names.translate(
+        used->same_content ? "explorer.reason.name.same" : "explorer.reason.name.other",
+        {names.block(used->block)});
+}
+
 /// The rows that the transaction alone determines.
-std::string request_rows(Names& names, const chain::RecoveredTransaction& recovered) {
+std::string request_rows(Names& names, const chain::RecoveredTransaction& recovered,
+                         chain::RuleSet rules) {
     const chain::Transaction& it = recovered.transaction;
+    const ByteView data = ledger::call_data(it, rules);
     std::string all = names.row("explorer.from", names.whole_account(recovered.sender));
     if (it.to)
-        all += names.row(it.data.empty() ? "explorer.to" : "explorer.contract",
+        all += names.row(data.empty() ? "explorer.to" : "explorer.contract",
                          names.whole_account(*it.to));
-    if (!it.value.is_zero() || it.data.empty())
+    if (!it.value.is_zero() || data.empty())
         all += names.row("explorer.value", names.ether(it.value));
-    if (const auto call = it.to ? names.call(*it.to, it.data) : std::nullopt)
+    if (const auto call = it.to ? names.call(*it.to, data) : std::nullopt)
         all += names.row("explorer.function", Names::name_of(*call) + names.values(*call));
-    return all + authorizations_row(names, it);
+    return all + name_row(names, it, rules) + authorizations_row(names, it);
 }
 
 /// Any account can propose any payments, if only to refuse them. A bundle that was cleared has no
@@ -181,16 +213,19 @@ Page executed_page(const Context& context, const chain::Block& block,
     const chain::RecoveredTransaction& recovered = *block.transactions[index];
     const chain::Transaction& it = recovered.transaction;
     const chain::Receipt& receipt = receipts[index];
-    const std::string summary_text = sentence(names, recovered, &receipt);
+    const chain::RuleSet rules = ledger::rules_for_tags(context.reader, block);
+    const std::string summary_text = sentence(names, recovered, rules, &receipt);
     const auto again = !receipt.success || context.page_query.shows_calls
                            ? replayed(context, names, {height, index}, receipt)
                            : std::nullopt;
     std::string did =
-        request_rows(names, recovered) + result_rows(context, names, recovered, receipt);
+        request_rows(names, recovered, rules) + result_rows(context, names, recovered, receipt);
     if (!receipt.success)
-        did.insert(
-            0, names.row("explorer.reason",
-                         again ? again->reason : soft(names.translate("explorer.replay.gone"))));
+        did.insert(0,
+                   names.row("explorer.reason",
+                             repeat_reason(context, names, block, receipts, index, rules)
+                                 .value_or(again ? again->reason
+                                                 : soft(names.translate("explorer.replay.gone")))));
     const uint64_t gas =
         receipt.cumulative_gas_used - (index == 0 ? 0 : receipts[index - 1].cumulative_gas_used);
     const U256 price =
@@ -261,11 +296,13 @@ Page unconfirmed_page(const Context& context, const Hash32& hash, const Unconfir
     std::string heading, wide, first_step;
     if (known.pending != nullptr) {
         const chain::Transaction& it = known.pending->transaction;
-        heading =
-            names.translate("explorer.was.pending", {sentence(names, *known.pending, nullptr)});
+        const auto rules =
+            ledger::rules_after(context.reader.head(), context.reader, context.genesis);
+        heading = names.translate("explorer.was.pending",
+                                  {sentence(names, *known.pending, rules, nullptr)});
         const std::string fee = names.translate(
             "explorer.fee.most", {names.ether(it.max_fee_per_gas * U256(it.gas_limit))});
-        wide = names.panel("explorer.asked", rows(request_rows(names, *known.pending))) +
+        wide = names.panel("explorer.asked", rows(request_rows(names, *known.pending, rules))) +
                details_panel(names, *known.pending, names.row("explorer.fee", fee), false);
         first_step = why_it_waits(context, *known.pending);
     } else {
