@@ -144,7 +144,8 @@ class Search {
               &Plan::block_bytes_kept, &Plan::log_bytes_retained, &Plan::delay_us,
               &Plan::jitter_percent, &Plan::sync_us, &Plan::execute_us, &Plan::outbid_percent,
               &Plan::calls_percent, &Plan::portions, &Plan::pool_transactions, &Plan::age_ms,
-              &Plan::operators, &Plan::slate_percent, &Plan::no_resend_percent, &Plan::more_lies}) {
+              &Plan::operators, &Plan::slate_percent, &Plan::names_percent,
+              &Plan::no_resend_percent, &Plan::more_lies}) {
             Plan plan = best_;
             plan.*field = usual.*field;
             smaller |= adopt(plan);

@@ -8,6 +8,7 @@
 #include "chain/account.h"
 #include "crypto/hash.h"
 #include "ledger/contracts/block_hashes.h"
+#include "ledger/contracts/used_names.h"
 #include "ledger/history/block_records.h"
 #include "ledger/ledger_view.h"
 #include "ledger/state/meta.h"
@@ -60,6 +61,7 @@ class Conservation final : public Checker {
     /// What the contract that clients call has in its storage.
     void compare_pages(NodeId node, Height height, const env::StateStore& store);
     void compare_slate(NodeId node, Height height, const env::StateStore& store);
+    void compare_names(NodeId node, Height height, const env::StateStore& store);
 
     const RunView& stage_;
     std::shared_ptr<const Chain> chain_;
@@ -137,6 +139,29 @@ void Conservation::compare_slate(NodeId node, Height height, const env::StateSto
                         height, node, found.size(), expected.size()));
 }
 
+// Each used name has a slot with its block, and there are no others: also after a snapshot, and
+// after blocks were rolled back.
+void Conservation::compare_names(NodeId node, Height height, const env::StateStore& store) {
+    const Bytes& owner = key_of(ledger::names_address());
+    std::map<Bytes, Height> expected, found;
+    for (const auto& [used, block] : interpreter_->used_names()) {
+        if (block > height) continue;
+        Bytes key = owner;
+        append(key, crypto::keccak256(ledger::name_slot(used.first, used.second).view()).view());
+        expected.emplace(std::move(key), block);
+    }
+    store.scan(env::Column::slots, owner, [&](ByteView key, ByteView value) {
+        if (!text_of(key).starts_with(text_of(owner))) return false;
+        const auto use = ledger::name_use_in(U256::from_big_endian(value).value_or(U256{}));
+        found.emplace(to_bytes(key), use ? use->block : Height{});
+        return true;
+    });
+    if (found != expected)
+        violated(fmt::format(
+            "after block {} node {} has {} used names, which are not the {} that have succeeded",
+            height, node, found.size(), expected.size()));
+}
+
 void Conservation::on_block(NodeId node, const ledger::Executed& executed) {
     const env::StateStore* store = stage_.view(node).store;
     if (store == nullptr) return;
@@ -180,6 +205,7 @@ void Conservation::scan(NodeId node, const env::StateStore& store) {
     for (const auto& [key, account] : known) compare(node, head, account, std::nullopt);
     compare_pages(node, head, store);
     compare_slate(node, head, store);
+    compare_names(node, head, store);
     const auto burnt = ledger::meta_amount(store, ledger::keys::burnt);
     if (!burnt || *burnt != interpreter_->burnt(head))
         violated(fmt::format("node {} says that {} was burnt up to block {}, it was {}", node,

@@ -8,6 +8,7 @@
 #include "crypto/hash.h"
 #include "ledger/contracts/governance/parameters.h"
 #include "ledger/contracts/proposals/proposals.h"
+#include "ledger/contracts/used_names.h"
 #include "ledger/ledger_view.h"
 #include "sim/plan/contracts.h"
 #include "sim/plan/fixture.h"
@@ -161,6 +162,8 @@ Interpreter::Interpreter(const chain::Genesis& genesis, std::shared_ptr<const Ch
         states_[ledger::parameters_address()].push_back({Height(0), {}, 1});
     if (genesis.rules.has_proposals())
         states_[ledger::proposals_address()].push_back({Height(0), {}, 1});
+    if (genesis.rules.has_named_transactions())
+        states_[ledger::names_address()].push_back({Height(0), {}, 1});
     if (is_bft && genesis.bft.policy != chain::Policy::poa) {
         U256& stakes = founding_stake_;
         for (const chain::Member& member : genesis.members.members)
@@ -200,6 +203,7 @@ void Interpreter::go_back(Height height) {
         slates_.pop_back();
         if (auto before = links_before_.extract(at_)) links_ = std::move(before.mapped());
     }
+    std::erase_if(used_names_, [height](const auto& used) { return used.second > height; });
     const ChainBlock* parent = chain_->at(at_);
     parent_base_fee_ = parent == nullptr ? parameters_.fees.base_fee_initial : parent->base_fee;
     parent_gas_limit_ = parent == nullptr ? parameters_.gas_limit : parent->gas_limit;
@@ -224,6 +228,7 @@ void Interpreter::execute(Height height, const ChainBlock& block) {
     if (rules.links_ledgers()) install(ledger::links_address());
     if (rules.changes_parameters()) install(ledger::parameters_address());
     if (rules.has_proposals()) install(ledger::proposals_address());
+    if (rules.has_named_transactions()) install(ledger::names_address());
     uint64_t gas = 0;
     for (size_t i = 0; i < block.transactions.size(); ++i) {
         run(height, block, i);
@@ -394,6 +399,8 @@ void Interpreter::run(Height height, const ChainBlock& block, size_t index) {
     std::optional<Address> gone;
     if (to == book_address()) gone = run_book(height, tx_result, transaction);
     if (to == slate_address()) run_slate(height, tx_result, transaction);
+    if (chain::RuleSet{rules_of(height)}.has_named_transactions())
+        run_named(height, tx_result, recovered);
     // The balance that its address had before is destroyed with it.
     if (gone && !state(*gone, height).balance.is_zero())
         burnt_.back() += std::exchange(open(*gone, height).balance, U256{});
@@ -450,6 +457,29 @@ void Interpreter::run_slate(Height height, const ChainBlock::TxResult& tx_result
     const uint64_t page = uint64_t{1} << page_of(call.data).value_or(0);
     if ((slates_.back() & page) != 0) HF_SOMETIMES("sim.slot_cleared");
     slates_.back() ^= page;
+}
+
+// Clients name only payments. One to the names contract reverts, and leaves its name free.
+void Interpreter::run_named(Height height, const ChainBlock::TxResult& tx_result,
+                            const chain::RecoveredTransaction& payment) {
+    constexpr uint64_t name_gas = 22'100, native_call_gas = 2'000;
+    const Bytes& data = payment.transaction.data;
+    if (data.size() != 48 || !text_of(data).ends_with("holdfast/name/v1")) return;
+    const std::pair key(payment.sender, *Hash32::from(ByteView(data).first(32)));
+    const bool is_repeat = used_names_.contains(key);
+    const bool reverts = payment.transaction.to == ledger::names_address();
+    if (is_repeat) HF_SOMETIMES("sim.name_repeated");
+    if (is_repeat && used_names_.at(key) == height) HF_SOMETIMES("sim.name_repeated_in_its_block");
+    if (tx_result.success && is_repeat)
+        return problem(height, "a second transaction succeeds with the same sender and name");
+    if (tx_result.success) used_names_.emplace(key, height);
+    uint64_t gas = transfer_gas + name_gas + (reverts && !is_repeat ? native_call_gas : 0);
+    for (const uint8_t byte : data) gas += byte == 0 ? 4 : 16;
+    const bool succeeds = !is_repeat && !reverts;
+    if (tx_result.success != succeeds || tx_result.gas != gas)
+        problem(height, fmt::format("a named payment {} for {} gas; by the rules it {}, for {}",
+                                    tx_result.success ? "succeeds" : "fails", tx_result.gas,
+                                    succeeds ? "succeeds" : "fails", gas));
 }
 
 // Only accounts that the block touched have changed, so it is enough to update the sum.

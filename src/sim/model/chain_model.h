@@ -124,6 +124,9 @@ class Interpreter {
     [[nodiscard]] const Pages& pages(Height height) const { return pages_.at(height.value); }
     /// The pages that are set on the slate (contracts.h), as a bit set.
     [[nodiscard]] uint64_t slate(Height height) const { return slates_.at(height.value); }
+    /// The block in which each sender has succeeded with each name, up to `at`.
+    using UsedNames = std::map<std::pair<Address, Hash32>, Height>;
+    [[nodiscard]] const UsedNames& used_names() const { return used_names_; }
     /// The members that the block computed, if it ends an epoch.
     [[nodiscard]] const MemberModel::Weights* computed(Height height) const;
     /// A lie that the block's transactions proved.
@@ -147,6 +150,8 @@ class Interpreter {
                                     const chain::Transaction& call);
     void run_slate(Height height, const ChainBlock::TxResult& tx_result,
                    const chain::Transaction& call);
+    void run_named(Height height, const ChainBlock::TxResult& tx_result,
+                   const chain::RecoveredTransaction& payment);
     void pay_from_stakes(Height height, const std::vector<StakePayout>& payments);
     void pay_for_bundles(Height height, const std::vector<BundleEvent>& events);
     void call_contract(Height height, const chain::RecoveredTransaction& call,
@@ -174,6 +179,7 @@ class Interpreter {
     std::vector<U256> burnt_, issued_;                        ///< by height
     std::vector<Pages> pages_;                                ///< by height
     std::vector<uint64_t> slates_{0};                         ///< by height
+    UsedNames used_names_;
     /// With proof of work: `links_` before each block that changed it.
     std::map<Height, LinkModel> links_before_;
     U256 sum_;

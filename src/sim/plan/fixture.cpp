@@ -4,8 +4,10 @@
 #include <map>
 
 #include "base/check.h"
+#include "chain/transactions/transaction_name.h"
 #include "crypto/hash.h"
 #include "ledger/contracts/members/validators.h"
+#include "ledger/contracts/used_names.h"
 #include "sim/plan/contracts.h"
 #include "sim/plan/draw.h"
 
@@ -243,8 +245,31 @@ ledger::TransactionPtr transfer(uint64_t from, uint64_t nonce, uint64_t variant,
     return place;
 }
 
+namespace {
+
+/// Four nonces in a row share a name, and all accounts use the same names. Some attempts revert,
+/// because they pay the names contract.
+ledger::TransactionPtr named_transfer(uint64_t from, uint64_t nonce, uint64_t variant, uint64_t bid,
+                                      uint64_t ledger) {
+    static std::map<std::array<uint64_t, 5>, ledger::TransactionPtr> made;
+    auto& place = made[{from, nonce, variant, bid, ledger}];
+    if (place) return place;
+    chain::Transaction transaction = blank(nonce, book_gas);
+    transaction.max_fee_per_gas = U256(fee_cap * (1 + bid));
+    transaction.max_priority_fee_per_gas = U256(1 + bid);
+    transaction.to = (from + nonce) % 5 == 0 ? ledger::names_address() : account(variant % 2);
+    transaction.value = U256(1 + nonce / 2 * 10 + variant);
+    transaction.data = chain::with_name({}, chain::name_of_reference(std::to_string(nonce / 4)));
+    return place = sign(std::move(transaction), from, ledger);
+}
+
+}  // namespace
+
 ledger::TransactionPtr transfer(const Plan& plan, uint64_t from, uint64_t nonce, uint64_t variant,
                                 uint64_t bid) {
+    if (chain::RuleSet{plan.rules}.has_named_transactions() &&
+        (nonce * 43 + from * 29) % 100 < plan.names_percent)
+        return named_transfer(from, nonce, variant, bid, plan.ledger);
     if ((nonce * 37 + from * 53) % 100 >= plan.slate_percent)
         return transfer(from, nonce, variant, bid, plan.calls_percent, plan.ledger);
     static std::map<std::array<uint64_t, 5>, ledger::TransactionPtr> made;

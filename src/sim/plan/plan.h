@@ -81,6 +81,8 @@ struct Plan {
     uint64_t age_ms = 0;             ///< of the ledger and of all machines, when the run starts
     uint64_t operators = 0;      ///< so few run all members, each with one account for its reports
     uint64_t slate_percent = 0;  ///< of transfers: they call the contract of contracts.h
+    uint64_t names_percent =
+        0;  ///< of transfers, from rules 9 on: they have names, and repeat them
     uint64_t no_resend_percent =
         0;                   ///< of transfers, with pow: not sent again while a node has them
     uint64_t more_lies = 0;  ///< a dishonest node adds so many versions of a message

@@ -150,6 +150,8 @@ void draw_habits(Plan& plan, const AllowedFaults& allowed) {
     if (Random random = draw(plan.seed, "slate");
         chain::RuleSet{plan.rules}.runs_contracts() && random.chance(2, 3))
         plan.slate_percent = random.between(5, 30);
+    if (chain::RuleSet{plan.rules}.has_named_transactions())
+        plan.names_percent = draw(plan.seed, "names").between(20, 80);
     if (Random random = draw(plan.seed, "patient");
         plan.is_pow() && plan.pool_transactions == 0 && random.chance(2, 3))
         plan.no_resend_percent = random.between(50, 100);

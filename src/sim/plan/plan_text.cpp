@@ -169,6 +169,7 @@ constexpr std::array settings{
     Setting{"age-ms", &Plan::age_ms, Unit::count, 0, age_ms_max, Of::some},
     Setting{"operators", &Plan::operators, Unit::count, 0, 16, Of::some},
     Setting{"slate-percent", &Plan::slate_percent, Unit::count, 0, 100, Of::some},
+    Setting{"names-percent", &Plan::names_percent, Unit::count, 0, 100, Of::some},
     Setting{"patient-percent", &Plan::no_resend_percent, Unit::count, 0, 100, Of::some},
     Setting{"more-lies", &Plan::more_lies, Unit::count, 0, 16, Of::some},
 };

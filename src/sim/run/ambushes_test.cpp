@@ -81,6 +81,11 @@ TEST(Habits, SmallPortionsCutASnapshotIntoChunks) {
          "sim.contract_created_again"});
 }
 
+TEST(Habits, ClientsRepeatNames) {
+    expect_coverage("rules 9\nnames-percent 80\nlasts 4s\n1s split off 1 for 1s\n",
+                    {"sim.name_repeated"});
+}
+
 TEST(Habits, ADishonestMemberAttestsSeveralBlocksToOneNode) {
     expect_coverage("engine bft\nnodes 4\nrules 7\nliars 2\nmore-lies 2\nlasts 2s\n",
                     {"sim.second_false_attestation"});
