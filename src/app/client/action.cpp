@@ -2,11 +2,10 @@
 // and avoids attempts that would only cost a fee.
 #include "app/client/action.h"
 
-#include <thread>
-
 #include <boost/json/serialize.hpp>
 #include <fmt/format.h>
 
+#include "app/client/earlier_attempts.h"
 #include "app/client/transaction_file.h"
 #include "app/config/keys.h"
 #include "app/config/print.h"
@@ -14,71 +13,17 @@
 #include "chain/transactions/transaction_name.h"
 #include "crypto/typed_address.h"
 #include "diagnosis/installation.h"
-#include "node/shared/config.h"
+#include "ledger/contracts/abi.h"
 
 namespace holdfast::app {
 namespace {
 
-using ActionClock = std::chrono::steady_clock;
-constexpr auto look_interval = std::chrono::milliseconds(50);
-constexpr Errc names_unsupported{"name.unsupported"};
+constexpr size_t selector_bytes = 4;
 /// What a name adds to a given amount of gas: its slot, and its bytes.
 constexpr uint64_t gas_for_name = 25'000;
 
 ActionClock::time_point deadline_of(const Step& step) {
     return ActionClock::now() + std::chrono::milliseconds(step.wait_ms);
-}
-
-/// holdfast_transactionByName.
-struct UsedName {
-    Height block;
-    chain::ContentHash content;
-    std::optional<ReceiptResponse> receipt;  ///< null if the node has deleted the block
-    void read(Fields& json) {
-        json.quantity("blockNumber", block)("contentHash", content)("receipt", receipt);
-    }
-};
-
-bool lacks_names(const CallError& error) {
-    return error.is(names_unsupported) || error.is(RpcFailure::unknown_method);
-}
-
-/// The node may know the answer in a moment, for example after an election.
-bool is_unsure(const CallError& error) {
-    return error.is(node::errc::no_leader) || error.is(node::errc::stopped) ||
-           error.is(RpcFailure::timeout);
-}
-
-/// The error says nothing about what the ledger has done, or will do.
-bool leaves_open(const Error& error) {
-    constexpr std::array codes{errc::rpc_unreachable, errc::rpc_tls,  errc::rpc_malformed,
-                               errc::no_receipt,      errc::not_sent, errc::disputed};
-    return std::ranges::find(codes, error.code) != codes.end();
-}
-
-std::unexpected<Error> unknown_because(const Error& cause) {
-    return fail(errc::action_unknown, describe(cause));
-}
-
-Result<std::optional<UsedName>> look_up(RpcClient& client, const Address& sender,
-                                        const Hash32& name, ActionClock::time_point deadline) {
-    const auto query = [&] {
-        return client.fetch<std::optional<UsedName>>(
-            "holdfast_transactionByName", {to_hex0x(sender.view()), to_hex0x(name.view())});
-    };
-    auto used = query();
-    while (!used && is_unsure(used.error()) && ActionClock::now() < deadline) {
-        std::this_thread::sleep_for(look_interval);
-        used = query();
-    }
-    if (used) return std::move(*used);
-    if (!lacks_names(used.error())) return unknown_because(used.error());
-    // A node that is behind may only have missed the vote for the rules.
-    const RpcClient::SureReads sure(client);
-    used = query();
-    if (used) return std::move(*used);
-    if (is_unsure(used.error()) || leaves_open(used.error())) return unknown_because(used.error());
-    return fail(errc::action_unprotected, client.url());
 }
 
 Result<bool> means_the_same(RpcClient& client, const UsedName& used, const Step& step) {
@@ -99,38 +44,6 @@ Result<bool> means_the_same(RpcClient& client, const UsedName& used, const Step&
     return first->to == step.to && step.is_same(first->value, named->call);
 }
 
-/// txpool_contentFrom, without the transactions that wait behind a gap in the nonces.
-struct PendingOfAccount {
-    struct Entry {
-        std::optional<Address> to;
-        Bytes input;
-        void read(Fields& json) { json("to", to)("input", input); }
-    };
-    std::map<std::string, Entry> by_nonce;
-    void read(Fields& json) { json("pending", by_nonce); }
-};
-
-/// A wrong "no" only costs the fee of a second attempt.
-bool shows_attempt(RpcClient& client, const Address& sender, const Hash32& name) {
-    const auto pool =
-        client.fetch<PendingOfAccount>("txpool_contentFrom", {to_hex0x(sender.view())});
-    return pool && std::ranges::any_of(pool->by_nonce, [&name](const auto& one) {
-               const auto named = chain::named_call(one.second.to, one.second.input);
-               return named && named->name == name;
-           });
-}
-
-/// Waits until all that the node has of this sender now is in final blocks.
-Status await_pending(RpcClient& client, const Address& sender, ActionClock::time_point deadline) {
-    const uint64_t next = TRY(fetch_nonce(client, sender, "pending"));
-    while (TRY(fetch_nonce(client, sender, "finalized")) < next) {
-        if (ActionClock::now() >= deadline)
-            return fail(errc::no_receipt, "an earlier transaction of this account is pending");
-        std::this_thread::sleep_for(look_interval);
-    }
-    return {};
-}
-
 bool can_be_named(const Step& step) {
     return step.to && chain::can_have_name(step.data);
 }
@@ -144,6 +57,17 @@ Hash32 name_of_step(std::string_view reference, std::string_view label) {
     // No command line contains a zero byte, so no other reference has this name.
     if (!label.empty()) text.append(1, '\0').append(label);
     return chain::name_of_reference(text);
+}
+
+bool has_same_start(ByteView call, ByteView other) {
+    constexpr size_t size = selector_bytes + ledger::abi::word_bytes;
+    return call.size() >= size && other.size() >= size &&
+           equal(call.first(size), other.first(size));
+}
+
+U256 argument_of(ByteView call, size_t position) {
+    const size_t at = selector_bytes + position * ledger::abi::word_bytes;
+    return at < call.size() ? ledger::abi::Decoder(call.subspan(at)).number() : U256{};
 }
 
 Result<bool> has_names(RpcClient& client) {
@@ -163,8 +87,12 @@ const std::string& Action::reference() {
     return reference_;
 }
 
+void Action::add_reference(boost::json::object& result) const {
+    if (!reference_.empty()) result["reference"] = reference_;
+}
+
 Result<Signer> Action::signer(const std::string& key_source) const {
-    if (!options_.signer.empty()) return Signer(TRY(crypto::typed_address(options_.signer)));
+    if (is_offline()) return Signer(TRY(crypto::typed_address(options_.signer)));
     return Signer(TRY(read_account_key(key_source)));
 }
 
@@ -173,20 +101,14 @@ Result<std::optional<Executed>> Action::find(RpcClient& client, const Address& s
     is_refused_ = false;
     if (!may_be_repeat() || !can_be_named(step)) return std::nullopt;
     const Hash32 name = name_of_step(reference(), step.label);
-    const auto used = TRY(look_up(client, sender, name, deadline_of(step)));
+    const auto used = TRY(look_up_name(client, sender, name, deadline_of(step)));
     if (!used) return std::nullopt;
-    const std::string first =
-        used->receipt ? fmt::format("transaction {} in block {}",
-                                    to_hex0x(used->receipt->transaction.view()), used->block)
-                      : fmt::format("a transaction in block {}", used->block);
-    if (!TRY(means_the_same(client, *used, step))) return fail(errc::action_conflict, first);
-    print_err("holdfast: already done, by {}\n", first);
-    const ReceiptResponse receipt =
-        used->receipt.value_or(ReceiptResponse{.block = used->block, .has_succeeded = true});
-    return Executed{.transaction = receipt.transaction,
-                    .receipt = receipt,
-                    .reference = reference_,
-                    .is_repeat = true};
+    if (!TRY(means_the_same(client, *used, step))) return fail(errc::action_conflict, used->text());
+    if (!step.is_quiet && reported_.insert(used->text()).second)
+        print_err("holdfast: already done, by {}\n", used->text());
+    Executed done = used->executed();
+    done.reference = reference_;
+    return done;
 }
 
 Result<Executed> Action::settle(RpcClient& client, const Address& sender, const Step& step,
@@ -207,6 +129,14 @@ Result<Executed> Action::settle(RpcClient& client, const Address& sender, const 
                                                       waited.error().detail, describe(refusal)));
     is_refused_ = true;
     return std::unexpected(std::move(refusal));
+}
+
+Result<Executed> Action::once(RpcClient& client, const Address& sender, const Step& step,
+                              const std::function<Result<Executed>()>& attempt) {
+    if (auto earlier = TRY(find(client, sender, step))) return std::move(*earlier);
+    auto done = attempt();
+    if (done) return done;
+    return settle(client, sender, step, std::move(done.error()));
 }
 
 Result<bool> Action::can_name(RpcClient& client, const Step& step) {
@@ -288,11 +218,8 @@ Result<Executed> Action::send(RpcClient& client, const Signer& signer, std::vect
     client.read_as(*signer.key);
     std::optional<Executed> done;
     for (Step& step : steps) {
-        done = TRY(find(client, signer.account, step));
-        if (done) continue;
-        auto sent = sign_and_send(client, signer, step);
-        if (!sent) sent = settle(client, signer.account, step, std::move(sent.error()));
-        done = TRY(std::move(sent));
+        const auto attempt = [&] { return sign_and_send(client, signer, step); };
+        done = TRY(once(client, signer.account, step, attempt));
     }
     return std::move(done.value());
 }
@@ -306,7 +233,7 @@ Result<ExitCode> Action::conclude(Result<ExitCode> result) {
             "KEY\n",
             diagnosis::shell_quoted(options_.out));
         boost::json::object written{{"file", options_.out}};
-        if (!reference_.empty()) written["reference"] = reference_;
+        add_reference(written);
         if (options_.is_json) print_out("{}\n", boost::json::serialize(written));
         return ExitCode::ok;
     }

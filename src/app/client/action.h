@@ -3,6 +3,8 @@
 // executes each step once, however often the command runs. [docs/reference/actions.md]
 #pragma once
 
+#include <set>
+
 #include "app/client/contract_client.h"
 #include "app/client/exit_code.h"
 
@@ -56,10 +58,16 @@ struct Step {
     std::optional<uint64_t> gas = {};
     /// Runs before each signature, and may change gas, fees and access list.
     std::function<Status(chain::Transaction&)> adjust = {};
+    /// A repeat does not print "already done", because this step alone does not show that.
+    bool is_quiet = false;
 };
 
 /// Keccak-256 of the reference; with a label, of the reference, a zero byte and the label.
 Hash32 name_of_step(std::string_view reference, std::string_view label);
+/// For Step::is_same: whether both call the same function with the same first argument.
+bool has_same_start(ByteView call, ByteView other);
+/// The argument at this position, from 0 on, as a number. Zero if the call has none there.
+U256 argument_of(ByteView call, size_t position);
 /// By the rules that this node has reached.
 Result<bool> has_names(RpcClient& client);
 
@@ -73,6 +81,10 @@ class Action {
     [[nodiscard]] const std::string& given_reference() const { return options_.reference; }
     /// The given one, or a random one. The first call prints it on standard error.
     const std::string& reference();
+    /// For a result in JSON: adds `reference`, if it was printed.
+    void add_reference(boost::json::object& result) const;
+    /// With --signer, nothing is sent.
+    [[nodiscard]] bool is_offline() const { return !options_.signer.empty(); }
     /// The account of --signer, otherwise that of the key. Errors: those of the key.
     [[nodiscard]] Result<Signer> signer(const std::string& key_source) const;
 
@@ -89,6 +101,10 @@ class Action {
     /// the sender's pending transactions, and looks again. `send` does so itself.
     Result<Executed> settle(RpcClient& client, const Address& sender, const Step& step,
                             Error refusal);
+    /// `find`, then `attempt`, and `settle` after its error. For a command that sends the step in
+    /// its own way.
+    Result<Executed> once(RpcClient& client, const Address& sender, const Step& step,
+                          const std::function<Result<Executed>()>& attempt);
 
     /// Turns the result of the whole command into one of the four answers.
     Result<ExitCode> conclude(Result<ExitCode> result);
@@ -102,9 +118,10 @@ class Action {
                                     std::vector<Step> steps);
 
     ActionOptions options_;
-    std::string reference_;    ///< empty until it is printed
-    bool is_refused_ = false;  ///< the last step is known to be neither done nor pending
-    bool is_named_ = false;    ///< the last step was signed with a name
+    std::string reference_;           ///< empty until it is printed
+    std::set<std::string> reported_;  ///< the steps of earlier runs that were printed
+    bool is_refused_ = false;         ///< the last step is known to be neither done nor pending
+    bool is_named_ = false;           ///< the last step was signed with a name
 };
 
 }  // namespace holdfast::app

@@ -499,7 +499,8 @@ Result<chain::Member> PrivateMember::member_on_card(NodeId id) {
                          .endpoint = member->endpoint};
 }
 
-Result<PrivateMember::Published> PrivateMember::publish(const std::string& operator_key) {
+Result<PrivateMember::Published> PrivateMember::publish(
+    const std::optional<std::string>& operator_key) {
     TRY(self());
     // First, so that a wrong passphrase is noticed before it encrypts anything.
     const auto genesis = TRY(read_genesis(config_.path(config_.genesis)));
@@ -527,7 +528,8 @@ Result<PrivateMember::Published> PrivateMember::publish(const std::string& opera
     return published;
 }
 
-Result<PrivateMember::Published> PrivateMember::publish_again(const std::string& operator_key) {
+Result<PrivateMember::Published> PrivateMember::publish_again(
+    const std::optional<std::string>& operator_key) {
     const chain::Member member = TRY(self());
     const auto genesis = TRY(read_genesis(config_.path(config_.genesis)));
     const auto signer = TRY(read_keys(config_, genesis)).named_by(&member).voting;
@@ -549,12 +551,12 @@ Result<PrivateMember::Published> PrivateMember::publish_again(const std::string&
     TRY(sealing::verify_card(posts.card, ledger_, member.voting_key));
 
     std::optional<crypto::AccountKey> key;
-    if (operator_key.empty())
+    if (operator_key == "")
         key = TRY(find_operator_key(config_, member));
-    else
-        key = TRY(read_account_key(operator_key));
-    if (key)
-        TRY(publish_card(*shared_, posts, *key));
+    else if (operator_key)
+        key = TRY(read_account_key(*operator_key));
+    if (Action action; key)
+        TRY(publish_card(*shared_, posts, action, *key));
     else
         published.waiting = posts.to_text();
     return published;
@@ -781,40 +783,52 @@ Result<OpenAdmissions> open_admissions(RpcClient& node, const chain::Member& mem
     return found;
 }
 
-Result<PrivateMember::Approval> approve_admission(RpcClient& node,
-                                                  const crypto::AccountKey& operator_key,
-                                                  chain::Member member,
-                                                  const crypto::NodePublicKey& key) {
+PrivateMember::Approval approval_in(const Executed& done, NodeId id) {
+    const auto approval = ledger::read_approval(done.logs());
+    return {.approvals = approval ? approval->approvals : 0,
+            .needed = approval ? approval->needed : 0,
+            .id = id};
+}
+
+/// Sends the approvals of one invitation.
+struct Inviter {
+    RpcClient& node;
+    Action& action;
+    crypto::AccountKey operator_key;
+    Step first;  ///< without its data, because the sealing key and the id are found later
+    std::optional<PrivateMember::Approval> best = {};
+};
+
+Status approve_admission(Inviter& inviter, chain::Member member, const crypto::NodePublicKey& key) {
     member.transport_key = key;
-    const ContractSend call{
-        .to = ledger::validators_address(), .value = {}, .data = ledger::encode_add_member(member)};
-    const auto approval = ledger::read_approval(TRY(execute(node, operator_key, call)).logs());
-    return PrivateMember::Approval{.approvals = approval ? approval->approvals : 0,
-                                   .needed = approval ? approval->needed : 0,
-                                   .id = member.id};
+    Step step = inviter.first;
+    step.data = ledger::encode_add_member(member);
+    if (inviter.best) step.label = "also " + to_hex(key.view());
+    const auto done = TRY(inviter.action.send(inviter.node, inviter.operator_key, step));
+    const auto approval = approval_in(done, member.id);
+    if (!inviter.best || approval.approvals > inviter.best->approvals) inviter.best = approval;
+    return {};
 }
 
 /// Operators that act at the same time pick different keys. Each approves those of the others too,
 /// so the earliest proposal gets all approvals.
-Result<PrivateMember::Approval> approve_admissions(RpcClient& node,
-                                                   const crypto::AccountKey& operator_key,
-                                                   const chain::Member& member,
+Result<PrivateMember::Approval> approve_admissions(Inviter& inviter, const chain::Member& member,
                                                    const crypto::NodePublicKey& first,
                                                    std::span<const sealing::KeyOffer> offers) {
-    auto best = approve_admission(node, operator_key, member, first);
-    const auto open = open_admissions(node, member, offers).value_or(OpenAdmissions{});
-    for (const crypto::NodePublicKey& key : open.keys) {
-        if (key == first || (best && best->approvals >= best->needed)) continue;
-        auto other = approve_admission(node, operator_key, member, key);
-        if (other && (!best || other->approvals > best->approvals)) best = std::move(other);
-    }
-    return best;
+    const auto& best = inviter.best;
+    const Status sent = approve_admission(inviter, member, first);
+    const auto open = open_admissions(inviter.node, member, offers).value_or(OpenAdmissions{});
+    for (const crypto::NodePublicKey& key : open.keys)
+        if (key != first && !(best && best->approvals >= best->needed))
+            std::ignore = approve_admission(inviter, member, key);
+    if (best) return *best;
+    return std::unexpected(sent.error());
 }
 
 }  // namespace
 
 Result<PrivateMember::Approval> PrivateMember::invite(std::string_view name, NodeId id,
-                                                      bool only_reads) {
+                                                      bool only_reads, Action& action) {
     const auto config = read_config(folder() / name / "config.toml");
     if (!config) return fail(errc::private_unknown, fmt::format("\"{}\" is not joined", name));
     const auto genesis = TRY(read_genesis(config->path(config->genesis)));
@@ -825,6 +839,19 @@ Result<PrivateMember::Approval> PrivateMember::invite(std::string_view name, Nod
     const auto operator_key = TRY(keys_.operator_key());
     RpcClient node(config->listen.api);
     node.read_as(operator_key);
+    NodeId earlier_id;
+    const auto is_same = [&](const U256&, ByteView call) {
+        constexpr size_t weight_position = 5;
+        chain::Member earlier = member;
+        earlier.id = earlier_id = NodeId(argument_of(call, 0).low64());
+        return (earlier.id == id || is_later_id(earlier.id, id)) &&
+               has_same_start(call, ledger::encode_add_member(earlier)) &&
+               argument_of(call, weight_position).is_zero() == only_reads;
+    };
+    Inviter inviter{
+        node, action, operator_key, {.to = ledger::validators_address(), .is_same = is_same}};
+    if (const auto earlier = TRY(action.find(node, account_of(operator_key), inviter.first)))
+        return approval_in(*earlier, earlier_id);
     std::optional<crypto::NodePublicKey> picked;
     // Operators of an older ledger may have a program that knows no offers.
     if (!genesis.rules.has_own_sealing_keys()) picked = on_card.transport_key;
@@ -834,7 +861,7 @@ Result<PrivateMember::Approval> PrivateMember::invite(std::string_view name, Nod
         // A vote cannot be given or taken later, because no id is used twice.
         if (open.has_other) return Approval{.differs = true, .id = member.id};
         if (open.keys.empty() && !picked) picked = TRY(pick_key(on_card));
-        auto done = approve_admissions(node, operator_key, member,
+        auto done = approve_admissions(inviter, member,
                                        open.keys.empty() ? *picked : open.keys.front(), offers);
         if (done || done.error().detail != ledger::id_used_before || returns == returns_max)
             return done;

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "app/client/action.h"
 #include "app/client/rpc_client.h"
 #include "app/config/config.h"
 #include "app/private/cards.h"
@@ -76,10 +77,11 @@ class PrivateMember {
         std::string waiting;
     };
     /// Creates the missing keys, and puts card and offer on the shared ledger. Empty
-    /// `operator_key`: see find_operator_key. Errors: those of publish_card.
-    Result<Published> publish(const std::string& operator_key = {});
+    /// `operator_key`: see find_operator_key; null: the key stays offline. Errors: those of
+    /// publish_card.
+    Result<Published> publish(const std::optional<std::string>& operator_key = "");
     /// The same, but creates no key: the operator would not know that its copy lacks it.
-    Result<Published> publish_again(const std::string& operator_key = {});
+    Result<Published> publish_again(const std::optional<std::string>& operator_key = "");
     /// Publishes the spare sealing keys that are left after some were taken. If the payer may
     /// create no contract, the offer goes to `inbox`. A failure to send it is only a warning,
     /// unless one of the keys `withdrawn` would stay on offer: a founder could then pick a key
@@ -128,7 +130,7 @@ class PrivateMember {
     };
     /// Approves that `member` joins, with the keys on its card. With `only_reads`, it joins as an
     /// auditor. Errors: as `create`, errc::private_joined, those of the private ledger.
-    Result<Approval> invite(std::string_view name, NodeId member, bool only_reads);
+    Result<Approval> invite(std::string_view name, NodeId member, bool only_reads, Action& action);
     /// Takes part in a ledger that another member created. If this member returns to it, `id` is
     /// its new id there. If its node runs as a service, `installed` names the settings of that
     /// service, which then get the id. Errors: errc::private_unknown, errc::private_strange,

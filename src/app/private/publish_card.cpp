@@ -14,6 +14,27 @@
 #include "storage/files.h"
 
 namespace holdfast::app {
+namespace {
+
+// The data after the code costs as much as in any call.
+Step creation_step(const Bytes& creation) {
+    constexpr uint64_t gas_of_the_code = 60'000;
+    const chain::Transaction sized{.data = creation};
+    return {
+        .data = creation,
+        .gas = std::max(chain::floor_gas(sized), chain::intrinsic_gas(sized)) + gas_of_the_code};
+}
+
+Result<Executed> send_creations(RpcClient& shared, Action& action, const Signer& signer,
+                                std::vector<Step> creations) {
+    auto done = action.send(shared, signer, std::move(creations));
+    // The operator gave no such key, and may not know which account this is.
+    if (!done && done.error().code == errc::rpc_refused)
+        done.error().detail += ", for a contract of " + crypto::with_checksum(signer.account);
+    return done;
+}
+
+}  // namespace
 
 Result<std::optional<crypto::AccountKey>> find_operator_key(const Config& node,
                                                             const chain::Member& member) {
@@ -41,53 +62,36 @@ std::optional<CardPosts> CardPosts::from_text(std::string_view text) {
     return posts;
 }
 
-Status publish_card(RpcClient& shared, const CardPosts& posts,
-                    const crypto::AccountKey& operator_key) {
-    shared.read_as(operator_key);
+Status publish_card(RpcClient& shared, const CardPosts& posts, Action& action,
+                    const Signer& signer) {
+    if (signer.key) shared.read_as(*signer.key);
     const auto card = TRY(sealing::read_card(posts.card));
     const auto members = TRY(fetch_members(shared));
     const chain::Member* member = members.find(card.member);
     if (member == nullptr)
         return fail(errc::not_a_member, fmt::format("the ledger has no member {}", card.member));
-    if (account_of(operator_key) != member->operator_account)
+    if (signer.account != member->operator_account)
         return fail(errc::private_no_operator,
                     fmt::format("the key is that of {}, but {} operates member {}",
-                                crypto::with_checksum(account_of(operator_key)),
+                                crypto::with_checksum(signer.account),
                                 crypto::with_checksum(member->operator_account), member->id));
     const Hash32 ledger = TRY(fetch_first_block(shared));
     TRY(sealing::verify_card(posts.card, ledger, member->voting_key));
+    std::vector<Step> creations;
     // First the offer: a founder that found only the card would use the common key.
     if (!posts.offer.empty()) {
         TRY(sealing::verify_offer(posts.offer, ledger, card.sealing_key));
-        TRY(create_contract(shared, operator_key, card_creation(posts.offer)));
+        creations.push_back(creation_step(card_creation(posts.offer)));
     }
-    TRY(create_contract(shared, operator_key, card_creation(posts.card)));
+    creations.push_back(creation_step(card_creation(posts.card)));
+    TRY(send_creations(shared, action, signer, std::move(creations)));
     return {};
 }
 
-// The data after the code costs as much as in any call.
 Result<ReceiptResponse> create_contract(RpcClient& shared, const crypto::AccountKey& key,
                                         const Bytes& creation) {
-    constexpr uint64_t gas_of_the_code = 60'000, receipt_wait_ms = 30'000;
-    const auto make = [&]() -> Result<chain::Transaction> {
-        auto transaction = TRY(prepare(shared, account_of(key), {}, {}, creation, 1));
-        transaction.to.reset();
-        transaction.gas_limit =
-            std::max(chain::floor_gas(transaction), chain::intrinsic_gas(transaction)) +
-            gas_of_the_code;
-        return transaction;
-    };
-    auto sent = build_and_send(shared, key, make, receipt_wait_ms);
-    // The operator gave no such key, and may not know which account this is.
-    if (!sent && sent.error().code == errc::rpc_refused)
-        return fail(errc::rpc_refused,
-                    fmt::format("{}, for a contract of {}", sent.error().detail,
-                                crypto::with_checksum(account_of(key))),
-                    sent.error().repair);
-    const Sent done = TRY(std::move(sent));
-    if (!done.receipt.has_succeeded)
-        return fail(errc::reverted, "the shared ledger did not create the contract");
-    return done.receipt;
+    Action action;
+    return TRY(send_creations(shared, action, key, {creation_step(creation)})).receipt;
 }
 
 Result<Address> create_inbox(RpcClient& shared, const crypto::AccountKey& key) {

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "app/client/rpc_client.h"
+#include "app/client/action.h"
 #include "app/config/config.h"
 #include "chain/members/member.h"
 
@@ -31,8 +31,8 @@ struct CardPosts {
     static std::optional<CardPosts> from_text(std::string_view text);
 };
 /// Errors: errc::private_no_operator, errc::not_a_member, those of sealing::verify_card, rpc.*.
-Status publish_card(RpcClient& shared, const CardPosts& posts,
-                    const crypto::AccountKey& operator_key);
+Status publish_card(RpcClient& shared, const CardPosts& posts, Action& action,
+                    const Signer& signer);
 
 /// Creates a contract and waits for its receipt. Errors: rpc.*, errc::reverted.
 Result<ReceiptResponse> create_contract(RpcClient& shared, const crypto::AccountKey& key,

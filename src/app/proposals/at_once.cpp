@@ -28,9 +28,19 @@ void print_approvals(const LedgerClients& clients, const Subject& subject,
         print_out("{}\n", to_hex0x(chain::encode_approval(approval)));
 }
 
+Status check_enough(const LedgerClients& clients, const Subject& subject,
+                    const ApprovalSignatures& approvals) {
+    for (const LedgerClient& client : clients)
+        if (const auto missing = missing_approvals(client, subject, approvals); !missing.empty())
+            return fail_with_reason(
+                fmt::format("{}. With `holdfast proposals new {}`, they can answer later", missing,
+                            kind_of(subject)));
+    return {};
+}
+
 }  // namespace
 
-Status decide_at_once(const LedgerClients& clients, const Subject& subject,
+Status decide_at_once(Action& action, const LedgerClients& clients, const VoteAtOnce& vote,
                       const TypedApprovals& typed, const Errc& malformed,
                       const std::function<void(const LedgerClient&, const Executed&)>& on_decided) {
     ApprovalSignatures approvals;
@@ -42,22 +52,35 @@ Status decide_at_once(const LedgerClients& clients, const Subject& subject,
         approvals.push_back(*approval);
     }
     std::vector<crypto::AccountKey> keys;
-    for (const std::string& source : typed.keys) {
-        keys.push_back(TRY(read_account_key(source)));
-        approvals.push_back(TRY(keys.back().sign(digest_of(subject, {}))));
-    }
+    for (const std::string& source : typed.keys) keys.push_back(TRY(read_account_key(source)));
+    std::optional<Subject> subject;
+    const auto draft_and_sign = [&]() -> Status {
+        subject = TRY(vote.draft());
+        for (const crypto::AccountKey& key : keys)
+            approvals.push_back(TRY(key.sign(digest_of(*subject, {}))));
+        return typed.prints_approval ? Status{} : check_enough(clients, *subject, approvals);
+    };
     if (typed.prints_approval) {
-        print_approvals(clients, subject, keys, approvals);
+        TRY(draft_and_sign());
+        print_approvals(clients, *subject, keys, approvals);
         return {};
     }
-    for (const LedgerClient& client : clients)
-        if (const auto missing = missing_approvals(client, subject, approvals); !missing.empty())
-            return fail_with_reason(
-                fmt::format("{}. With `holdfast proposals new {}`, they can answer later", missing,
-                            kind_of(subject)));
-    const Delivery delivery{.payer = keys.at(0), .wait_ms = typed.wait_ms};
-    for (const LedgerClient& client : clients)
-        on_decided(client, TRY(send_approvals(client, subject, approvals, delivery)));
+    const Delivery delivery{.action = action, .payer = keys.at(0), .wait_ms = typed.wait_ms};
+    std::vector<Step> steps;
+    for (const LedgerClient& client : clients) {
+        Step& step = steps.emplace_back(vote_step(*client.rpc, delivery, vote.contract));
+        step.is_same = vote.is_same;
+        step.before = [&](Step& own) -> Status {
+            if (!subject) TRY(draft_and_sign());
+            return complete_vote(own, client, *subject, approvals, delivery);
+        };
+        // No ledger decides if another one cannot take the reference.
+        if (clients.size() > 1) TRY(action.find(*client.rpc, account_of(delivery.payer), step));
+    }
+    for (size_t i = 0; i < clients.size(); ++i) {
+        const Executed done = TRY(action.send(*clients[i].rpc, delivery.payer, steps[i]));
+        on_decided(clients[i], done);
+    }
     return {};
 }
 

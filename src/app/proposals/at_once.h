@@ -12,9 +12,17 @@ struct TypedApprovals {
     uint64_t wait_ms = 30'000;
 };
 
+/// What one transaction on each ledger decides.
+struct VoteAtOnce {
+    Address contract;
+    SameCall is_same;  ///< from the command line alone, because a draft has the next number
+    /// With the command's own checks. It runs once, and only if a ledger has not decided yet.
+    std::function<Result<Subject>()> draft;
+};
+
 /// Calls `on_decided` for each ledger. Errors: `malformed` for an invalid approval,
-/// errc::rpc_refused for too few, those of keys and of `send_approvals`.
-Status decide_at_once(const LedgerClients& clients, const Subject& subject,
+/// errc::rpc_refused for too few, those of keys and of Action::send.
+Status decide_at_once(Action& action, const LedgerClients& clients, const VoteAtOnce& vote,
                       const TypedApprovals& typed, const Errc& malformed,
                       const std::function<void(const LedgerClient&, const Executed&)>& on_decided);
 

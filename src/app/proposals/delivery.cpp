@@ -2,6 +2,8 @@
 // rules 8 a transaction of each operator that approves a member.
 #include "app/proposals/delivery.h"
 
+#include <ranges>
+
 #include <fmt/format.h>
 
 #include "app/config/keys.h"
@@ -33,23 +35,25 @@ Result<uint64_t> estimate_vote(RpcClient& rpc, const Address& from, const Addres
 
 /// Older rules accept a fee at which the sender can only just pay for the next vote. So if the
 /// usual offer is more than it has, it offers the base fee for the gas that the vote needs.
-Result<chain::Transaction> prepare_vote(RpcClient& rpc, const Address& from, const Address& to,
-                                        const Bytes& call) {
-    auto vote = TRY(prepare(rpc, from, to, {}, call));
+Status fit_fee(RpcClient& rpc, const Address& from, chain::Transaction& vote) {
     const U256 balance = TRY(fetch_balance(rpc, from));
-    if (vote.max_fee_per_gas * U256(vote.gas_limit) <= balance) return vote;
-    vote.gas_limit = TRY(estimate_vote(rpc, from, to, call));
+    if (vote.max_fee_per_gas * U256(vote.gas_limit) <= balance) return {};
+    vote.gas_limit = TRY(estimate_vote(rpc, from, vote.to.value(), vote.data));
     const U256 price = TRY(fetch_quantity(rpc, "eth_gasPrice"));
     const U256 tip = TRY(fetch_quantity(rpc, "eth_maxPriorityFeePerGas"));
     vote.max_fee_per_gas = checked_sub(price, tip).value_or(price);
     vote.max_priority_fee_per_gas = {};
-    return vote;
+    return {};
 }
 
+/// Each further transaction of an action needs a `label` of its own.
 Result<Executed> send_vote(RpcClient& rpc, const Delivery& delivery, const Address& to,
-                           const Bytes& call) {
-    const auto make = [&] { return prepare_vote(rpc, account_of(delivery.payer), to, call); };
-    return executed_of(TRY(build_and_send(rpc, delivery.payer, make, delivery.wait_ms)));
+                           const Bytes& call, std::string label = {}, SameCall is_same = {}) {
+    Step step = vote_step(rpc, delivery, to);
+    step.label = std::move(label);
+    step.data = call;
+    step.is_same = std::move(is_same);
+    return delivery.action.send(rpc, delivery.payer, std::move(step));
 }
 
 /// Under rules 5 the call reverts, although the vote counts. So no node can estimate its gas, and
@@ -73,22 +77,38 @@ Result<Executed> send_rules_vote(RpcClient& rpc, const Delivery& delivery,
                             done.height()));
 }
 
-Status submit_responses(RpcClient& rpc, const chain::Proposal& proposal, const ProposalFile& unsent,
+/// Recognises a page of this file, whichever of its responses the ledger had then.
+SameCall same_page(const chain::Proposal& proposal, const ProposalFile& file) {
+    return same_submission([&proposal, &file](const ledger::Submission& sent) {
+        const auto in_file = std::views::values(file.responses);
+        return sent.proposal == proposal && std::ranges::all_of(sent.responses, [&](auto& one) {
+                   return std::ranges::find(in_file, one) != in_file.end();
+               });
+    });
+}
+
+Status submit_responses(RpcClient& rpc, const ProposalFile& file, const ProposalFile& unsent,
                         const VoteProgress& progress, const Delivery& delivery) {
+    const auto& proposal = std::get<chain::Proposal>(file.subject);
     if (!progress.state && !unsent.responses.contains(proposal.proposer))
         return fail(errc::proposal_too_few,
                     fmt::format("only its proposer {} can open it: send that operator's answer "
                                 "first, or together with this one",
                                 crypto::with_checksum(proposal.proposer)));
-    std::vector<chain::Response> all;
-    for (const auto& [account, response] : unsent.responses)
-        all.insert(account == proposal.proposer ? all.begin() : all.end(), response);
-    // Without responses, the contract counts again.
+    // Pages are cut from the whole file, so that a repeat gives them the same labels.
+    std::vector<Address> all;
+    for (const auto& [account, response] : file.responses)
+        all.insert(account == proposal.proposer ? all.begin() : all.end(), account);
     for (size_t at = 0; at == 0 || at < all.size(); at += ledger::responses_at_once_max) {
-        const auto some =
-            std::span(all).subspan(at, std::min(all.size() - at, ledger::responses_at_once_max));
+        std::vector<chain::Response> page;
+        for (size_t i = at; i < std::min(all.size(), at + ledger::responses_at_once_max); ++i)
+            if (unsent.responses.contains(all[i])) page.push_back(unsent.responses.at(all[i]));
+        // Without any responses, the contract counts again.
+        if (page.empty() && (at > 0 || !unsent.responses.empty())) continue;
         TRY(send_vote(rpc, delivery, ledger::proposals_address(),
-                      ledger::encode_submit(proposal, some)));
+                      ledger::encode_submit(proposal, page),
+                      at == 0 ? "" : fmt::format("responses from {}", at),
+                      delivery.is_same ? delivery.is_same : same_page(proposal, file)));
     }
     return {};
 }
@@ -186,6 +206,59 @@ Status check_approvable(const LedgerClients& clients, const Subject& subject,
     return check_private_removal(client, delivery.payer, delivery.wait_ms, removed->id);
 }
 
+/// The contract of the one transaction that decides the subject, and its call. Null: there is none.
+std::optional<std::pair<Address, Bytes>> deciding_call(const Subject& subject,
+                                                       const ApprovalSignatures& approvals) {
+    using Call = std::optional<std::pair<Address, Bytes>>;
+    const Address links = ledger::links_address();
+    const Overload call{
+        [&](const ParametersSubject& it) -> Call {
+            const ledger::Decision decision{it.change.from, it.change.values};
+            return std::pair(ledger::parameters_address(),
+                             ledger::encode_adopt(it.number, decision, approvals));
+        },
+        [&](const AdministratorSubject& it) -> Call {
+            return std::pair(ledger::rights_address(),
+                             ledger::encode_appoint(it.number, it.change.account, approvals));
+        },
+        [&](const RulesSubject& it) -> Call {
+            return std::pair(ledger::rules_address(),
+                             ledger::encode_rules_vote({it.change.rules, it.until, approvals}));
+        },
+        [&](const SpreadSubject& it) -> Call {
+            return std::pair(links, ledger::encode_spread(it.spread, approvals));
+        },
+        [&](const ReleaseSubject& it) -> Call {
+            return std::pair(links, ledger::encode_release(it.correction, it.to, approvals));
+        },
+        [&](const ReopenSubject& it) -> Call {
+            return std::pair(links, ledger::encode_reopen(it.other, it.next, approvals));
+        },
+        [](const auto&) -> Call { return std::nullopt; }};
+    return std::visit(call, subject);
+}
+
+/// So that a reference that cannot be honoured is refused, also if there is nothing to send.
+Status check_reference(const LedgerClients& clients, const ProposalFile& file,
+                       const Delivery& delivery) {
+    Step first{.to = ledger::validators_address(), .wait_ms = delivery.wait_ms};
+    if (const auto* proposal = std::get_if<chain::Proposal>(&file.subject)) {
+        first.to = ledger::proposals_address();
+        first.is_same = same_page(*proposal, file);
+    } else if (const auto* member = std::get_if<MemberSubject>(&file.subject)) {
+        first.data = member_call(member->change);
+    } else if (const auto call = deciding_call(file.subject, {})) {
+        first.to = call->first;
+        first.is_same = same_but_approvals(call->second);
+    } else {
+        return {};
+    }
+    if (delivery.is_same) first.is_same = delivery.is_same;
+    for (const LedgerClient& client : clients)
+        TRY(delivery.action.find(*client.rpc, account_of(delivery.payer), first));
+    return {};
+}
+
 Result<VoteProgress> checked_end(const VoteProgress& closed, const Subject& subject,
                                  const ProposalFile& unsent) {
     TRY(check_not_outrun(closed, subject));
@@ -208,6 +281,7 @@ Status check_late_verdict(const VoteProgress& closed, Verdict verdict) {
 
 Result<VoteProgress> deliver_responses(const LedgerClients& clients, const ProposalFile& file,
                                        const Delivery& delivery) {
+    TRY(check_reference(clients, file, delivery));
     auto before = TRY(fetch_progress(clients, file.subject));
     const ProposalFile unsent = unsent_part(clients, file, before);
     const auto* proposal = std::get_if<chain::Proposal>(&file.subject);
@@ -228,8 +302,7 @@ Result<VoteProgress> deliver_responses(const LedgerClients& clients, const Propo
         TRY(check_approvable(clients, file.subject, delivery));
 
     RpcClient& rpc = *clients.front().rpc;
-    const Status sent = proposal != nullptr
-                            ? submit_responses(rpc, *proposal, unsent, before, delivery)
+    const Status sent = proposal != nullptr ? submit_responses(rpc, file, unsent, before, delivery)
                         : member != nullptr ? send_member_approvals(rpc, *member, unsent, delivery)
                                             : send_to_undecided(clients, unsent, delivery);
     if (sent && proposal == nullptr && member == nullptr)
@@ -267,39 +340,40 @@ std::string missing_approvals(const LedgerClient& client, const Subject& subject
         others);
 }
 
+Step vote_step(RpcClient& rpc, const Delivery& delivery, const Address& contract) {
+    return {.to = contract,
+            .wait_ms = delivery.wait_ms,
+            .adjust = [&rpc, payer = account_of(delivery.payer)](chain::Transaction& vote) {
+                return fit_fee(rpc, payer, vote);
+            }};
+}
+
+Status complete_vote(Step& step, const LedgerClient& client, const Subject& subject,
+                     const ApprovalSignatures& approvals, const Delivery& delivery) {
+    const auto call = deciding_call(subject, approvals);
+    if (!call) return fail(errc::proposal_unsupported, "no single transaction decides this");
+    std::tie(step.to, step.data) = *call;
+    const auto* release = std::get_if<ReleaseSubject>(&subject);
+    if (release != nullptr && release->issued)
+        TRY(send_vote(*client.rpc, delivery, ledger::links_address(),
+                      ledger::encode_describe(*release->issued), "describe"));
+    return {};
+}
+
 Result<Executed> send_approvals(const LedgerClient& client, const Subject& subject,
                                 const ApprovalSignatures& approvals, const Delivery& delivery) {
-    const auto call = [&](const Address& contract, const Bytes& data) {
-        return send_vote(*client.rpc, delivery, contract, data);
-    };
-    const Address links = ledger::links_address();
-    const Overload send{
-        [&](const ParametersSubject& it) {
-            const ledger::Decision decision{it.change.from, it.change.values};
-            return call(ledger::parameters_address(),
-                        ledger::encode_adopt(it.number, decision, approvals));
-        },
-        [&](const AdministratorSubject& it) {
-            return call(ledger::rights_address(),
-                        ledger::encode_appoint(it.number, it.change.account, approvals));
-        },
-        [&](const RulesSubject& it) {
-            return send_rules_vote(*client.rpc, delivery, {it.change.rules, it.until, approvals});
-        },
-        [&](const SpreadSubject& it) {
-            return call(links, ledger::encode_spread(it.spread, approvals));
-        },
-        [&](const ReleaseSubject& it) -> Result<Executed> {
-            if (it.issued) TRY(call(links, ledger::encode_describe(*it.issued)));
-            return call(links, ledger::encode_release(it.correction, it.to, approvals));
-        },
-        [&](const ReopenSubject& it) {
-            return call(links, ledger::encode_reopen(it.other, it.next, approvals));
-        },
-        [](const auto&) -> Result<Executed> {
-            return fail(errc::proposal_unsupported, "no single transaction decides this");
-        }};
-    return std::visit(send, subject);
+    const auto* rules = std::get_if<RulesSubject>(&subject);
+    if (rules != nullptr && !client.rules.has_named_transactions())
+        return send_rules_vote(*client.rpc, delivery,
+                               {rules->change.rules, rules->until, approvals});
+    Step step = vote_step(*client.rpc, delivery, {});
+    TRY(complete_vote(step, client, subject, approvals, delivery));
+    step.is_same = delivery.is_same ? delivery.is_same : same_vote(subject);
+    return delivery.action.send(*client.rpc, delivery.payer, std::move(step));
+}
+
+SameCall same_vote(const Subject& subject) {
+    return same_but_approvals(deciding_call(subject, {}).value().second);
 }
 
 }  // namespace holdfast::app

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "app/client/action.h"
 #include "app/client/connection.h"
 #include "app/commands/governance/member_options.h"
 #include "app/config/keys.h"
@@ -116,7 +117,7 @@ void report_approval(const MemberArguments& options, const Executed& done) {
         print_json(out);
         return;
     }
-    print_out("approved in transaction {}", to_hex0x(done.transaction.view()));
+    print_out("approved in transaction {}", done.transaction_text());
     if (!approval) return print_out("\n");
     print_out(", by {} of {} needed operators\n", approval->approvals, approval->needed);
     if (approval->is_in_force)
@@ -140,57 +141,108 @@ ExitCode report_decided(const MemberArguments& options) {
     return options.json ? print_json(json::object{{"decided", true}}) : ExitCode::ok;
 }
 
-/// One call both proposes and approves, so operators who type the same command at the same moment
-/// meet in one proposal.
-Result<ExitCode> approve(const MemberArguments& options, const LedgerClient& client,
-                         const MemberChanges& changes, const ledger::PendingChange& change) {
-    const auto key = TRY(read_account_key(options.key));
-    if (is_done(changes, change)) return report_decided(options);
+/// No failure: the change needs no more approvals.
+constexpr Errc already_decided{"action.already_decided"};
+
+Status check_member_change(const MemberArguments& options, const LedgerClient& client,
+                           const Signer& signer, const MemberChanges& changes,
+                           const ledger::PendingChange& change) {
+    if (is_done(changes, change)) return fail(already_decided);
     if (change.action == ledger::Action::remove && !options.force) {
         TRY(check_removal(*client.rpc, changes, change));
-        TRY(check_private_removal(client, key, options.wait_ms, change.member.id));
+        // A trial on a private ledger needs any key that can send.
+        if (chain::traits_of(client.engine).is_private) {
+            if (options.key.empty())
+                return fail(errc::too_few_sign, "to try that, --key must name any account");
+            const auto key = signer.key ? *signer.key : TRY(read_account_key(options.key));
+            TRY(check_private_removal(client, key, options.wait_ms, change.member.id));
+        }
     }
     for (const std::string& warning : member_warnings(*client.rpc, changes, change))
         print_err("holdfast: {}\n", warning);
-    const ContractSend call{.to = ledger::validators_address(),
-                            .data = member_call(change),
-                            .wait_ms = options.wait_ms};
-    report_approval(options, TRY(execute(*client.rpc, key, call)));
+    return {};
+}
+
+Result<ExitCode> report_sent(const MemberArguments& options, const Result<Executed>& done) {
+    if (!done && done.error().code == already_decided) return report_decided(options);
+    report_approval(options, TRY(done));
     return ExitCode::ok;
 }
 
-Result<ExitCode> propose(const MemberArguments& options, const ledger::PendingChange& change) {
+/// One call both proposes and approves, so operators who type the same command at the same moment
+/// meet in one proposal.
+Result<ExitCode> propose(const MemberArguments& options, Action& action,
+                         const ledger::PendingChange& change) {
+    const Signer signer = TRY(action.signer(options.key));
     const auto client = TRY(connect_ledger(endpoints_of(options.connection), options.key));
-    return approve(options, client, TRY(fetch_changes(*client.rpc)), change);
+    const Step step{.to = ledger::validators_address(),
+                    .data = member_call(change),
+                    .wait_ms = options.wait_ms,
+                    .before = [&](Step&) -> Status {
+                        const auto changes = TRY(fetch_changes(*client.rpc));
+                        return check_member_change(options, client, signer, changes, change);
+                    }};
+    return report_sent(options, action.send(*client.rpc, signer, step));
 }
 
-Result<ExitCode> approve_open(const MemberArguments& options) {
+Result<ExitCode> approve_open(const MemberArguments& options, Action& action) {
+    const Signer signer = TRY(action.signer(options.key));
     const auto client = TRY(connect_ledger(endpoints_of(options.connection), options.key));
-    const auto changes = TRY(fetch_changes(*client.rpc));
-    const auto open = TRY(find_proposal(changes, options.proposal));
-    return approve(options, client, changes, {open.action, open.member});
+    const bool is_hash = options.proposal.starts_with("0x");
+    Step step{.to = ledger::validators_address(), .wait_ms = options.wait_ms};
+    step.before = [&](Step& own) -> Status {
+        const auto changes = TRY(fetch_changes(*client.rpc));
+        const auto open = TRY(find_proposal(changes, options.proposal));
+        own.data = member_call({open.action, open.member});
+        return check_member_change(options, client, signer, changes, {open.action, open.member});
+    };
+    // A decided proposal is no longer listed, so only the earlier approval shows what it was.
+    step.is_same = [&](const U256&, ByteView call) {
+        const chain::Member member{.id = NodeId(argument_of(call, 0).low64())};
+        return (has_same_start(call, member_call({ledger::Action::add, member})) ||
+                has_same_start(call, member_call({ledger::Action::remove, member}))) &&
+               (is_hash || std::to_string(member.id.value) == options.proposal);
+    };
+    const auto done = action.send(*client.rpc, signer, std::move(step));
+    if (done && done->is_repeat && is_hash) {
+        const auto approval = ledger::read_approval(done->logs());
+        if (!approval || !to_hex0x(approval->proposal.view()).starts_with(options.proposal))
+            return fail(errc::action_conflict, fmt::format("transaction {} has approved another "
+                                                           "proposal",
+                                                           done->transaction_text()));
+    }
+    return report_sent(options, done);
 }
 
-Result<ExitCode> approve_observer(const MemberArguments& options, chain::Member observer) {
+Result<ExitCode> approve_observer(const MemberArguments& options, Action& action,
+                                  chain::Member observer) {
     observer.weight = 0;
+    const Signer signer = TRY(action.signer(options.key));
     const auto client = TRY(connect_ledger(endpoints_of(options.connection), options.key));
-    TRY(check_knows_observers(client.rules));
-    const auto admitted = TRY(fetch_observers(*client.rpc));
-    if (std::ranges::find(admitted, observer) != admitted.end()) return report_decided(options);
-    print_err("holdfast: an observer stores the whole ledger, whatever the roles say\n");
-    const auto key = TRY(read_account_key(options.key));
-    const ContractSend call{.to = ledger::proposals_address(),
-                            .data = ledger::encode_approve_change(chain::AddObserver{observer}),
-                            .wait_ms = options.wait_ms};
-    report_approval(options, TRY(execute(*client.rpc, key, call)));
-    return ExitCode::ok;
+    Step step{.to = ledger::proposals_address(),
+              .data = ledger::encode_approve_change(chain::AddObserver{observer}),
+              .wait_ms = options.wait_ms};
+    step.before = [&](Step&) -> Status {
+        TRY(check_knows_observers(client.rules));
+        const auto admitted = TRY(fetch_observers(*client.rpc));
+        if (std::ranges::find(admitted, observer) != admitted.end()) return fail(already_decided);
+        print_err("holdfast: an observer stores the whole ledger, whatever the roles say\n");
+        return {};
+    };
+    return report_sent(options, action.send(*client.rpc, signer, std::move(step)));
 }
 
-Result<ExitCode> add_member(const MemberArguments& options) {
+Result<ExitCode> add_member(const MemberArguments& options, Action& action) {
     return with_typed_member(options.member, [&](const chain::Member& member) {
-        return options.is_observer ? approve_observer(options, member)
-                                   : propose(options, {ledger::Action::add, member});
+        return options.is_observer ? approve_observer(options, action, member)
+                                   : propose(options, action, {ledger::Action::add, member});
     });
+}
+
+Result<ExitCode> remove_member(const MemberArguments& options, Action& action) {
+    return propose(
+        options, action,
+        {ledger::Action::remove, chain::Member{.id = NodeId(options.member.id), .weight = 0}});
 }
 
 }  // namespace
@@ -205,32 +257,31 @@ void add_member_command(CLI::App& app, Run& chosen) {
             .rpc(options->connection)
             .json(options->json);
     };
-    const auto remove_member = [](const MemberArguments& given) {
-        return propose(given, {ledger::Action::remove,
-                               chain::Member{.id = NodeId(given.member.id), .weight = 0}});
+    const auto operator_verb = [&](const char* name, const char* about,
+                                   Result<ExitCode> (*act)(const MemberArguments&, Action&)) {
+        return command.verb(name, about)
+            .sends(chosen, options, act)
+            .rpc(options->connection)
+            .json(options->json)
+            .key_or_signer(options->key, "an operator")
+            .wait_ms(options->wait_ms);
     };
     constexpr const char* force_help = "Remove the member even if the ledger may stop";
     verb("list", "List members and observers; --json adds their keys", list_members);
     verb("proposals", "List open proposals about members only", list_proposals);
-    verb("add", "Propose a new member, or approve that proposal", add_member)
+    operator_verb("add", "Propose a new member, or approve that proposal", add_member)
         .with(add_new_node_options, options->member)
-        .key(options->key, "an operator", opt::required)
-        .wait_ms(options->wait_ms)
         .option("--observer", options->is_observer, "Admit it as a node without a vote")
         .with(add_weight_option, options->member)
         .app()
         .get_option("--weight")
         ->excludes("--observer");
-    verb("remove", "Propose to remove a member, or approve that", remove_member)
+    operator_verb("remove", "Propose to remove a member, or approve that", remove_member)
         .with(add_member_id_option, options->member)
-        .key(options->key, "an operator", opt::required)
-        .wait_ms(options->wait_ms)
         .option("--force", options->force, force_help);
-    verb("approve", "Approve an open proposal", approve_open)
+    operator_verb("approve", "Approve an open proposal", approve_open)
         .option("proposal", options->proposal,
                 "First digits of the proposal's hash, or the id of its member", opt::required)
-        .key(options->key, "an operator", opt::required)
-        .wait_ms(options->wait_ms)
         .option("--force", options->force, force_help);
     add_own_member_commands(command.app(), chosen);
 }

@@ -6,8 +6,8 @@
 #include <fmt/format.h>
 
 #include "app/backup/archive_plan.h"
+#include "app/client/action.h"
 #include "app/client/connection.h"
-#include "app/client/contract_client.h"
 #include "app/client/fetch_status.h"
 #include "app/client/member_changes.h"
 #include "app/commands/governance/can_stop.h"
@@ -31,13 +31,9 @@ struct OwnArguments {
     bool json = false, force = false;
 };
 
-Result<Executed> execute_own(const OwnArguments& options, RpcClient& client,
-                             const crypto::AccountKey& key, Bytes call) {
-    return execute(client, key,
-                   {.to = ledger::validators_address(),
-                    .value = {},
-                    .data = std::move(call),
-                    .wait_ms = options.wait_ms});
+Step own_step(const OwnArguments& options, Bytes call) {
+    return {
+        .to = ledger::validators_address(), .data = std::move(call), .wait_ms = options.wait_ms};
 }
 
 ExitCode confirm_own(const OwnArguments& options, const Executed& done,
@@ -47,11 +43,19 @@ ExitCode confirm_own(const OwnArguments& options, const Executed& done,
     return ExitCode::ok;
 }
 
-Result<ExitCode> send(const OwnArguments& options, RpcClient& client, Bytes call,
-                      std::string_view confirmation) {
-    const auto key = TRY(read_account_key(options.key));
-    return confirm_own(options, TRY(execute_own(options, client, key, std::move(call))),
-                       confirmation);
+/// `warn` runs before the call is sent, and not for a repeat.
+Result<ExitCode> send(const OwnArguments& options, Action& action, Bytes call,
+                      std::string_view confirmation,
+                      void (*warn)(RpcClient&, const OwnArguments&) = nullptr) {
+    const Signer signer = TRY(action.signer(options.key));
+    const auto client = connect_to(endpoints_of(options.connection), options.key);
+    Step step = own_step(options, std::move(call));
+    step.before = [&](Step&) {
+        if (warn != nullptr) warn(*client, options);
+        return Status{};
+    };
+    const Executed done = TRY(action.send(*client, signer, std::move(step)));
+    return confirm_own(options, done, confirmation);
 }
 
 /// For a change that restarts the node. It is no refusal: a stolen key or a dead address cannot
@@ -62,24 +66,22 @@ void warn_if_needed(RpcClient& client, NodeId member) {
         print_err("holdfast: the ledger will pause while this node restarts: {}\n", verdict.why);
 }
 
-Result<ExitCode> send(const OwnArguments& options, Bytes call, std::string_view confirmation) {
-    return send(options, *connect_to(endpoints_of(options.connection), options.key),
-                std::move(call), confirmation);
+void warn_of_restart(RpcClient& client, const OwnArguments& options) {
+    warn_if_needed(client, NodeId(options.id));
 }
 
-Result<ExitCode> move(const OwnArguments& options) {
+Result<ExitCode> move(const OwnArguments& options, Action& action) {
     if (!parse_endpoint(options.endpoint))
         return refuse_option(fmt::format(
             "--endpoint {} is not host:port: use the member's new listen.peers", options.endpoint));
-    const auto client = connect_to(endpoints_of(options.connection), options.key);
-    warn_if_needed(*client, NodeId(options.id));
     return send(
-        options, *client, ledger::encode_move_member(NodeId(options.id), options.endpoint),
+        options, action, ledger::encode_move_member(NodeId(options.id), options.endpoint),
         fmt::format("the other members connect to member {} at {} from now on, or with bft from "
                     "the end of this epoch on. Then set listen.peers of the node, and restart it. "
                     "If the node runs, first check with `holdfast status --can-stop` that the "
                     "ledger can spare it",
-                    options.id, options.endpoint));
+                    options.id, options.endpoint),
+        warn_of_restart);
 }
 
 /// A member, or a candidate without a seat.
@@ -101,13 +103,11 @@ std::string rekeyed_text(NodeId id) {
 }
 
 /// Runs on the node's own machine, where the new keys stay.
-Result<ExitCode> make_keys(const OwnArguments& options) {
-    const auto config = TRY(read_config(options.config));
+Result<NextKeys> create_next_keys(const Config& config, RpcClient& client) {
     const auto genesis = TRY(read_genesis(config.path(config.genesis)));
-    const auto client = connect_to(endpoints_of(options.connection), options.key);
-    const auto member = TRY(fetch_member(*client, NodeId(config.id)));
-    const auto next = TRY(next_keys(config, genesis, member));
-    warn_if_needed(*client, member.id);
+    const auto member = TRY(fetch_member(client, NodeId(config.id)));
+    auto next = TRY(next_keys(config, genesis, member));
+    warn_if_needed(client, member.id);
     print_err("holdfast: the new keys are in {} and {}. Keep the old ones next to them\n",
               next.voting_file, next.transport_file);
     if (form_of_node_keys(config) == KeyForm::encrypted)
@@ -119,41 +119,61 @@ Result<ExitCode> make_keys(const OwnArguments& options) {
             "holdfast: the voting key {} was in the device before. If you did not create "
             "it, run this command again once it is in force\n",
             to_hex0x(next.change.voting_key.view()));
-    if (!options.key.empty())
-        return send(options, *client, ledger::encode_change_keys(next.change, next.proof),
-                    rekeyed_text(member.id));
-    print_out(
-        "the member's operator must send the new keys to the ledger, from any machine:\n"
-        "  holdfast member rekey --id {} --voting-key {} --transport-key {} --proof {} --key "
-        "OPERATOR_KEY\n",
-        member.id, to_hex0x(next.change.voting_key.view()),
-        to_hex0x(next.change.transport_key.view()), to_hex0x(next.proof.view()));
-    return ExitCode::ok;
+    return next;
 }
 
-Result<ExitCode> rekey(const OwnArguments& options) {
-    if (!options.config.empty()) return make_keys(options);
+Result<ExitCode> make_keys(const OwnArguments& options, Action& action) {
+    const auto config = TRY(read_config(options.config));
+    const NodeId member(config.id);
+    const auto client = connect_to(endpoints_of(options.connection), options.key);
+    if (options.key.empty() && !action.is_offline()) {
+        if (action.may_be_repeat())
+            return refuse_option("without --key or --signer nothing is sent: omit --reference");
+        const auto next = TRY(create_next_keys(config, *client));
+        print_out(
+            "the member's operator must send the new keys to the ledger, from any machine:\n"
+            "  holdfast member rekey --id {} --voting-key {} --transport-key {} --proof {} --key "
+            "OPERATOR_KEY\n",
+            member, to_hex0x(next.change.voting_key.view()),
+            to_hex0x(next.change.transport_key.view()), to_hex0x(next.proof.view()));
+        return ExitCode::ok;
+    }
+    const Signer signer = TRY(action.signer(options.key));
+    Step step = own_step(options, {});
+    step.before = [&](Step& own) -> Status {
+        const auto next = TRY(create_next_keys(config, *client));
+        own.data = ledger::encode_change_keys(next.change, next.proof);
+        return {};
+    };
+    step.is_same = [member](const U256&, ByteView call) {
+        return has_same_start(call, ledger::encode_change_keys({.id = member}, {}));
+    };
+    const Executed done = TRY(action.send(*client, signer, std::move(step)));
+    return confirm_own(options, done, rekeyed_text(member));
+}
+
+Result<ExitCode> rekey(const OwnArguments& options, Action& action) {
+    if (!options.config.empty()) return make_keys(options, action);
     const auto voting = fixed_from_hex<crypto::NodePublicKey>(options.voting_key);
     const auto transport = fixed_from_hex<crypto::NodePublicKey>(options.transport_key);
     const auto proof = fixed_from_hex<chain::KeyProof>(options.proof);
-    if (!voting || !transport || !proof || options.key.empty() || options.id == 0)
+    if (!voting || !transport || !proof || options.id == 0 ||
+        (options.key.empty() && !action.is_offline()))
         return refuse_option(
             "to create keys, give --config FILE on the node's own machine; to send them, give "
             "--id, --voting-key, --transport-key and --proof as that command printed them, and "
             "--key");
     const chain::KeyChange change{
         .id = NodeId(options.id), .voting_key = *voting, .transport_key = *transport};
-    const auto client = connect_to(endpoints_of(options.connection), options.key);
-    warn_if_needed(*client, change.id);
-    return send(options, *client, ledger::encode_change_keys(change, *proof),
-                rekeyed_text(change.id));
+    return send(options, action, ledger::encode_change_keys(change, *proof),
+                rekeyed_text(change.id), warn_of_restart);
 }
 
-Result<ExitCode> set_zone(const OwnArguments& options) {
+Result<ExitCode> set_zone(const OwnArguments& options, Action& action) {
     if (options.zone.size() > ledger::zone_bytes_max)
         return refuse_option(
             fmt::format("--zone: the name may have at most {} bytes", ledger::zone_bytes_max));
-    return send(options, ledger::encode_set_zone(NodeId(options.id), options.zone),
+    return send(options, action, ledger::encode_set_zone(NodeId(options.id), options.zone),
                 options.zone.empty()
                     ? fmt::format("member {} is in no zone", options.id)
                     : fmt::format("member {} is in zone {}", options.id, options.zone));
@@ -173,15 +193,18 @@ std::string capacity_warning(RpcClient& client, const OwnArguments& options) {
     return code ? low_capacity_warning(*code, *notes) : "";
 }
 
-Result<ExitCode> set_capacity(const OwnArguments& options) {
-    const auto client = connect_to(endpoints_of(options.connection), options.key);
-    if (const std::string warning = capacity_warning(*client, options); !warning.empty())
+void warn_of_capacity(RpcClient& client, const OwnArguments& options) {
+    if (const std::string warning = capacity_warning(client, options); !warning.empty())
         print_err("holdfast: {}\n", warning);
+}
+
+Result<ExitCode> set_capacity(const OwnArguments& options, Action& action) {
     return send(
-        options, *client, ledger::encode_set_capacity(NodeId(options.id), options.gigabytes),
+        options, action, ledger::encode_set_capacity(NodeId(options.id), options.gigabytes),
         fmt::format(
             "member {} has room for {} GB of old blocks; `holdfast archive plan` shows what moves",
-            options.id, options.gigabytes));
+            options.id, options.gigabytes),
+        warn_of_capacity);
 }
 
 /// The time that the next block will have, in seconds. The newest block of an idle ledger may be a
@@ -210,28 +233,65 @@ StopVerdict judge_after_announcement(RpcClient& client, NodeId member) {
     return judge_stop(client, {member});
 }
 
-Result<ExitCode> leave(const OwnArguments& options) {
-    const NodeId member(options.id);
-    const auto key = TRY(read_account_key(options.key));
-    const auto client = connect_to(endpoints_of(options.connection), options.key);
-    const uint64_t until_before = TRY(fetch_away_until(*client, member));
-    StopVerdict verdict =
-        options.force ? judge_stop(*client, {member}) : judge_stop_patiently(*client, {member});
-    if (!verdict.allows_stop() && !options.force) return fail(errc::quorum_at_risk, verdict.why);
+/// Only the end of an absence is on the ledger. Its block shows what --for was, except that a
+/// transaction that was signed offline can reach the ledger days later.
+Status check_same_duration(RpcClient& client, const OwnArguments& options, const Action& action,
+                           const Executed& earlier, uint64_t until) {
+    constexpr int64_t delay_s_max = 300;
+    const auto block = TRY(client.fetch<BlockResponse>(
+        "eth_getBlockByNumber", {U256(earlier.height()).to_hex_quantity(), false}));
+    const int64_t excess_s = static_cast<int64_t>(until - block.time_s) - options.duration.count();
+    if (excess_s <= delay_s_max && (excess_s >= -delay_s_max || action.is_offline())) return {};
+    return fail(errc::action_conflict,
+                fmt::format("transaction {} has announced an absence until {}",
+                            earlier.transaction_text(), utc_text(until * 1000)));
+}
 
-    const uint64_t until =
-        TRY(fetch_ledger_time(*client)) + static_cast<uint64_t>(options.duration.count());
-    const auto done =
-        TRY(execute_own(options, *client, key, ledger::encode_set_away(member, until)));
-    if (!options.force) verdict = judge_after_announcement(*client, member);
-    if (!verdict.allows_stop() && !options.force) {
-        const auto undone =
-            execute_own(options, *client, key, ledger::encode_set_away(member, until_before));
-        return fail(errc::quorum_at_risk,
-                    fmt::format("{}. That showed only after the announcement, {}", verdict.why,
-                                undone ? "which is withdrawn"
-                                       : "which still stands: end it with `holdfast member back`"));
+/// Takes the announcement back, and returns why.
+Error withdraw_absence(RpcClient& client, Action& action, const Signer& signer, Step withdrawal,
+                       const StopVerdict& verdict) {
+    const bool is_undone = action.send(client, signer, std::move(withdrawal)).has_value();
+    return {errc::quorum_at_risk,
+            fmt::format("{}. That showed only after the announcement, {}", verdict.why,
+                        is_undone ? "which is withdrawn. Another attempt needs another reference"
+                                  : "which may still stand: end it with `holdfast member back`")};
+}
+
+Result<ExitCode> leave(const OwnArguments& options, Action& action) {
+    const NodeId member(options.id);
+    const Signer signer = TRY(action.signer(options.key));
+    const auto client = connect_to(endpoints_of(options.connection), options.key);
+    uint64_t until = 0;
+    StopVerdict verdict;
+    Step announcement = own_step(options, {}), withdrawal = announcement;
+    withdrawal.label = "withdraw";
+    withdrawal.is_same = [](const U256&, ByteView) { return true; };
+    announcement.is_same = [&](const U256&, ByteView call) {
+        until = argument_of(call, 1).low64();
+        return has_same_start(call, ledger::encode_set_away(member, 0)) && until != 0;
+    };
+    announcement.before = [&](Step& own) -> Status {
+        withdrawal.data = ledger::encode_set_away(member, TRY(fetch_away_until(*client, member)));
+        verdict =
+            options.force ? judge_stop(*client, {member}) : judge_stop_patiently(*client, {member});
+        if (!verdict.allows_stop() && !options.force)
+            return fail(errc::quorum_at_risk, verdict.why);
+        until = TRY(fetch_ledger_time(*client)) + static_cast<uint64_t>(options.duration.count());
+        own.data = ledger::encode_set_away(member, until);
+        return {};
+    };
+    const Executed done = TRY(action.send(*client, signer, announcement));
+    if (done.is_repeat) {
+        TRY(check_same_duration(*client, options, action, done, until));
+        if (TRY(action.find(*client, signer.account, withdrawal)))
+            return fail(errc::quorum_at_risk,
+                        "an earlier run has withdrawn this announcement. Another attempt needs "
+                        "another reference");
     }
+    if (done.is_repeat || !options.force) verdict = judge_after_announcement(*client, member);
+    // A repeat withdraws nothing, because the node may have stopped long ago.
+    if (!verdict.allows_stop() && !options.force && !done.is_repeat)
+        return std::unexpected(withdraw_absence(*client, action, signer, withdrawal, verdict));
     if (!verdict.allows_stop())
         print_err("holdfast: stopping this node may stop the ledger: {}\n", verdict.why);
     return confirm_own(
@@ -242,8 +302,8 @@ Result<ExitCode> leave(const OwnArguments& options) {
                         : ""));
 }
 
-Result<ExitCode> come_back(const OwnArguments& options) {
-    return send(options, ledger::encode_set_away(NodeId(options.id), 0),
+Result<ExitCode> come_back(const OwnArguments& options, Action& action) {
+    return send(options, action, ledger::encode_set_away(NodeId(options.id), 0),
                 fmt::format("member {} is back", options.id));
 }
 
@@ -252,14 +312,15 @@ Result<ExitCode> come_back(const OwnArguments& options) {
 void add_own_member_commands(CLI::App& member, Run& chosen) {
     auto options = std::make_shared<OwnArguments>();
     const auto verb = [&](const char* name, const char* about,
-                          Result<ExitCode> (*act)(const OwnArguments&),
-                          auto... rules_of_id_and_key) {
+                          Result<ExitCode> (*act)(const OwnArguments&, Action&),
+                          auto... rules_of_id) {
+        constexpr bool is_key_optional = sizeof...(rules_of_id) == 0;
         return CliCommand(member, name, about)
-            .runs(chosen, options, act)
+            .sends(chosen, options, act)
             .rpc(options->connection)
             .json(options->json)
-            .id(options->id, "the member", rules_of_id_and_key...)
-            .key(options->key, "its operator", rules_of_id_and_key...)
+            .id(options->id, "the member", rules_of_id...)
+            .key_or_signer(options->key, "its operator", is_key_optional)
             .wait_ms(options->wait_ms);
     };
     verb("move", "Change the address of a member", move, opt::required)

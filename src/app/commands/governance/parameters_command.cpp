@@ -33,14 +33,21 @@ Result<ExitCode> show(const ParametersArguments& options) {
 }
 
 /// Each operator signs an approval, and one of them sends all.
-Result<ExitCode> change(const ParametersArguments& options) {
+Result<ExitCode> change(const ParametersArguments& options, Action& action) {
     const auto client =
         TRY(connect_ledger(endpoints_of(options.connection), options.vote.keys.front()));
     const auto wanted = TRY(typed_parameter_change(client, options.changes, Height(options.from)));
-    print_err("{}", TRY(checked_effects(client, wanted)));
-    const Subject subject = TRY(draft_parameters(client, wanted));
-    if (options.vote.prints_approval && wanted.from != Height(options.from))
-        print_err("The others need the same block: --from {}\n", wanted.from);
+    const auto draft = [&]() -> Result<Subject> {
+        const std::string effects = TRY(checked_effects(client, wanted));
+        print_err("{}", effects);
+        if (options.vote.prints_approval && wanted.from != Height(options.from))
+            print_err("The others need the same block: --from {}\n", wanted.from);
+        return draft_parameters(client, wanted);
+    };
+    const VoteAtOnce vote{.contract = ledger::parameters_address(),
+                          .is_same = same_but_approvals(
+                              ledger::encode_adopt(0, {wanted.from, wanted.values}, {}), {0}),
+                          .draft = draft};
     const auto print = [&](const LedgerClient&, const Executed& done) {
         const uint64_t from = std::max(wanted.from.value, done.height() + 1);
         json::object result = done.to_json();
@@ -50,7 +57,7 @@ Result<ExitCode> change(const ParametersArguments& options) {
         else
             print_out("decided in block {}; it applies from block {} on\n", done.height(), from);
     };
-    TRY(decide_at_once({client}, subject, options.vote, errc::parameters_invalid, print));
+    TRY(decide_at_once(action, {client}, vote, options.vote, errc::parameters_invalid, print));
     return ExitCode::ok;
 }
 
@@ -65,7 +72,7 @@ void add_parameters_command(CLI::App& app, Run& chosen) {
         .rpc(options->connection)
         .json(options->json);
     command.verb("change", "Change parameters, as operators")
-        .runs(chosen, options, change)
+        .sends(chosen, options, change)
         .rpc(options->connection)
         .json(options->json)
         .option("changes", options->changes, "NAME=VALUE, such as gasLimit=60000000; one or more",

@@ -116,13 +116,15 @@ void warn_if_irrevocable(const ProposalFile& file, const Address& signer) {
             "until the proposal is on the ledger\n");
 }
 
+/// Opens --key only after the review is printed, unless it is `opened` already.
 Result<crypto::AccountKey> sign_after_review(const ProposalsArguments& options,
                                              const LedgerClients& clients, ProposalFile& file,
-                                             chain::Verdict verdict) {
+                                             chain::Verdict verdict,
+                                             const std::optional<crypto::AccountKey>& opened = {}) {
     print_before_signing(file, clients);
     const bool is_guarded = verdict == chain::Verdict::approve && !options.force;
     if (is_guarded) TRY(check_no_objection(file.review));
-    auto key = TRY(read_account_key(options.key));
+    auto key = opened ? *opened : TRY(read_account_key(options.key));
     const Address account = account_of(key);
     const auto position = TRY(next_position(file, account, verdict, unix_time_s()));
     if (is_guarded) TRY(check_revocable(file.subject, position, unix_time_s()));
@@ -136,6 +138,8 @@ Result<crypto::AccountKey> sign_after_review(const ProposalsArguments& options,
 }
 
 Result<ExitCode> respond_in_file(const ProposalsArguments& options, chain::Verdict verdict) {
+    if (options.action->may_be_repeat())
+        return refuse_option("signing a file sends nothing: give --reference to `proposals send`");
     auto file = TRY(read_proposal_files({options.proposal}));
     if (!options.connection.rpc.empty())
         print_err(
@@ -151,16 +155,20 @@ Result<ExitCode> respond_in_file(const ProposalsArguments& options, chain::Verdi
 template <chain::Verdict Given>
 Result<ExitCode> respond_to_proposal(const ProposalsArguments& options) {
     if (!is_proposal_id(options.proposal)) return respond_in_file(options, Given);
-    const auto [clients, file, progress] = TRY(find_named_proposal(
-        options, Given == chain::Verdict::approve ? id_digits_to_approve : id_digits_to_show));
-    if (progress && progress->is_closed()) {
-        TRY(check_late_verdict(*progress, Given));
-        return print_proposal(options, clients, file, progress);
-    }
-    if (Given != chain::Verdict::approve && std::holds_alternative<MemberSubject>(file.subject))
-        return fail(errc::proposal_unsupported,
-                    "a vote from before rules 8 knows only approvals: let it expire");
-    return respond_online(options, clients, file, Given);
+    const auto client = TRY(connect_ledger(endpoints_of(options.connection), options.key));
+    const auto is_meant = [&options](const chain::Proposal& sent) {
+        return to_hex0x(id_of(sent).view()).starts_with(options.proposal);
+    };
+    const auto draft = [&]() -> Result<ProposalFile> {
+        auto found = TRY(find_named_proposal(
+            options, Given == chain::Verdict::approve ? id_digits_to_approve : id_digits_to_show));
+        if (Given != chain::Verdict::approve && !found.progress.value().is_closed() &&
+            std::holds_alternative<MemberSubject>(found.file.subject))
+            return fail(errc::proposal_unsupported,
+                        "a vote from before rules 8 knows only approvals: let it expire");
+        return std::move(found.file);
+    };
+    return respond_once(options, client, {Given, is_meant, draft});
 }
 
 /// The ledger ignores outdated responses silently. That is an error if an approval remains.
@@ -187,7 +195,8 @@ Status check_all_counted(const LedgerClients& clients, const ProposalFile& file,
 }
 
 Delivery delivery_of(const ProposalsArguments& options, const crypto::AccountKey& payer) {
-    return {.payer = payer,
+    return {.action = *options.action,
+            .payer = payer,
             .wait_ms = options.wait_ms,
             .is_forced = options.force,
             .without = options.without};
@@ -261,6 +270,7 @@ ExitCode print_proposal(const ProposalsArguments& options, const LedgerClients& 
         json::object out = proposal_json(file, progress);
         if (file.review.has_trial())
             out["trial"] = review_json(file.review, review_source(clients));
+        if (options.action != nullptr) options.action->add_reference(out);
         return print_json(out);
     }
     const auto members = clients.size() == 1 ? clients.front().members : chain::MemberSet{};
@@ -276,6 +286,49 @@ Result<ExitCode> respond_online(const ProposalsArguments& options, const LedgerC
     return deliver_and_print(options, clients, file, delivery);
 }
 
+Result<ExitCode> respond_once(const ProposalsArguments& options, const LedgerClient& client,
+                              const OwnResponse& response) {
+    Action& action = *options.action;
+    std::optional<crypto::AccountKey> key;
+    std::optional<chain::Proposal> earlier;
+    const SameCall is_same = same_submission([&](const ledger::Submission& sent) {
+        ProposalFile first{.subject = sent.proposal};
+        if (!response.is_meant(sent.proposal) || sent.responses.size() != 1 ||
+            sent.responses[0].position.verdict != response.verdict ||
+            !first.add(sent.responses[0]) || !first.responses.contains(account_of(*key)))
+            return false;
+        earlier = sent.proposal;
+        return true;
+    });
+    ProposalFile file;
+    VoteProgress progress;
+    const auto attempt = [&]() -> Result<Executed> {
+        file = TRY(response.draft());
+        progress = TRY(fetch_progress({client}, file.subject));
+        if (progress.is_closed()) {
+            TRY(check_late_verdict(progress, response.verdict));
+            return Executed{};
+        }
+        key = TRY(sign_after_review(options, {client}, file, response.verdict, key));
+        Delivery delivery = delivery_of(options, *key);
+        delivery.is_payer_responding = true;
+        delivery.is_same = is_same;
+        progress = TRY(deliver_responses({client}, file, delivery));
+        return Executed{};
+    };
+    if (action.may_be_repeat()) key = TRY(read_account_key(options.key));
+    const Step step{
+        .to = ledger::proposals_address(), .wait_ms = options.wait_ms, .is_same = is_same};
+    TRY(key ? action.once(*client.rpc, account_of(*key), step, attempt) : attempt());
+    if (earlier) {
+        file = {.subject = *earlier};
+        progress = TRY(fetch_progress({client}, file.subject));
+    }
+    print_proposal(options, {client}, file, progress);
+    TRY(check_all_counted({client}, file, progress));
+    return ExitCode::ok;
+}
+
 void add_proposals_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<ProposalsArguments>();
     CliCommand command(app, "proposals", "Propose a change, and answer proposals, as operators");
@@ -287,8 +340,12 @@ void add_proposals_command(CLI::App& app, Run& chosen) {
     const auto verb = [&](const char* name, const char* about, Act act) {
         return command.verb(name, about).runs(chosen, options, act).json(options->json);
     };
+    const auto sending_verb = [&](const char* name, const char* about, Act act) {
+        CliCommand made = command.verb(name, about);
+        return sends_responses(made, chosen, options, *options, act).json(options->json);
+    };
     const auto operator_verb = [&](const char* name, const char* about, Act act) {
-        return verb(name, about, act)
+        return sending_verb(name, about, act)
             .option("proposal", options->proposal, proposal_help, opt::required)
             .key(options->key, "an operator", opt::required)
             .rpc(options->connection)
@@ -314,7 +371,7 @@ void add_proposals_command(CLI::App& app, Run& chosen) {
     operator_verb("reject", "Reject a proposal", respond_to_proposal<chain::Verdict::reject>);
     operator_verb("withdraw", "Take back your answer, or close your own proposal",
                   respond_to_proposal<chain::Verdict::withdraw>);
-    verb("send", "Send the answers in files to the ledger", send_proposal_files)
+    sending_verb("send", "Send the answers in files to the ledger", send_proposal_files)
         .option("files", options->files, files_help, opt::required)
         .key(options->key, "the account that pays the fees", opt::required)
         .rpc(options->connection)

@@ -40,6 +40,8 @@ Result<ExitCode> propose_subject(const ProposalsArguments& options, const Ledger
     file.review = TRY(fetch_review(clients, subject, {}));
     if (options.out.empty())
         return respond_online(options, clients, std::move(file), chain::Verdict::approve);
+    if (options.action->may_be_repeat())
+        return refuse_option("--out sends nothing: give --reference to `proposals send`");
     print_before_signing(file, clients);
     if (!options.force) TRY(check_no_objection(file.review));
     TRY(write_out_file(options, file));
@@ -58,12 +60,16 @@ Result<Address> find_proposer(const NewProposalArguments& options, const LedgerC
                             *options.proposer));
 }
 
-Result<ExitCode> propose_change(const NewProposalArguments& options, const LedgerClient& client,
-                                const chain::ProposedChange& change) {
+Result<Subject> draft_change(const NewProposalArguments& options, const LedgerClient& client,
+                             const chain::ProposedChange& change) {
     TRY(check_has_operators(client));
+    if (const auto* parameters = std::get_if<chain::SetParameters>(&change))
+        TRY(checked_effects(client, *parameters));
+    if (const auto* adopted = std::get_if<chain::AdoptRules>(&change))
+        TRY(check_adoptable(client, adopted->rules));
     DraftTerms terms = options.terms;
     terms.proposer = TRY(find_proposer(options, client));
-    const auto subject = TRY(draft_subject(client, change, terms));
+    auto subject = TRY(draft_subject(client, change, terms));
     if (!client.rules.has_proposals() &&
         (!terms.note.empty() || terms.days != chain::proposal_days_usual))
         print_err("holdfast: rules {} keep no note, and no deadline by the clock\n",
@@ -76,7 +82,26 @@ Result<ExitCode> propose_change(const NewProposalArguments& options, const Ledge
                 "holdfast: proposal {} has the same change, and its answers do not count "
                 "for this one\n",
                 to_hex0x(id_of(one.subject).view()));
-    return propose_subject(options.common, {client}, subject);
+    return subject;
+}
+
+Result<ExitCode> propose_change(const NewProposalArguments& options, const LedgerClient& client,
+                                const chain::ProposedChange& change) {
+    if (!options.common.out.empty() || !client.rules.has_proposals()) {
+        const Subject subject = TRY(draft_change(options, client, change));
+        return propose_subject(options.common, {client}, subject);
+    }
+    // Each draft has another salt and another deadline.
+    const auto is_meant = [&](const chain::Proposal& sent) {
+        return sent.change == change && sent.note == options.terms.note;
+    };
+    const auto draft = [&]() -> Result<ProposalFile> {
+        ProposalFile file;
+        file.subject = TRY(draft_change(options, client, change));
+        file.review = TRY(fetch_review({client}, file.subject, {}));
+        return file;
+    };
+    return respond_once(options.common, client, {chain::Verdict::approve, is_meant, draft});
 }
 
 Result<ExitCode> propose_member(const NewProposalArguments& options, const LedgerClient& client) {
@@ -105,7 +130,6 @@ Result<ExitCode> propose_promotion(const NewProposalArguments& options,
 Result<ExitCode> propose_parameters(const NewProposalArguments& options,
                                     const LedgerClient& client) {
     const auto change = TRY(typed_parameter_change(client, options.values, Height(options.from)));
-    TRY(checked_effects(client, change));
     if (!options.common.out.empty() && change.from != Height(options.from))
         return refuse_option(
             "under rules 7, approvals are void from the first block with the new values on: give a "
@@ -114,7 +138,6 @@ Result<ExitCode> propose_parameters(const NewProposalArguments& options,
 }
 
 Result<ExitCode> propose_rules(const NewProposalArguments& options, const LedgerClient& client) {
-    TRY(check_adoptable(client, {options.rules}));
     return propose_change(options, client, chain::AdoptRules{{options.rules}});
 }
 
@@ -155,8 +178,8 @@ void add_change_kinds(CliCommand& command, Run& chosen) {
     auto options = std::make_shared<NewProposalArguments>();
     const auto kind = [&](const char* name, const char* about,
                           Result<ExitCode> (*act)(const NewProposalArguments&)) {
-        return add_proposal_kind(command, name, about, options->common)
-            .runs(chosen, options, act)
+        CliCommand made = add_proposal_kind(command, name, about, options->common);
+        return sends_responses(made, chosen, options, options->common, act)
             .option(
                 "--proposer", options->proposer,
                 "Id of the member whose operator proposes (default: that of --key, or of the node)",
@@ -194,8 +217,8 @@ void add_link_kinds(CliCommand& command, Run& chosen) {
     auto options = std::make_shared<ProposalsArguments>();
     const auto kind = [&](const char* name, const char* about,
                           Result<ExitCode> (*act)(const ProposalsArguments&)) {
-        return add_proposal_kind(command, name, about, *options)
-            .runs(chosen, options, act)
+        CliCommand made = add_proposal_kind(command, name, about, *options);
+        return sends_responses(made, chosen, options, *options, act)
             .with(add_ledgers_option, options->links);
     };
     kind("spread", "Spread accounts over several ledgers", on_linked_ledgers<draft_spread>)

@@ -77,39 +77,42 @@ Result<ExitCode> list(const RightsArguments& options) {
     return print_json(out);
 }
 
-/// Calls `afterwards` with the settings from before the transaction.
-Result<ExitCode> send(const RightsArguments& options, const Bytes& call,
+/// Calls `afterwards` with the settings from before the transaction, unless it is a repeat.
+Result<ExitCode> send(const RightsArguments& options, Action& action, const Bytes& call,
                       void (*afterwards)(const RightsSettings&) = nullptr) {
-    const auto key = TRY(read_account_key(options.key));
-    const auto client = connect_to(endpoints_of(options.connection));
-    client->read_as(key);
-    const auto in_force = TRY(fetch_rights(*client));
-    const auto done = TRY(execute(
-        *client, key,
-        {.to = ledger::rights_address(), .value = {}, .data = call, .wait_ms = options.wait_ms}));
+    const Signer signer = TRY(action.signer(options.key));
+    const auto client = connect_to(endpoints_of(options.connection), options.key);
+    std::optional<RightsSettings> in_force;
+    const Step step{.to = ledger::rights_address(),
+                    .data = call,
+                    .wait_ms = options.wait_ms,
+                    .before = [&](Step&) -> Status {
+                        in_force = TRY(fetch_rights(*client));
+                        return {};
+                    }};
+    const auto done = TRY(action.send(*client, signer, step));
     if (options.json)
         print_json(done.to_json());
     else
         print_out("done, in block {}\n", done.height());
-    if (afterwards != nullptr) afterwards(in_force);
+    if (afterwards != nullptr && in_force) afterwards(*in_force);
     return ExitCode::ok;
 }
 
-using EncodeRoles = Bytes (*)(const Address&, ledger::Roles);
-
-Result<ExitCode> change_roles(const RightsArguments& options, EncodeRoles encode) {
+template <Bytes (*Encode)(const Address&, ledger::Roles)>
+Result<ExitCode> change_roles(const RightsArguments& options, Action& action) {
     const auto account = TRY(crypto::typed_address(options.account));
-    return send(options, encode(account, TRY(typed_roles(options.roles))));
+    return send(options, action, Encode(account, TRY(typed_roles(options.roles))));
 }
 
-Result<ExitCode> demand(const RightsArguments& options) {
+Result<ExitCode> demand(const RightsArguments& options, Action& action) {
     const bool is_none = options.roles == std::vector<std::string>{"none"};
     const auto roles = TRY(is_none ? Result<ledger::Roles>(0) : typed_roles(options.roles));
     if ((roles & ledger::administrator_role) != 0)
         return fail(errc::rights_argument,
                     "only deployer, sender and reader can be demanded: to grant roles, an "
                     "account always needs administrator");
-    return send(options, ledger::encode_demand(roles));
+    return send(options, action, ledger::encode_demand(roles));
 }
 
 /// If gas is free, new accounts cost nothing, and each has its own quota.
@@ -121,24 +124,27 @@ void warn_of_new_accounts(const RightsSettings& in_force) {
             fmt::join(names_of(in_force.rules.demanded | ledger::sender_role), " "));
 }
 
-Result<ExitCode> limit(const RightsArguments& options) {
+Result<ExitCode> limit(const RightsArguments& options, Action& action) {
     if (options.account.empty())
-        return send(options, ledger::encode_limit(options.quota),
+        return send(options, action, ledger::encode_limit(options.quota),
                     options.quota.gas == 0 ? nullptr : &warn_of_new_accounts);
     const auto account = TRY(crypto::typed_address(options.account));
-    return send(options, ledger::encode_allow(account, options.quota.gas));
+    return send(options, action, ledger::encode_allow(account, options.quota.gas));
 }
 
 /// Each operator signs an approval, and one of them sends all.
-Result<ExitCode> appoint(const RightsArguments& options) {
+Result<ExitCode> appoint(const RightsArguments& options, Action& action) {
     const auto account = TRY(crypto::typed_address(options.account));
     const auto client =
         TRY(connect_ledger(endpoints_of(options.connection), options.vote.keys.front()));
-    const Subject subject = TRY(draft_administrator(client, account));
+    const VoteAtOnce vote{
+        .contract = ledger::rights_address(),
+        .is_same = same_but_approvals(ledger::encode_appoint(0, account, {}), {0}),
+        .draft = [&]() -> Result<Subject> { return draft_administrator(client, account); }};
     const auto print = [](const LedgerClient&, const Executed& done) {
         print_out("done, in block {}\n", done.height());
     };
-    TRY(decide_at_once({client}, subject, options.vote, errc::rights_argument, print));
+    TRY(decide_at_once(action, {client}, vote, options.vote, errc::rights_argument, print));
     return ExitCode::ok;
 }
 
@@ -188,23 +194,23 @@ void add_rights_command(CLI::App& app, Run& chosen) {
     const auto verb = [&](const char* name, const char* about, Act act) {
         return command.verb(name, about).runs(chosen, options, act).rpc(options->connection);
     };
-    const auto administrator_verb = [&](const char* name, const char* about, Act act) {
-        return verb(name, about, act)
-            .key(options->key, "an administrator", opt::required)
+    using Sends = Result<ExitCode> (*)(const RightsArguments&, Action&);
+    const auto sending_verb = [&](const char* name, const char* about, Sends act) {
+        return command.verb(name, about).sends(chosen, options, act).rpc(options->connection);
+    };
+    const auto administrator_verb = [&](const char* name, const char* about, Sends act) {
+        return sending_verb(name, about, act)
+            .key_or_signer(options->key, "an administrator")
             .wait_ms(options->wait_ms)
             .json(options->json);
     };
     constexpr const char* account_help = "Address of the account";
     constexpr const char* roles_help = "One or more of administrator, deployer, sender, reader";
     verb("list", "List demanded roles, the quota, and role holders", list).json(options->json);
-    administrator_verb(
-        "grant", "Grant roles to an account",
-        [](const RightsArguments& given) { return change_roles(given, ledger::encode_grant); })
+    administrator_verb("grant", "Grant roles to an account", change_roles<ledger::encode_grant>)
         .option("account", options->account, account_help, opt::required)
         .option("roles", options->roles, roles_help, opt::required);
-    administrator_verb(
-        "revoke", "Revoke roles of an account",
-        [](const RightsArguments& given) { return change_roles(given, ledger::encode_revoke); })
+    administrator_verb("revoke", "Revoke roles of an account", change_roles<ledger::encode_revoke>)
         .option("account", options->account, account_help, opt::required)
         .option("roles", options->roles, roles_help, opt::required);
     administrator_verb("demand", "Demand roles: without them, accounts are refused", demand)
@@ -218,7 +224,7 @@ void add_rights_command(CLI::App& app, Run& chosen) {
                 "Hashes that a stamp needs for each gas above the limit (default: 0, no stamps)")
         .option("--account", options->account,
                 "Set only the limit of this account; --gas 0: the same as for all");
-    verb("appoint", "Appoint an administrator, as operators", appoint)
+    sending_verb("appoint", "Appoint an administrator, as operators", appoint)
         .option("account", options->account, account_help, opt::required)
         .approvals(options->vote)
         .wait_ms(options->vote.wait_ms);

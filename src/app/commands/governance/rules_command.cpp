@@ -11,6 +11,7 @@
 #include "app/config/keys.h"
 #include "app/proposals/delivery.h"
 #include "app/proposals/rules_checks.h"
+#include "ledger/rules/rules_vote.h"
 
 namespace holdfast::app {
 
@@ -102,17 +103,27 @@ Result<ApprovalSignatures> gather(const RulesArguments& options, const LedgerCli
                             options.number, subject.until));
 }
 
-Result<ExitCode> adopt(const RulesArguments& options) {
+Result<ExitCode> adopt(const RulesArguments& options, Action& action) {
     const auto key = TRY(read_account_key(options.key));
     const auto client = TRY(connect_ledger(endpoints_of(options.connection), options.key));
-    const auto subject = TRY(draft_rules(client, options));
-    TRY(check_rules_known(client, {options.number}, options.without));
-    const auto approvals = TRY(gather(options, client, subject, key));
-    const Delivery delivery{.payer = key, .wait_ms = options.wait_ms};
-    const uint64_t from = TRY(send_approvals(client, subject, approvals, delivery)).height() + 1;
-    if (options.json)
-        return print_json(json::object{{"rules", options.number}, {"fromBlock", from}});
-    print_out("rules {} apply from block {} on\n", options.number, from);
+    // The default of --until depends on the newest block.
+    const Step vote{
+        .to = ledger::rules_address(),
+        .wait_ms = options.wait_ms,
+        .is_same = same_but_approvals(ledger::encode_rules_vote({.rules = {options.number}}), {1})};
+    const auto send = [&]() -> Result<Executed> {
+        const auto subject = TRY(draft_rules(client, options));
+        TRY(check_rules_known(client, {options.number}, options.without));
+        const auto approvals = TRY(gather(options, client, subject, key));
+        return send_approvals(
+            client, subject, approvals,
+            {.action = action, .payer = key, .wait_ms = options.wait_ms, .is_same = vote.is_same});
+    };
+    const Executed done = TRY(action.once(*client.rpc, account_of(key), vote, send));
+    json::object result{{"rules", options.number}, {"fromBlock", done.height() + 1}};
+    done.add_reference(result);
+    if (options.json) return print_json(result);
+    print_out("rules {} apply from block {} on\n", options.number, done.height() + 1);
     return ExitCode::ok;
 }
 
@@ -121,11 +132,8 @@ Result<ExitCode> adopt(const RulesArguments& options) {
 void add_rules_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<RulesArguments>();
     CliCommand command(app, "rules", "Show the rules of execution, and vote for new ones");
-    const auto operator_verb = [&](const char* name, const char* about,
-                                   Result<ExitCode> (*act)(const RulesArguments&)) {
-        return command.verb(name, about)
-            .runs(chosen, options, act)
-            .rpc(options->connection)
+    const auto operator_verb = [&](CliCommand verb) {
+        return verb.rpc(options->connection)
             .key(options->key, "an operator", opt::required)
             .option("--number", options->number, "Number of the rules", opt::shows_default)
             .option("--until", options->until,
@@ -136,8 +144,10 @@ void add_rules_command(CLI::App& app, Run& chosen) {
         .runs(chosen, options, show_rules)
         .rpc(options->connection)
         .json(options->json);
-    operator_verb("approve", "Print an operator's approval of newer rules", approve);
-    operator_verb("adopt", "Send the vote, with the approvals of a quorum", adopt)
+    operator_verb(command.verb("approve", "Print an operator's approval of newer rules")
+                      .runs(chosen, options, approve));
+    operator_verb(command.verb("adopt", "Send the vote, with the approvals of a quorum")
+                      .sends(chosen, options, adopt))
         .option("--approval", options->approvals,
                 "Approval that `rules approve` printed; may be repeated")
         .option("--without", options->without,

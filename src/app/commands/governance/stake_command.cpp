@@ -4,8 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "app/client/action.h"
 #include "app/client/connection.h"
-#include "app/client/contract_client.h"
 #include "app/client/member_changes.h"
 #include "app/commands/governance/stake_forecast.h"
 #include "app/commands/governance/stake_holdings.h"
@@ -79,27 +79,26 @@ Result<ExitCode> show_holdings(const StakeArguments& options) {
 
 /// Sends `call` with `value`, and prints `confirmation`. First prints how `move` changes the
 /// members.
-Result<ExitCode> send(const StakeArguments& options, const U256& value, Bytes call,
+Result<ExitCode> send(const StakeArguments& options, Action& action, const U256& value, Bytes call,
                       std::string_view confirmation, const std::optional<StakeMove>& move = {}) {
-    const auto key = TRY(read_account_key(options.key));
+    const Signer signer = TRY(action.signer(options.key));
     const auto client = connect_to(endpoints_of(options.connection), options.key);
-    if (move) {
-        const auto forecast = TRY(fetch_forecast(*client, account_of(key), *move));
-        if (!forecast.text.empty()) print_err("holdfast: {}\n", forecast.text);
-        if (!options.force) TRY(check_quorum_after(*client, forecast));
-    }
-    const auto done = TRY(execute(*client, key,
-                                  {.to = ledger::staking_address(),
-                                   .value = value,
-                                   .data = std::move(call),
-                                   .wait_ms = options.wait_ms}));
+    Step step{.to = ledger::staking_address(),
+              .value = value,
+              .data = std::move(call),
+              .wait_ms = options.wait_ms};
+    if (move)
+        step.before = [&](Step&) {
+            return check_stake_move(*client, signer.account, *move, options.force);
+        };
+    const auto done = TRY(action.send(*client, signer, std::move(step)));
     if (options.json)
         print_json(done.to_json());
     else
         print_out(
             "{}\n"
             "block {}, transaction {}\n",
-            confirmation, done.height(), to_hex0x(done.transaction.view()));
+            confirmation, done.height(), done.transaction_text());
     return ExitCode::ok;
 }
 
@@ -113,13 +112,13 @@ std::optional<U256> amount_of(const StakeArguments& options, bool may_be_all) {
     return amount && !amount->is_zero() ? amount : std::nullopt;
 }
 
-Result<ExitCode> bond(const StakeArguments& options) {
+Result<ExitCode> bond(const StakeArguments& options, Action& action) {
     const auto value = amount_of(options, false);
     if (!value) return ExitCode::usage;
     const NodeId id(options.id);
     const StakeMove joins{.from = {}, .to = id, .value = *value};
     if (options.voting_key.empty() && options.transport_key.empty() && options.endpoint.empty())
-        return send(options, *value, ledger::encode_bond_more(id),
+        return send(options, action, *value, ledger::encode_bond_more(id),
                     fmt::format("candidate {} has {} more at stake", id, amount_text(*value)),
                     joins);
     const auto voting = fixed_from_hex<crypto::NodePublicKey>(options.voting_key);
@@ -130,7 +129,8 @@ Result<ExitCode> bond(const StakeArguments& options) {
             "--join` prints them. To add stake to an existing candidate, omit all three");
     if (!parse_endpoint(options.endpoint))
         return refuse_option("--endpoint is not host:port: use the node's listen.peers");
-    return send(options, *value, ledger::encode_bond(id, *voting, *transport, options.endpoint),
+    return send(options, action, *value,
+                ledger::encode_bond(id, *voting, *transport, options.endpoint),
                 fmt::format("{} is a candidate, with {} at stake. If its node does not run, start "
                             "it now: seats are given at the end of the epoch, and from rules 6 on "
                             "only to nodes that have caught up",
@@ -138,37 +138,37 @@ Result<ExitCode> bond(const StakeArguments& options) {
                 joins);
 }
 
-Result<ExitCode> unbond(const StakeArguments& options) {
+Result<ExitCode> unbond(const StakeArguments& options, Action& action) {
     const auto value = amount_of(options, true);
     if (!value) return ExitCode::usage;
-    return send(options, {}, ledger::encode_unbond(NodeId(options.id), *value),
+    return send(options, action, {}, ledger::encode_unbond(NodeId(options.id), *value),
                 "taken back; `holdfast stake show ACCOUNT` shows when it can be paid out",
                 StakeMove{.from = NodeId(options.id), .to = {}, .value = *value});
 }
 
-Result<ExitCode> withdraw(const StakeArguments& options) {
-    return send(options, {}, ledger::encode_withdraw(NodeId(options.id)), "paid out");
+Result<ExitCode> withdraw(const StakeArguments& options, Action& action) {
+    return send(options, action, {}, ledger::encode_withdraw(NodeId(options.id)), "paid out");
 }
 
-Result<ExitCode> unjail(const StakeArguments& options) {
-    return send(options, {}, ledger::encode_unjail(NodeId(options.id)),
+Result<ExitCode> unjail(const StakeArguments& options, Action& action) {
+    return send(options, action, {}, ledger::encode_unjail(NodeId(options.id)),
                 fmt::format("candidate {} is out of jail. Seats are given at the end of the epoch, "
                             "and from rules 6 on only to nodes that have caught up",
                             options.id));
 }
 
-Result<ExitCode> delegate(const StakeArguments& options) {
+Result<ExitCode> delegate(const StakeArguments& options, Action& action) {
     const auto value = amount_of(options, false);
     if (!value) return ExitCode::usage;
-    return send(options, *value, ledger::encode_delegate(NodeId(options.id)),
+    return send(options, action, *value, ledger::encode_delegate(NodeId(options.id)),
                 fmt::format("delegated {} to candidate {}", amount_text(*value), options.id),
                 StakeMove{.from = {}, .to = NodeId(options.id), .value = *value});
 }
 
-Result<ExitCode> redelegate(const StakeArguments& options) {
+Result<ExitCode> redelegate(const StakeArguments& options, Action& action) {
     const auto value = amount_of(options, true);
     if (!value) return ExitCode::usage;
-    return send(options, {},
+    return send(options, action, {},
                 ledger::encode_redelegate(NodeId(options.id), NodeId(options.to), *value),
                 fmt::format("moved from candidate {} to {}", options.id, options.to),
                 StakeMove{.from = NodeId(options.id), .to = NodeId(options.to), .value = *value});
@@ -186,10 +186,14 @@ void add_stake_command(CLI::App& app, Run& chosen) {
             .rpc(options->connection)
             .json(options->json);
     };
-    const auto paid = [&](const char* name, const char* about, Act act, const char* value_help) {
-        CliCommand made = verb(name, about, act);
-        made.id(options->id, "the candidate", opt::required)
-            .key(options->key, "the account", opt::required);
+    using Sends = Result<ExitCode> (*)(const StakeArguments&, Action&);
+    const auto paid = [&](const char* name, const char* about, Sends act, const char* value_help) {
+        CliCommand made = command.verb(name, about);
+        made.sends(chosen, options, act)
+            .rpc(options->connection)
+            .json(options->json)
+            .id(options->id, "the candidate", opt::required)
+            .key_or_signer(options->key, "the account");
         if (value_help != nullptr)
             made.option("--value", options->value, value_help, opt::required)
                 .option("--force", options->force,

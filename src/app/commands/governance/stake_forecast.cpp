@@ -162,4 +162,11 @@ Status check_quorum_after(RpcClient& client, const StakeForecast& forecast) {
         "after this move of stake, the ledger has no quorum, because " + absences_text(absences));
 }
 
+Status check_stake_move(RpcClient& client, const Address& account, const StakeMove& move,
+                        bool is_forced) {
+    const auto forecast = TRY(fetch_forecast(client, account, move));
+    if (!forecast.text.empty()) print_err("holdfast: {}\n", forecast.text);
+    return is_forced ? Status{} : check_quorum_after(client, forecast);
+}
+
 }  // namespace holdfast::app

@@ -43,5 +43,8 @@ Result<StakeForecast> fetch_forecast(RpcClient& client, const Address& account, 
 /// Refuses a move after which the members that are absent now would be needed for a quorum. Errors:
 /// errc::quorum_at_risk, rpc.*.
 Status check_quorum_after(RpcClient& client, const StakeForecast& forecast);
+/// Prints the forecast, and checks the quorum unless `is_forced`. Errors: the same.
+Status check_stake_move(RpcClient& client, const Address& account, const StakeMove& move,
+                        bool is_forced);
 
 }  // namespace holdfast::app

@@ -68,14 +68,13 @@ Result<std::string> options_to_join(const AuditorArguments& options, const Confi
 }
 
 /// True once the auditor is a member, also if it was one before.
-Result<bool> approve_auditor(const Config& node, const crypto::AccountKey& key,
+Result<bool> approve_auditor(const Config& node, const std::string& key, Action& action,
                              const chain::Member& entry) {
-    RpcClient client(node.listen.api);
-    client.read_as(key);
-    const auto done = execute(client, key,
-                              {.to = ledger::validators_address(),
-                               .value = {},
-                               .data = ledger::encode_add_member(entry)});
+    const Signer signer = TRY(action.signer(key));
+    RpcClient client(node.listen.api, RpcClient::usual_timeout_ms, key);
+    const auto done = action.send(
+        client, signer,
+        Step{.to = ledger::validators_address(), .data = ledger::encode_add_member(entry)});
     if (!done && done.error().detail != ledger::id_used_before)
         return std::unexpected(done.error());
     if (const auto approval = done ? ledger::read_approval(done->logs()) : std::nullopt)
@@ -90,7 +89,7 @@ Result<bool> approve_auditor(const Config& node, const crypto::AccountKey& key,
                             entry.id));
 }
 
-Result<ExitCode> add_auditor(const AuditorArguments& options) {
+Result<ExitCode> add_auditor(const AuditorArguments& options, Action& action) {
     const Bytes file = TRY(storage::read_file(options.card, auditor::card_file_bytes_max));
     const auto card =
         TRY(storage::with_path(options.card, auditor::parse_card_file(text_of(file))));
@@ -100,11 +99,11 @@ Result<ExitCode> add_auditor(const AuditorArguments& options) {
     if (!storage::is_there(settings))
         return fail(errc::private_unknown, fmt::format("\"{}\" is not joined", options.name));
     const auto node = TRY(read_config(settings));
-    const auto key = TRY(read_account_key(
-        options.key.empty() ? (member.keys() / PrivateKeys::operator_file).string() : options.key));
+    const std::string key =
+        options.key.empty() ? (member.keys() / PrivateKeys::operator_file).string() : options.key;
     const chain::Member entry = auditor::member_of(card);
     print_err("holdfast: auditor {} will be able to read everything since block 0\n", entry.id);
-    if (!TRY(approve_auditor(node, key, entry))) {
+    if (!TRY(approve_auditor(node, key, action, entry))) {
         print_out("the others approve it with the same command\n");
         return ExitCode::ok;
     }
@@ -166,15 +165,15 @@ void add_auditor_command(CLI::App& parent, Run& chosen) {
         .option("--folder", options->folder, folder_help, opt::shows_default)
         .option("--encrypt", options->encrypts, "Encrypt the keys with a passphrase");
     auditor.verb("add", "Approve an auditor's card, as an operator")
-        .runs(chosen, options, add_auditor)
+        .sends(chosen, options, add_auditor)
         .option("name", options->name, "Name of the private ledger", opt::required)
         .option("--card", options->card, "File that the auditor has sent", opt::required)
         .option("--fingerprint", options->fingerprint, "As the auditor has read it to you",
                 opt::required)
         .option("--config", options->config, "Settings of this member's node on the shared ledger",
                 opt::shows_default)
-        .option("--key", options->key,
-                "Key of this member's operator there (default: private/keys/operator.key)");
+        .key_or_signer(options->key,
+                       "this member's operator there, if not private/keys/operator.key", true);
     auditor.verb("join", "Create the node of an admitted auditor")
         .runs(chosen, options, join_auditor)
         .option("name", options->name, "Name of the private ledger", opt::required)

@@ -3,6 +3,7 @@
 #include "app/commands/links/link_decisions.h"
 
 #include "app/proposals/at_once.h"
+#include "ledger/contracts/links/links.h"
 
 namespace holdfast::app {
 namespace {
@@ -86,7 +87,11 @@ Status decide_for_links(const LinkArguments& options, const LinkedNodes& nodes,
         for (const auto& node : nodes)
             if (node->ledger() == client.id) print(node->name(), done.height());
     };
-    return decide_at_once(clients, subject, typed, errc::link_argument, on_decided);
+    Action action;
+    const VoteAtOnce vote{.contract = ledger::links_address(),
+                          .is_same = same_vote(subject),
+                          .draft = [&subject] { return subject; }};
+    return decide_at_once(action, clients, vote, typed, errc::link_argument, on_decided);
 }
 
 }  // namespace holdfast::app

@@ -59,16 +59,18 @@ void print_start(const PrivateMember::Joined& joined) {
 }
 
 /// Runs `Act` for the member, and prints the warnings even if it fails.
-template <Result<ExitCode> (*Act)(const PrivateArguments&, PrivateMember&)>
-Result<ExitCode> as_member(const PrivateArguments& options) {
+template <auto Act, class... More>
+Result<ExitCode> as_member(const PrivateArguments& options, More&... more) {
     auto member = TRY(PrivateMember::find(options.config, options.rpc, options.key));
-    auto result = Act(options, member);
+    auto result = Act(options, member, more...);
     for (const std::string& warning : member.warnings()) print_err("holdfast: {}\n", warning);
     return result;
 }
 
-Result<ExitCode> publish_keys(const PrivateArguments& options, PrivateMember& member) {
-    const auto published = TRY(member.publish(options.key));
+Result<ExitCode> publish_keys(const PrivateArguments& options, PrivateMember& member,
+                              Action& action) {
+    const auto key = action.is_offline() ? std::nullopt : std::optional(options.key);
+    const auto published = TRY(member.publish(key));
     if (published.is_new && published.had_keys)
         print_err(
             "holdfast: the keys in {} were there before. If you did not create them, move "
@@ -81,7 +83,11 @@ Result<ExitCode> publish_keys(const PrivateArguments& options, PrivateMember& me
         "copy {} to a safe place: it opens all private ledgers of this member, and without it "
         "they are lost with this machine\n",
         member.keys().string());
-    if (!published.waiting.empty()) {
+    if (!published.waiting.empty() && action.is_offline()) {
+        const Signer signer = TRY(action.signer(options.key));
+        TRY(publish_card(member.shared(), CardPosts::from_text(published.waiting).value(), action,
+                         signer));
+    } else if (!published.waiting.empty()) {
         print_out(
             "the member's operator must publish the keys, from any machine:\n"
             "  holdfast private on --card {} --key OPERATOR_KEY\n",
@@ -93,15 +99,17 @@ Result<ExitCode> publish_keys(const PrivateArguments& options, PrivateMember& me
 }
 
 /// Runs where the operator's key is, which needs no files of the node.
-Result<ExitCode> send_card(const PrivateArguments& options) {
+Result<ExitCode> send_card(const PrivateArguments& options, Action& action) {
     const auto posts = CardPosts::from_text(options.card);
     if (!posts)
         return refuse_option("--card is no card: copy the whole command that `private on` printed");
-    const auto key = TRY(read_account_key(options.key));
+    if (options.key.empty() && !action.is_offline())
+        return refuse_option("--card requires --key, or --signer and --out");
+    const Signer signer = TRY(action.signer(options.key));
     Connection connection;
     if (!options.rpc.empty()) connection.rpc = {options.rpc};
     const Status sent =
-        publish_card(*connect_to(endpoints_of(connection), options.key), *posts, key);
+        publish_card(*connect_to(endpoints_of(connection), options.key), *posts, action, signer);
     if (!sent && sent.error().code == sealing::errc::bad_signature)
         return refuse_option(
             "--card is not signed by the member's present voting key on this ledger: run "
@@ -112,8 +120,9 @@ Result<ExitCode> send_card(const PrivateArguments& options) {
     return ExitCode::ok;
 }
 
-Result<ExitCode> turn_on(const PrivateArguments& options) {
-    return options.card.empty() ? as_member<publish_keys>(options) : send_card(options);
+Result<ExitCode> turn_on(const PrivateArguments& options, Action& action) {
+    return options.card.empty() ? as_member<publish_keys>(options, action)
+                                : send_card(options, action);
 }
 
 Result<ExitCode> create(const PrivateArguments& options, PrivateMember& member) {
@@ -147,12 +156,13 @@ Result<ExitCode> list(const PrivateArguments& /*options*/, PrivateMember& member
     return ExitCode::ok;
 }
 
-Result<ExitCode> invite(const PrivateArguments& options, PrivateMember& member) {
+Result<ExitCode> invite(const PrivateArguments& options, PrivateMember& member, Action& action) {
     print_err(
         "holdfast: member {} will be able to read everything since block 0; to hide it, "
         "create another private ledger\n",
         options.id);
-    const auto approval = TRY(member.invite(options.name, NodeId(options.id), options.only_reads));
+    const auto approval =
+        TRY(member.invite(options.name, NodeId(options.id), options.only_reads, action));
     if (approval.differs)
         return refuse_option(fmt::format(
             "another operator has proposed member {} {} --auditor: agree on one of both",
@@ -284,6 +294,11 @@ Result<ExitCode> join(const PrivateArguments& options, PrivateMember& member) {
     return ExitCode::ok;
 }
 
+/// Cards create contracts, so they cannot have a name. A second copy of a card changes nothing.
+void remove_reference_option(CLI::App& verb) {
+    verb.remove_option(verb.get_option("--reference"));
+}
+
 void add_loss_options(CLI::App& again, PrivateArguments& options) {
     CliCommand(again)
         .option("--installed", options.installed,
@@ -307,12 +322,18 @@ void add_private_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<PrivateArguments>();
     CliCommand command(app, "private",
                        "Private ledgers, which only some members of this ledger can read");
+    const auto with_config = [&](CliCommand made) {
+        return made.option("--config", options->config,
+                           "Settings of this member's node on the shared ledger",
+                           opt::shows_default);
+    };
     const auto verb = [&](const char* name, const char* about,
                           Result<ExitCode> (*act)(const PrivateArguments&)) {
-        return command.verb(name, about)
-            .runs(chosen, options, act)
-            .option("--config", options->config,
-                    "Settings of this member's node on the shared ledger", opt::shows_default);
+        return with_config(command.verb(name, about).runs(chosen, options, act));
+    };
+    const auto sending_verb = [&](const char* name, const char* about,
+                                  Result<ExitCode> (*act)(const PrivateArguments&, Action&)) {
+        return with_config(command.verb(name, about).sends(chosen, options, act));
     };
     constexpr const char* name_help = "Name of the private ledger";
     constexpr const char* port_help =
@@ -320,12 +341,10 @@ void add_private_command(CLI::App& app, Run& chosen) {
     constexpr const char* rpc_help =
         "Read old posts from this node of the shared ledger, as host:port (default: the member's "
         "own)";
-    verb("on", "Publish this member's keys for private ledgers", turn_on)
-        .option("--key", options->key,
-                "Key of the member's operator: a file, a PKCS#11 URI, 0x..., or dev:0 to dev:9 "
-                "(default: the one on the node)")
-        .option("--card", options->card, "Publish what this command printed on the node",
-                opt::needs("--key"))
+    sending_verb("on", "Publish this member's keys for private ledgers", turn_on)
+        .with(remove_reference_option)
+        .key_or_signer(options->key, "the member's operator, unless it is on the node", true)
+        .option("--card", options->card, "Publish what this command printed on the node")
         .option(
             "--rpc", options->rpc,
             fmt::format("With --card: node's API, as host:port (default: {}, or this machine's)",
@@ -343,7 +362,7 @@ void add_private_command(CLI::App& app, Run& chosen) {
         .option("--rpc", options->rpc, rpc_help);
     verb("list", "Show the private ledgers that this member can open", as_member<list>)
         .option("--rpc", options->rpc, rpc_help);
-    verb("add", "Let another member take part, or approve that", as_member<invite>)
+    sending_verb("add", "Let another member take part, or approve that", as_member<invite, Action>)
         .option("name", options->name, name_help, opt::required)
         .id(options->id, "that member", opt::required)
         .option("--auditor", options->only_reads,
