@@ -387,6 +387,18 @@ constexpr std::array advices{
            "copy the file that a command wrote with --signer and --out again, and do not edit it"},
     Advice{"offline.file_exists", ExitCode::failed, "the file of --out was not replaced",
            "give another name, or delete the file if you no longer need it"},
+    Advice{"offline.not_signed", ExitCode::failed, "the file is not signed yet",
+           "sign it where the key is, and bring that copy back"},
+    Advice{"offline.other_key", ExitCode::failed, "this key is not that of the file's signer",
+           "use the key of that account, or write the file again with another --signer"},
+    Advice{"offline.other_ledger", ExitCode::failed, "the file is for another ledger",
+           "name a node of that ledger with --rpc"},
+    Advice{"offline.outdated", ExitCode::failed, "the signed file is out of date",
+           "write it again with the same command and the same --reference, and sign that: the "
+           "action then happens once"},
+    Advice{"offline.unexplained", ExitCode::failed,
+           "not signed: this program cannot say what a transaction in the file does",
+           "write the file on a machine that you trust, and use the same release on both"},
     Advice{"transfer.no_receipt", ExitCode::failed, "not acknowledged in time",
            "it may still be acknowledged: `holdfast transaction HASH` shows it. Another run of the "
            "command can pay twice, also at another member"},

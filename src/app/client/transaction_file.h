@@ -10,6 +10,13 @@ namespace errc {
 inline constexpr Errc offline_bad_file{"offline.bad_file"};
 /// The path of --out has a file that would be lost.
 inline constexpr Errc offline_file_exists{"offline.file_exists"};
+inline constexpr Errc offline_not_signed{"offline.not_signed"};
+inline constexpr Errc offline_other_key{"offline.other_key"};  ///< than that of the file's signer
+inline constexpr Errc offline_other_ledger{"offline.other_ledger"};
+/// Its nonce was used, its fee or gas is too low now, or its time has passed.
+inline constexpr Errc offline_outdated{"offline.outdated"};
+/// This program cannot say what a transaction does.
+inline constexpr Errc offline_unexplained{"offline.unexplained"};
 }  // namespace errc
 
 inline constexpr size_t file_transactions_max = 8;

@@ -14,7 +14,7 @@ std::vector<CommandGroup> command_groups() {
         {"Set up", {"init", "genesis", "key", "config", "install", "node", "manual", "completion"}},
         {"Use", {"transfer", "balance", "transaction", "pass", "link", "private"}},
         {"Operate", {"status", "console", "peers", "faults", "leader", "archive", "mine"}},
-        {"Decide", {"proposals", "member", "parameters", "rules", "rights", "stake"}},
+        {"Decide", {"proposals", "member", "parameters", "rules", "rights", "stake", "offline"}},
         {"Back up and repair", {"doctor", "backup", "drill", "restore", "recover"}},
         {"Audit", {"verify", "proof", "verify-proof", "export"}},
     };
@@ -33,6 +33,7 @@ void add_all_commands(CLI::App& app, Run& chosen, std::span<char*> command_line)
     add_proposals_command(app, chosen);
     add_member_command(app, chosen);
     add_stake_command(app, chosen);
+    add_offline_command(app, chosen);
     add_link_command(app, chosen);
     add_private_command(app, chosen);
     add_rights_command(app, chosen);

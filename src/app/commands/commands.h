@@ -57,6 +57,7 @@ void add_sim_command(CLI::App& app, Run& chosen, std::span<char*> command_line);
 // ask a running node
 void add_status_command(CLI::App& app, Run& chosen);
 void add_transfer_command(CLI::App& app, Run& chosen);
+void add_offline_command(CLI::App& app, Run& chosen);  ///< only its verb `send` asks one
 void add_proposals_command(CLI::App& app, Run& chosen);
 void add_member_command(CLI::App& app, Run& chosen);
 void add_own_member_commands(CLI::App& member, Run& chosen);  ///< subcommands of the one before
