@@ -16,6 +16,8 @@ namespace {
 
 constexpr std::array<std::string_view, 3> voting_engines{"raft", "bft", "paxos"};
 constexpr uint64_t spare_machines = 2;
+/// A ledger that upgrades during its run starts with these rules, or with later ones.
+constexpr uint64_t oldest_rules = 7;
 
 /// Enough for the highest fee that a vote can set.
 U256 fortune() {
@@ -26,7 +28,8 @@ Plan plan_with(std::string_view engine, uint64_t seed, const RunCoverage& featur
     Random random = draw(seed, "founding");
     Plan plan{.engine = std::string(engine), .seed = seed, .nodes = engine == "bft" ? 4U : 3U};
     const bool is_old = features.has(Aspect::upgrade) && random.chance(2, 3);
-    plan.rules = chain::newest_rules.number - (is_old ? 1 : 0);
+    plan.rules = is_old ? oldest_rules + seed % (chain::newest_rules.number - oldest_rules)
+                        : chain::newest_rules.number;
     plan.spares = spare_machines + (features.has(Aspect::observers) ? observer_count : 0);
     plan.reporters = (uint64_t{1} << (plan.nodes + plan.spares)) - 1;
     plan.sync_us = random.chance(1, 3) ? 10'000 : 300;
