@@ -201,7 +201,7 @@ async function demand_roles() {
 
 async function adopt_rules() {
     await decide_by_file("rules");
-    assert.match(await server(4).run("holdfast rules show --rpc 127.0.0.1:8547"), /^rules 8 apply/);
+    assert.match(await server(4).run("holdfast rules show --rpc 127.0.0.1:8547"), /^rules 9 apply/);
 }
 
 const parameters = () => server(1).run("holdfast parameters show --rpc 127.0.0.1:8547");

@@ -15,7 +15,7 @@ import { is_missing, program_of } from "./lib/released.mjs";
 import { SpreadLedger } from "./lib/spread.mjs";
 import { until } from "./lib/wait.mjs";
 
-it("a ledger under rules 7 decides each kind, and adopts rules 8", async (t) => {
+it("a ledger under rules 7 decides each kind, and adopts the newest rules", async (t) => {
     const cluster = await Cluster.create(t, { nodes: 3, init: ["--dev", "--rules", 7] });
     const proposals = new Proposals(cluster.folder, cluster.nodes);
     const gas = "parameters gasLimit=60000000";

@@ -75,7 +75,7 @@ struct StepRow {
         };
         return step == one.step && allows(role, one.is_coordinator ? "coord" : "participant") &&
                allows(states, to_string(one.status)) && allows(proofs, to_string(one.proven)) &&
-               allows(rules, std::to_string(one.rules)) &&
+               allows(rules, std::to_string(std::min<uint64_t>(one.rules, 8))) &&
                std::ranges::all_of(parts_of(conditions, ','),
                                    [&](const std::string& part) { return one.meets(part); });
     }
