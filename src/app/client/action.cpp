@@ -127,6 +127,10 @@ Result<Executed> Action::settle(RpcClient& client, const Address& sender, const 
     if (!waited)
         return fail(errc::action_unknown, fmt::format("{}, and this attempt has met {}",
                                                       waited.error().detail, describe(refusal)));
+    return refuse(std::move(refusal));
+}
+
+std::unexpected<Error> Action::refuse(Error refusal) {
     is_refused_ = true;
     return std::unexpected(std::move(refusal));
 }

@@ -105,6 +105,8 @@ class Action {
     /// its own way.
     Result<Executed> once(RpcClient& client, const Address& sender, const Step& step,
                           const std::function<Result<Executed>()>& attempt);
+    /// For a refusal outside of `send`, of a step that is known to be neither done nor pending.
+    std::unexpected<Error> refuse(Error refusal);
 
     /// Turns the result of the whole command into one of the four answers.
     Result<ExitCode> conclude(Result<ExitCode> result);

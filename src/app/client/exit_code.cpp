@@ -417,9 +417,9 @@ constexpr std::array advices{
            "check its address on this ledger and what the account has; if the token is paused or "
            "an account is frozen, ask its issuer"},
     Advice{"transfer.unfinished", ExitCode::failed, "the transfer is not complete",
-           "run the same command again: it continues, and never sends the tokens twice"},
+           "run the same command again: it continues, and never pays twice"},
     Advice{"transfer.aborted", ExitCode::failed,
-           "the transfer was aborted, and the tokens are back",
+           "the transfer was aborted, and the sender has the amount back",
            "for another attempt, run the command again"},
     Advice{"transfer.may_have_arrived", ExitCode::failed,
            "not sent again: the sender's ledger has lost this transfer in a restart",
@@ -428,13 +428,13 @@ constexpr std::array advices{
     Advice{"proposal.file_too_large", ExitCode::failed, "the file is too large to be a proposal",
            "give the file that the proposer has sent, which has about a kilobyte"},
     Advice{"transfer.missing", ExitCode::failed,
-           "the tokens were sent, but the receiver's ledger has lost them in a restart",
-           "run `holdfast link list`: its operators must release them, unless they have done so"},
+           "the transfer was sent, but the receiver's ledger has lost it in a restart",
+           "run `holdfast link list`: its operators must release it, unless they have done so"},
     Advice{
         "transfer.outcome_unknown", ExitCode::failed,
-        "the tokens have not arrived, and it is not known whether they are back",
+        "it is not known whether the sender or the receiver has the amount",
         "run the command again at a node that has all old blocks, or see in `holdfast link list` "
-        "whether they are missing; another reference can pay the receiver twice"},
+        "whether it is missing; another reference can pay the receiver twice"},
     Advice{"transfer.reverted", ExitCode::failed, "executed, but reverted by the contract",
            "the contract's state has changed in the meantime: check your call, and run the command "
            "again"},

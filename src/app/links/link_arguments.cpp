@@ -75,6 +75,30 @@ Result<LinkedNode*> linked_node_named(const LinkedNodes& nodes, const std::strin
     return found->get();
 }
 
+Result<std::unique_ptr<LinkedNode>> connect_named(const std::vector<std::string>& ledgers,
+                                                  const std::string& name,
+                                                  const crypto::AccountKey& reader) {
+    for (const std::string& text : ledgers)
+        if (const auto place = parse_ledger_place(text); place && place->name == name)
+            return LinkedNode::connect({place->name, place->endpoint, reader});
+    return fail(errc::ledger_unnamed,
+                fmt::format("no address for {}: give --ledger {}=HOST:PORT, or set {}", name, name,
+                            ledgers_variable));
+}
+
+Result<Hash32> money_of(const std::vector<std::string>& ledgers, const std::string& name,
+                        const crypto::AccountKey& reader) {
+    const auto home = connect_named(ledgers, name, reader);
+    return home ? (*home)->money() : std::unexpected(home.error());
+}
+
+std::optional<RemoteAccount> parse_remote_address(std::string_view text) {
+    const size_t colon = text.find(':');
+    if (colon == std::string_view::npos || colon == 0) return std::nullopt;
+    return RemoteAccount{.ledger = std::string(text.substr(0, colon)),
+                         .account = std::string(text.substr(colon + 1))};
+}
+
 Result<std::vector<links::Difference>> differences_between(LinkedNode& one, LinkedNode& other,
                                                            const LinkedNodes& all,
                                                            const std::set<Hash32>& issued) {
@@ -142,40 +166,57 @@ Status check_private_links(const LinkedNodes& nodes) {
                                              old.number, name_of_private));
 }
 
-/// Tries the calls that `here` will get. Its allowances come from one reserve, and its fees from
-/// one account, so both are tried as sums.
+/// The label names the other ledger, so the order of --ledger does not matter for a repeat.
+Result<Step> admission_step(LinkedNode& other, const U256& allowance, uint64_t wait_ms) {
+    const Bytes genesis = TRY(other.encoded_genesis());
+    return Step{.label = "admit " + to_hex0x(other.ledger().view()),
+                .to = ledger::links_address(),
+                .data = ledger::encode_admit(genesis, allowance),
+                .wait_ms = wait_ms,
+                .is_quiet = true};
+}
+
+/// Tries the calls that `here` still has to get. Its allowances come from one reserve, and its fees
+/// from one account, so both are tried as sums.
 Status try_allowances(LinkedNode& here, const LinkedNodes& nodes, const Address& sender,
-                      const U256& allowance) {
+                      const U256& allowance, uint64_t wait_ms, Action& action) {
     U256 sum, fees;
     for (const auto& other : nodes) {
         if (other.get() == &here) continue;
+        const Step step = TRY(admission_step(*other, allowance, wait_ms));
+        if (TRY(action.find(here.client(), sender, step))) continue;
         sum += allowance;
-        const auto genesis = TRY(other->encoded_genesis());
-        const auto trial = TRY(prepare(here.client(), sender, ledger::links_address(), {},
-                                       ledger::encode_admit(genesis, sum)));
-        fees += trial.max_fee_per_gas * U256(trial.gas_limit);
+        const Bytes with_sum = TRY(admission_step(*other, sum, wait_ms)).data;
+        const auto trial = prepare(here.client(), sender, ledger::links_address(), {}, with_sum);
+        if (!trial) return action.refuse(trial.error());
+        fees += trial->max_fee_per_gas * U256(trial->gas_limit);
     }
     const U256 balance = TRY(fetch_balance(here.client(), sender));
     if (balance >= fees) return {};
-    return fail_with_reason(
-        fmt::format("insufficient funds: the account has {}, and needs up to {} for gas",
-                    amount_text(balance), amount_text(fees)));
+    return action.refuse(
+        fail_with_reason(
+            fmt::format("insufficient funds: the account has {}, and needs up to {} for gas",
+                        amount_text(balance), amount_text(fees)))
+            .error());
 }
 
 Status admit_each_other(const LinkArguments& options, const LinkedNodes& nodes,
-                        const crypto::AccountKey& key, const U256& allowance) {
+                        const crypto::AccountKey& key, const U256& allowance, Action& action) {
     for (const auto& here : nodes)
         for (const auto& other : nodes) {
             if (here == other) continue;
-            const auto known = TRY(here->link(other->ledger()));
-            if (known && allowance.is_zero()) continue;
-            const auto genesis = TRY(other->encoded_genesis());
-            TRY(here->transact(key, ledger::encode_admit(genesis, allowance), options.wait_ms));
-            print_out("{} knows {} ({}){}\n", here->name(), other->name(),
+            if (allowance.is_zero() && TRY(here->link(other->ledger()))) continue;
+            const Step step = TRY(admission_step(*other, allowance, options.wait_ms));
+            // A second link without an allowance changes nothing, so it needs no name.
+            const Executed done =
+                TRY(allowance.is_zero() ? here->transact(key, step.data, step.wait_ms)
+                                        : action.send(here->client(), key, step));
+            print_out("{} knows {} ({}){}{}\n", here->name(), other->name(),
                       to_hex0x(other->ledger().view()),
                       allowance.is_zero()
                           ? ""
-                          : fmt::format(", and allows it {} more", amount_text(allowance)));
+                          : fmt::format(", and allows it {} more", amount_text(allowance)),
+                      done.is_repeat ? ", by an earlier run" : "");
             std::fflush(stdout);
         }
     return {};
@@ -183,24 +224,30 @@ Status admit_each_other(const LinkArguments& options, const LinkedNodes& nodes,
 
 }  // namespace
 
-Status register_ledgers(const LinkArguments& options, const LinkedNodes& nodes) {
+Status register_ledgers(const LinkArguments& options, const LinkedNodes& nodes, Action& action) {
     TRY(check_private_links(nodes));
     const auto key = TRY(read_account_key(options.key));
     const auto allowance = parse_amount(options.allowance);
     if (!allowance) return fail(errc::link_argument, "--allowance: give such as 100ether");
-    if (allowance->is_zero()) return admit_each_other(options, nodes, key, {});
-    // No call lowers an allowance, and each run adds to it.
-    for (const auto& here : nodes)
-        if (Status tried = try_allowances(*here, nodes, account_of(key), *allowance); !tried) {
-            print_err("holdfast: the trial has failed on {}, so no ledger was changed\n",
-                      here->name());
-            return tried;
-        }
-    Status done = admit_each_other(options, nodes, key, *allowance);
-    if (!done)
+    if (allowance->is_zero()) return admit_each_other(options, nodes, key, {}, action);
+    // No call lowers an allowance, and each action adds to it.
+    bool are_all_named = true;
+    for (const auto& here : nodes) {
+        are_all_named = are_all_named && TRY(has_names(here->client()));
+        Status tried =
+            try_allowances(*here, nodes, account_of(key), *allowance, options.wait_ms, action);
+        if (tried) continue;
+        print_err("holdfast: the trial has failed on {}, so no ledger was changed\n", here->name());
+        return tried;
+    }
+    Status done = admit_each_other(options, nodes, key, *allowance, action);
+    if (!done && !action.may_be_repeat())
         print_err(
             "holdfast: the command has stopped before its end. Each allowance that it has "
-            "printed is granted, and the next one may be. Another run adds them again\n");
+            "printed is granted, and the next one may be. {}\n",
+            are_all_named
+                ? "To grant only the rest, repeat it with --reference " + action.reference()
+                : "Another run adds them again");
     return done;
 }
 

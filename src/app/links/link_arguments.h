@@ -4,7 +4,7 @@
 #include <optional>
 #include <set>
 
-#include "app/client/exit_code.h"
+#include "app/client/action.h"
 #include "app/links/linked_node.h"
 #include "links/differences.h"
 
@@ -45,21 +45,38 @@ Result<ReachedLedgers> connect_some(const LinkArguments& options, const std::str
 /// Errors: errc::ledger_unnamed.
 Result<LinkedNode*> linked_node_named(const LinkedNodes& nodes, const std::string& name);
 
+/// "NAME:0x..." of a ledger that has a name; null: an account of this ledger, or nothing known.
+struct RemoteAccount {
+    std::string ledger;
+    std::string account;
+};
+std::optional<RemoteAccount> parse_remote_address(std::string_view text);
+
+/// What the links contract calls the money of the ledger with that name. `ledgers`:
+/// NAME=HOST:PORT. Errors: rpc.*, links.*.
+Result<Hash32> money_of(const std::vector<std::string>& ledgers, const std::string& name,
+                        const crypto::AccountKey& reader);
+
+/// A node of that ledger. Errors: the same.
+Result<std::unique_ptr<LinkedNode>> connect_named(const std::vector<std::string>& ledgers,
+                                                  const std::string& name,
+                                                  const crypto::AccountKey& reader);
+
 /// Every ledger of them learns of every other; prints it. Allowances are granted only if all
 /// ledgers accept a trial of theirs.
-Status register_ledgers(const LinkArguments& options, const LinkedNodes& nodes);
+Status register_ledgers(const LinkArguments& options, const LinkedNodes& nodes, Action& action);
 /// Operators decide on `options.parts`; prints who has.
-Status decide_parts(const LinkArguments& options, const LinkedNodes& nodes);
+Status decide_parts(const LinkArguments& options, const LinkedNodes& nodes, Action& action);
 
 // Verbs about ledgers that accounts are spread over.
 Result<ExitCode> show_parts(const LinkArguments& options);
-Result<ExitCode> spread_accounts(const LinkArguments& options);
-Result<ExitCode> move_home(const LinkArguments& options);
+Result<ExitCode> spread_accounts(const LinkArguments& options, Action& action);
+Result<ExitCode> move_home(const LinkArguments& options, Action& action);
 
 // Verbs that correct what a restart from a backup has left.
-Result<ExitCode> repay_debt(const LinkArguments& options);
-Result<ExitCode> release_missing(const LinkArguments& options);
-Result<ExitCode> reopen_link(const LinkArguments& options);
+Result<ExitCode> repay_debt(const LinkArguments& options, Action& action);
+Result<ExitCode> release_missing(const LinkArguments& options, Action& action);
+Result<ExitCode> reopen_link(const LinkArguments& options, Action& action);
 
 /// In their money and in these assets, however many bundles are open.
 Result<std::vector<links::Difference>> differences_between(LinkedNode& one, LinkedNode& other,

@@ -1,4 +1,6 @@
-// The payer's own program does what any other could: it begins the bundle, and carries its proofs.
+// An attempt is sent at most once, and an aborted one stays aborted. So a transfer is a series of
+// attempts. The next one is sent only after a final abort of the last. A restart from a backup can
+// undo all of that, so all attempts share a key, of which the receiver's ledger accepts one bundle.
 #include "app/links/link_transfer.h"
 
 #include <ctime>
@@ -6,20 +8,17 @@
 
 #include <fmt/format.h>
 
-#include "app/config/keys.h"
 #include "app/links/link_service.h"
-#include "crypto/typed_address.h"
-#include "ledger/contracts/links/homes.h"
-#include "ledger/contracts/links/links.h"
-#include "ledger/contracts/links/links_arrivals.h"
-#include "ledger/contracts/links/links_stock.h"
+#include "base/time.h"
 
 namespace holdfast::app {
 namespace {
 
-constexpr std::string_view own_name = "here";
+using chain::BundleStatus;
+
+constexpr uint8_t transfer_attempts_max = 64;
 /// A person waits for it.
-constexpr Duration look_again = 20ms;
+constexpr Duration look_again = 25ms;
 
 /// Between a block and those that make it final, as it is just now; 0 where members sign.
 uint64_t time_to_final_s(LinkedNode& node) {
@@ -28,90 +27,200 @@ uint64_t time_to_final_s(LinkedNode& node) {
     return final && newest ? *newest - std::min(*final, *newest) : 0;
 }
 
-std::unexpected<Error> cannot_arrive(std::string_view why) {
-    return fail(errc::cannot_arrive,
-                fmt::format("nothing was sent: {}. To send it anyway, add --unchecked", why));
-}
-
-/// The most that `there` would credit of this move now, by the rules of links_accounts.h. Null: any
-/// amount, because the money comes from the ledger that it began on.
-Result<std::optional<U256>> cover_for(LinkedNode& there, const chain::Move& move) {
-    const Hash32 money = TRY(there.money());
-    Status read;
-    const auto read_slot = [&](const Hash32& key) {
-        const auto value = there.slot(key);
-        if (!value) read = std::unexpected(value.error());
-        return value.value_or(U256{});
-    };
-    Hash32 source = move.from_ledger;
-    if (move.asset == money && ledger::is_part(read_slot, source))
-        source = there.ledger() == money ? ledger::parts_account() : money;
-    TRY(read);
-    if (move.asset != source)
-        return TRY(there.slot(ledger::remote_balance_slot(source, move.asset)));
-    if (move.asset != money) return std::nullopt;
-    const U256 balance = TRY(there.contract_balance());
-    const U256 owed = TRY(there.slot(ledger::owed_slot()));
-    return checked_sub(balance, owed).value_or(U256{});
-}
-
-/// Once the payer's ledger has begun a payment, it holds the money until the deadline.
-Status check_arrival(LinkedNode& there, const chain::Move& move) {
-    if (move.from_ledger == move.to_ledger) return {};
-    if (!TRY(there.link(move.from_ledger)))
-        return cannot_arrive(fmt::format(
-            "{} does not know the payer's ledger. Link them first, with `holdfast link add`",
-            there.name()));
-    const auto cover = TRY(cover_for(there, move));
-    if (!cover || *cover >= move.amount) return {};
-    const std::string advice =
-        move.asset == there.ledger()
-            ? "A ledger takes back only what it has sent. If one of the two has restarted from a "
-              "backup, `holdfast link list` shows the debt that must be paid first"
-        : move.asset == move.from_ledger
-            ? "That is what is left of its reserve"
-            : fmt::format(
-                  "Send the money through the ledger that it began on, {}. If that is the "
-                  "first part of the payer's ledger, move the account there with `holdfast "
-                  "link home`",
-                  to_hex0x(move.asset.view()));
-    return cannot_arrive(
-        fmt::format("{} accepts at most {} of this money from the payer's ledger. {}", there.name(),
-                    amount_text(*cover), advice));
-}
-
-Result<chain::Bundle> new_bundle(LinkedNode& here, std::vector<chain::Move> moves,
-                                 uint64_t within_s) {
-    const uint64_t deadline = TRY(deadline_after(here, within_s));
-    return chain::Bundle{.deadline = deadline,
-                         .salt = ledger::plain_salt(random_number()),
-                         .moves = std::move(moves)};
-}
-
-}  // namespace
-
-Status check_receiver(const Address& to) {
-    for (const ledger::NativeContract& native : ledger::native_contracts())
-        if (native.address == to)
-            return cannot_arrive("--to is a native contract, where the money would be lost");
-    return {};
-}
-
-Result<std::unique_ptr<LinkedNode>> connect_named(const std::vector<std::string>& ledgers,
-                                                  const std::string& name,
-                                                  const crypto::AccountKey& reader) {
-    for (const std::string& text : ledgers)
-        if (const auto place = parse_ledger_place(text); place && place->name == name)
-            return LinkedNode::connect({place->name, place->endpoint, reader});
-    return fail(errc::ledger_unnamed,
-                fmt::format("no address for {}: give --ledger {}=HOST:PORT, or set {}", name, name,
-                            ledgers_variable));
-}
-
+/// `within_s`, and the time that proof of work needs to make the steps final.
 uint64_t seconds_for_bundle(LinkedNode& here, LinkedNode& there, uint64_t within_s) {
     // Until all have voted, two of their statements must have become final.
     constexpr uint64_t proofs = 3;
     return within_s + proofs * (time_to_final_s(here) + time_to_final_s(there));
+}
+
+bool is_cleared(const chain::Bundle& bundle, const ledger::BundlePart& part) {
+    return part.record.status == BundleStatus::unknown && part.time >= bundle.deadline;
+}
+
+/// The coordinator's state no longer shows how it has decided.
+bool has_no_decision(const chain::Bundle& bundle, const ledger::BundlePart& here) {
+    return is_cleared(bundle, here) || here.record.is_kept;
+}
+
+class TransferAttempt {
+  public:
+    TransferAttempt(LedgerAccount& here, LedgerAccount& there, TransferredAsset& asset,
+                    const LinkSendOptions& how, TransferProgress& progress, uint8_t number)
+        : here_(here),
+          there_(there),
+          asset_(asset),
+          how_(how),
+          progress_(progress),
+          number_(number) {}
+
+    /// False: the sender has the amount back, and the next attempt is due. This one had failed
+    /// before this run, or the receiver's ledger has another.
+    Result<bool> run() {
+        progress_ = {};
+        progress_.is_new = TRY(send_once());
+        auto is_last = finish();
+        if (is_last || is_last.error().code == errc::transfer_aborted ||
+            leaves_transfer_open(is_last.error()))
+            return is_last;
+        return fail(errc::transfer_unfinished, describe(is_last.error()));
+    }
+
+  private:
+    /// False: it was sent before.
+    Result<bool> send_once() {
+        const auto is_sent = [this]() -> Result<bool> {
+            return TRY(asset_.find(number_)).has_value();
+        };
+        // In this order, an arrival of another run's attempt does not look lost.
+        const Hash32 arrived = TRY(asset_.arrival());
+        if (TRY(is_sent())) return false;
+        if (!arrived.is_zero()) {
+            if (TRY(here_.read_newest(is_sent))) return false;
+            TRY(asset_.check_same(arrived));
+            return fail(
+                errc::may_have_arrived,
+                fmt::format("{} has it as bundle {}, and {} has lost that{}", there_.node().name(),
+                            to_hex0x(arrived.view()), here_.node().name(), here_.warning()));
+        }
+        progress_.within_s = seconds_for_bundle(here_.node(), there_.node(), how_.within_s);
+        return asset_.send(number_, progress_.within_s);
+    }
+
+    Result<bool> finish() {
+        const auto sent = TRY(asset_.find(number_));
+        if (!sent) return fail(errc::transfer_unfinished, "its block was rolled back");
+        if (sent->bundle) progress_.bundle = sent->bundle->name();
+        if (!sent->bundle || sent->bundle->participants().empty()) {
+            progress_.here = progress_.there = BundleStatus::committed;
+            progress_.is_delivered = true;
+            return true;
+        }
+        const chain::Bundle& bundle = *sent->bundle;
+        progress_.here = BundleStatus::preparing;
+        // A user who cancels a transfer while this run waits for it wants no other attempt.
+        const bool may_repeat = !progress_.is_new && TRY(was_over(bundle));
+
+        const TransferOutcome end = TRY(relay(bundle));
+        if (end == TransferOutcome::open) return true;
+        if (end == TransferOutcome::arrived) {
+            progress_.there = BundleStatus::committed;
+            progress_.is_delivered = TRY(asset_.deliver());
+            return true;
+        }
+        const std::string name = to_hex0x(bundle.name().view());
+        if (end == TransferOutcome::missing) return fail(errc::transfer_missing, loss_text(bundle));
+        if (end != TransferOutcome::unknown) here_.show(fmt::format("bundle {} was aborted", name));
+        TRY(asset_.take_back());
+        if (end == TransferOutcome::unknown)
+            return fail(errc::outcome_unknown,
+                        fmt::format("the node of {} has no log of the bundle's end, and {}",
+                                    here_.node().name(), loss_text(bundle)));
+        // The next attempt finds out what became of the one that the receiver's ledger has.
+        if (end == TransferOutcome::superseded) return false;
+        if (end == TransferOutcome::reversed)
+            return fail(errc::transfer_aborted,
+                        name + ", after a restart; only another --reference sends it again",
+                        "to pay again, run the command with another --reference");
+        if (may_repeat) return false;
+        return fail(errc::transfer_aborted, progress_.problem.empty() ? name : progress_.problem);
+    }
+
+    Result<bool> was_over(const chain::Bundle& bundle) {
+        const U256 record = TRY(here_.node().slot(ledger::status_slot(bundle.name())));
+        if (ledger::decode_status(record).status == BundleStatus::aborted) return true;
+        return TRY(here_.node().time()) >= bundle.deadline;
+    }
+
+    [[nodiscard]] std::string loss_text(const chain::Bundle& bundle) const {
+        const std::string name = to_hex0x(bundle.name().view());
+        if (!is_held_there_)
+            return fmt::format("{} lacks bundle {}{}", there_.node().name(), name,
+                               there_.warning());
+        return fmt::format("{} lacks the commit of bundle {}, and holds the bundle until {}{}",
+                           there_.node().name(), name,
+                           utc_text((bundle.deadline + ledger::loss_is_certain_after) * 1000),
+                           there_.warning());
+    }
+
+    /// A block that is not provable yet shows no status, so `unknown` changes nothing.
+    void note(BundleStatus& known, BundleStatus found) {
+        if (found == BundleStatus::unknown || found == known) return;
+        known = found;
+        if (found != BundleStatus::aborted) progress_.problem.clear();
+    }
+
+    Result<TransferOutcome> outcome(const chain::Bundle& bundle) {
+        const auto here = TRY(here_.node().reports({bundle.name()})).front().part;
+        note(progress_.here, here.record.status);
+        const auto there = TRY(there_.node().reports({bundle.name()})).front().part;
+        note(progress_.there, there.record.status);
+        BundleStatus recorded = BundleStatus::unknown;
+        if (has_no_decision(bundle, here)) recorded = TRY(asset_.decision(number_));
+        note(progress_.here, recorded);
+        const Hash32 arrived = TRY(asset_.arrival());
+        const auto end = transfer_outcome(bundle, recorded, here, there, arrived, Refund::unknown);
+        if (end != TransferOutcome::unknown) return end;
+
+        // The receiver seems to lack the amount. But its node, or its certificates, can be behind.
+        is_held_there_ = there.record.status == BundleStatus::held;
+        const Refund refund = TRY(here_.refund_of(bundle));
+        return there_.read_newest([&]() -> Result<TransferOutcome> {
+            const U256 newest = TRY(there_.node().slot(ledger::status_slot(bundle.name())));
+            const Hash32 newest_arrival = TRY(asset_.arrival());
+            if (ledger::decode_status(newest).status != there.record.status)
+                return TransferOutcome::open;
+            return transfer_outcome(bundle, recorded, here, there, newest_arrival, refund);
+        });
+    }
+
+    /// Returns `open` only if others relay.
+    Result<TransferOutcome> relay(const chain::Bundle& bundle) {
+        // A new bundle is open. Its ledgers may be unable to show it yet, which is no error.
+        auto end = progress_.is_new ? TransferOutcome::open : outcome(bundle);
+        if (how_.is_relayed || end != TransferOutcome::open) return end;
+        here_.show(fmt::format("relaying bundle {}", to_hex0x(bundle.name().view())));
+        const LinkSigner& signer = here_.signer();
+        LinkedNode &from = here_.node(), &to = there_.node();
+        links::Ledgers ledgers(rpc_connectors({{from.name(), from.client().address(), signer.key},
+                                               {to.name(), to.client().address(), signer.key}}));
+        links::Relayer relayer(ledgers);
+        relayer.relay_only(bundle);
+        const auto until =
+            std::chrono::steady_clock::now() + std::chrono::milliseconds(signer.wait_ms);
+        std::string& problem = progress_.problem;
+        do {
+            // The round after the end acknowledges it.
+            end = outcome(bundle);
+            const links::Relayer::Round round = relayer.relay(time_now());
+            if (end && *end != TransferOutcome::open) return end;
+            if (!end && end.error().code == errc::outcome_unknown) return end;
+            // A refused step is repeated only every few seconds, so most rounds have no problem.
+            if (!round.problems.empty()) problem = problem_text(round.problems.front());
+            std::this_thread::sleep_for(look_again);
+        } while (std::chrono::steady_clock::now() < until);
+        return fail(errc::transfer_unfinished,
+                    fmt::format("bundle {} is still open{}{}", to_hex0x(bundle.name().view()),
+                                problem.empty() ? "" : ": ", problem));
+    }
+
+    LedgerAccount &here_, &there_;
+    TransferredAsset& asset_;
+    const LinkSendOptions& how_;
+    TransferProgress& progress_;
+    uint8_t number_;
+    bool is_held_there_ = false;  ///< as last read
+};
+
+}  // namespace
+
+bool leaves_transfer_open(const Error& error) {
+    return error.code == errc::transfer_unfinished || error.code == errc::outcome_unknown ||
+           error.code == errc::may_have_arrived || error.code == errc::transfer_missing;
+}
+
+std::string attempt_label(uint8_t attempt) {
+    return attempt == 0 ? "" : fmt::format("attempt {}", attempt);
 }
 
 Result<uint64_t> deadline_after(LinkedNode& node, uint64_t seconds) {
@@ -119,84 +228,47 @@ Result<uint64_t> deadline_after(LinkedNode& node, uint64_t seconds) {
     return seconds + (newest != 0 ? newest : static_cast<uint64_t>(std::time(nullptr)));  // block 0
 }
 
-links::Ledgers relayed_pair(LinkedNode& here, LinkedNode& there, const crypto::AccountKey& key) {
-    return links::Ledgers(rpc_connectors({{here.name(), here.client().address(), key},
-                                          {there.name(), there.client().address(), key}}));
-}
-
-Result<Hash32> money_of(const std::vector<std::string>& ledgers, const std::string& name,
-                        const crypto::AccountKey& reader) {
-    const auto home = connect_named(ledgers, name, reader);
-    return home ? (*home)->money() : std::unexpected(home.error());
-}
-
-std::optional<RemoteAccount> parse_remote_address(std::string_view text) {
-    const size_t colon = text.find(':');
-    if (colon == std::string_view::npos || colon == 0) return std::nullopt;
-    return RemoteAccount{.ledger = std::string(text.substr(0, colon)),
-                         .account = std::string(text.substr(colon + 1))};
-}
-
-Result<LinkReceipt> transfer_over_link(const LinkTransfer& transfer) {
-    const auto to = TRY(crypto::typed_address(transfer.to.account));
-    const auto here =
-        TRY(LinkedNode::connect({std::string(own_name), transfer.here, transfer.how.key}));
-    const auto there = TRY(connect_named(transfer.ledgers, transfer.to.ledger, transfer.how.key));
-    const auto asset =
-        TRY(transfer.asset.empty() ? here->money()
-                                   : money_of(transfer.ledgers, transfer.asset, transfer.how.key));
-    const chain::Move move{.from_ledger = here->ledger(),
-                           .from = account_of(transfer.how.key),
-                           .to_ledger = there->ledger(),
-                           .to = to,
-                           .asset = asset,
-                           .amount = transfer.amount};
-    if (transfer.is_unchecked) return run_bundle(*here, *there, {move}, transfer.how);
-    TRY(check_receiver(to));
-    if (const Status arrives = check_arrival(*there, move); !arrives) {
-        // The payer's own ledger may have a simpler reason, such as too little money.
-        const auto trial = TRY(
-            new_bundle(*here, {move}, seconds_for_bundle(*here, *there, transfer.how.within_s)));
-        TRY(prepare(here->client(), move.from, ledger::links_address(), {},
-                    ledger::encode_begin(trial)));
-        return std::unexpected(arrives.error());
+TransferOutcome transfer_outcome(const chain::Bundle& bundle, BundleStatus recorded,
+                                 const ledger::BundlePart& here, const ledger::BundlePart& there,
+                                 const Hash32& arrival, Refund refund) {
+    const bool is_cleared_here = has_no_decision(bundle, here);
+    const BundleStatus decision = is_cleared_here ? recorded : here.record.status;
+    const BundleStatus followed = there.record.status;
+    if (!ledger::is_over(decision)) return TransferOutcome::open;
+    // Also if a restart has reversed the decision: another attempt would pay the receiver twice.
+    if (followed == BundleStatus::committed) return TransferOutcome::arrived;
+    const auto returned = [&arrival](TransferOutcome how) {
+        return arrival.is_zero() ? how : TransferOutcome::superseded;
+    };
+    if (decision != BundleStatus::committed) {
+        // Also in a block that is not final yet. The next attempt could not be held meanwhile.
+        const bool is_held = followed == BundleStatus::held ||
+                             (arrival == bundle.name() && !is_cleared(bundle, there));
+        return is_held ? TransferOutcome::open : returned(TransferOutcome::aborted);
     }
-    return run_bundle(*here, *there, {move}, transfer.how);
+    // The other ledger may have lost it. Relayers repeat it there before they clear it here.
+    const bool has_reported =
+        ledger::is_over(followed) && ledger::have_all_reported(here.record, bundle);
+    if (!is_cleared_here && !has_reported) return TransferOutcome::open;
+    if (followed == BundleStatus::unknown && !is_cleared(bundle, there))
+        return TransferOutcome::open;
+    // The operators' list of releases also pays a bundle that was aborted there.
+    if (followed != BundleStatus::held && arrival == bundle.name()) return TransferOutcome::arrived;
+    // A restart can have changed the other ledger's end since this ledger heard of it. So that end
+    // does not show whether this ledger has taken the amount back.
+    if (refund == Refund::unknown) return TransferOutcome::unknown;
+    if (refund == Refund::none) return TransferOutcome::missing;
+    return returned(TransferOutcome::reversed);
 }
 
-Result<LinkReceipt> run_bundle(LinkedNode& here, LinkedNode& there, std::vector<chain::Move> moves,
-                               const LinkSendOptions& how) {
-    const uint64_t within_s = seconds_for_bundle(here, there, how.within_s);
-    const auto bundle = TRY(new_bundle(here, std::move(moves), within_s));
-    TRY(here.transact(how.key, ledger::encode_begin(bundle), how.wait_ms));
-
-    LinkReceipt receipt{.bundle = bundle.name(),
-                        .here = chain::BundleStatus::preparing,
-                        .waits_for = {},
-                        .within_s = within_s};
-    if (how.is_relayed) return receipt;
-    links::Ledgers ledgers = relayed_pair(here, there, how.key);
-    links::Relayer relayer(ledgers);
-    relayer.relay_only(bundle);
-    const auto end = std::chrono::steady_clock::now() + std::chrono::milliseconds(how.wait_ms);
-    do {
-        const links::Relayer::Round round = relayer.relay(time_now());
-        // A refused step is repeated only every few seconds, so most rounds have no problem. And a
-        // ledger that has not answered in this round keeps the state that it had.
-        for (const auto& [node, state] :
-             {std::pair(&here, &receipt.here), std::pair(&there, &receipt.there)}) {
-            const chain::BundleStatus found = relayer.status_at(node->ledger());
-            if (found == chain::BundleStatus::unknown || found == *state) continue;
-            *state = found;
-            if (found != chain::BundleStatus::aborted) receipt.waits_for.clear();
-        }
-        if (!round.problems.empty()) receipt.waits_for = problem_text(round.problems.front());
-        const bool is_over = receipt.here == chain::BundleStatus::aborted ||
-                             receipt.there == chain::BundleStatus::committed;
-        if (is_over) break;
-        std::this_thread::sleep_for(look_again);
-    } while (std::chrono::steady_clock::now() < end);
-    return receipt;
+Status transfer_over_link(LedgerAccount& here, LedgerAccount& there, TransferredAsset& asset,
+                          const LinkSendOptions& how, TransferProgress& progress) {
+    for (uint8_t number = 0; number < transfer_attempts_max; ++number)
+        if (TRY(TransferAttempt(here, there, asset, how, progress, number).run())) return {};
+    return fail(
+        errc::transfer_aborted,
+        fmt::format("{} times; only another --reference sends it again", transfer_attempts_max),
+        "to pay again, run the command with another --reference");
 }
 
 }  // namespace holdfast::app

@@ -1,72 +1,89 @@
-// A transfer to an account of another ledger: one command, and all of it happens or nothing.
+// Takes a transfer of money or tokens from wherever the ledgers have it to its end. It stores
+// nothing, so any machine with the key can continue. money_transfer.h and token_transfer.h have
+// what differs between the two kinds of asset.
 #pragma once
 
-#include "app/links/linked_node.h"
-#include "links/ledgers.h"
+#include "app/links/ledger_account.h"
 
 namespace holdfast::app {
 
 namespace errc {
-inline constexpr Errc cannot_arrive{"links.cannot_arrive"};  ///< a check has refused a payment
+inline constexpr Errc transfer_aborted{"transfer.aborted"};  ///< the sender has the amount back
+inline constexpr Errc may_have_arrived{"transfer.may_have_arrived"};  ///< the sender has lost it
+inline constexpr Errc transfer_missing{"transfer.missing"};           ///< the receiver has lost it
+/// The receiver lacks the amount, and no log shows whether the sender has it back.
+inline constexpr Errc outcome_unknown{"transfer.outcome_unknown"};
 }  // namespace errc
 
-/// The links contract credits any address, also one that can never spend the money. Errors:
-/// errc::cannot_arrive.
-Status check_receiver(const Address& to);
+/// How one transfer of one kind of asset is begun, found again and paid out.
+class TransferredAsset {
+  public:
+    struct Attempt {
+        std::optional<chain::Bundle> bundle;  ///< null: it needed none, and is complete
+    };
+    virtual ~TransferredAsset() = default;
 
-/// "NAME:0x..." of a ledger that has a name; null: an account of this ledger, or nothing known.
-struct RemoteAccount {
-    std::string ledger;
-    std::string account;
+    /// What the sender's ledger has. Null: it was not sent. Errors: errc::action_*, rpc.*.
+    virtual Result<std::optional<Attempt>> find(uint8_t attempt) = 0;
+    /// Checks that the transfer can arrive, and begins it. False: another run has done so.
+    virtual Result<bool> send(uint8_t attempt, uint64_t within_s) = 0;
+    /// How the sender's ledger has decided an attempt whose bundle it has cleared since.
+    virtual Result<chain::BundleStatus> decision(uint8_t attempt) = 0;
+    /// The bundle of any attempt that the receiver's ledger holds or has committed, or zero.
+    virtual Result<Hash32> arrival() = 0;
+    /// Fails with errc::action_conflict if that arrival is known to have other arguments.
+    virtual Status check_same(const Hash32& arrival) = 0;
+    /// After an abort: gives the sender the asset in the form that it had.
+    virtual Status take_back() = 0;
+    /// After the arrival. Returns whether the receiver has the asset in the form that it expects.
+    virtual Result<bool> deliver() = 0;
 };
-std::optional<RemoteAccount> parse_remote_address(std::string_view text);
-
-/// What the links contract calls the money of the ledger with that name. `ledgers`:
-/// NAME=HOST:PORT. Errors: rpc.*, links.*.
-Result<Hash32> money_of(const std::vector<std::string>& ledgers, const std::string& name,
-                        const crypto::AccountKey& reader);
-
-/// A node of that ledger. Errors: the same.
-Result<std::unique_ptr<LinkedNode>> connect_named(const std::vector<std::string>& ledgers,
-                                                  const std::string& name,
-                                                  const crypto::AccountKey& reader);
-
-/// `within_s`, and the time that proof of work needs to make the steps final.
-uint64_t seconds_for_bundle(LinkedNode& here, LinkedNode& there, uint64_t within_s);
-/// By the time of that ledger's blocks.
-Result<uint64_t> deadline_after(LinkedNode& node, uint64_t seconds);
-/// For a relayer that pays with `key`. It has its own connections.
-links::Ledgers relayed_pair(LinkedNode& here, LinkedNode& there, const crypto::AccountKey& key);
 
 struct LinkSendOptions {
-    crypto::AccountKey key;  ///< of the account that begins it, and carries it
-    uint64_t within_s = 0, wait_ms = 0;
-    bool is_relayed = false;  ///< by others: it is only begun
+    uint64_t within_s = 0;    ///< until an attempt can be aborted
+    bool is_relayed = false;  ///< by others: nothing is sent to the receiver's ledger
 };
-struct LinkTransfer {
-    std::string here;                  ///< host:port of the payer's ledger
-    std::vector<std::string> ledgers;  ///< NAME=HOST:PORT
-    RemoteAccount to;
-    U256 amount;
-    std::string asset;  ///< name of the ledger whose money it is; empty: the payer's own
-    LinkSendOptions how;
-    bool is_unchecked = false;  ///< begins it without asking whether it can arrive
+
+/// The last attempt, as far as the run has seen it.
+struct TransferProgress {
+    std::optional<Hash32> bundle;
+    chain::BundleStatus here = chain::BundleStatus::unknown;   ///< the decision
+    chain::BundleStatus there = chain::BundleStatus::unknown;  ///< whether it was followed
+    std::string problem;        ///< the relayer's last one since the bundle made progress
+    uint64_t within_s = 0;      ///< from its beginning to its deadline, if `is_new`
+    bool is_new = false;        ///< this run has sent it
+    bool is_delivered = false;  ///< after a success, false only if others relay
 };
-/// Of what happened.
-struct LinkReceipt {
-    Hash32 bundle;
-    chain::BundleStatus here = chain::BundleStatus::unknown;  ///< the decision
-    chain::BundleStatus there =
-        chain::BundleStatus::unknown;  ///< whether the other ledger has followed it yet
-    std::string waits_for;             ///< the last problem since it made progress
-    uint64_t within_s = 0;             ///< from its beginning to its deadline
+
+/// Both ledgers may be the same. `progress` is also set after an error. Errors:
+/// errc::transfer_unfinished once the asset may have moved, errc::transfer_aborted,
+/// errc::transfer_missing, errc::outcome_unknown, and before that errc::may_have_arrived and those
+/// of `asset`.
+Status transfer_over_link(LedgerAccount& here, LedgerAccount& there, TransferredAsset& asset,
+                          const LinkSendOptions& how, TransferProgress& progress);
+
+/// The error does not say that the receiver is unpaid, so paying in another way can pay twice.
+bool leaves_transfer_open(const Error& error);
+/// The label of the step that begins an attempt. The first has the name of a plain payment, so that
+/// one reference cannot pay both within the ledger and to another one.
+std::string attempt_label(uint8_t attempt);
+/// By the time of that ledger's blocks.
+Result<uint64_t> deadline_after(LinkedNode& node, uint64_t seconds);
+
+enum class TransferOutcome : uint8_t {
+    open,
+    arrived,     ///< with the receiver, or in its mailbox
+    aborted,     ///< back with the sender, and no longer held on the other ledger
+    reversed,    ///< committed after a restart, but aborted there: back with the sender
+    superseded,  ///< one of these two, but the other ledger has an attempt of this transfer
+    missing,     ///< committed and not returned, but the other ledger has lost it in a restart
+    unknown,     ///< `reversed`, `superseded` or `missing`: only the refund's log can tell
 };
-/// Begins it, and carries its proofs until it is over or `wait_ms` have passed. Errors: rpc.*,
-/// links.*.
-Result<LinkReceipt> transfer_over_link(const LinkTransfer& transfer);
-/// The same of any moves that take from one account here, and perhaps move it there. It may all be
-/// on one ledger.
-Result<LinkReceipt> run_bundle(LinkedNode& here, LinkedNode& there, std::vector<chain::Move> moves,
-                               const LinkSendOptions& how);
+/// From what both ledgers can prove. `recorded` is TransferredAsset::decision, which was read after
+/// `here`. It counts once relayers have cleared the bundle. So does `arrival`, which was read after
+/// `there`: see TransferredAsset::arrival.
+TransferOutcome transfer_outcome(const chain::Bundle& bundle, chain::BundleStatus recorded,
+                                 const ledger::BundlePart& here, const ledger::BundlePart& there,
+                                 const Hash32& arrival, Refund refund);
 
 }  // namespace holdfast::app

@@ -2,11 +2,8 @@
 // and give better errors.
 #include "app/links/token_ledger.h"
 
-#include <thread>
-
 #include <fmt/format.h>
 
-#include "app/config/keys.h"
 #include "app/links/asset_text.h"
 #include "app/links/link_transfer.h"
 #include "crypto/typed_address.h"
@@ -35,15 +32,66 @@ std::string revert_text(const CallError& error) {
     return "the token reverts with " + to_hex0x(data);
 }
 
+constexpr size_t token_selector_bytes = 4;
+
+/// For calls whose last word is a deadline or an amount that depends on the moment.
+bool equal_before_last_word(ByteView one, ByteView other) {
+    const size_t size = other.size() - ledger::abi::word_bytes;
+    return one.size() == other.size() && equal(one.first(size), other.first(size));
+}
+
+Step order_step(const token_link::Order& order, uint64_t deadline) {
+    Bytes data = token_link::encode_send(order, deadline);
+    const auto is_same = [data](const U256& /*value*/, ByteView call) {
+        return equal_before_last_word(call, data);
+    };
+    return {.label = attempt_label(order.attempt),
+            .to = token_link::address(),
+            .data = std::move(data),
+            .is_same = is_same,
+            .is_quiet = true};
+}
+
+/// For `deliver` and `withdraw`, whose token follows two words. Money gets its texts with its first
+/// payout, so only the asset is compared, and the first `same_bytes`.
+Step payout_step(std::string label, const token_link::Token& token, Bytes data, size_t same_bytes) {
+    constexpr size_t head_bytes = token_selector_bytes + 2 * ledger::abi::word_bytes;
+    const auto is_same = [data, same_bytes, asset = token.asset()](const U256&, ByteView call) {
+        if (call.size() < head_bytes) return false;
+        const auto paid = token_link::decode_token(ledger::abi::Encoder()
+                                                       .word(ledger::abi::word_bytes)
+                                                       .raw(call.subspan(head_bytes))
+                                                       .take());
+        return paid && paid->asset() == asset &&
+               equal(call.first(same_bytes), ByteView(data).first(same_bytes));
+    };
+    return {.label = std::move(label),
+            .to = token_link::address(),
+            .data = std::move(data),
+            .is_same = is_same};
+}
+
+Step delivery_step(const token_link::Token& token, const Address& owner) {
+    return payout_step("", token, token_link::encode_deliver(token, owner),
+                       token_selector_bytes + 2 * ledger::abi::word_bytes);
+}
+
+Step withdrawal_step(const token_link::Token& token, const U256& amount) {
+    return payout_step("withdraw", token, token_link::encode_withdraw(token, amount),
+                       token_selector_bytes);
+}
+
 }  // namespace
 
-TokenLedger::TokenLedger(LinkedNode& node, TokenSigner signer)
-    : node_(&node),
-      signer_(std::move(signer)),
-      account_(account_of(signer_.key)),
-      can_confirm_(!node.is_final_by_work()) {}
+// The call has only what the balance lacks, so the label keeps the amount that was asked for.
+Step deposit_step(const U256& amount) {
+    return {.label = "deposit " + amount.to_decimal(),
+            .to = token_link::address(),
+            .is_same = [](const U256&, ByteView) { return true; },
+            .is_quiet = true};
+}
 
-Result<TokenLedger> TokenLedger::open(LinkedNode& node, TokenSigner signer) {
+Result<TokenLedger> TokenLedger::open(LinkedNode& node, LinkSigner signer) {
     const chain::RuleSet rules = TRY(node.rules());
     if (!rules.has_issued_assets())
         return fail(errc::links_unknown,
@@ -55,10 +103,6 @@ Result<TokenLedger> TokenLedger::open(LinkedNode& node, TokenSigner signer) {
     return opened;
 }
 
-void TokenLedger::show(std::string_view text) const {
-    if (signer_.on_step) signer_.on_step(fmt::format("{}: {}", node_->name(), text));
-}
-
 // Any token can revert with the words of the links contract or of a node. So the name of the error,
 // which chooses the advice, depends on the called contract and never on the reason.
 std::unexpected<Error> TokenLedger::refusal(const CallError& error, const Address& called) const {
@@ -67,7 +111,7 @@ std::unexpected<Error> TokenLedger::refusal(const CallError& error, const Addres
         error.is(node::errc::read_timeout))
         return fail(errc::transfer_unfinished, error.detail);
     const auto placed = [this](std::string_view reason) {
-        return fmt::format("{}, on {}", issuer_text(reason, reason_bytes_max), node_->name());
+        return fmt::format("{}, on {}", issuer_text(reason, reason_bytes_max), node().name());
     };
     if (is_failed_execution(error) && called != ledger::links_address())
         return fail(errc::token_refused, placed(revert_text(error)));
@@ -77,28 +121,7 @@ std::unexpected<Error> TokenLedger::refusal(const CallError& error, const Addres
 }
 
 std::unexpected<Error> TokenLedger::invalid_output() const {
-    return fail(errc::rpc_malformed, node_->client().url() + ": no output of the token link");
-}
-
-Status TokenLedger::await_confirmation() {
-    const auto until =
-        std::chrono::steady_clock::now() + std::chrono::milliseconds(signer_.wait_ms);
-    while (can_confirm_) {
-        const Status confirmed = node_->confirm_newest();
-        if (confirmed) break;
-        // A private ledger on proof of work always refuses, with the error of one that is cut off.
-        can_confirm_ = !TRY(node_->is_private());
-        if (can_confirm_ && std::chrono::steady_clock::now() >= until)
-            return fail(errc::transfer_unfinished, confirmed.error().detail);
-        std::this_thread::sleep_for(100ms);
-    }
-    return {};
-}
-
-std::string TokenLedger::warning() const {
-    if (can_confirm_) return "";
-    return fmt::format(". The node of {} may only be behind, so first ask another one",
-                       node_->name());
+    return fail(errc::rpc_malformed, node().client().url() + ": no output of the token link");
 }
 
 CallResult<Bytes> TokenLedger::simulate(const Address& from, const ContractSend& call) {
@@ -113,11 +136,11 @@ CallResult<Bytes> TokenLedger::simulate(const Address& from, const ContractSend&
             json::object{{"code", to_hex0x(token_link::code())}};
         params.emplace_back(std::move(overrides));
     }
-    return node_->client().fetch<Bytes>("eth_call", std::move(params));
+    return node().client().fetch<Bytes>("eth_call", std::move(params));
 }
 
 Result<Bytes> TokenLedger::view(const Bytes& call) {
-    auto output = simulate(account_, {.to = token_link::address(), .data = call});
+    auto output = simulate(account_.address(), {.to = token_link::address(), .data = call});
     if (!output) return refusal(output.error(), token_link::address());
     if (output->size() < ledger::abi::word_bytes) return invalid_output();
     return std::move(*output);
@@ -131,34 +154,22 @@ Result<token_link::Token> TokenLedger::token_at(const Address& local, bool is_un
 }
 
 Result<Address> TokenLedger::contract_of(const token_link::Token& token) {
-    const Hash32 money = TRY(node_->money());
-    if (token.home == node_->ledger() || token.asset() == money) return token.origin;
+    const Hash32 money = TRY(node().money());
+    if (token.home == node().ledger() || token.asset() == money) return token.origin;
     const Bytes output = TRY(view(token_link::encode_wrapper_of(token)));
     return ledger::abi::Decoder(output).address();
 }
 
 Result<token_link::Transfer> TokenLedger::transfer_of(const token_link::Order& order) {
-    const Bytes output = TRY(view(token_link::encode_transfer_of(account_, order)));
+    const Bytes output = TRY(view(token_link::encode_transfer_of(account_.address(), order)));
     if (auto transfer = token_link::decode_transfer(output)) return std::move(*transfer);
     return invalid_output();
 }
 
 Result<Hash32> TokenLedger::arrival_of(const Hash32& from_ledger, const token_link::Order& order) {
-    const Bytes output = TRY(view(token_link::encode_arrival_of(from_ledger, account_, order)));
+    const Bytes output =
+        TRY(view(token_link::encode_arrival_of(from_ledger, account_.address(), order)));
     return ledger::abi::Decoder(output).hash();
-}
-
-// The state keeps no trace of a refund. Its log has the status that the receiver's ledger proved.
-Result<Refund> TokenLedger::refund_of(const chain::Bundle& bundle) {
-    const auto logs = fetch_link_logs(
-        node_->client(), {ledger::abi::topic(ledger::bundle_paid_event), bundle.name()});
-    if (!logs && logs.error().code != errc::rpc_refused) return std::unexpected(logs.error());
-    if (!logs || logs->empty()) return Refund::unknown;
-    const auto proven = Hash32::from(logs->front().log.data);
-    if (!proven) return fail(errc::rpc_malformed, node_->client().url() + ": an invalid log");
-    for (const auto failed : {chain::BundleStatus::refused, chain::BundleStatus::aborted})
-        if (*proven == ledger::abi::word_of(static_cast<uint64_t>(failed))) return Refund::made;
-    return Refund::none;
 }
 
 Result<U256> TokenLedger::waiting(const Hash32& asset, const Address& owner) {
@@ -169,7 +180,7 @@ Result<U256> TokenLedger::waiting(const Hash32& asset, const Address& owner) {
 Result<Bytes> TokenLedger::next_approval(const token_link::Order& order) {
     const Bytes output = TRY(view(token_link::encode_next_approval(order)));
     Hash32 money;
-    if (order.token.is_zero()) money = TRY(node_->money());
+    if (order.token.is_zero()) money = TRY(node().money());
     if (auto call = token_link::decode_next_approval(output, order, money)) return std::move(*call);
     return invalid_output();
 }
@@ -181,17 +192,17 @@ Status TokenLedger::check_owned(const token_link::Order& order) {
 
 // A node refuses an estimate if the account lacks a role, or has its home on another part.
 Status TokenLedger::check_can_send(const U256& value) {
-    RpcClient& client = node_->client();
-    const auto trial = prepare(client, account_, token_link::address(), {},
-                               token_link::encode_mailbox_of(account_));
+    RpcClient& client = node().client();
+    const auto trial = prepare(client, account_.address(), token_link::address(), {},
+                               token_link::encode_mailbox_of(account_.address()));
     if (!trial) return refusal(trial.error(), token_link::address());
     const U256 fees =
         trial->max_fee_per_gas * U256(token_steps_gas + (is_installed_ ? 0 : token_install_gas));
-    const U256 balance = TRY(fetch_balance(client, account_));
+    const U256 balance = TRY(fetch_balance(client, account_.address()));
     if (balance >= value && balance - value >= fees) return {};
     return fail_with_reason(
         fmt::format("insufficient funds: {} has {} on {}, and needs {}up to {} for gas",
-                    crypto::with_checksum(account_), amount_text(balance), node_->name(),
+                    crypto::with_checksum(account_.address()), amount_text(balance), node().name(),
                     value.is_zero() ? "" : amount_text(value) + " and ", amount_text(fees)));
 }
 
@@ -204,46 +215,52 @@ Status TokenLedger::check_payout(const token_link::Token& token, const Address& 
     const auto output = simulate(token_link::address(), {.to = token.origin, .data = data});
     if (!output) return refusal(output.error(), token.origin);
     if (Hash32::from(*output) == Hash32{})
-        return fail(errc::token_refused, "its transfer returns false, on " + node_->name());
+        return fail(errc::token_refused, "its transfer returns false, on " + node().name());
     return {};
 }
 
-Status TokenLedger::await_pending() {
-    const uint64_t next = TRY(fetch_number(node_->client(), "eth_getTransactionCount",
-                                           {to_hex0x(account_.view()), "pending"}));
-    return await_before(next, errc::transfer_unfinished);
+Result<bool> TokenLedger::is_done_by(Action* naming, Step step) {
+    if (naming == nullptr) return false;
+    step.wait_ms = account_.signer().wait_ms;
+    return TRY(naming->find(node().client(), account_.address(), step)).has_value();
 }
 
-Status TokenLedger::await_before(uint64_t nonce, Errc late) {
-    if (TRY(await_nonce(node_->client(), account_, nonce, signer_.wait_ms))) return {};
-    return fail(late, "a transaction of this account is still pending on " + node_->name());
-}
-
-Status TokenLedger::take_step(std::string_view text, ContractSend call,
-                              const std::function<Result<bool>()>& is_done) {
-    call.wait_ms = signer_.wait_ms;
-    const auto executed = execute(node_->client(), signer_.key, call);
+Status TokenLedger::take_step(std::string_view text, Step step,
+                              const std::function<Result<bool>()>& is_done, Action* naming) {
+    const LinkSigner& signer = account_.signer();
+    step.wait_ms = signer.wait_ms;
+    ContractSend call{.to = step.to.value(), .data = step.data, .wait_ms = step.wait_ms};
+    if (step.adjust)
+        call.check = [&step](uint64_t nonce) {
+            chain::Transaction unsigned_call;
+            unsigned_call.nonce = nonce;
+            return step.adjust(unsigned_call);
+        };
+    const auto executed = naming != nullptr ? naming->send(node().client(), signer.key, step)
+                                            : execute(node().client(), signer.key, call);
     if (executed) {
-        show(fmt::format("{}, in block {}", text, executed->height()));
+        account_.show(fmt::format("{}, in block {}", text, executed->height()));
         return {};
     }
     // This step has used up its wait.
     if (executed.error().code == errc::no_receipt) return refusal(executed.error(), call.to);
-    if (is_done && await_pending() && is_done().value_or(false)) {
-        show(text);
+    if (executed.error().code == errc::action_unknown)
+        return fail(errc::transfer_unfinished, executed.error().detail);
+    if (is_done && account_.await_pending() && is_done().value_or(false)) {
+        account_.show(text);
         return {};
     }
+    if (executed.error().code == errc::action_conflict) return std::unexpected(executed.error());
     // Only a call returns the data of the token's own errors.
-    const auto again = simulate(account_, call);
+    const auto again = simulate(account_.address(), call);
     return refusal(again ? CallError(executed.error()) : again.error(), call.to);
 }
 
 Status TokenLedger::install() {
-    const auto is_done = [this] { return node_->has_code(token_link::address()); };
+    const auto is_done = [this] { return node().has_code(token_link::address()); };
     if (!is_installed_) is_installed_ = TRY(is_done());
     if (is_installed_) return {};
-    ContractSend call{.to = ledger::links_address(),
-                      .data = ledger::encode_install(token_link::code())};
+    Step call{.to = ledger::links_address(), .data = ledger::encode_install(token_link::code())};
     TRY(take_step("installed the token link", std::move(call), is_done));
     is_installed_ = true;
     return {};
@@ -261,7 +278,11 @@ Status TokenLedger::approve(const token_link::Order& order) {
     return {};
 }
 
-Status TokenLedger::send(const token_link::Order& order, uint64_t within_s) {
+Result<bool> TokenLedger::has_named(const token_link::Order& order, Action& naming) {
+    return is_done_by(&naming, order_step(order, 0));
+}
+
+Status TokenLedger::send(const token_link::Order& order, uint64_t within_s, Action* naming) {
     const auto is_done = [&]() -> Result<bool> {
         return TRY(transfer_of(order)).status != chain::BundleStatus::unknown;
     };
@@ -269,27 +290,27 @@ Status TokenLedger::send(const token_link::Order& order, uint64_t within_s) {
     // If another run has sent the order meanwhile, too few tokens may be left to approve.
     if (const Status approved = approve(order); !approved)
         return is_done().value_or(false) ? Status() : approved;
-    const uint64_t deadline = TRY(deadline_after(*node_, within_s));
-    return take_step(
-        "sent", {.to = token_link::address(), .data = token_link::encode_send(order, deadline)},
-        is_done);
+    const uint64_t deadline = TRY(deadline_after(node(), within_s));
+    return take_step("sent", order_step(order, deadline), is_done, naming);
 }
 
-Result<U256> TokenLedger::deliver(const token_link::Token& token, const Address& owner) {
+Result<U256> TokenLedger::deliver(const token_link::Token& token, const Address& owner,
+                                  Action* naming) {
+    if (TRY(is_done_by(naming, delivery_step(token, owner)))) return U256();
     const U256 amount = TRY(waiting(token.asset(), owner));
     if (amount.is_zero()) return amount;
     TRY(install());
     const auto is_done = [&]() -> Result<bool> {
         return TRY(waiting(token.asset(), owner)).is_zero();
     };
-    TRY(take_step("delivered to " + crypto::with_checksum(owner),
-                  {.to = token_link::address(), .data = token_link::encode_deliver(token, owner)},
-                  is_done));
+    TRY(take_step("delivered to " + crypto::with_checksum(owner), delivery_step(token, owner),
+                  is_done, naming));
     return amount;
 }
 
-Result<U256> TokenLedger::withdraw(const token_link::Token& token) {
-    auto delivered = deliver(token, account_);
+Result<U256> TokenLedger::withdraw(const token_link::Token& token, Action* naming) {
+    if (TRY(is_done_by(naming, withdrawal_step(token, {})))) return U256();
+    auto delivered = deliver(token, account_.address(), naming);
     // If only the estimate has failed, it is not known whether the token or the node has refused.
     const bool is_refused = !delivered && (delivered.error().code == errc::token_refused ||
                                            delivered.error().code == errc::rpc_refused);
@@ -297,27 +318,29 @@ Result<U256> TokenLedger::withdraw(const token_link::Token& token) {
         // A mailbox is paid out whole or not at all. A balance can leave in parts.
         TRY(take_step("collected the mailbox",
                       {.to = token_link::address(),
-                       .data = token_link::encode_collect(token.asset(), account_)}));
+                       .data = token_link::encode_collect(token.asset(), account_.address())}));
         delivered = U256();
     }
     if (!delivered) return delivered;
-    const U256 amount = TRY(node_->balance(token.asset(), account_));
+    const U256 amount = TRY(node().balance(token.asset(), account_.address()));
     if (amount.is_zero()) return delivered;
     TRY(install());
     const Bytes approval =
         ledger::encode_approve_asset(token.asset(), token_link::address(), amount);
     TRY(take_step("approved the token link", {.to = ledger::links_address(), .data = approval}));
-    TRY(take_step("withdrawn", {.to = token_link::address(),
-                                .data = token_link::encode_withdraw(token, amount)}));
-    if (TRY(node_->balance(token.asset(), account_)).is_zero()) return *delivered + amount;
+    TRY(take_step("withdrawn", withdrawal_step(token, amount), {}, naming));
+    if (TRY(node().balance(token.asset(), account_.address())).is_zero())
+        return *delivered + amount;
     return fail(errc::transfer_unfinished,
-                "only a part has left the links contract, and the rest stays yours");
+                "only a part has left the links contract, and the rest stays yours",
+                "run the command again without --reference, or with another one");
 }
 
 Status TokenLedger::provide(const token_link::Token& token, const U256& amount,
-                            const std::function<Result<bool>()>& is_overtaken) {
-    TRY(await_pending());
-    const auto read_balance = [&] { return node_->balance(token.asset(), account_); };
+                            const std::function<Result<bool>()>& is_overtaken, Action* naming) {
+    if (TRY(is_done_by(naming, deposit_step(amount)))) return {};
+    TRY(account_.await_pending());
+    const auto read_balance = [&] { return node().balance(token.asset(), account_.address()); };
     const U256 balance = TRY(read_balance());
     if (balance >= amount) return {};
     const Address local = TRY(contract_of(token));
@@ -332,24 +355,24 @@ Status TokenLedger::provide(const token_link::Token& token, const U256& amount,
     TRY(install());
     TRY(approve(order));
     const auto is_done = [&]() -> Result<bool> { return TRY(read_balance()) >= amount; };
-    // No contract refuses a second deposit. So all transactions before its nonce must be known.
-    const auto check = [&](uint64_t nonce) -> Status {
-        TRY(await_before(nonce, errc::no_receipt));
+    Step step = deposit_step(amount);
+    step.data = token_link::encode_deposit(local, token.is_unique, order.value);
+    // Only a name refuses a second deposit. Without one, all transactions before it must be known.
+    const auto check = [&](const chain::Transaction& deposit) -> Status {
+        TRY(account_.await_before(deposit.nonce, errc::no_receipt));
         const U256 now = TRY(read_balance());
         if (now == balance && !TRY(is_overtaken())) return {};
         return fail(errc::transfer_unfinished,
                     "the account's balance in the links contract has changed meanwhile");
     };
-    return take_step("deposited",
-                     {.to = token_link::address(),
-                      .data = token_link::encode_deposit(local, token.is_unique, order.value),
-                      .check = check},
-                     is_done);
+    if (naming == nullptr) step.adjust = check;
+    return take_step("deposited", std::move(step), is_done, naming);
 }
 
-Status TokenLedger::cancel(const chain::Bundle& bundle) {
+Status TokenLedger::cancel(const chain::Bundle& bundle, Action* naming) {
     Status cancelled = take_step(
-        "cancelled", {.to = token_link::address(), .data = token_link::encode_cancel(bundle)});
+        "cancelled", {.to = token_link::address(), .data = token_link::encode_cancel(bundle)}, {},
+        naming);
     // This call runs no code of a token, so its reason is that of the links contract.
     if (!cancelled && cancelled.error().code == errc::token_refused)
         cancelled.error().code = errc::rpc_refused;

@@ -5,7 +5,8 @@
 #include "app/client/rights_client.h"
 #include "app/commands/verbs.h"
 #include "app/config/development.h"
-#include "app/links/link_transfer.h"
+#include "app/links/link_arguments.h"
+#include "app/links/money_transfer.h"
 #include "ledger/contracts/links/links.h"
 
 namespace holdfast::app {

@@ -12,7 +12,6 @@
 #include "app/config/development.h"
 #include "app/config/keys.h"
 #include "app/lab/load.h"
-#include "app/links/link_transfer.h"
 #include "crypto/typed_address.h"
 
 namespace holdfast::app {
@@ -32,49 +31,13 @@ struct TransferArguments {
     bool has_token = false;
 };
 
-LinkSendOptions link_options_of(const TransferArguments& options, const crypto::AccountKey& key) {
-    return {.key = key,
-            .within_s = options.within_s,
-            .wait_ms = options.wait_ms,
-            .is_relayed = options.is_relayed};
-}
-
-Result<ExitCode> transfer_elsewhere(const TransferArguments& options, const RemoteAccount& to,
-                                    const U256& value, const crypto::AccountKey& key) {
-    const auto receipt =
-        TRY(transfer_over_link({.here = connect_to(options.endpoints, options.key)->address(),
-                                .ledgers = options.ledgers,
-                                .to = to,
-                                .amount = value,
-                                .asset = options.asset,
-                                .how = link_options_of(options, key),
-                                .is_unchecked = options.is_unchecked}));
-    const std::string name = to_hex0x(receipt.bundle.view());
-    if (options.json)
-        print_json(boost::json::object{{"bundle", name},
-                                       {"here", to_string(receipt.here)},
-                                       {"there", to_string(receipt.there)},
-                                       {"waitsFor", receipt.waits_for}});
-    else if (receipt.here == chain::BundleStatus::committed)
-        print_out("{} is complete and final{}\n", name,
-                  receipt.there == chain::BundleStatus::committed
-                      ? ""
-                      : fmt::format(": {} has not confirmed it yet", to.ledger));
-    else if (receipt.here == chain::BundleStatus::aborted && receipt.waits_for.empty())
-        print_out("{} was aborted: the money is back\n", name);
-    else if (receipt.here == chain::BundleStatus::aborted)
-        print_out("{} was aborted: the money is back\nThe last problem was at {}\n", name,
-                  receipt.waits_for);
-    else
-        print_out(
-            "{} waits for {}{}{}\n"
-            "It may still complete, so running this again can pay twice.\n"
-            "If it is not complete {} s after its start, a relayer returns the money: holdfast "
-            "link show {}\n",
-            name, to.ledger, receipt.waits_for.empty() ? "" : ": ", receipt.waits_for,
-            receipt.within_s, name);
-    const bool is_well = options.is_relayed || receipt.here == chain::BundleStatus::committed;
-    return is_well ? ExitCode::ok : ExitCode::failed;
+TransferRoute route_of(const TransferArguments& options, const crypto::AccountKey& key) {
+    return {.here = connect_to(options.endpoints, options.key)->address(),
+            .ledgers = options.ledgers,
+            .to = options.to,
+            .signer = {.key = key, .wait_ms = options.wait_ms},
+            .how = {.within_s = options.within_s, .is_relayed = options.is_relayed},
+            .is_json = options.json};
 }
 
 Result<ExitCode> transfer_once(const TransferArguments& options, Action& action) {
@@ -83,9 +46,12 @@ Result<ExitCode> transfer_once(const TransferArguments& options, Action& action)
     if (!value)
         return refuse_option(
             "--value is not an amount: use wei, or for example 20gwei or 1.5ether");
-    if (far && action.may_be_repeat())
-        return refuse_option("to another ledger, --reference needs --token");
-    if (far) return transfer_elsewhere(options, *far, *value, TRY(read_account_key(options.key)));
+    if (far) {
+        const auto key = TRY(read_account_key(options.key));
+        return run_money_transfer(
+            {.value = *value, .money_of = options.asset, .is_unchecked = options.is_unchecked},
+            route_of(options, key), action);
+    }
     const Address to = TRY(crypto::typed_address(options.to));
     return pay_locally({.endpoints = options.endpoints,
                         .ledgers = options.ledgers,
@@ -101,8 +67,7 @@ Result<ExitCode> transfer_once(const TransferArguments& options, Action& action)
 }
 
 // --value counts the smallest unit. With a token, users would expect either that or whole tokens.
-Result<ExitCode> transfer_tokens(TransferArguments options, Action& action) {
-    options.token.reference = action.given_reference();
+Result<ExitCode> transfer_tokens(const TransferArguments& options, Action& action) {
     if (!options.value.empty() || (options.token.amount.empty() && options.token.item.empty()))
         return refuse_option(
             "with --token, give --amount as wallets show it, such as 12.5, or --item for an "
@@ -112,9 +77,7 @@ Result<ExitCode> transfer_tokens(TransferArguments options, Action& action) {
     const auto key = TRY(read_account_key(options.key));
     const auto client = connect_to(options.endpoints, options.key);
     if (const auto to = crypto::typed_address(options.to)) warn_of_public_key(*client, *to);
-    return run_token_transfer(
-        options.token, {.here = client->address(), .ledgers = options.ledgers, .to = options.to},
-        link_options_of(options, key), options.json);
+    return run_token_transfer(options.token, route_of(options, key), action);
 }
 
 /// The public development accounts have money only on development ledgers.

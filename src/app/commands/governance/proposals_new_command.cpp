@@ -5,6 +5,7 @@
 #include "app/commands/governance/member_options.h"
 #include "app/commands/governance/proposals_command.h"
 #include "app/commands/links/link_decisions.h"
+#include "app/config/keys.h"
 #include "app/config/print.h"
 #include "app/proposals/drafts.h"
 #include "app/proposals/errors.h"
@@ -154,14 +155,43 @@ Result<ExitCode> on_one_ledger(const NewProposalArguments& options) {
     return Propose(options, TRY(connect_ledger(endpoints_of(common.connection), common.key)));
 }
 
-template <auto Draft>
-Result<ExitCode> on_linked_ledgers(const ProposalsArguments& options) {
+Result<ExitCode> propose_to_linked(const ProposalsArguments& options, const LinkedNodes& nodes,
+                                   const Result<Subject>& subject) {
+    if (!subject) return std::unexpected(subject.error());
+    const auto clients = TRY(connect_deciding(nodes, *subject));
+    for (const LedgerClient& client : clients) TRY(check_has_operators(client));
+    return propose_subject(options, clients, *subject);
+}
+
+/// With --reference, the decision of an earlier run is looked up first: its draft would fail now.
+template <auto Decide>
+Result<ExitCode> decide_on_linked_ledgers(const ProposalsArguments& options) {
     if (options.key.empty() && options.out.empty()) return refuse_option(key_or_file);
     const auto nodes = TRY(connect_all(options.links, options.key));
-    const Subject subject = TRY(Draft(options.links, nodes));
-    const auto clients = TRY(connect_deciding(nodes, subject));
-    for (const LedgerClient& client : clients) TRY(check_has_operators(client));
-    return propose_subject(options, clients, subject);
+    const LinkDecision decision = TRY(Decide(options.links, nodes));
+    Action none;
+    Action& action = options.out.empty() ? *options.action : none;
+    if (!action.may_be_repeat())
+        return propose_to_linked(options, nodes, decision.draft(action, {}));
+    const Address payer = account_of(TRY(read_account_key(options.key)));
+    const Step step{
+        .to = ledger::links_address(), .wait_ms = options.wait_ms, .is_same = decision.is_same};
+    std::vector<LinkedNode*> undecided;
+    for (const auto& node : nodes)
+        if (std::ranges::count(decision.ledgers, node->ledger()) != 0 &&
+            !TRY(action.find(node->client(), payer, step)))
+            undecided.push_back(node.get());
+    if (!undecided.empty()) {
+        const auto sent = propose_to_linked(options, nodes, decision.draft(action, payer));
+        if (sent) return sent;
+        for (LinkedNode* node : undecided)
+            TRY(action.settle(node->client(), payer, step, sent.error()));
+    }
+    if (options.json)
+        return print_json(boost::json::object{
+            {"state", "passed"}, {"reference", action.reference()}, {"repeated", true}});
+    print_out("passed, by an earlier run\n");
+    return ExitCode::ok;
 }
 
 CliCommand add_proposal_kind(CliCommand& command, const char* name, const char* about,
@@ -221,11 +251,13 @@ void add_link_kinds(CliCommand& command, Run& chosen) {
         return sends_responses(made, chosen, options, *options, act)
             .with(add_ledgers_option, options->links);
     };
-    kind("spread", "Spread accounts over several ledgers", on_linked_ledgers<draft_spread>)
+    kind("spread", "Spread accounts over several ledgers",
+         decide_on_linked_ledgers<spread_decision>)
         .with(add_spread_options, options->links);
-    kind("release", "Credit payments that a restart has lost", on_linked_ledgers<draft_release>)
+    kind("release", "Credit payments that a restart has lost",
+         decide_on_linked_ledgers<release_decision>)
         .with(add_release_options, options->links);
-    kind("reopen", "Follow another ledger's restart", on_linked_ledgers<draft_reopen>)
+    kind("reopen", "Follow another ledger's restart", decide_on_linked_ledgers<reopen_decision>)
         .with(add_reopen_options, options->links);
 }
 

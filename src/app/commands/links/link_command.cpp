@@ -16,6 +16,7 @@
 #include "app/links/bundle_text.h"
 #include "app/links/link_arguments.h"
 #include "app/links/link_service.h"
+#include "ledger/bundle_logs.h"
 #include "ledger/contracts/links/links.h"
 #include "node/shared/config.h"
 
@@ -24,9 +25,9 @@ namespace {
 
 namespace json = boost::json;
 
-Result<ExitCode> add(const LinkArguments& options) {
+Result<ExitCode> add(const LinkArguments& options, Action& action) {
     const auto nodes = TRY(connect_all(options));
-    TRY(register_ledgers(options, nodes));
+    TRY(register_ledgers(options, nodes, action));
     return ExitCode::ok;
 }
 
@@ -251,12 +252,50 @@ struct PayersBundle {
     chain::Bundle bundle;
 };
 
-Result<PayersBundle> find_payers_bundle(const LinkArguments& options) {
+/// Whether the action has sent a call that `is_meant`, on one of the ledgers.
+Result<bool> was_sent_earlier(const ReachedLedgers& reached, const Address& sender,
+                              const std::function<bool(ByteView)>& is_meant, Action& action) {
+    for (const auto& node : reached.nodes)
+        for (const Address& to : {ledger::links_address(), links::token_link::address()}) {
+            const auto is_same = [&is_meant](const U256&, ByteView call) { return is_meant(call); };
+            const auto done = action.find(node->client(), sender, {.to = to, .is_same = is_same});
+            if (done && *done) {
+                print_out("done on {}, in block {}\n", node->name(), (*done)->height());
+                return true;
+            }
+            if (!done && done.error().code == errc::action_unknown)
+                return std::unexpected(done.error());
+        }
+    return false;
+}
+
+/// Null: the ledgers have cleared the bundle, after an earlier run of this action.
+Result<std::optional<PayersBundle>> find_payers_bundle(const LinkArguments& options,
+                                                       bool (*is_meant)(ByteView, const Hash32&),
+                                                       Action& action) {
     const auto key = TRY(read_account_key(options.key));
     const auto name = TRY(typed_name(options.bundle));
     auto reached = TRY(connect_some(options));
-    auto bundle = TRY(find_bundle(reached, name));
-    return PayersBundle{.key = key, .reached = std::move(reached), .bundle = std::move(bundle)};
+    auto bundle = find_bundle(reached, name);
+    if (bundle)
+        return PayersBundle{
+            .key = key, .reached = std::move(reached), .bundle = std::move(*bundle)};
+    const auto is_about_it = [&](ByteView call) { return is_meant(call, name); };
+    if (TRY(was_sent_earlier(reached, account_of(key), is_about_it, action))) return std::nullopt;
+    return std::unexpected(bundle.error());
+}
+
+bool is_consent(ByteView call, const Hash32& name) {
+    return equal(call, ledger::encode_agree(name));
+}
+
+bool is_cancellation(ByteView call, const Hash32& name) {
+    constexpr size_t selector_bytes = 4;
+    const auto bundle = ledger::bundle_in(call.subspan(std::min(call.size(), selector_bytes)));
+    return bundle && bundle->name() == name &&
+           (equal(call, ledger::encode_cancel(*bundle)) ||
+            equal(call, ledger::encode_refuse(*bundle)) ||
+            equal(call, links::token_link::encode_cancel(*bundle)));
 }
 
 /// The ledgers on which the key's account pays in the bundle, one at least.
@@ -269,14 +308,18 @@ Result<std::set<Hash32>> paying_ledgers(const PayersBundle& found) {
 }
 
 Status send_as_payer(const LinkArguments& options, const PayersBundle& found, LinkedNode& node,
-                     Bytes call) {
-    const auto done = TRY(node.transact(found.key, std::move(call), options.wait_ms));
+                     Bytes call, Action& action) {
+    const Step step{
+        .to = ledger::links_address(), .data = std::move(call), .wait_ms = options.wait_ms};
+    const auto done = TRY(action.send(node.client(), found.key, step));
     print_out("done on {}, in block {}\n", node.name(), done.height());
     return {};
 }
 
-Result<ExitCode> agree(const LinkArguments& options) {
-    const auto found = TRY(find_payers_bundle(options));
+Result<ExitCode> agree(const LinkArguments& options, Action& action) {
+    const auto open = TRY(find_payers_bundle(options, is_consent, action));
+    if (!open) return ExitCode::ok;
+    const PayersBundle& found = *open;
     auto ledgers = TRY(paying_ledgers(found));
     ledgers.erase(found.bundle.coordinator());  // it has held the money since `begin`
     if (ledgers.empty()) print_out("this account has agreed already, when the bundle began\n");
@@ -284,18 +327,21 @@ Result<ExitCode> agree(const LinkArguments& options) {
         TRY(check_reached(found.reached, ledger, "no consent was given"));
     for (const auto& node : found.reached.nodes)
         if (ledgers.contains(node->ledger()))
-            TRY(send_as_payer(options, found, *node, ledger::encode_agree(found.bundle.name())));
+            TRY(send_as_payer(options, found, *node, ledger::encode_agree(found.bundle.name()),
+                              action));
     return ExitCode::ok;
 }
 
 // One ledger is enough to end a bundle, so the others may be away.
-Result<ExitCode> cancel(const LinkArguments& options) {
+Result<ExitCode> cancel(const LinkArguments& options, Action& action) {
     constexpr std::string_view effect = "the payment was not cancelled";
-    const auto found = TRY(find_payers_bundle(options));
+    const auto open = TRY(find_payers_bundle(options, is_cancellation, action));
+    if (!open) return ExitCode::ok;
+    const PayersBundle& found = *open;
     const auto& [key, reached, bundle] = found;
     if (bundle.moves.front().from == links::token_link::mailbox_of(account_of(key))) {
         TRY(check_reached(reached, bundle.coordinator(), effect));
-        return cancel_token_transfer(reached.nodes, bundle, key);
+        return cancel_token_transfer(reached.nodes, bundle, key, action);
     }
     const auto ledgers = TRY(paying_ledgers(found));
     bool is_cancelled = false;
@@ -303,7 +349,8 @@ Result<ExitCode> cancel(const LinkArguments& options) {
         if (!ledgers.contains(node->ledger())) continue;
         TRY(send_as_payer(options, found, *node,
                           node->ledger() == bundle.coordinator() ? ledger::encode_cancel(bundle)
-                                                                 : ledger::encode_refuse(bundle)));
+                                                                 : ledger::encode_refuse(bundle),
+                          action));
         is_cancelled = true;
     }
     if (!is_cancelled) TRY(check_reached(reached, *ledgers.begin(), effect));
@@ -321,9 +368,15 @@ void add_link_command(CLI::App& app, Run& chosen) {
             .runs(chosen, options, act)
             .with(add_ledgers_option, *options);
     };
+    const auto sending_verb = [&](const char* name, const char* about,
+                                  Result<ExitCode> (*act)(const LinkArguments&, Action&)) {
+        return command.verb(name, about)
+            .sends(chosen, options, act)
+            .with(add_ledgers_option, *options);
+    };
     constexpr const char* payer = "the account that pays the fees";
     constexpr const char* bundle_help = "Name of the bundle, 0x...";
-    verb("add", "Link these ledgers with each other", add)
+    sending_verb("add", "Link these ledgers with each other", add)
         .key(options->key, payer, opt::required)
         .option("--allowance", options->allowance,
                 "Add this to the family's money that the other ledger may send (default: 0)");
@@ -342,25 +395,26 @@ void add_link_command(CLI::App& app, Run& chosen) {
         .alias("carry");
     verb("parts", "Show which ledgers the accounts are spread over", show_parts)
         .json(options->json);
-    verb("spread", "Spread accounts over these ledgers, as operators", spread_accounts)
+    sending_verb("spread", "Spread accounts over these ledgers, as operators", spread_accounts)
         .with(add_spread_options, *options)
         .approvals(*options);
-    verb("home", "Move an account, with its money, to another ledger", move_home)
+    sending_verb("home", "Move an account, with its money, to another ledger", move_home)
         .key(options->key, payer, opt::required)
         .option("to", options->to, "Name of the ledger", opt::required);
-    verb("agree", "Agree to what this account pays in a bundle", agree)
+    sending_verb("agree", "Agree to what this account pays in a bundle", agree)
         .option("bundle", options->bundle, bundle_help, opt::required)
         .key(options->key, payer, opt::required);
-    verb("cancel", "Cancel a bundle in which this account pays", cancel)
+    sending_verb("cancel", "Cancel a bundle in which this account pays", cancel)
         .option("bundle", options->bundle, bundle_help, opt::required)
         .key(options->key, payer, opt::required);
-    verb("repay", "Pay a debt that a restart from a backup has left", repay_debt)
+    sending_verb("repay", "Pay a debt that a restart from a backup has left", repay_debt)
         .with(add_repay_options, *options)
         .key(options->key, "the account that pays the debt", opt::required);
-    verb("release", "Credit payments that a restart has lost, as operators", release_missing)
+    sending_verb("release", "Credit payments that a restart has lost, as operators",
+                 release_missing)
         .with(add_release_options, *options)
         .approvals(*options);
-    verb("reopen", "Follow another ledger's restart, as operators", reopen_link)
+    sending_verb("reopen", "Follow another ledger's restart, as operators", reopen_link)
         .with(add_reopen_options, *options)
         .approvals(*options);
 }

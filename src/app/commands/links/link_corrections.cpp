@@ -164,7 +164,7 @@ Status check_none_restorable(LinkedNode& debtor, const LinkedNodes& nodes) {
 }
 
 Result<PlannedCorrection> plan_correction(const LinkArguments& options, const LinkedNodes& nodes,
-                                          Difference::Kind kind) {
+                                          Difference::Kind kind, bool needs_number = true) {
     const KnownAsset known = TRY(corrected_asset(options, nodes));
     const Hash32& asset = known.name;
     const U256 amount = TRY(corrected_amount(options, known));
@@ -190,7 +190,7 @@ Result<PlannedCorrection> plan_correction(const LinkArguments& options, const Li
         TRY(check_shown(all, kind, amount, *debtor));
         if (kind == Difference::Kind::missing) TRY(check_none_can_arrive(*other, *debtor));
     }
-    TRY(check_number(options.number, number));
+    if (needs_number || options.number) TRY(check_number(options.number, number));
     U256 opposite;
     for (const Difference& one : all)
         if (one.kind != kind) opposite = one.amount;
@@ -223,7 +223,7 @@ Result<token_link::Token> token_to_deposit(const LinkArguments& options, const K
 /// `repay` takes a balance in the links contract. Returns how much of the amount the payer has
 /// there: a token can take a fee for the deposit.
 Result<U256> fund_repayment(const LinkArguments& options, const PlannedCorrection& plan,
-                            const crypto::AccountKey& key) {
+                            const crypto::AccountKey& key, Action& action) {
     const U256& amount = plan.correction.amount;
     if (TRY(plan.debtor->money()) == plan.asset.name) return amount;
     const auto balance = [&] { return plan.debtor->balance(plan.asset.name, account_of(key)); };
@@ -236,9 +236,9 @@ Result<U256> fund_repayment(const LinkArguments& options, const PlannedCorrectio
     } else if (asset.issued->issuer != token_link::address()) {
         return amount;
     }
-    const TokenSigner signer{.key = key,
-                             .wait_ms = options.wait_ms,
-                             .on_step = [](const std::string& line) { print_out("{}\n", line); }};
+    const LinkSigner signer{.key = key,
+                            .wait_ms = options.wait_ms,
+                            .on_step = [](const std::string& line) { print_out("{}\n", line); }};
     auto debtor = TRY(TokenLedger::open(*plan.debtor, signer));
     const auto token = TRY(token_to_deposit(options, asset, debtor));
     TRY(debtor.deliver(token, account_of(key)));  // an aborted transfer returns to the mailbox
@@ -247,7 +247,7 @@ Result<U256> fund_repayment(const LinkArguments& options, const PlannedCorrectio
         return TRY(next_correction(*plan.debtor, it.ledger, it.asset, Difference::Kind::debt)) !=
                it.number;
     };
-    const Status provided = debtor.provide(token, amount, is_overtaken);
+    const Status provided = debtor.provide(token, amount, is_overtaken, naming_if_given(action));
     if (is_overtaken().value_or(false))
         return fail(errc::link_argument,
                     "another repayment has come first, perhaps by an earlier run of this command: "
@@ -255,6 +255,10 @@ Result<U256> fund_repayment(const LinkArguments& options, const PlannedCorrectio
                     "any deposit that you can withdraw");
     TRY(provided);
     const U256 arrived = TRY(balance());
+    if (arrived.is_zero())
+        return fail(errc::link_argument,
+                    "the deposit has left no balance in the links contract, or it was withdrawn "
+                    "again. Another deposit needs another --reference, or none");
     return std::min(amount, arrived);
 }
 
@@ -288,36 +292,71 @@ Status check_no_round_trip(const PlannedCorrection& plan) {
                     plan.debtor->name()));
 }
 
+/// Null: it is another call.
+std::optional<ledger::Correction> repayment_in(ByteView call) {
+    constexpr size_t selector_bytes = 4;
+    ledger::abi::Decoder in(call.subspan(std::min(call.size(), selector_bytes)));
+    const ledger::Correction found{
+        .ledger = in.hash(), .asset = in.hash(), .number = in.number64(), .amount = in.number()};
+    return equal(ledger::encode_repay(found), call) ? std::optional(found) : std::nullopt;
+}
+
 void print_correction(const std::string& name, uint64_t block) {
     print_out("done on {}, in block {}\n", name, block);
 }
 
-Result<ExitCode> approve_correction(const LinkArguments& options, decltype(draft_release)& draft) {
+Result<ExitCode> approve_correction(const LinkArguments& options, Action& action,
+                                    decltype(release_decision)& decide) {
     const auto nodes = TRY(connect_all(options));
-    const auto subject = TRY(draft(options, nodes));
-    TRY(decide_for_links(options, nodes, subject, print_correction));
+    const LinkDecision decision = TRY(decide(options, nodes));
+    TRY(decide_for_links(options, nodes, decision, action, print_correction));
     return ExitCode::ok;
+}
+
+Result<Address> release_receiver(const LinkArguments& options) {
+    if (options.to == "debt") return ledger::links_address();
+    return crypto::typed_address(options.to);
 }
 
 }  // namespace
 
-Result<ExitCode> repay_debt(const LinkArguments& options) {
+Result<ExitCode> repay_debt(const LinkArguments& options, Action& action) {
     const auto key = TRY(read_account_key(options.key));
     const auto nodes = TRY(connect_all(options));
-    const auto plan = TRY(plan_correction(options, nodes, Difference::Kind::debt));
-    TRY(check_order(plan, Difference::Kind::debt));
-    ledger::Correction paid = plan.correction;
-    paid.amount = TRY(fund_repayment(options, plan, key));
-    const auto done = TRY(plan.debtor->transact(key, ledger::encode_repay(paid), options.wait_ms));
-    print_correction(plan.debtor->name(), done.height());
-    if (paid.amount != plan.correction.amount)
+    const KnownAsset asset = TRY(corrected_asset(options, nodes));
+    const U256 amount = TRY(corrected_amount(options, asset));
+    LinkedNode* debtor = TRY(linked_node_named(nodes, options.here));
+    const Hash32 other = TRY(linked_node_named(nodes, options.other))->ledger();
+    ledger::Correction paid;
+    Step step{.to = ledger::links_address(), .wait_ms = options.wait_ms};
+    step.before = [&](Step& own) -> Status {
+        // A given reference refuses a repeat, as the number does otherwise.
+        const auto plan =
+            TRY(plan_correction(options, nodes, Difference::Kind::debt, !action.may_be_repeat()));
+        TRY(check_order(plan, Difference::Kind::debt));
+        paid = plan.correction;
+        paid.amount = TRY(fund_repayment(options, plan, key, action));
+        own.data = ledger::encode_repay(paid);
+        return {};
+    };
+    step.is_same = [&](const U256& /*value*/, ByteView call) {
+        paid = repayment_in(call).value_or(ledger::Correction{});
+        if (paid.ledger != other || paid.asset != asset.name) return false;
+        if (options.number.value_or(paid.number) != paid.number) return false;
+        if (paid.amount == amount) return true;
+        // A token's fee can have made it less than the amount of its deposit.
+        const auto deposit = action.find(debtor->client(), account_of(key), deposit_step(amount));
+        return paid.amount < amount && deposit && *deposit;
+    };
+    const Executed done = TRY(action.send(debtor->client(), key, step));
+    print_correction(debtor->name(), done.height());
+    if (paid.amount != amount)
         print_out("the token took a fee, so only {} units are repaid\n", paid.amount.to_decimal());
     return ExitCode::ok;
 }
 
 Result<Subject> draft_release(const LinkArguments& options, const LinkedNodes& nodes) {
-    const Address to =
-        options.to == "debt" ? ledger::links_address() : TRY(crypto::typed_address(options.to));
+    const Address to = TRY(release_receiver(options));
     const auto plan = TRY(plan_correction(options, nodes, Difference::Kind::missing));
     const bool is_for_debt = to == ledger::links_address();
     if (!is_for_debt && !options.is_forced && !options.is_unchecked) {
@@ -351,12 +390,37 @@ Result<Subject> draft_reopen(const LinkArguments& options, const LinkedNodes& no
                          .next = link->reopened};
 }
 
-Result<ExitCode> release_missing(const LinkArguments& options) {
-    return approve_correction(options, draft_release);
+Result<LinkDecision> release_decision(const LinkArguments& options, const LinkedNodes& nodes) {
+    const Address to = TRY(release_receiver(options));
+    const KnownAsset asset = TRY(corrected_asset(options, nodes));
+    ledger::Correction typed{.asset = asset.name, .number = options.number.value_or(0)};
+    typed.amount = TRY(corrected_amount(options, asset));
+    const Hash32 debtor = TRY(linked_node_named(nodes, options.here))->ledger();
+    typed.ledger = TRY(linked_node_named(nodes, options.other))->ledger();
+    return LinkDecision{
+        .ledgers = {debtor},
+        .is_same = same_but_approvals(ledger::encode_release(typed, to, {})),
+        .draft = [&](Action&, const Address&) { return draft_release(options, nodes); }};
 }
 
-Result<ExitCode> reopen_link(const LinkArguments& options) {
-    return approve_correction(options, draft_reopen);
+Result<LinkDecision> reopen_decision(const LinkArguments& options, const LinkedNodes& nodes) {
+    const Hash32 here = TRY(linked_node_named(nodes, options.here))->ledger();
+    const Hash32 other = TRY(linked_node_named(nodes, options.other))->ledger();
+    const auto is_same = [other](const U256& /*value*/, ByteView call) {
+        return has_same_start(call, ledger::encode_reopen(other, {}, {}));
+    };
+    return LinkDecision{
+        .ledgers = {here}, .is_same = is_same, .draft = [&](Action&, const Address&) {
+            return draft_reopen(options, nodes);
+        }};
+}
+
+Result<ExitCode> release_missing(const LinkArguments& options, Action& action) {
+    return approve_correction(options, action, release_decision);
+}
+
+Result<ExitCode> reopen_link(const LinkArguments& options, Action& action) {
+    return approve_correction(options, action, reopen_decision);
 }
 
 }  // namespace holdfast::app

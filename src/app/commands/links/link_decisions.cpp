@@ -2,6 +2,7 @@
 // the drafts.
 #include "app/commands/links/link_decisions.h"
 
+#include "app/config/keys.h"
 #include "app/proposals/at_once.h"
 #include "ledger/contracts/links/links.h"
 
@@ -17,8 +18,21 @@ void add_correction_options(CLI::App& verb, LinkArguments& options) {
                 opt::excludes("--money-of"))
         .option("--value", options.value,
                 "Amount, such as 5ether; of a token, in its smallest unit", opt::required)
-        .option("--number", options.number,
-                "Number of this payment, as `link list` prints it; each pays once (required)");
+        .option(
+            "--number", options.number,
+            "Number of this payment, as `link list` prints it; each pays once (required, except "
+            "to repay with --reference)");
+}
+
+/// In the order of `ids`.
+Result<LedgerClients> connect_each(const LinkedNodes& nodes, const std::vector<Hash32>& ids) {
+    LedgerClients all;
+    for (const Hash32& id : ids) {
+        const auto node = std::ranges::find(nodes, id, &LinkedNode::ledger);
+        if (node != nodes.end())
+            all.push_back(TRY(connect_ledger({(*node)->client().address()}, (*node)->reader())));
+    }
+    return all;
 }
 
 }  // namespace
@@ -67,18 +81,13 @@ void add_reopen_options(CLI::App& verb, LinkArguments& options) {
 }
 
 Result<LedgerClients> connect_deciding(const LinkedNodes& nodes, const Subject& subject) {
-    const auto ids = ledgers_of(subject);
-    LedgerClients all;
-    for (const auto& node : nodes)
-        if (std::ranges::find(ids, node->ledger()) != ids.end())
-            all.push_back(TRY(connect_ledger({node->client().address()}, node->reader())));
-    return deciding_ledgers(all, subject);
+    return deciding_ledgers(TRY(connect_each(nodes, ledgers_of(subject))), subject);
 }
 
 Status decide_for_links(const LinkArguments& options, const LinkedNodes& nodes,
-                        const Subject& subject,
+                        const LinkDecision& decision, Action& action,
                         void (*print)(const std::string& name, uint64_t block)) {
-    const auto clients = TRY(connect_deciding(nodes, subject));
+    const auto clients = TRY(connect_each(nodes, decision.ledgers));
     const TypedApprovals typed{.keys = options.keys,
                                .approvals = options.approvals,
                                .prints_approval = options.prints_approval,
@@ -87,10 +96,13 @@ Status decide_for_links(const LinkArguments& options, const LinkedNodes& nodes,
         for (const auto& node : nodes)
             if (node->ledger() == client.id) print(node->name(), done.height());
     };
-    Action action;
-    const VoteAtOnce vote{.contract = ledger::links_address(),
-                          .is_same = same_vote(subject),
-                          .draft = [&subject] { return subject; }};
+    const auto draft = [&]() -> Result<Subject> {
+        if (!action.may_be_repeat()) return decision.draft(action, {});
+        const auto payer = TRY(read_account_key(options.keys.at(0)));
+        return decision.draft(action, account_of(payer));
+    };
+    const VoteAtOnce vote{
+        .contract = ledger::links_address(), .is_same = decision.is_same, .draft = draft};
     return decide_at_once(action, clients, vote, typed, errc::link_argument, on_decided);
 }
 

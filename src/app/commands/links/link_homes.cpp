@@ -4,11 +4,13 @@
 #include <fmt/format.h>
 
 #include "app/commands/links/link_decisions.h"
+#include "app/commands/links/money_commands.h"
 #include "app/config/keys.h"
 #include "app/config/print.h"
 #include "app/links/asset_text.h"
-#include "app/links/link_transfer.h"
+#include "app/links/money_transfer.h"
 #include "ledger/contracts/links/links.h"
+#include "ledger/contracts/links/links_homes.h"
 #include "placement/ring.h"
 
 namespace holdfast::app {
@@ -46,6 +48,16 @@ Result<std::vector<ledger::Part>> typed_parts(const LinkArguments& options,
     return parts;
 }
 
+/// Null: it is another call.
+std::optional<ledger::PartitionMap> spread_in(ByteView call) {
+    constexpr size_t decision_at = 4 + 2 * ledger::abi::word_bytes;
+    if (call.size() < decision_at) return std::nullopt;
+    const auto map = ledger::decode_partition_map(
+        ledger::abi::Decoder(call.subspan(decision_at)).bytes(call.size()));
+    if (!map || !same_but_approvals(ledger::encode_spread(*map, {}))({}, call)) return std::nullopt;
+    return *map;
+}
+
 }  // namespace
 
 Result<ExitCode> show_parts(const LinkArguments& options) {
@@ -75,21 +87,48 @@ Result<Subject> draft_spread(const LinkArguments& options, const LinkedNodes& no
     return SpreadSubject{{.number = last + 1, .parts = std::move(parts)}};
 }
 
-Status decide_parts(const LinkArguments& options, const LinkedNodes& nodes) {
-    const auto subject = TRY(draft_spread(options, nodes));
-    return decide_for_links(options, nodes, subject, [](const std::string& name, uint64_t block) {
-        print_out("{}: decided in block {}\n", name, block);
-    });
+Result<LinkDecision> spread_decision(const LinkArguments& options, const LinkedNodes& nodes) {
+    const auto parts = TRY(typed_parts(options, nodes));
+    LinkDecision decision;
+    for (const ledger::Part& part : parts) decision.ledgers.push_back(part.ledger);
+    const auto earlier = std::make_shared<std::optional<ledger::PartitionMap>>();
+    decision.is_same = [parts, earlier](const U256& /*value*/, ByteView call) {
+        *earlier = spread_in(call);
+        return *earlier && (*earlier)->parts == parts;
+    };
+    const Step step{.to = ledger::links_address(),
+                    .wait_ms = options.wait_ms,
+                    .is_same = decision.is_same,
+                    .is_quiet = true};
+    // All parts need the same number. So if one has decided, the others get its decision. In this
+    // order, that also holds if another run makes it meanwhile.
+    decision.draft = [&options, &nodes, step, earlier, ledgers = decision.ledgers](
+                         Action& action, const Address& payer) -> Result<Subject> {
+        Subject next = TRY(draft_spread(options, nodes));
+        for (const auto& node : nodes)
+            if (std::ranges::count(ledgers, node->ledger()) != 0 &&
+                TRY(action.find(node->client(), payer, step)))
+                return SpreadSubject{**earlier};
+        return next;
+    };
+    return decision;
 }
 
-Result<ExitCode> spread_accounts(const LinkArguments& options) {
+Status decide_parts(const LinkArguments& options, const LinkedNodes& nodes, Action& action) {
+    const auto print = [](const std::string& name, uint64_t block) {
+        print_out("{}: decided in block {}\n", name, block);
+    };
+    return decide_for_links(options, nodes, TRY(spread_decision(options, nodes)), action, print);
+}
+
+Result<ExitCode> spread_accounts(const LinkArguments& options, Action& action) {
     const auto nodes = TRY(connect_all(options));
-    TRY(decide_parts(options, nodes));
+    TRY(decide_parts(options, nodes, action));
     return ExitCode::ok;
 }
 
 // Moves all money of the account. The rest that was kept for gas follows later, through a relayer.
-Result<ExitCode> move_home(const LinkArguments& options) {
+Result<ExitCode> move_home(const LinkArguments& options, Action& action) {
     const auto key = TRY(read_account_key(options.key));
     const auto nodes = TRY(connect_all(options));
     const Address account = account_of(key);
@@ -102,6 +141,16 @@ Result<ExitCode> move_home(const LinkArguments& options) {
         if (!seen.is_here || node.get() == to || seen.balance < balance) continue;
         from = node.get();
         balance = seen.balance;
+    }
+    // An earlier run may have moved the account away from the ledger that has the reference.
+    const Step first_step{.to = ledger::links_address(),
+                          .wait_ms = options.wait_ms,
+                          .is_same = [](const U256&, ByteView) { return true; },
+                          .is_quiet = true};
+    for (const auto& node : nodes) {
+        const auto used = action.find(node->client(), account, first_step);
+        if (!used && used.error().code == errc::action_unprotected) continue;
+        if (TRY(used)) from = node.get();
     }
     const auto price = TRY(fetch_quantity(from->client(), "eth_gasPrice"));
     const auto money = TRY(from->money());
@@ -116,14 +165,23 @@ Result<ExitCode> move_home(const LinkArguments& options) {
     std::vector<chain::Move> moves{move};
     move.amount = rest;
     if (!rest.is_zero()) moves.push_back(move);
-    const auto done = TRY(run_bundle(*from, *to, std::move(moves),
-                                     {.key = key, .within_s = 600, .wait_ms = options.wait_ms}));
-    if (done.here != chain::BundleStatus::committed) {
+    const LinkSigner signer{.key = key, .wait_ms = options.wait_ms};
+    LedgerAccount here(*from, signer), there(*to, signer);
+    const MoneyReceipt receipt =
+        transfer_money(here, there, {.moves = std::move(moves), .how = {.within_s = 600}}, action);
+    const TransferProgress& done = receipt.progress;
+    if (!receipt.end && (action.may_be_repeat() || !done.bundle))
+        return end_of_transfer(receipt.end.error(), action);
+    if (!receipt.end && done.here != chain::BundleStatus::committed) {
         print_err(
             "holdfast: {}{}{}: holdfast link show {}\n",
             done.here == chain::BundleStatus::aborted ? "the move was aborted" : "not complete yet",
-            done.waits_for.empty() ? "" : ", ", done.waits_for, to_hex0x(done.bundle.view()));
+            done.problem.empty() ? "" : ", ", done.problem, to_hex0x(done.bundle->view()));
         return ExitCode::failed;
+    }
+    if (!done.is_new) {
+        print_out("an earlier run has moved {} to {}\n", to_hex0x(account.view()), to->name());
+        return ExitCode::ok;
     }
     print_out("the home of {} is now {}\n", to_hex0x(account.view()), to->name());
     return ExitCode::ok;

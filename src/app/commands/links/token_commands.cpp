@@ -21,18 +21,9 @@ namespace {
 
 constexpr std::string_view money_as_token = "money";
 
-/// Finding the name by its hash would wait for each ledger that is down.
-std::string own_ledger_name(const TokenRoute& route) {
-    std::string endpoint = node_address(route.here).endpoint;
-    for (const std::string& text : route.ledgers)
-        if (const auto place = parse_ledger_place(text))
-            if (node_address(place->endpoint).endpoint == endpoint) return place->name;
-    return endpoint;
-}
-
 /// All that needs no ledger.
 Result<token_link::Order> typed_order(const TokenArguments& options, const std::string& receiver) {
-    token_link::Order order{.is_unique = !options.item.empty(), .reference = options.reference};
+    token_link::Order order{.is_unique = !options.item.empty()};
     order.to = TRY(crypto::typed_address(receiver));
     if (options.contract != money_as_token) {
         order.token = TRY(crypto::typed_address(options.contract));
@@ -52,7 +43,7 @@ Result<token_link::Order> typed_order(const TokenArguments& options, const std::
 Status check_token_receiver(const token_link::Order& order, const token_link::Token& token,
                             TokenLedger& there) {
     const Address contract = TRY(there.contract_of(token));
-    const Address mailbox = token_link::mailbox_of(account_of(there.signer().key));
+    const Address mailbox = token_link::mailbox_of(there.account().address());
     for (const Address& keyless : {Address{}, order.token, contract, mailbox, token_link::address(),
                                    ledger::links_address()})
         if (order.to == keyless)
@@ -91,7 +82,8 @@ Result<KnownAsset> typed_token(const TokenArguments& options, const token_link::
                                TokenLedger& here, const LinkedNodes& nodes) {
     const auto read = [&] { return here.token_at(order.token, order.is_unique, order.value); };
     auto token = read();
-    if (!token && token.error().code == errc::token_refused) token = here.read_newest(read);
+    if (!token && token.error().code == errc::token_refused)
+        token = here.account().read_newest(read);
     if (!token) return std::unexpected(token.error());
     return with_typed_decimals(TRY(present_token(nodes, *token)), options.decimals);
 }
@@ -103,46 +95,45 @@ Result<ExitCode> print_token_receipt(const TokenReceipt& receipt, KnownAsset ass
     asset.name = receipt.token.asset();
     asset.token = receipt.token;
     const Address contract = TRY(there.contract_of(receipt.token));
-    if (!receipt.is_new)
-        print_err(
-            "holdfast: note: an earlier run sent this transfer, so it was not sent again. "
-            "For a second transfer, give another --reference\n");
+    const TransferProgress& progress = receipt.progress;
+    note_earlier_run(progress);
     if (is_json) {
         boost::json::object all{
             {"token", asset_json(asset)}, {"amount", receipt.amount.to_decimal()},
             {"contract", nullptr},        {"bundle", nullptr},
-            {"new", receipt.is_new},      {"delivered", receipt.is_delivered}};
+            {"new", progress.is_new},     {"delivered", progress.is_delivered}};
         if (!contract.is_zero()) all["contract"] = to_hex0x(contract.view());
-        if (receipt.bundle) all["bundle"] = to_hex0x(receipt.bundle->view());
+        if (progress.bundle) all["bundle"] = to_hex0x(progress.bundle->view());
         return print_json(all);
     }
     const std::string& name = there.node().name();
-    if (receipt.is_delivered)
-        print_out("complete{}: {}\n", receipt.is_new ? "" : ", sent earlier",
+    if (progress.is_delivered)
+        print_out("complete{}: {}\n", progress.is_new ? "" : ", sent earlier",
                   asset_text(asset, receipt.amount, names));
     else
         print_out(
             "bundle {} is left to relayers. After it has arrived, any account can deliver it:\n"
             "  holdfast link withdraw {} {} --for {} --key KEY\n",
-            to_hex0x(receipt.bundle->view()), name, to_hex0x(asset.name.view()),
+            to_hex0x(progress.bundle->view()), name, to_hex0x(asset.name.view()),
             crypto::with_checksum(to));
-    if (receipt.bundle && !contract.is_zero())
+    if (progress.bundle && !contract.is_zero())
         print_out("on {}, the token's address is {}\n", name, crypto::with_checksum(contract));
     return ExitCode::ok;
 }
 
 }  // namespace
 
-Result<ExitCode> run_token_transfer(const TokenArguments& options, const TokenRoute& route,
-                                    const LinkSendOptions& how, bool is_json) {
+Result<ExitCode> run_token_transfer(const TokenArguments& options, const TransferRoute& route,
+                                    Action& action) {
+    const LinkSendOptions& how = route.how;
+    const bool is_json = route.is_json;
     constexpr uint64_t within_s_max = 30 * 86'400;
     if (how.within_s == 0 || how.within_s > within_s_max)
         return refuse_option(fmt::format("--within: give 1 to {} seconds", within_s_max));
     const auto far = parse_remote_address(route.to);
     token_link::Order order = TRY(typed_order(options, far ? far->account : route.to));
-    LinkedNodes nodes;
-    nodes.push_back(TRY(LinkedNode::connect({own_ledger_name(route), route.here, how.key})));
-    if (far) nodes.push_back(TRY(connect_named(route.ledgers, far->ledger, how.key)));
+    order.reference = action.given_reference();
+    LinkedNodes nodes = TRY(connect_route(route));
     order.to_ledger = nodes.back()->ledger();
     if (order.to_ledger == nodes.front()->ledger()) nodes.resize(1);
     // On parts, relayers could also move it out of the mailbox before its delivery.
@@ -155,7 +146,8 @@ Result<ExitCode> run_token_transfer(const TokenArguments& options, const TokenRo
         print_text(is_json ? stderr : stdout, fmt::format("{}\n", line));
         std::fflush(stdout);
     };
-    const TokenSigner signer{.key = how.key, .wait_ms = how.wait_ms, .on_step = show_step};
+    LinkSigner signer = route.signer;
+    signer.on_step = show_step;
     TokenLedger here = TRY(TokenLedger::open(*nodes.front(), signer));
     TokenLedger there = TRY(TokenLedger::open(*nodes.back(), signer));
     const KnownAsset asset = TRY(typed_token(options, order, here, nodes));
@@ -166,10 +158,10 @@ Result<ExitCode> run_token_transfer(const TokenArguments& options, const TokenRo
     show_step(fmt::format("{} to {}:{}",
                           asset_text(asset, order.is_unique ? U256(1) : order.value, names),
                           there.node().name(), crypto::with_checksum(order.to)));
-    const TokenTransfer transfer{
-        .order = order, .token = token, .within_s = how.within_s, .is_relayed = how.is_relayed};
-    const TokenReceipt receipt = TRY(transfer_token(here, there, transfer));
-    return print_token_receipt(receipt, asset, there, order.to, names, is_json);
+    const auto receipt =
+        transfer_token(here, there, {.order = order, .token = token, .how = how}, action);
+    if (!receipt) return end_of_transfer(receipt.error(), action);
+    return print_token_receipt(*receipt, asset, there, order.to, names, is_json);
 }
 
 void add_token_options(CLI::App& transfer, TokenArguments& options) {
@@ -286,7 +278,7 @@ Result<Hash32> typed_asset_name(const LinkedNodes& nodes, const std::string& tex
                 "digits, or a ledger's name for its money");
 }
 
-Result<ExitCode> withdraw_token(const HoldingArguments& options) {
+Result<ExitCode> withdraw_token(const HoldingArguments& options, Action& action) {
     const auto key = TRY(read_account_key(options.link.key));
     Address owner = account_of(key);
     if (!options.link.account.empty()) owner = TRY(crypto::typed_address(options.link.account));
@@ -299,16 +291,19 @@ Result<ExitCode> withdraw_token(const HoldingArguments& options) {
     const Hash32 asset = TRY(typed_asset_name(nodes, options.asset));
     auto token = TRY(token_to_withdraw(nodes, asset));
     TokenLedger here = TRY(TokenLedger::open(*node, {key, options.link.wait_ms, print_token_step}));
-    TRY(here.await_pending());
-    const auto pay_out = [&] {
-        return owner == account_of(key) ? here.withdraw(token) : here.deliver(token, owner);
+    TRY(here.account().await_pending());
+    const auto pay_out = [&, naming = naming_if_given(action)] {
+        return owner == account_of(key) ? here.withdraw(token, naming)
+                                        : here.deliver(token, owner, naming);
     };
     U256 amount = TRY(pay_out());
-    if (amount.is_zero()) amount = TRY(here.read_newest(pay_out));  // the node may be behind
+    if (amount.is_zero())
+        amount = TRY(here.account().read_newest(pay_out));  // the node may be behind
     if (amount.is_zero()) {
-        print_out("{}: nothing of this asset waits for {}{}\n", node->name(),
+        print_out("{}: nothing of this asset waits for {}{}{}\n", node->name(),
                   crypto::with_checksum(owner),
-                  owner == account_of(key) ? "" : " that another key can withdraw");
+                  owner == account_of(key) ? "" : " that another key can withdraw",
+                  action.may_be_repeat() ? ", unless it came after this reference was used" : "");
         return ExitCode::ok;
     }
     token = TRY(token_to_withdraw(nodes, asset));  // money has its names now
@@ -322,12 +317,12 @@ Result<ExitCode> withdraw_token(const HoldingArguments& options) {
 }  // namespace
 
 Result<ExitCode> cancel_token_transfer(const LinkedNodes& nodes, const chain::Bundle& bundle,
-                                       const crypto::AccountKey& key) {
+                                       const crypto::AccountKey& key, Action& action) {
     const std::string coordinator = ledger_text(bundle.coordinator(), ledger_names(nodes));
     LinkedNode* node = TRY(linked_node_named(nodes, coordinator));
     const auto token = TRY(token_to_withdraw(nodes, bundle.moves.front().asset));
     TokenLedger here = TRY(TokenLedger::open(*node, {.key = key, .on_step = print_token_step}));
-    TRY(here.cancel(bundle));
+    TRY(here.cancel(bundle, naming_if_given(action)));
     TRY(here.deliver(token, account_of(key)));
     return ExitCode::ok;
 }
@@ -343,7 +338,7 @@ void add_token_verbs(CLI::App& link, Run& chosen) {
                 opt::shows_default, CLI::Range(1, newest_max))
         .json(options->link.json);
     CliCommand(link, "withdraw", "Turn a balance in the links contract into its token")
-        .runs(chosen, options, withdraw_token)
+        .sends(chosen, options, withdraw_token)
         .with(add_ledgers_option, options->link)
         .option("here", options->link.here, "Name of the ledger with the balance", opt::required)
         .option("asset", options->asset,

@@ -72,8 +72,9 @@ Status join_parts(const std::vector<std::unique_ptr<LocalCluster>>& clusters) {
     for (const DevelopmentAccount& account : development_accounts())
         options.keys.push_back(to_hex0x(account.key.view()));
     options.key = options.keys.front();
-    TRY(register_ledgers(options, nodes));
-    return decide_parts(options, nodes);
+    Action linking;
+    TRY(register_ledgers(options, nodes, linking));
+    return decide_parts(options, nodes, linking);
 }
 
 struct LocalArguments {

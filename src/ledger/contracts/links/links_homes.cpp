@@ -49,6 +49,10 @@ Bytes encode(const PartitionMap& spread) {
     return encoded(spread);
 }
 
+Result<PartitionMap> decode_partition_map(ByteView bytes) {
+    return decoded<PartitionMap>(bytes);
+}
+
 Reason decide_spread(LinksStore& store, LinkAccounts& accounts, const Rules& rules,
                      ByteView decision, ByteView approvals) {
     if (!rules.traits().has_operators) return "nobody can decide that by proof of work";

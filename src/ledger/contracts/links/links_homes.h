@@ -8,6 +8,8 @@
 namespace holdfast::ledger {
 
 Bytes encode(const PartitionMap& spread);
+/// Errors: codec_errc.
+Result<PartitionMap> decode_partition_map(ByteView bytes);
 
 /// `decision` is an encoded PartitionMap, and `approvals` are the operators' joined signatures.
 Reason decide_spread(LinksStore& store, LinkAccounts& accounts, const Rules& rules,

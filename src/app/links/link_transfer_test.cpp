@@ -1,11 +1,13 @@
-// When a transfer of tokens is over, and how its amounts and its issuer's texts are written.
-#include "app/links/token_transfer.h"
+// When a transfer of money or tokens is over, that its key lets only one attempt arrive, and how a
+// token's amounts and its issuer's texts are written.
+#include "app/links/link_transfer.h"
 
 #include <gtest/gtest.h>
 
 #include "app/client/decimal.h"
 #include "app/links/asset_text.h"
 #include "app/links/bundle_text.h"
+#include "app/links/money_transfer.h"
 #include "ledger/bundle_logs.h"
 #include "ledger/contracts/links/links_arrivals.h"
 #include "links/lost_payments.h"
@@ -14,87 +16,97 @@
 namespace holdfast::app {
 namespace {
 
-class TokenOutcomes : public ::testing::Test {
+class TransferOutcomes : public ::testing::Test {
   protected:
     using State = chain::BundleStatus;
 
     static ledger::BundlePart early(State status) { return {{.status = status}, 99}; }
     static ledger::BundlePart late(State status) { return {{.status = status}, 100}; }
-    static TokenOutcome of(State recorded, const ledger::BundlePart& here,
-                           const ledger::BundlePart& there, std::optional<Hash32> arrival = {},
-                           Refund refund = Refund::none) {
+    static TransferOutcome of(State recorded, const ledger::BundlePart& here,
+                              const ledger::BundlePart& there, std::optional<Hash32> arrival = {},
+                              Refund refund = Refund::none) {
         const chain::Bundle bundle{.deadline = 100, .moves = {{.to_ledger = Hash32{{1}}}}};
-        return token_outcome(bundle, recorded, here, there, arrival.value_or(bundle.name()),
-                             refund);
+        return transfer_outcome(bundle, recorded, here, there, arrival.value_or(bundle.name()),
+                                refund);
     }
 };
 
-TEST_F(TokenOutcomes, NeedAFinalDecision) {
+TEST_F(TransferOutcomes, NeedAFinalDecision) {
     for (const State recorded : {State::preparing, State::committed, State::aborted}) {
-        EXPECT_EQ(of(recorded, early(State::unknown), early(State::unknown)), TokenOutcome::open);
-        EXPECT_EQ(of(recorded, late(State::preparing), late(State::unknown)), TokenOutcome::open);
+        EXPECT_EQ(of(recorded, early(State::unknown), early(State::unknown)),
+                  TransferOutcome::open);
+        EXPECT_EQ(of(recorded, late(State::preparing), late(State::unknown)),
+                  TransferOutcome::open);
     }
 }
 
-TEST_F(TokenOutcomes, WaitWhileTheOtherLedgerHolds) {
+TEST_F(TransferOutcomes, WaitWhileTheOtherLedgerHolds) {
     for (const State decided : {State::committed, State::aborted})
-        EXPECT_EQ(of(decided, late(decided), late(State::held)), TokenOutcome::open);
+        EXPECT_EQ(of(decided, late(decided), late(State::held)), TransferOutcome::open);
 }
 
-TEST_F(TokenOutcomes, WaitWhileABlockThatIsNotFinalHolds) {
+TEST_F(TransferOutcomes, WaitWhileABlockThatIsNotFinalHolds) {
     const auto aborted = early(State::aborted), unknown = early(State::unknown);
-    EXPECT_EQ(of(State::aborted, aborted, unknown), TokenOutcome::open);
-    EXPECT_EQ(of(State::aborted, aborted, unknown, Hash32{}), TokenOutcome::aborted);
+    EXPECT_EQ(of(State::aborted, aborted, unknown), TransferOutcome::open);
+    EXPECT_EQ(of(State::aborted, aborted, unknown, Hash32{}), TransferOutcome::aborted);
 }
 
-TEST_F(TokenOutcomes, OutliveTheBundle) {
+TEST_F(TransferOutcomes, OutliveTheBundle) {
     const auto cleared = late(State::unknown);
-    EXPECT_EQ(of(State::committed, cleared, cleared), TokenOutcome::arrived);
-    EXPECT_EQ(of(State::aborted, cleared, cleared, Hash32{}), TokenOutcome::aborted);
-    EXPECT_EQ(of(State::committed, cleared, early(State::unknown)), TokenOutcome::open)
+    EXPECT_EQ(of(State::committed, cleared, cleared), TransferOutcome::arrived);
+    EXPECT_EQ(of(State::aborted, cleared, cleared, Hash32{}), TransferOutcome::aborted);
+    EXPECT_EQ(of(State::committed, cleared, early(State::unknown)), TransferOutcome::open)
         << "that node is behind";
 }
 
-TEST_F(TokenOutcomes, AreMissingUnlessTheReceiverRemembersTheBundle) {
+TEST_F(TransferOutcomes, AreMissingUnlessTheReceiverRemembersTheBundle) {
     const auto cleared = late(State::unknown);
     for (const Hash32& arrival : {Hash32{}, Hash32{{1}}})
-        EXPECT_EQ(of(State::committed, cleared, cleared, arrival), TokenOutcome::missing);
-    EXPECT_EQ(of(State::committed, late(State::committed), cleared, Hash32{}), TokenOutcome::open)
+        EXPECT_EQ(of(State::committed, cleared, cleared, arrival), TransferOutcome::missing);
+    EXPECT_EQ(of(State::committed, late(State::committed), cleared, Hash32{}),
+              TransferOutcome::open)
         << "it can still arrive again";
 }
 
-TEST_F(TokenOutcomes, FollowTheReceiverAfterARestart) {
+TEST_F(TransferOutcomes, FollowTheReceiverAfterARestart) {
     auto committed = late(State::committed);
-    EXPECT_EQ(of(State::aborted, late(State::aborted), committed), TokenOutcome::arrived);
-    EXPECT_EQ(of(State::committed, committed, late(State::unknown)), TokenOutcome::open);
-    EXPECT_EQ(of(State::committed, committed, late(State::aborted)), TokenOutcome::open);
+    EXPECT_EQ(of(State::aborted, late(State::aborted), committed), TransferOutcome::arrived);
+    EXPECT_EQ(of(State::committed, committed, late(State::unknown)), TransferOutcome::open);
+    EXPECT_EQ(of(State::committed, committed, late(State::aborted)), TransferOutcome::open);
     committed.record.reporters = 1;
     EXPECT_EQ(of(State::committed, committed, late(State::aborted), Hash32{}, Refund::made),
-              TokenOutcome::reversed);
+              TransferOutcome::reversed);
 }
 
-TEST_F(TokenOutcomes, AreSupersededByAnAttemptThatTheReceiverHas) {
+TEST_F(TransferOutcomes, AreSupersededByAnAttemptThatTheReceiverHas) {
     const auto aborted = early(State::aborted), cleared = late(State::unknown);
     const Hash32 other{{1}};
-    EXPECT_EQ(of(State::aborted, aborted, early(State::refused), other), TokenOutcome::superseded);
+    EXPECT_EQ(of(State::aborted, aborted, early(State::refused), other),
+              TransferOutcome::superseded);
     EXPECT_EQ(of(State::committed, cleared, aborted, other, Refund::made),
-              TokenOutcome::superseded);
-    EXPECT_EQ(of(State::aborted, cleared, cleared), TokenOutcome::superseded) << "by itself";
+              TransferOutcome::superseded);
+    EXPECT_EQ(of(State::aborted, cleared, cleared), TransferOutcome::superseded) << "by itself";
 }
 
-TEST_F(TokenOutcomes, AreReversedOnlyByARecordedRefund) {
+TEST_F(TransferOutcomes, AreReversedOnlyByARecordedRefund) {
     const auto cleared = late(State::unknown);
     for (const State there : {State::unknown, State::held, State::refused, State::aborted}) {
         const auto with = [&](Refund refund) {
             return of(State::committed, cleared, late(there), Hash32{}, refund);
         };
-        EXPECT_EQ(with(Refund::made), TokenOutcome::reversed);
-        EXPECT_EQ(with(Refund::none), TokenOutcome::missing);
-        EXPECT_EQ(with(Refund::unknown), TokenOutcome::unknown);
+        EXPECT_EQ(with(Refund::made), TransferOutcome::reversed);
+        EXPECT_EQ(with(Refund::none), TransferOutcome::missing);
+        EXPECT_EQ(with(Refund::unknown), TransferOutcome::unknown);
     }
 }
 
-TEST_F(TokenOutcomes, AreNotShownAsDoneIfTheLedgersDiffer) {
+TEST_F(TransferOutcomes, HaveArrivedIfAListOfReleasesHasPaidThem) {
+    const auto cleared = late(State::unknown);
+    EXPECT_EQ(of(State::committed, cleared, late(State::aborted)), TransferOutcome::arrived);
+    EXPECT_EQ(of(State::committed, cleared, late(State::held)), TransferOutcome::missing);
+}
+
+TEST_F(TransferOutcomes, AreNotShownAsDoneIfTheLedgersDiffer) {
     const Hash32 bank{{1}}, shop{{2}};
     const chain::Bundle bundle{.moves = {{.from_ledger = bank, .to_ledger = shop}}};
     const auto shown = [&](State here, State there) {
@@ -107,7 +119,7 @@ TEST_F(TokenOutcomes, AreNotShownAsDoneIfTheLedgersDiffer) {
     EXPECT_TRUE(shown(State::aborted, State::committed).contains("but shop has committed"));
 }
 
-/// Ann sends 100 from the bank to Ben at the shop, in a bundle with a key, as the token link does.
+/// Ann sends 100 from the bank to Ben at the shop, in a bundle with a key.
 class TransferWithRestarts : links::testing::RestartingWorld {
   public:
     /// The number of steps before a ledger's backup. With `steps_max`, it does not restart.
@@ -117,8 +129,15 @@ class TransferWithRestarts : links::testing::RestartingWorld {
     };
     static constexpr size_t steps_max = 6;
 
-    explicit TransferWithRestarts(std::set<TokenOutcome>& seen) : seen_(seen) {
-        bundle_.salt = ledger::key_salt_mark;
+    TransferWithRestarts(bool is_token, std::set<TransferOutcome>& seen) : seen_(seen) {
+        if (is_token) {
+            const ledger::IssuedAsset coin = asset_of(bank, 1, false);
+            EXPECT_TRUE(issue(coin, ann, 1'000));
+            EXPECT_TRUE(shop.call(ann, ledger::encode_describe(coin)));
+            asset_ = coin.name();
+        }
+        before_ = bank.holding(asset_, ann);
+        bundle_ = new_attempt();
     }
 
     void play(const Plan& plan) {
@@ -139,11 +158,33 @@ class TransferWithRestarts : links::testing::RestartingWorld {
             check();
             for (int rounds = 0; rounds < 8 && relay() > 0; ++rounds) check();
         }
-        EXPECT_NE(outcome(), TokenOutcome::open);
+        EXPECT_NE(outcome(), TransferOutcome::open);
+    }
+
+    /// The bank loses all of the transfer after so many steps, so a repeat begins it again.
+    void repeat_after_loss(size_t steps) {
+        const auto backup = bank.back_up();
+        for (size_t step = 0; step < steps; ++step) take(step, false);
+        const bool had_arrived = shop.holding(asset_, ben) == U256(100);
+        bank.restart_from(backup);
+        // The second attempt may still find the first one held. The third comes after its end.
+        for (int attempt = 0; attempt < 2; ++attempt) {
+            pass(1);
+            ASSERT_TRUE(bank.call(ann, ledger::encode_begin(new_attempt())));
+            rest();
+        }
+        EXPECT_EQ(shop.holding(asset_, ben), U256(100));
+        EXPECT_EQ(bank.holding(asset_, ann), had_arrived ? before_ : before_ - U256(100));
     }
 
   private:
     using State = chain::BundleStatus;
+
+    chain::Bundle new_attempt() {
+        chain::Bundle bundle = bundle_of({move(bank, ann, shop, ben, asset_, 100)});
+        bundle.salt = salt_of_reference("invoice-17");
+        return bundle;
+    }
 
     void take(size_t step, bool is_cancelled) {
         if (step == 0) bank.call(ann, ledger::encode_begin(bundle_));
@@ -171,7 +212,7 @@ class TransferWithRestarts : links::testing::RestartingWorld {
         return {ledger::decode_status(one.slot(ledger::status_slot(bundle_.name()))), one.now()};
     }
 
-    [[nodiscard]] TokenOutcome outcome() const {
+    [[nodiscard]] TransferOutcome outcome() const {
         const auto status = bank_logs(ledger::bundle_status_event).back().topics.back();
         const auto paid = bank_logs(ledger::bundle_paid_event);
         Refund refund = Refund::unknown;
@@ -184,9 +225,9 @@ class TransferWithRestarts : links::testing::RestartingWorld {
             .data = ledger::encode_arrival_of({bank.id, move.from, move.to, bundle_.salt})};
         const ledger::LedgerView reader = shop.chain.reader();
         const auto arrival = ledger::simulate(reader, shop.chain.genesis(), reader.head(), call);
-        return token_outcome(bundle_, static_cast<State>(status.bytes.back()), part_of(bank),
-                             part_of(shop), ledger::abi::Decoder(arrival.value().output).hash(),
-                             refund);
+        return transfer_outcome(bundle_, static_cast<State>(status.bytes.back()), part_of(bank),
+                                part_of(shop), ledger::abi::Decoder(arrival.value().output).hash(),
+                                refund);
     }
 
     /// What `link list` names as missing, now or after the wait for a held bundle.
@@ -201,24 +242,24 @@ class TransferWithRestarts : links::testing::RestartingWorld {
     }
 
     void check() {
-        const TokenOutcome end = outcome();
+        const TransferOutcome end = outcome();
         seen_.insert(end);
-        const bool is_back = bank.holding(bank.id, ann) == before_;
-        const bool has_arrived = shop.holding(bank.id, ben) == U256(100);
+        const bool is_back = bank.holding(asset_, ann) == before_;
+        const bool has_arrived = shop.holding(asset_, ben) == U256(100);
         const auto is_right = [&] {
             switch (end) {
-                case TokenOutcome::open:
+                case TransferOutcome::open:
                     return true;
-                case TokenOutcome::arrived:
+                case TransferOutcome::arrived:
                     return has_arrived;
-                case TokenOutcome::aborted:
-                case TokenOutcome::reversed:
+                case TransferOutcome::aborted:
+                case TransferOutcome::reversed:
                     return is_back && !has_arrived;
-                case TokenOutcome::superseded:
+                case TransferOutcome::superseded:
                     return is_back && has_arrived;
-                case TokenOutcome::missing:
+                case TransferOutcome::missing:
                     return !is_back && !has_arrived && listed_as_missing() == U256(100);
-                case TokenOutcome::unknown:
+                case TransferOutcome::unknown:
                     break;
             }
             return false;
@@ -228,16 +269,21 @@ class TransferWithRestarts : links::testing::RestartingWorld {
         EXPECT_TRUE((!is_back && !has_arrived) || listed_as_missing().is_zero());
     }
 
-    std::set<TokenOutcome>& seen_;
-    chain::Bundle bundle_ = bundle_of({move(bank, ann, shop, ben, bank.id, 100)});
-    U256 before_ = bank.holding(bank.id, ann);
+    std::set<TransferOutcome>& seen_;
+    Hash32 asset_ = bank.id;
+    chain::Bundle bundle_;
+    U256 before_;
     Bytes vote_;
 };
 
+/// The parameter says whether the asset is a token.
+class TransfersAfterRestarts : public ::testing::TestWithParam<bool> {};
+INSTANTIATE_TEST_SUITE_P(MoneyAndTokens, TransfersAfterRestarts, ::testing::Bool());
+
 // Each ledger restarts from each of its states, after each step from the decision on.
-TEST(TokenOutcomesAfterRestarts, AgreeWithTheBalances) {
+TEST_P(TransfersAfterRestarts, HaveOutcomesThatAgreeWithTheBalances) {
     constexpr size_t never = TransferWithRestarts::steps_max;
-    std::set<TokenOutcome> seen;
+    std::set<TransferOutcome> seen;
     for (const bool is_cancelled : {false, true})
         for (size_t steps = 3; steps <= never; ++steps)
             for (const size_t bank : std::array<size_t, 4>{1, 3, 5, never})
@@ -246,9 +292,33 @@ TEST(TokenOutcomesAfterRestarts, AgreeWithTheBalances) {
                         continue;
                     SCOPED_TRACE(fmt::format("cancelled {}, {} steps, backups after {} and {}",
                                              is_cancelled, steps, bank, shop));
-                    TransferWithRestarts(seen).play({is_cancelled, bank, shop, steps});
+                    TransferWithRestarts(GetParam(), seen).play({is_cancelled, bank, shop, steps});
                 }
     EXPECT_EQ(seen.size(), 6U) << "all but `unknown`";
+}
+
+TEST_P(TransfersAfterRestarts, ArriveOnceAlthoughThePayerHasLostThem) {
+    std::set<TransferOutcome> seen;
+    for (size_t steps = 1; steps <= TransferWithRestarts::steps_max; ++steps) {
+        SCOPED_TRACE(fmt::format("{} steps", steps));
+        TransferWithRestarts(GetParam(), seen).repeat_after_loss(steps);
+    }
+}
+
+// A newer program must find what an older one has sent.
+TEST(TransferReferences, KeepTheirLabelsAndSalts) {
+    EXPECT_EQ(attempt_label(0), "");
+    EXPECT_EQ(attempt_label(12), "attempt 12");
+    EXPECT_EQ(salt_of_reference("hello"), 0x4f4e'1c8a'ff95'0685U);
+}
+
+TEST(TransferReferences, FindTheirBundleOnlyInACallOfBegin) {
+    const chain::Bundle bundle{.deadline = 100, .salt = 7, .moves = {{.to_ledger = Hash32{{1}}}}};
+    const Bytes call = ledger::encode_begin(bundle);
+    EXPECT_EQ(begun_bundle(call), bundle);
+    EXPECT_FALSE(begun_bundle(ledger::encode_cancel(bundle)));
+    for (size_t size = 0; size < call.size(); ++size)
+        EXPECT_FALSE(begun_bundle(ByteView(call).first(size))) << size;
 }
 
 TEST(TokenAmounts, AreNeverRounded) {
