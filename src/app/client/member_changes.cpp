@@ -22,7 +22,6 @@ namespace holdfast::app {
 namespace {
 
 namespace json = boost::json;
-using ledger::Action;
 
 constexpr size_t shown_digits = 10;  ///< of a proposal's hash, "0x" included
 
@@ -32,10 +31,10 @@ std::string short_name(const Hash32& hash) {
 
 std::string change_text(const ledger::PendingChange& change) {
     const chain::Member& member = change.member;
-    if (change.action == Action::remove) return fmt::format("remove member {}", member.id);
-    if (change.action == Action::move)
+    if (change.action == ledger::Action::remove) return fmt::format("remove member {}", member.id);
+    if (change.action == ledger::Action::move)
         return fmt::format("move member {} to {}", member.id, chain::escaped_text(member.endpoint));
-    if (change.action == Action::change_keys)
+    if (change.action == ledger::Action::change_keys)
         return fmt::format("change the keys of member {}", member.id);
     return fmt::format("add member {} at {}, weight {}, operator {}", member.id,
                        chain::escaped_text(member.endpoint), member.weight,
@@ -47,7 +46,7 @@ json::object json_of(const ledger::PendingChange& change) {
     constexpr std::array names{"add", "remove", "move", "rekey"};  // from 1 on
     json::object out{{"action", names.at(static_cast<size_t>(change.action) - 1)},
                      {"id", member.id.value}};
-    if (change.action == Action::remove) return out;
+    if (change.action == ledger::Action::remove) return out;
     out["votingKey"] = to_hex0x(member.voting_key.view());
     out["transportKey"] = to_hex0x(member.transport_key.view());
     out["account"] = to_hex0x(member.operator_account.view());
@@ -123,7 +122,7 @@ Result<std::map<NodeId, Height>> fetch_pending_removals(RpcClient& client) {
         TRY(query_if_offered(client, ledger::encode_pending_call(), ledger::read_pending));
     std::map<NodeId, Height> removals;
     for (const ledger::PendingChange& one : decided.changes)
-        if (one.action == Action::remove) removals[one.member.id] = decided.boundary;
+        if (one.action == ledger::Action::remove) removals[one.member.id] = decided.boundary;
     return removals;
 }
 
@@ -162,14 +161,14 @@ std::string changes_text(const MemberChanges& changes) {
                             changes.decided.boundary);
     for (const chain::Member& member : changes.expected)
         text += fmt::format("expected    {}: it becomes a member once its node has caught up\n",
-                            change_text({Action::add, member}));
+                            change_text({ledger::Action::add, member}));
     return text;
 }
 
 json::object changes_json(const MemberChanges& changes) {
     json::array open, decided, expected;
     for (const chain::Member& member : changes.expected)
-        expected.push_back(json_of({Action::add, member}));
+        expected.push_back(json_of({ledger::Action::add, member}));
     for (const ledger::OpenProposal& one : changes.open) {
         json::object out = json_of({one.action, one.member});
         out["proposal"] = to_hex0x(one.hash.view());
@@ -226,11 +225,12 @@ std::vector<std::string> warnings_about(const MemberChanges& changes,
 bool is_done(const MemberChanges& changes, const ledger::PendingChange& proposed) {
     if (std::ranges::find(changes.decided.changes, proposed) != changes.decided.changes.end())
         return true;
-    if (proposed.action == Action::add &&
+    if (proposed.action == ledger::Action::add &&
         std::ranges::find(changes.expected, proposed.member) != changes.expected.end())
         return true;
     const chain::Member* member = changes.members.find(proposed.member.id);
-    return proposed.action == Action::add && member != nullptr && *member == proposed.member;
+    return proposed.action == ledger::Action::add && member != nullptr &&
+           *member == proposed.member;
 }
 
 Status check_remaining_quorum(const MemberChanges& changes, const ledger::PendingChange& proposed,
