@@ -167,10 +167,20 @@ Result<Executed> Action::sign_and_send(RpcClient& client, const Signer& signer, 
     if (const auto before = step.before) TRY(before(step));
     is_named_ = TRY(can_name(client, step));
     std::optional<Executed> by_other_run;
+    bool is_signed = false;
     const auto make = [&]() -> Result<chain::Transaction> {
         for (const auto deadline = deadline_of(step);;) {
-            auto made = TRY(transaction_of(client, signer.account, step, is_named_));
-            if (!may_be_repeat() || !is_named_) return made;
+            auto made = transaction_of(client, signer.account, step, is_named_);
+            if (!made && !may_be_repeat() && is_named_ && !is_signed &&
+                cannot_check_names(client, signer.account)) {
+                print_err(
+                    "holdfast: not all parts can check the reference, so it is not used: "
+                    "another run would count again\n");
+                is_named_ = false;
+                continue;
+            }
+            is_signed = true;
+            if (!made || !may_be_repeat() || !is_named_) return made;
             // In this order, an attempt with a lower nonce is either in the pool, or executed.
             const bool is_pending =
                 shows_attempt(client, signer.account, name_of_step(reference_, step.label));
@@ -248,8 +258,8 @@ Result<ExitCode> Action::conclude(Result<ExitCode> result) {
     if (is_named_ && (error.code == errc::no_receipt || error.code == errc::disputed)) {
         error.detail += "; its reference is " + reference_;
         error.repair =
-            "run the same command with --reference and this reference, at any node: the action "
-            "then happens once. Without it, it can happen twice";
+            "it may still be acknowledged: `holdfast transaction HASH` shows it. To repeat the "
+            "command safely, add --reference with this reference. Without it, it can act twice";
     }
     return result;
 }

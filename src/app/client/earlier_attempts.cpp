@@ -77,6 +77,12 @@ Result<std::optional<UsedName>> look_up_name(RpcClient& client, const Address& s
     return fail(errc::action_unprotected, client.url());
 }
 
+bool cannot_check_names(RpcClient& client, const Address& sender) {
+    const auto used = client.call("holdfast_transactionByName",
+                                  {to_hex0x(sender.view()), to_hex0x(Hash32{}.view())});
+    return !used && (used.error().is(Errc{"gateway.ledger_silent"}) || lacks_names(used.error()));
+}
+
 bool shows_attempt(RpcClient& client, const Address& sender, const Hash32& name) {
     const auto pool =
         client.fetch<PendingOfAccount>("txpool_contentFrom", {to_hex0x(sender.view())});

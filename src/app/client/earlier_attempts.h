@@ -27,6 +27,8 @@ struct UsedName {
 /// errc::action_unprotected.
 Result<std::optional<UsedName>> look_up_name(RpcClient& client, const Address& sender,
                                              const Hash32& name, ActionClock::time_point deadline);
+/// A gateway takes no names while one of its parts is silent, or has older rules.
+bool cannot_check_names(RpcClient& client, const Address& sender);
 /// Whether the node's pool has a transaction with this name. A wrong "no" only costs the fee of a
 /// second attempt.
 bool shows_attempt(RpcClient& client, const Address& sender, const Hash32& name);
