@@ -274,7 +274,9 @@ Status send_lost_transactions(const Config& config, const chain::Genesis& genesi
     const fs::path sent_file = sent_transactions_file(config);
     std::error_code error;
     fs::rename(lost_transactions_file(config), sent_file, error);
-    if (error) return fail(storage::errc::cannot_write, sent_file.string());
+    // Another run of the command may have renamed it.
+    if (error && error != std::errc::no_such_file_or_directory)
+        return fail(storage::errc::cannot_write, sent_file.string());
     return {};
 }
 
