@@ -64,6 +64,7 @@ it("each repair that names a command is followed", () => {
 
 /** Refusals that other tests follow, by what each of those has to hold. */
 const elsewhere = {
+    "action.unprotected": "actions.test.mjs",
     "age.bad_recipient": "backup_encrypted.test.mjs",
     "age.wrong_identity": "backup_encrypted.test.mjs",
     "backup.incremental": "backup_encrypted.test.mjs",
@@ -80,6 +81,10 @@ const elsewhere = {
     "member.quorum_at_risk": "can_stop.test.mjs",
     "member.too_few_sign": "private_ledger.test.mjs",
     "node.diverged": "advice_rules.test.mjs",
+    "offline.bad_file": "actions.test.mjs",
+    "offline.other_key": "actions.test.mjs",
+    "offline.other_ledger": "actions.test.mjs",
+    "offline.outdated": "actions.test.mjs",
     "private.at_risk": "private_erase.test.mjs",
     "private.joined": "private_mistakes.test.mjs",
     "private.no_card": "private_mistakes.test.mjs",

@@ -3,6 +3,7 @@
 // An auditor accepts no run of blocks without a certificate.
 #include <cstdint>
 
+#include "app/client/transaction_file.h"
 #include "app/proposals/proposal_report.h"
 #include "base/check.h"
 #include "chain/proofs/proof.h"
@@ -25,6 +26,13 @@ void check_proposal_file(holdfast::ByteView input) {
     const std::string shown = app::subject_report(file->subject) +
                               app::review_report(file->review, app::ReviewSource::file);
     CHECK(shown.find_first_of("\x1b\r\b") == std::string::npos, "text stays text");
+}
+
+void check_transaction_file(std::string_view text) {
+    namespace app = holdfast::app;
+    if (const auto file = app::parse_transaction_file(text, "a file"))
+        CHECK(app::parse_transaction_file(app::transaction_file_text(*file), "a file") == *file,
+              "what is written reads back");
 }
 
 void check_as_auditor(holdfast::ByteView input) {
@@ -59,6 +67,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     check_as_auditor({data, size});
     namespace chain = holdfast::chain;
     const std::string_view text = holdfast::text_of({data, size});
+    check_transaction_file(text);
     const auto proof = chain::parse_proof(text, chain::JsonStrictness::any);
     const auto strict = chain::parse_proof(text, chain::JsonStrictness::strict);
     if (!proof) {
