@@ -24,6 +24,9 @@ const tag = concat([name, toHex("holdfast/name/v1")]);
 const [payer, to] = [sender(0), recipient(0)];
 const alloc = [[payer.address, 10]];
 const is_used = { message: /the name was used in block \d+, for the same content/ };
+/** ethers shows the data of a revert, and not the node's message. */
+const name_used = keccak256(toHex("NameUsed(uint64,bool)")).slice(0, 10);
+const reverts_as_used = { data: new RegExp(`^${name_used}[0-9a-f]{64}0{63}1$`) };
 
 const look_up = (node) => node.rpc.call("holdfast_transactionByName", [payer.address, name]);
 const paid = async (node) => BigInt(await node.rpc.call("eth_getBalance", [to, "latest"]));
@@ -54,7 +57,7 @@ it("pays once, whichever library and node repeat the payment", async (t) => {
     assert.deepEqual([receipt.status, receipt.name], ["0x1", name]);
     await assert.rejects(viem.sendTransaction(payment), is_used);
     const ethers = new Wallet(sender_key(0), provider_at(t, url));
-    await assert.rejects(ethers.sendTransaction({ to, value: 5n, data: tag }), is_used);
+    await assert.rejects(ethers.sendTransaction({ to, value: 5n, data: tag }), reverts_as_used);
     const repeat = await receipt_of(second, await attempt(cluster, second, 1));
     assert.deepEqual([repeat.status, repeat.name], ["0x0", name]);
     assert.equal(await paid(second), 5n);
@@ -124,13 +127,14 @@ it("a development network has names, and its fork keeps them", async (t) => {
         provider.send("holdfast_transactionByName", [wallet.address, name]);
     assert.equal((await found_by(wallet)).receipt.transactionHash, hash);
     const unsigned = { from: wallet.address, to, value: "0x5", data: tag };
-    await assert.rejects(wallet.provider.send("eth_sendTransaction", [unsigned]), is_used);
+    const repeat = wallet.provider.send("eth_sendTransaction", [unsigned]);
+    await assert.rejects(repeat, is_used);
 
     const fork = (await serve("--fork-url", url)).wallet;
     assert.equal((await found_by(fork)).blockNumber, "0x1");
-    await assert.rejects(fork.sendTransaction(payment), is_used);
+    await assert.rejects(fork.sendTransaction(payment), reverts_as_used);
     const loaded = (await serve()).wallet;
     const dump = await wallet.provider.send("anvil_dumpState", []);
     await loaded.provider.send("anvil_loadState", [dump]);
-    await assert.rejects(loaded.sendTransaction(payment), is_used);
+    await assert.rejects(loaded.sendTransaction(payment), reverts_as_used);
 });
