@@ -144,7 +144,7 @@ Result<ExitCode> create(const PrivateArguments& options, PrivateMember& member) 
     return ExitCode::ok;
 }
 
-Result<ExitCode> list(const PrivateArguments& /*options*/, PrivateMember& member) {
+Result<ExitCode> list_private(const PrivateArguments& /*options*/, PrivateMember& member) {
     const auto all = TRY(member.list());
     if (all.empty()) print_out("member {} is in no private ledger\n", member.id());
     for (const auto& one : all)
@@ -360,7 +360,7 @@ void add_private_command(CLI::App& app, Run& chosen) {
         .option("--inbox", options->inbox,
                 "Contract that takes its posts, such as a supervisor's (default: a new one)")
         .option("--rpc", options->rpc, rpc_help);
-    verb("list", "Show the private ledgers that this member can open", as_member<list>)
+    verb("list", "Show the private ledgers that this member can open", as_member<list_private>)
         .option("--rpc", options->rpc, rpc_help);
     sending_verb("add", "Let another member take part, or approve that", as_member<invite, Action>)
         .option("name", options->name, name_help, opt::required)
