@@ -329,7 +329,7 @@ it("names bad arguments before it asks a member", async (t) => {
     for (const name of ["urls", "genesisHash", "store", "firstNonces", "timeoutMs", "patienceMs"])
         assert.throws(() => another({ [name]: ["x"] }), { code }, name);
     assert.throws(() => connect({ urls: [], genesisHash }), { code });
-    assert.equal(await pay(another({ store: undefined }), 1), code);
+    assert.equal(await outcome(another({ store: undefined }).wait("a")), code);
     assert.equal(await outcome(client.prove({})), code);
     assert.equal(await outcome(client.wait("a")), "payment.not_stored");
     assert.deepEqual(members[0].requests, []);

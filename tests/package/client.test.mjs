@@ -107,8 +107,13 @@ describe("the packed holdfast-client", () => {
         for (const name of ["viem", "ethers", "libsql", "pg", "@types"])
             fs.symlinkSync(`${modules}/${name}`, `${project}/node_modules/${name}`);
         const manual = fs.readFileSync(`${project}/node_modules/holdfast-client/README.md`, "utf8");
-        const [pay, follow, prove] = manual.match(/(?<=```ts\n)[^`]*/g);
+        const [pay, with_store, follow, prove] = manual.match(/(?<=```ts\n)[^`]*/g);
         const { to } = payment(1);
+        // A store needs an account of its own.
+        const second_payer = (code) => `const other = privateKeyToAccount("${key_of(2)}");
+            const signOther: Sign = (nonce, content) =>
+                other.signTransaction({ ...content, ...fees, nonce });
+            ${code.replace("account.", "other.").replace("sign }", "sign: signOther }")}`;
         write("main.ts", `import { type Cursor, type Log, postgresStore } from "holdfast-client";
             import type { Wallet } from "ethers";
             import type { Pool } from "pg";
@@ -121,12 +126,13 @@ describe("the packed holdfast-client", () => {
             const handle = (_logs: Log[], _cursor: Cursor) => process.exit(0);
             export const others_fit = (pool: Pool, wallet: Wallet) =>
                 connect({ urls, genesisHash, store: postgresStore(pool) }).pay("a", {
-                    from: wallet.address, to, sign: (nonce) => wallet.signTransaction({ nonce }) });
-            ${pay}${prove}${follow}`);
+                    from: wallet.address, to,
+                    sign: (nonce, content) => wallet.signTransaction({ ...content, nonce }) });
+            ${pay}${second_payer(with_store)}${prove}${follow}`);
         await compile("--skipLibCheck", "--types", "node", "main.ts");
         for (const turn of ["first", "second"])
             assert.equal(await done("node", "main.js"), "true 5n\n", turn);
-        assert.equal(await cluster.node(1).rpc.call("eth_getBalance", [to, "latest"]), "0x5");
+        assert.equal(await cluster.node(1).rpc.call("eth_getBalance", [to, "latest"]), "0xa");
     });
 
     it("pays, follows events and checks a proof in Chromium", async (t) => {

@@ -6,7 +6,7 @@ import { abortable, scoped, within } from "./waiting.js";
 const callsMax = 1000;
 const requestBytesMax = 1 << 20;
 const responseBytesMax = 256 << 20;
-const methodUnknown = -32601;
+export const methodUnknown = -32601;
 export const paramsInvalid = -32602;
 const requestInvalid = -32600;
 

@@ -3,7 +3,10 @@ import type { Pass } from "./endpoint.js";
 import { HoldfastError, needArgument } from "./errors.js";
 import { type Cursor, type Filter, type Step, events } from "./events.js";
 import { Members } from "./members.js";
-import { type Payment, Payments, type Signing } from "./payments.js";
+import { NamedPayments } from "./named_payments.js";
+import type { Content, Outcome } from "./names.js";
+import type { Cancellation, LookUp, Payment, Signing } from "./orders.js";
+import { Payments } from "./payments.js";
 import { type Subject, prove } from "./proofs.js";
 import { CheckedStore, type Store } from "./store.js";
 import { type Abortable, type Hex, type Receipt, isBytes, isCount, lowerCase } from "./values.js";
@@ -17,16 +20,16 @@ export type { PostgresPool, SqliteDatabase, StoreOptions } from "./sql_stores.js
 export type { Row } from "./store.js";
 export type { Log } from "./values.js";
 export type { Abortable, Cursor, Filter, Hex, Pass, Payment, Receipt, Signing, Step, Store };
-export type { Subject };
+export type { Cancellation, Content, LookUp, Outcome, Subject };
 
 const urlsMax = 256;
 const timeoutMsMax = 3_600_000;
 
 export interface Options {
-    /** The APIs of members. Each must lead to one node, not to a balancer or a gateway. */
+    /** The APIs of nodes, not of gateways. A balancer suits only payments without a store. */
     urls: readonly string[];
     genesisHash: string;
-    /** Only payments need it. */
+    /** Payments need it before rules 9. Keep it while an id that it has can be paid again. */
     store?: Store | undefined;
     /** For a ledger that demands the role `reader`. A function is called for each request. */
     pass?: Pass | undefined;
@@ -43,12 +46,14 @@ export interface Options {
 export interface Ledger {
     /** Pays once for each id. Returns only a final receipt of success. Repeating it is safe. */
     pay(id: string, payment: Payment): Promise<Receipt>;
+    /** What has succeeded under the id's name. Null means "not yet". It sends nothing. */
+    lookUp(id: string, options: LookUp): Promise<Outcome | null>;
     /** Like `pay`, for an id that is stored already. */
     wait(id: string, options?: Abortable): Promise<Receipt>;
     /** Like `wait`, after `sign` has signed the same payment with other fees or gas. */
     replace(id: string, signing: Signing): Promise<Receipt>;
     /** `sign` signs a transfer of 0 to the sender itself. Returns only if that was executed. */
-    cancel(id: string, signing: Signing): Promise<void>;
+    cancel(id: string, cancellation: Cancellation): Promise<void>;
     /** Sends the account's stored payments that the ledger lacks, and waits for them. */
     resume(from: string, options?: Abortable): Promise<void>;
     /** Every log after the cursor, once and in order. It waits for new ones without end. */
@@ -79,14 +84,20 @@ export function connect(options: Options): Ledger {
     const members = new Members({ ...settings, closed: closing.signal });
     const all = store && new Payments(members, new CheckedStore(store, genesisHash), firstNonces);
     const payments = () => {
-        needArgument(all, "payments need a store: pass one to connect");
+        needArgument(all, "wait, replace and resume need a store. Without one, call pay again");
         return all;
     };
+    const named = new NamedPayments(members);
     return {
-        pay: async (id, payment) => payments().pay(id, payment),
+        pay: async (id, payment) => (all ?? named).pay(id, payment),
+        async lookUp(id, lookUp) {
+            const use = await named.lookUp(id, lookUp);
+            if (!use) await all?.checkNotStored(id, lookUp);
+            return use;
+        },
         wait: async (id, waiting) => payments().wait(id, waiting),
         replace: async (id, signing) => payments().replace(id, "payment", signing),
-        cancel: async (id, signing) => payments().cancel(id, signing),
+        cancel: async (id, cancellation) => (all ?? named).cancel(id, cancellation),
         resume: async (from, waiting) => payments().resume(from, waiting),
         events: (filter, cursor, waiting) => events(members, filter, cursor, waiting),
         prove: (subject, waiting) => prove(members, subject, waiting),

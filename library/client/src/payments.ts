@@ -1,43 +1,27 @@
-// The life of a payment: signing.ts stores it, sending.ts gets it into a block, and searching.ts
-// looks for a missing receipt. An id never gets a second nonce, so it is executed at most once.
+// The life of a stored payment: signing.ts stores it, sending.ts gets it into a block, and
+// searching.ts looks for a missing receipt. An id never gets a second nonce, so it is executed at
+// most once. Payments with a name are stored too, because older clients may share the store.
 import { type Account, type Executed, noncesOf } from "./account.js";
 import { HoldfastError, needArgument } from "./errors.js";
 import type { Members } from "./members.js";
+import { type NameUse, cancellationBy, isCancellation, receiptOf, usesIfNamed } from "./names.js";
+import { type Payment, type Signing, checkId, paymentOf, senderOf } from "./orders.js";
 import { type Finding, searchStep } from "./searching.js";
 import { sendStep } from "./sending.js";
-import { type Order, type Sign, batchMax, conflictPause, isSignedBySender } from "./signing.js";
-import { signRow, signStep, termsOf, wrongSigner } from "./signing.js";
-import type { CheckedStore, Row, Versions } from "./store.js";
-import { type Abortable, type Hex, type Receipt, isBytes, lowerCase } from "./values.js";
+import { type Order, type Sign, batchMax, conflictPause, contentOf } from "./signing.js";
+import { signChecked, signStep, storable, termsOf, wrongSigner, wronglySigned } from "./signing.js";
+import { type CheckedStore, type Row, type Versions, checkHash } from "./store.js";
+import type { Abortable, Hex, Receipt } from "./values.js";
 import { Queue, abortable, scoped } from "./waiting.js";
 
 /** After the last replacement, it can still be cancelled. */
 const versionsMax = { payment: 32, cancel: 64 };
 
-export interface Signing extends Abortable {
-    sign: Sign;
-}
-
-/** `to`, `value` and `data` must be those that are signed, and the same for each call of an id. */
-export interface Payment extends Signing {
-    from: string;
-    /** Null creates a contract. */
-    to: string | null;
-    value?: bigint | undefined;
-    data?: string | undefined;
-}
-
 interface Queues {
     calls: number;
-    signing: Queue<Order, Row>;
+    signing: Queue<Order, Row | NameUse>;
     sending: Queue<Row, Executed | null>;
     searching: Queue<Row, Finding>;
-}
-
-// Databases cut or replace the excluded characters, so that two ids could become one.
-function checkId(id: string): void {
-    const isText = typeof id === "string" && /^[^\p{Cc}\p{Cs}]{1,256}$/u.test(id);
-    needArgument(isText, "the id must be a string of 1 to 256 printable characters");
 }
 
 function errorOf(id: string, finding: Finding): HoldfastError {
@@ -73,24 +57,20 @@ export class Payments {
     }
 
     async pay(id: string, payment: Payment): Promise<Receipt> {
-        checkId(id);
-        needArgument(typeof payment?.sign === "function", "sign must be a function");
-        const { from, to, value = 0n, data = "0x", sign, signal } = payment;
-        needArgument(isBytes(from, 20), "from must be an address");
-        needArgument(to === null || isBytes(to, 20), "to must be an address, or null");
-        needArgument(typeof value === "bigint" && value >= 0n, "value must be a bigint, in wei");
-        needArgument(isBytes(data), "data must be hex after 0x");
-        const [sender, terms] = [lowerCase(from), termsOf(to, value, data)];
-        const order = { id, terms, sign };
+        const { sender, content } = paymentOf(id, payment);
+        const { sign, signal } = payment;
+        const order = { id, content, sign };
         const row = await this.#using(sender, ({ signing }) => signing.add(order, signal));
-        if (row.sender === sender && row.terms === terms) return this.#finish(row, signal);
+        if ("contentHash" in row) return receiptOf(id, sender, content, row);
+        const isSame = row.sender === sender && row.terms === termsOf(content);
+        if (isSame) return this.#finish(row, signal);
         const text = `"${id}" is stored with another from, to, value or data`;
         throw new HoldfastError("payment.conflict", text, { hash: row.hash });
     }
 
     async wait(id: string, { signal }: Abortable = {}): Promise<Receipt> {
-        const [row] = await abortable([signal, this.#closed], () => this.#versions(id));
-        return this.#finish(row, signal);
+        const versions = await abortable([signal, this.#closed], () => this.#versions(id));
+        return this.#finish(versions[versions.length - 1], signal);
     }
 
     async replace(id: string, kind: "payment" | "cancel", signing: Signing): Promise<Receipt> {
@@ -112,13 +92,19 @@ export class Payments {
     }
 
     async resume(from: string, { signal }: Abortable = {}): Promise<void> {
-        needArgument(isBytes(from, 20), "from must be an address");
-        const sender = lowerCase(from);
+        const sender = senderOf({ from });
         const last = await abortable([signal, this.#closed], async () => {
             const nonce = (await this.#store.nextNonce(sender)) - 1;
             return (await this.#store.byNonces(sender, nonce, nonce)).get(nonce);
         });
         if (last) await this.#using(sender, ({ sending }) => sending.add(last[0], signal));
+    }
+
+    /** For an id whose name is free: that says nothing about a stored payment without a name. */
+    async checkNotStored(id: string, { signal }: Abortable): Promise<void> {
+        const stored = await abortable([signal, this.#closed], () => this.#store.byIds([id]));
+        const text = `"${id}" is in the store, and may have been paid without a name: call wait`;
+        if (stored.has(id)) throw new HoldfastError("payment.unknown", text);
     }
 
     async #versions(id: string): Promise<Versions> {
@@ -131,8 +117,9 @@ export class Payments {
     /** False: another call has added one meanwhile. */
     async #addVersion(id: string, kind: "payment" | "cancel", sign: Sign, signal: AbortSignal) {
         const [newest] = await this.#versions(id);
-        const { session, final } = await this.#members.ask(signal, async (session) => ({
+        const { session, hasNames, final } = await this.#members.ask(signal, async (session) => ({
             session,
+            hasNames: (await usesIfNamed(session, newest.sender, [id])) !== null,
             ...(await noncesOf(session, newest.sender)),
         }));
         if (newest.nonce < final) return true; // too late
@@ -142,11 +129,15 @@ export class Payments {
         const version = newest.version + 1;
         if (version >= versionsMax[kind])
             throw new HoldfastError("payment.conflict", `"${id}" has ${version} versions already`);
-        const terms = kind === "cancel" ? termsOf(newest.sender, 0n, "0x") : newest.terms;
-        const signed = await signRow({ ...newest, version, kind, terms }, sign, session, [signal]);
-        if (!isSignedBySender(signed)) throw wrongSigner(signed.row);
-        const isRepeated = signed.row.hash === newest.hash && kind === newest.kind;
-        return isRepeated || this.#store.add([signed.row]);
+        const { sender, nonce } = newest;
+        checkHash(newest);
+        const content = kind === "cancel" ? cancellationBy(sender) : contentOf(newest, session);
+        const contents = storable(id, content, hasNames);
+        const signed = await signChecked({ id, nonce, contents }, sign, session, [signal]);
+        if (wronglySigned([signed], sender).length > 0) throw wrongSigner(id, sender);
+        const { raw, hash } = signed;
+        if (hash === newest.hash && kind === newest.kind) return true;
+        return this.#store.add([{ ...newest, version, kind, terms: termsOf(content), raw, hash }]);
     }
 
     async #finish(row: Row, signal: AbortSignal | undefined): Promise<Receipt> {
@@ -164,9 +155,22 @@ export class Payments {
             return finding.receipt;
         }
         const isCancelled = "row" in finding && finding.row.kind === "cancel";
-        if (hasRun || isCancelled || finding.kind === "taken")
-            await this.#record(row.id, null, signal);
-        throw errorOf(row.id, finding);
+        if (!hasRun && !isCancelled && finding.kind !== "taken") throw errorOf(row.id, finding);
+        await this.#record(row.id, null, signal);
+        const receipt = await this.#paidByName(row, signal);
+        if (!receipt) throw errorOf(row.id, finding);
+        return receipt;
+    }
+
+    /** The stored payment may have failed only because a process without the store was faster. */
+    #paidByName(first: Row, signal: AbortSignal | undefined): Promise<Receipt | undefined> {
+        return scoped([signal, this.#closed], (both) =>
+            this.#members.ask(both, async (session) => {
+                const [use] = (await usesIfNamed(session, first.sender, [first.id])) ?? [];
+                if (!use || isCancellation(first.sender, use)) return undefined;
+                return receiptOf(first.id, first.sender, contentOf(first, session), use);
+            }),
+        );
     }
 
     /**

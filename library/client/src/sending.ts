@@ -6,16 +6,17 @@ import { noncesOf, receiptsOf, signedRows } from "./account.js";
 import type { Call, Refusal } from "./endpoint.js";
 import { HoldfastError } from "./errors.js";
 import type { Session } from "./members.js";
+import { unsupported } from "./names.js";
 import { type Row, checkHash } from "./store.js";
 import { isReceiptOf, quantity } from "./values.js";
 import { type Job, pause } from "./waiting.js";
 
 /** A pool takes 4,096 transactions of one sender. */
 const windowMax = 1000;
-const receiptWaitMs = 1000;
-const finalityPauseMs = 200;
+export const receiptWaitMs = 1000;
+export const finalityPauseMs = 200;
 // [EIP-7966]
-const syncTimeout = 4;
+export const syncTimeout = 4;
 const syncUnderpriced = 5;
 
 /** Refusals that end without a change of the transaction or the account. */
@@ -24,8 +25,9 @@ const passing = /\.(already_known|nonce_(too_low|too_far|too_high|gap)|pool_full
 /** Ends when the nonce is final. Null: the member had no receipt. */
 export type Waiter = Job<Row, Executed | null>;
 
-function lastingReason({ number, name }: Refusal): string | undefined {
+export function lastingReason({ number, name }: Refusal): string | undefined {
     if (number === syncUnderpriced) return "transaction.underpriced";
+    if (name === unsupported) return name;
     return name.startsWith("transaction.") && !passing.test(name) ? name : undefined;
 }
 

@@ -26,6 +26,8 @@ export interface Receipt {
     gasUsed: Hex;
     effectiveGasPrice: Hex;
     logs: Log[];
+    /** Only if the ledger has executed the transaction under a name. */
+    name?: Hex;
 }
 
 export interface Abortable {

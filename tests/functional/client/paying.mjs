@@ -30,3 +30,9 @@ export function open_database(t, file = path.join(scratch_folder(), "payments.db
     t.after(() => database.close());
     return database;
 }
+
+/** Like `payment`, but `sign` signs what the client gives it, with the name. */
+export function named(value, { payer = payers[0], to = receiver, data, ...fields } = {}) {
+    const sign = (nonce, all) => payer.signTransaction({ ...fees, ...all, nonce, ...fields });
+    return { from: payer.address, to, value: BigInt(value), data, sign };
+}
