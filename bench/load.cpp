@@ -121,6 +121,8 @@ int parse_and_run(int argc, char** argv) {
         ->check(CLI::Range(size_t{0}, data_bytes_max));
     std::string token;
     run->add_option("--token", token, "an ERC-20 whose coins are sent in the place of money");
+    run->add_flag("--named", plan.is_named, "gives each transfer a new name")
+        ->excludes("--data-bytes");
     run->add_option("--recipients", plan.recipients, "accounts, a random one for each transfer")
         ->check(CLI::Range(size_t{1}, recipients_max));
     run->add_option("--kill-at", options.kill_at_s, "seconds after measuring began");

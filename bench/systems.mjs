@@ -112,6 +112,7 @@ export class Holdfast {
         per_second = 0,
         data_bytes = 0,
         token,
+        is_named = false,
         kill_at,
         timeout,
     }) {
@@ -134,12 +135,12 @@ export class Holdfast {
             recipients,
             "--per-second",
             per_second,
-            "--data-bytes",
-            data_bytes,
         ];
         for (const node of nodes) args.push("--endpoint", `127.0.0.1:${node.rpc_port}`);
+        if (data_bytes > 0) args.push("--data-bytes", data_bytes);
         if (timeout) args.push("--timeout", timeout);
         if (token) args.push("--token", token);
+        if (is_named) args.push("--named");
         if (kill_at) args.push("--kill-at", kill_at, "--kill-pid", leader.pid);
         const before = kill_at ? null : await this.counters();
         const pids = this.cluster.nodes.map((node) => node.pid);

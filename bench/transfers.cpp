@@ -10,6 +10,7 @@
 #include "base/check.h"
 #include "base/random.h"
 #include "chain/transactions/transaction.h"
+#include "chain/transactions/transaction_name.h"
 #include "crypto/hash.h"
 
 namespace holdfast::bench {
@@ -17,6 +18,7 @@ namespace {
 
 constexpr uint64_t gas_of_byte = 40;  ///< [EIP-7623]
 constexpr uint64_t gas_of_token = 100'000;
+constexpr uint64_t gas_of_name = 22'100 + gas_of_byte * chain::name_tag_bytes;
 
 /// `transfer(address,uint256)` in the place of a payment.
 void send_coin(chain::Transaction& transaction, const Address& token) {
@@ -48,6 +50,11 @@ std::string sign_transfer(const Sender& sender, size_t index, uint64_t nonce,
     transaction.data.resize(plan.data_bytes);
     for (uint8_t& byte : transaction.data) byte = static_cast<uint8_t>(random.next());
     if (plan.token) send_coin(transaction, *plan.token);
+    if (plan.is_named) {
+        const std::string reference = std::to_string(index) + " " + std::to_string(nonce);
+        transaction.data = chain::with_name(transaction.data, chain::name_of_reference(reference));
+        transaction.gas_limit += gas_of_name;
+    }
     CHECK(chain::sign_transaction(transaction, sender.key).has_value(), "the keys are good");
     return to_hex0x(chain::encode_transaction(transaction));
 }

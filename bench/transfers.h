@@ -39,6 +39,7 @@ struct TransferPlan {
     size_t recipients = 100;       ///< each transfer goes to a random one
     size_t data_bytes = 0;         ///< random ones that each takes along
     std::optional<Address> token;  ///< an ERC-20: its coins are sent, and no money
+    bool is_named = false;         ///< each has the reference "<sender's index> <nonce>"
     size_t threads = 2;
 };
 std::string sign_transfer(const Sender& sender, size_t index, uint64_t nonce,
