@@ -1,4 +1,4 @@
-// The service with plain viem: the recipe of docs/develop/payments.md.
+// The service with plain viem: the recipe of docs/reference/retries.md.
 // @ts-check
 import { randomInt } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";

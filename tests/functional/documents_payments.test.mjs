@@ -1,13 +1,13 @@
-// The code of docs/develop/payments.md and the commands of examples/payments, as they are written.
+// The manual's code for payments and the commands of examples/payments, as they are written.
 // @engines none
-// @covers docs/develop/payments examples/payments
+// @covers docs/develop/payments docs/reference/retries examples/payments
 // @long
 import assert from "node:assert/strict";
-import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { symlinkSync } from "node:fs";
 import path from "node:path";
 import { after, before, describe, it } from "node:test";
-import Database from "libsql";
-import { Front } from "./exactly_once/front.mjs";
+import { blocks_of, evaluate, manual } from "./client/manual.mjs";
+import { Front, is_send } from "./exactly_once/front.mjs";
 import { find_binary, run, type } from "./lib/binary.mjs";
 import { signal_group, spawn_owned } from "./lib/children.mjs";
 import { Cluster } from "./lib/cluster.mjs";
@@ -17,11 +17,7 @@ import { free_port_block } from "./lib/ports.mjs";
 import { http_exchange } from "./lib/rpc.mjs";
 import { until } from "./lib/wait.mjs";
 
-function blocks_of(page) {
-    const text = readFileSync(new URL(`../../${page}`, import.meta.url), "utf8");
-    return [...text.matchAll(/^```\w+\n([^]*?)^```/gm)].map(([, block]) => block);
-}
-const [recipe, viem, ethers, with_package, ...others] = blocks_of("docs/develop/payments.md");
+const [recipe, viem, ethers, ...others] = blocks_of("docs/reference/retries.md");
 assert.deepEqual(others, []);
 
 const chainId = 31337;
@@ -31,31 +27,22 @@ const transfer_to = (to) => ({ chainId, to, value: 25n, ...fees });
 let cluster, node, folder;
 const balance = async (to) => BigInt(await node.rpc.call("eth_getBalance", [to, "latest"]));
 
-/** Runs code of the page with these variables. */
-async function evaluate(name, code, variables) {
-    const imports = /^import .*\n/gm;
-    const head = `export default async ({ ${Object.keys(variables)} }) =>`;
-    const file = path.join(folder, `page_${name}.mjs`);
-    writeFileSync(file, `${code.match(imports).join("")}${head} {${code.replace(imports, "")}}`);
-    return (await import(file)).default(variables);
-}
-
 after(() => cluster?.destroy());
 before(async () => {
-    const options = { nodes: 1, chain_id: chainId, alloc: load_alloc(3), init: ["--dev"] };
+    const options = { nodes: 1, chain_id: chainId, alloc: load_alloc(5), init: ["--dev"] };
     cluster = await Cluster.create(null, options);
     [node] = cluster.nodes;
     folder = install_payments(cluster.folder);
 });
 
-describe("the manual's page on payments", () => {
+describe("the manual's recipe without names", () => {
     for (const [index, [name, set_up]] of Object.entries({ viem, ethers }).entries())
         it(`${name} pays once, although an answer is lost and the call is repeated`, async () => {
             const front = await Front.before([node, node]);
             front.loses_answer = () => front.lost_answers.length === 0;
             const code = `${set_up}${recipe} return { pay, signer, members };`;
             const given = { key: sender_key(index), urls: front.urls, chainId };
-            const { pay, ...made } = await evaluate(name, code, given);
+            const { pay, ...made } = await evaluate(folder, code, given);
             const rows = new Map();
             const store = {
                 bytes: (id) => rows.get(id),
@@ -68,22 +55,41 @@ describe("the manual's page on payments", () => {
             assert.equal(front.lost_answers[0].sent.length, 1);
             assert.equal(await balance(recipient(index)), 25n);
         });
+});
 
-    it("the package pays, and follows events", async () => {
+describe("the manual's page on payments", () => {
+    const variables = async (index, url) => ({
+        ...{ url, chainId, key: sender_key(index), receiver: recipient(index) },
+        genesisHash: await node.rpc.call("holdfast_genesisHash"),
+    });
+
+    for (const [at, [name, program]] of Object.entries(manual.programs).entries())
+        it(`${name} pays once although an answer is lost, and cancels`, async () => {
+            const front = await Front.before([node]);
+            front.loses_answer = (request) => is_send(request) && front.lost_answers.length === 0;
+            const given = await variables(2 + at, front.urls[0]);
+            const run_page = (code) => evaluate(folder, `${program}${code}`, given);
+            await run_page(manual.call + manual.call);
+            assert.equal(front.lost_answers.length, 1);
+
+            const account = `{ address: "${sender(2 + at).address}" }`;
+            const cancel = `{ const account = ${account}; ${manual.cancel} }`;
+            await assert.rejects(run_page(cancel), /other content|payment.conflict/);
+            await run_page(cancel.replace("17", "18"));
+            await assert.rejects(run_page(manual.call.replace("17", "18")), /cancelled/);
+            const odd_data = `await pay("odd", { to: receiver, value: 1n, data: "0x01" });`;
+            await assert.rejects(run_page(odd_data), /have a name/);
+            assert.equal(await balance(given.receiver), 25n);
+        });
+
+    it("the package follows events", async () => {
         const stop = new AbortController();
-        const running = evaluate("package", with_package, {
-            urls: [`http://127.0.0.1:${node.rpc_port}`],
-            genesisHash: await node.rpc.call("holdfast_genesisHash"),
-            database: new Database(path.join(folder, "page.db")),
-            signer: sender(2),
-            transaction: transfer_to(recipient(2)),
-            token: recipient(3),
-            cursor: null,
-            signal: stop.signal,
+        const running = evaluate(folder, manual.programs["holdfast-client"] + manual.events, {
+            ...(await variables(2, `http://127.0.0.1:${node.rpc_port}`)),
+            ...{ token: recipient(9), cursor: null, signal: stop.signal },
             commit: ({ kind }) => stop.abort(new Error(`a step with ${kind}`)),
         });
         await assert.rejects(running, /a step with logs/);
-        assert.equal(await balance(recipient(2)), 25n);
     });
 });
 
