@@ -64,6 +64,15 @@ def payments(tally: Tally, arguments: list[str]) -> None:
                                       "tests/functional/exactly_once/matrix.mjs", *arguments])
 
 
+def names(tally: Tally, arguments: list[str]) -> None:
+    """eight processes without a store pay the same 500 invoices under faults, with each library;
+    a NAME such as viem runs only that one"""
+    variables = [f"HOLDFAST={program(tally)}", "HOLDFAST_INVOICES=500"]
+    chosen = [f"--test-name-pattern={name}" for name in arguments]
+    live_step(tally, "names", ["env", *variables, "node", "--test", "--test-force-exit", *chosen,
+                               "tests/functional/shared_account.test.mjs"])
+
+
 def endure(tally: Tally, arguments: list[str]) -> None:
     """random faults on one ledger under load, for 60 or for MINUTES: nothing is lost, and memory
     and disks do not grow"""
@@ -158,6 +167,6 @@ def systems(tally: Tally, _: list[str]) -> None:
 
 
 TESTS: dict[str, Callable[[Tally, list[str]], None]] = {
-    test.__name__: test for test in (full, faults, restore, links, history, payments, endure,
-                                     console, spec, explore, combinations, drills, restarts, rough,
-                                     arm64, reproducible, systems)}
+    test.__name__: test for test in (full, faults, restore, links, history, payments, names,
+                                     endure, console, spec, explore, combinations, drills, restarts,
+                                     rough, arm64, reproducible, systems)}

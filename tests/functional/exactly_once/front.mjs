@@ -52,6 +52,15 @@ export class Front {
         front.urls = members.map((_, index) => `http://${address}/${index}`);
         return front;
     }
+    /** A load balancer, with one address. @param {() => NodeProcess} choose for each request */
+    static async balancing(choose) {
+        const front = new Front();
+        const { address, close } = await serve(
+            (request, response) => front.#pass_on(choose(), request, response),
+            { keepAliveTimeout: 60_000 },
+        );
+        return Object.assign(front, { urls: [`http://${address}`], close });
+    }
     mend() {
         this.loses_request = this.loses_answer = () => false;
         this.passed = [];

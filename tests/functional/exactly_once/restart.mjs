@@ -13,13 +13,14 @@ import { abi, each, eventually } from "./world.mjs";
 /** @import { NodeProcess } from "../lib/node_process.mjs" */
 /** @import { World } from "./world.mjs" */
 
-/** @type {(nodes: NodeProcess[], backup: string) => Promise<void>} */
-async function restore(nodes, backup) {
+/** @type {(nodes: NodeProcess[], backup: string, ...options: string[]) => Promise<void>} */
+export async function restore(nodes, backup, ...options) {
     await each(nodes, (node) => node.kill());
     for (const { config, data } of nodes) {
         rmSync(data, { recursive: true });
         await holdfast_ok(["restore", backup, "--config", config]);
-        if (!is_pow) await holdfast_ok(["init", "--refound", "--discard", "--config", config]);
+        const refound = ["init", "--refound", "--discard", "--config", config, ...options];
+        if (!is_pow) await holdfast_ok(refound);
     }
     for (const node of nodes) await node.start();
     for (const node of nodes)
