@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "chain/transactions/contract_address.h"
+#include "chain/transactions/transaction_name.h"
 #include "console/explorer/history.h"
 #include "console/explorer/html.h"
 #include "console/explorer/known_abi.h"
@@ -105,6 +106,20 @@ TEST_F(Explorer, FollowsAPaymentUntilItIsCertified) {
     EXPECT_FALSE(find(hash).frame.is_live);
     EXPECT_TRUE(shows_text(find("1"), "Signed by members1, 2 and 3"));
     EXPECT_TRUE(shows_text(find("1"), "Proposed bymember 1"));
+}
+
+TEST_F(Explorer, ShowsANameAndWhyItsRepeatHasFailed) {
+    const Hash32 name = chain::name_of_reference("invoice-17");
+    const Bytes tag = chain::with_name({}, name);
+    const Hash32 reverted = send(deploy(led::assemble({0, 0, Opcode::revert})), tag);
+    const Hash32 first = send(bob, tag, led::ether);
+    const std::string paid = short_name(alice) + " paid 1 ether to " + short_name(bob);
+    EXPECT_TRUE(shows_text(find(first), paid));
+    EXPECT_TRUE(shows_text(find("3"), paid));
+    EXPECT_TRUE(shows_text(find(first), to_hex0x(name.view())));
+    EXPECT_TRUE(shows_text(find(send(bob, tag, led::ether)), "the same name, in block 3"));
+    EXPECT_TRUE(shows_text(find(send(bob, tag, U256(1))), "this name in block 3, with another"));
+    EXPECT_FALSE(shows_text(find(reverted), "NameUsed"));
 }
 
 TEST_F(Explorer, WaitsForNoCertificateOnADevelopmentNetwork) {
