@@ -9,7 +9,7 @@ import { quick, ratio_of, table, whole } from "./figures.mjs";
 import { Holdfast } from "./systems.mjs";
 
 const [few, many] = quick ? [2_000, 20_000] : [100_000, 1_000_000];
-const turns = Number(process.env.BENCH_REPETITIONS ?? (quick ? 2 : 9));
+const turns = Number(process.env.BENCH_REPETITIONS ?? (quick ? 2 : 7));
 const seconds = Number(process.env.BENCH_SECONDS ?? 1);
 const warm = 0.25;
 const clients = 1000;
@@ -17,18 +17,24 @@ const clients = 1000;
 const filling_step = 100_000;
 const systems = [];
 
+/** A thousand full blocks in a row would raise it above any fee cap. */
+function fix_base_fee(genesis) {
+    genesis.holdfast.fees.baseFeeFixed = true;
+}
+
 /** Adds the payments to `system.made`. */
 async function pay(system, options) {
-    const figures = await system.load({ clients, ...options });
+    const figures = await system.load({ clients, to: "any", ...options });
     assert.equal(figures.last_refusal, "", "each payment succeeds");
-    system.made[options.is_named ? "named" : "unnamed"] += figures.counted.transactions_executed;
+    const executed = Math.round(figures.counted.transactions_executed / system.nodes);
+    system.made[options.is_named ? "named" : "unnamed"] += executed;
     return figures;
 }
 
-/** A ledger of one member with so many payments, stopped, and their size on disk. */
-async function filled(count, is_named) {
-    const system = Object.assign(new Holdfast(1), { made: { named: 0, unnamed: 0 } });
-    await system.start(path.join(folder, `names${systems.push(system)}`));
+/** A ledger with so many payments, stopped, and their size on disk. */
+async function filled(members, count, is_named) {
+    const system = Object.assign(new Holdfast(members), { made: { named: 0, unnamed: 0 } });
+    await system.start(path.join(folder, `names${systems.push(system)}`), fix_base_fee);
     const left = () => count - system.made.named - system.made.unnamed;
     while (left() > 0) {
         const transfers_max = Math.min(left(), filling_step);
@@ -48,22 +54,26 @@ async function measure(row) {
     const rate = Math.max(...runs.map((run) => run.per_second), 0) || 30_000;
     const transfers_max = Math.ceil(1.5 * rate * (seconds + warm)) + 2 * clients;
     runs.push(await pay(system, { seconds, warm, transfers_max, is_named }));
-    console.log(row.label, whole(runs.at(-1).per_second), "a second");
+    console.log(system.nodes, row.label, whole(runs.at(-1).per_second), "a second");
 }
 
-function report([plain, named, among_many], without_names) {
+function report(all, without_names) {
+    const [plain_of_four, named_of_four, plain, named, among_many] = all;
     const rates = ({ runs }) => runs.map((run) => run.per_second);
     const costs = ({ runs }) => runs.map((run) => (run.node_cpu_s / run.acknowledged) * 1e6);
-    const rows = [plain, named, among_many].map((row) => [
+    const rows = all.map((row) => [
+        row.system.nodes,
         row.label,
         `${whole(row.names_before)} to ${whole(row.system.made.named)}`,
         whole(middle(rates(row))),
         ms(middle(row.runs.map((run) => run.p50_us))),
         whole(middle(costs(row))),
     ]);
+    const rate = "payments a second, named / unnamed";
     const compared = `among ${whole(many)} names / among ${whole(few)}`;
     const ratios = [
-        ["payments a second, named / unnamed", ratio_of(rates(named), rates(plain))],
+        [`${rate}, four members`, ratio_of(rates(named_of_four), rates(plain_of_four))],
+        [`${rate}, one member`, ratio_of(rates(named), rates(plain))],
         [`processor time of one, ${compared}`, ratio_of(costs(among_many), costs(named))],
         [`elapsed time of one, ${compared}`, ratio_of(rates(named), rates(among_many))],
     ];
@@ -80,8 +90,8 @@ deleted. This page shows what that costs in time and on disk.
 
 ${facts([
     command(quick ? " --names --quick" : " --names"),
-    ["machine", `${machine()}; the node and its client share these cores`],
-    ["ledgers", `one member each, with \`${process.env.HOLDFAST_ENGINE}\` and default settings`],
+    ["machine", `${machine()}; the nodes and their client share these cores`],
+    ["ledgers", `with \`${process.env.HOLDFAST_ENGINE}\` and a fixed base fee`],
     ["runs", `${turns} for each row, in turns; ${seconds} s each, after a warm-up of ${warm} s`],
     ["ratios", "median of the ratios of all turns, and their quartiles in brackets"],
 ])}
@@ -89,10 +99,10 @@ ${facts([
 ## Time
 
 ${whole(clients)} senders each wait for a receipt, and pay 100 recipients. One member needs no
-network, so execution has a larger share of the time than with several. The first two rows use the
-same ledger. Both ledgers got their names from real payments, and get more during the runs.
+network, so execution has a larger share of the time than with several. Each row of unnamed
+payments uses the ledger of the next row. All names come from real payments, so the runs add more.
 
-${table(["payments", "used names", "a second", "p50 ms", "processor µs"], rows)}
+${table(["members", "payments", "used names", "a second", "p50 ms", "processor µs"], rows)}
 
 ${table(["ratio", "measured"], ratios)}
 
@@ -107,13 +117,16 @@ ${table(["what", "bytes"], sizes)}
 }
 
 try {
-    const without_names = await filled(many, false);
-    const [large, small] = [await filled(many, true), await filled(few, true)];
-    for (const { cluster } of [small, large]) await cluster.start();
+    const without_names = await filled(1, many, false);
+    const [large, small] = [await filled(1, many, true), await filled(1, few, true)];
+    const four = await filled(4, few, true);
+    for (const { cluster } of [four, small, large]) await cluster.start();
     const rows = [
+        { label: "unnamed", system: four, is_named: false },
+        { label: "named", system: four, is_named: true },
         { label: "unnamed", system: small, is_named: false },
         { label: "named", system: small, is_named: true },
-        { label: "named, among many", system: large, is_named: true },
+        { label: "named", system: large, is_named: true },
     ].map((row) => ({ ...row, names_before: row.system.made.named, runs: [] }));
     for (let turn = 0; turn < turns; turn++)
         for (const row of in_turn(turn, rows)) await measure(row);
