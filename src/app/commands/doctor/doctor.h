@@ -58,6 +58,8 @@ Result<std::string> examine_shared(const Config& config, const chain::Genesis& g
 /// there is none.
 std::optional<Diagnosis> examine_unsigned_change(const Config& config);
 
+/// For a node whose ledger has links. No result: it keeps its blocks, or has a backup.
+std::optional<Diagnosis> examine_link_history(const Config& config);
 /// The continuous backup, if the node reports no problem with it. `running`: null if it does not
 /// run. No result: this kind of node makes no backup.
 std::optional<Diagnosis> examine_backup(const Config& config,

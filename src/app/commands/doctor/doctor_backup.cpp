@@ -38,4 +38,17 @@ std::optional<Diagnosis> examine_backup(const Config& config,
                             *backup->upto, static_cast<double>(*backup->lag_ms) / 1000));
 }
 
+std::optional<Diagnosis> examine_link_history(const Config& config) {
+    if (config.store.blocks_kept == 0 || !config.backup_place().empty()) return std::nullopt;
+    const bool is_private = !config.shared.nodes.empty();
+    return Diagnosis{
+        "links", Health::warning,
+        fmt::format(
+            "this node keeps only {} blocks, and has no backup. If a linked ledger restarts "
+            "from its backup, only these blocks show which accounts have lost payments",
+            config.store.blocks_kept),
+        fmt::format("set {}store.blocks_kept to 0, and restart the node",
+                    is_private ? "" : "backup.to, or set ")};
+}
+
 }  // namespace holdfast::app

@@ -86,9 +86,13 @@ class LedgerExamination {
             look_at_rules(rules->in_force);
         look_at_parameters();
         if (auto change = examine_unsigned_change(config_)) all_.push_back(std::move(*change));
-        if (const auto links = fetch<std::vector<LinkWithDebts>>("links", "holdfast_linkedLedgers"))
+        if (const auto links =
+                fetch<std::vector<LinkWithDebts>>("links", "holdfast_linkedLedgers")) {
             for (const LinkWithDebts& link : *links)
                 for (const LinkWithDebts::Debt& debt : link.debts) add_debt(debt, link.ledger);
+            if (auto history = examine_link_history(config_); history && !links->empty())
+                all_.push_back(std::move(*history));
+        }
         if (!config_.tls.certificate.empty()) all_.push_back(examine_certificate(status_));
     }
 

@@ -81,6 +81,15 @@ TEST_F(Doctor, RecommendsAContinuousBackup) {
               "s3://bucket/node1 has the ledger up to block 7; the lag is 0.4 s");
 }
 
+TEST(DoctorOfLinks, WarnsIfNoCopyKeepsDeletedBlocks) {
+    Config config;
+    EXPECT_FALSE(examine_link_history(config));
+    config.store.blocks_kept = 100;
+    EXPECT_EQ(examine_link_history(config).value().health, Health::warning);
+    config.backup.to = "s3://bucket/node1";
+    EXPECT_FALSE(examine_link_history(config));
+}
+
 TEST_F(Doctor, NamesTheServiceWhereThePackageHasOne) {
     EXPECT_EQ(start_command("/etc/holdfast/config.toml"), "systemctl start holdfast");
     EXPECT_EQ(start_command("/etc/holdfast/second/config.toml"), "systemctl start holdfast@second");
