@@ -124,11 +124,14 @@ def drills(tally: Tally, _: list[str]) -> None:
 
 
 def restarts(tally: Tally, _: list[str]) -> None:
-    """1,000 runs in which linked ledgers restart from backups at any step"""
+    """1,000 runs in which linked ledgers restart from backups at any step, and the repair of 500
+    lost payments on real nodes"""
     build(tally, "release", "links_test")
     step(tally, "restarts",
-         ["build/release/src/links/links_test", "--gtest_filter=RandomRestarts.*"],
+         ["build/release/src/links/links_test", "--gtest_filter=RandomRestarts.*:PaymentList.*"],
          {"HOLDFAST_RESTART_SEEDS": "1000"})
+    functional(tally, every_run(tags.read_files("tests/functional/lost_payments.test.mjs")),
+               Settings(program(tally), minutes_max=30, variables={"HOLDFAST_EVERY_STEP": "1"}))
 
 
 def rough(tally: Tally, _: list[str]) -> None:

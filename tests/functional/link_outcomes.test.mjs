@@ -13,6 +13,7 @@ import { holdfast } from "./lib/binary.mjs";
 import { links_library } from "./lib/bundles.mjs";
 import { back_up } from "./lib/link_audit.mjs";
 import { carrier, payer } from "./lib/linked.mjs";
+import { pay_advised_list, release_of_total } from "./lib/lost_payments.mjs";
 import { scratch_folder } from "./lib/scratch.mjs";
 import { compile } from "./lib/solidity.mjs";
 import { refused, transfer_line } from "./lib/token_commands.mjs";
@@ -56,8 +57,7 @@ async function two_ledgers(t) {
         findings: async () =>
             (await linked.json("link", "list")).flatMap(({ debts }) =>
                 debts.map(({ kind, amount, next }) => [kind, BigInt(amount), next])),
-        /** The release that `link list` prints. */
-        release: async () => /link release .*/.exec(await linked.ok("link", "list"))[0].split(" "),
+        release: (to, value) => release_of_total(linked, to, value),
     };
 }
 
@@ -109,7 +109,7 @@ it("tokens whose bundle the backup holds are missing, and not back", with_clock,
     await world.skip_ahead(hour + day);
     await world.clear();
     await both_end_with("missing");
-    await linked.ok(...(await world.release()).with(-1, bob.address), "--key", carrier);
+    await pay_advised_list(linked);
     await linked.ok("link", "withdraw", "away", token.asset, "--key", "dev:2");
     assert.equal(await owned(), 8n * unit);
     assert.equal(await balance_of(alice.away, contract, bob), unit);
@@ -179,8 +179,7 @@ it("a lost round trip is offset, and each account keeps its money", with_clock, 
     await restart();
     await world.skip_ahead(hour + 600);
 
-    const offset = await world.release();
-    assert.deepEqual(offset.slice(-3), [String(parseEther("5")), "--to", "debt"]);
+    const offset = await world.release("debt", parseEther("5"));
     const to_alice = [...offset.with(-1, alice.address), "--key", carrier];
     await refused(linked, to_alice, /pay it twice.*--to debt.*--force/s);
     await refused(linked, ["proposals", "new", ...to_alice.slice(1)], /pay it twice/);
@@ -198,9 +197,9 @@ it("a lost round trip is offset, and each account keeps its money", with_clock, 
         assert.equal((await linked.json(...first)).state, "passed", time);
     await refused(linked, second, /proposal.closed: this run has paid nothing/);
 
-    await linked.ok(...(await world.release()), "--key", carrier);
+    await linked.ok(...(await world.release("debt", parseEther("5"))), "--key", carrier);
     assert.deepEqual(await findings(), [["missing", parseEther("1"), "release"]]);
-    await linked.ok(...(await world.release()).with(-1, bob.address), "--key", carrier);
+    await linked.ok(...(await world.release(bob.address)), "--key", carrier);
     assert.deepEqual(await findings(), []);
     assert.equal((await linked.balances(alice.address))["away/home"], 0);
     assert.equal((await linked.balances(bob.address))["away/home"], 2);
@@ -216,10 +215,8 @@ for (const name of ["away", "home"])
         await world.skip_ahead(hour);
 
         assert.doesNotMatch(await linked.ok("link", "list"), /holdfast link relay/);
-        const offset = await world.release();
-        assert.deepEqual(offset.slice(-3), [String(parseEther("5")), "--to", "debt"]);
         const at_home = (await linked.balances(alice.address))["home/home"];
-        await linked.ok(...offset, "--key", carrier);
+        await pay_advised_list(linked);
         await world.clear();
         assert.deepEqual(await findings(), []);
         const balances = await linked.balances(alice.address);

@@ -8,6 +8,7 @@ import { it } from "node:test";
 import { keccak256, parseAbi, sha256, zeroAddress } from "viem";
 import { links_library } from "./lib/bundles.mjs";
 import { carrier } from "./lib/linked.mjs";
+import { release_of_total } from "./lib/lost_payments.mjs";
 import { scratch_folder } from "./lib/scratch.mjs";
 import { chain_id, SpreadLedger } from "./lib/spread.mjs";
 import { balance_of, bond, coin, contract_at, create, homeward } from "./lib/token_ledgers.mjs";
@@ -159,8 +160,7 @@ it("a home that has lost its vault can settle its debts", async (t) => {
     await again();
     await transferToken({ ...homeward(bob, bob), token, tokenId: 1n });
     assert.equal(await bonds.read("ownerOf", 1n), bob.address);
-    const [release] = /link release .*/.exec(await linked.ok("link", "list"));
-    await linked.ok(...release.split(" "), "--key", carrier);
+    await linked.ok(...(await release_of_total(linked, "debt")), "--key", carrier);
     assert.doesNotMatch(await linked.ok("link", "list"), /owes/);
 });
 

@@ -7,6 +7,7 @@ import { it } from "node:test";
 import { links_library } from "./lib/bundles.mjs";
 import { back_up } from "./lib/link_audit.mjs";
 import { carrier, payer } from "./lib/linked.mjs";
+import { pay_advised_list } from "./lib/lost_payments.mjs";
 import { scratch_folder } from "./lib/scratch.mjs";
 import { refused, transfer_line } from "./lib/token_commands.mjs";
 import { balance_of, coin, create, outward, token_ledgers } from "./lib/token_ledgers.mjs";
@@ -38,7 +39,7 @@ async function one_transfer(t) {
         async correct(verb, key) {
             const list = await linked.ok("link", "list");
             const [advice] = new RegExp(`link ${verb} .* --value .*`).exec(list);
-            await linked.ok(...advice.replace("ACCOUNT", bob.address).split(" "), "--key", key);
+            await linked.ok(...advice.split(" "), "--key", key);
         },
     };
 }
@@ -104,7 +105,7 @@ it("a transfer that the receiver's ledger has lost is not reported as delivered"
     await relay_until(is_cleared);
     await restart();
     await both_refuse("transfer.missing");
-    await correct("release", carrier);
+    await pay_advised_list(linked);
     await both_refuse("transfer.missing");
     assert.equal(await owned(), 8n * unit);
 });

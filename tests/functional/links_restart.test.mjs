@@ -8,6 +8,7 @@ import { describe, it } from "node:test";
 import { filter_api, refusal } from "./lib/proxy.mjs";
 import { holdfast, type } from "./lib/binary.mjs";
 import { carrier, LinkedLedgers, payer } from "./lib/linked.mjs";
+import { release_of_total } from "./lib/lost_payments.mjs";
 import { all_certified } from "./lib/private_restart.mjs";
 import { until } from "./lib/wait.mjs";
 import { restart_ahead, wrong_clock } from "./lib/wrong_clock.mjs";
@@ -38,10 +39,12 @@ async function with_backup(t) {
         );
     const carry = () =>
         holdfast(["link", "carry", "--once", "--key", carrier], { env: linked.env });
-    /** The command that `link list` prints for this verb, with a key. */
+    /** The command that `link list` prints for this verb, or the release of a total, with a key. */
     const advice = async (verb) => {
+        if (verb === "release")
+            return [...(await release_of_total(linked, user)), "--key", carrier];
         const [line] = new RegExp(`link ${verb} .*`).exec(await linked.ok("link", "list"));
-        return [...line.replace("ACCOUNT", user).split(" "), "--key", carrier];
+        return [...line.split(" "), "--key", carrier];
     };
     /** Signs that command's decision in a file, and returns the command that sends it. */
     const as_proposal = async ([, ...words]) => {

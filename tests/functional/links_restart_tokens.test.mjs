@@ -8,6 +8,7 @@ import { it } from "node:test";
 import { holdfast, holdfast_ok } from "./lib/binary.mjs";
 import { back_up, current_audit } from "./lib/link_audit.mjs";
 import { carrier, payer } from "./lib/linked.mjs";
+import { release_of_total } from "./lib/lost_payments.mjs";
 import { refused, WatchedLedgers } from "./lib/token_commands.mjs";
 import { balance_of, bond, coin, create, token_ledgers } from "./lib/token_ledgers.mjs";
 import { until } from "./lib/wait.mjs";
@@ -40,7 +41,7 @@ async function with_tokens(t) {
             const list = await linked.ok("link", "list");
             const line = new RegExp(`link ${verb} .* --value ${value}\\b.*`).exec(list);
             assert.ok(line, list);
-            return line[0].replace("ACCOUNT", alice.address).split(" ");
+            return line[0].split(" ");
         },
         result: async () => (await current_audit(linked.ledgers)).result,
     };
@@ -97,9 +98,10 @@ it("a ledger that has lost round trips releases and repays them", async (t) => {
     await relay_until(({ open, done }) => open.length + done === 0);
     await restart();
 
-    const repay = [...(await advice("repay", 3_000_000)), "--key", payer];
+    const repay = ["link", "repay", "away", "home", "--asset", wrapped.token.asset, "--key", payer];
+    repay.push("--number", "0", "--value", "3000000");
     assert.match((await run(...repay)).error_out, /first run `holdfast link release`/);
-    const whole = (await advice("release", 3_000_000)).with(-3, "7000000");
+    const whole = await release_of_total(linked, "debt", 7_000_000);
     assert.match((await run(...whole, "--key", carrier)).error_out, /is less/);
     const release = [...whole.with(-1, alice.address), "--force"];
     const file = path.join(linked.folder, "release.json");
@@ -111,7 +113,7 @@ it("a ledger that has lost round trips releases and repays them", async (t) => {
     assert.equal(await balance_of(alice.away, wrapped.contract, alice), 4_000_000n);
 
     assert.equal(await result(), "differ");
-    await linked.ok(...(await advice("release", 1)), "--key", carrier);
+    await linked.ok(...(await release_of_total(linked, "debt", 1)), "--key", carrier);
     assert.equal(await result(), "agree");
 });
 

@@ -16,8 +16,10 @@ struct LinkArguments {
     std::vector<std::string> parts, keys, approvals;
     std::string to, here, other, money_of, value, asset, token, item;
     uint64_t wait_ms = 30'000, assets_max = 0;
-    std::optional<uint64_t> number;  ///< of a correction
-    bool is_forced = false;          ///< of a release
+    std::optional<uint64_t> number;       ///< of a correction
+    std::vector<std::string> old_blocks;  ///< nodes with blocks that `ledgers` have deleted
+    bool by_payment = false;              ///< `list --payments`, `release --all`
+    bool is_forced = false;               ///< of a release
     bool once = false, json = false, prints_approval = false, is_unchecked = false;
 };
 

@@ -238,7 +238,8 @@ std::string audit_text(const LinkAudit& audit) {
         case LinkAudit::Verdict::agree:
             return text + "the ledgers agree about every asset\n";
         case LinkAudit::Verdict::differ:
-            return text + "the ledgers DIFFER: `holdfast link list` prints the corrections\n";
+            return text +
+                   "the ledgers DIFFER: `holdfast link list --payments` prints the corrections\n";
         case LinkAudit::Verdict::unchecked:
             break;
     }

@@ -9,6 +9,7 @@
 #include "app/config/keys.h"
 #include "app/proposals/errors.h"
 #include "app/proposals/member_checks.h"
+#include "app/proposals/release_list.h"
 #include "app/proposals/review.h"
 #include "app/proposals/rules_checks.h"
 #include "base/overload.h"
@@ -159,6 +160,15 @@ Status check_not_outrun(const VoteProgress& closed, const Subject& subject) {
     return {};
 }
 
+Status check_enough_approvals(const LedgerClient& client, const ProposalFile& file) {
+    const std::string missing = missing_approvals(client, file.subject, file.approvals());
+    if (missing.empty()) return {};
+    return fail(errc::proposal_too_few,
+                missing +
+                    ". Each of them signs the file of --out: holdfast proposals approve FILE --key "
+                    "OPERATOR_KEY");
+}
+
 /// No ledger of a spread decides unless all can.
 Status send_to_undecided(const LedgerClients& clients, const ProposalFile& file,
                          const Delivery& delivery) {
@@ -167,12 +177,7 @@ Status send_to_undecided(const LedgerClients& clients, const ProposalFile& file,
         const VoteProgress progress = TRY(fetch_progress({client}, file.subject));
         TRY(check_not_outrun(progress, file.subject));
         if (progress.is_closed()) continue;
-        const std::string missing = missing_approvals(client, file.subject, file.approvals());
-        if (!missing.empty())
-            return fail(errc::proposal_too_few,
-                        missing +
-                            ". Each of them signs the file of --out: holdfast proposals approve "
-                            "FILE --key OPERATOR_KEY");
+        TRY(check_enough_approvals(client, file));
         undecided.push_back(client);
     }
     for (const LedgerClient& client : undecided)
@@ -231,11 +236,29 @@ std::optional<std::pair<Address, Bytes>> deciding_call(const Subject& subject,
         [&](const ReleaseSubject& it) -> Call {
             return std::pair(links, ledger::encode_release(it.correction, it.to, approvals));
         },
+        // The other pages need no approvals.
+        [&](const ReleaseListSubject& it) -> Call {
+            return std::pair(links, ledger::encode_release_list(it.list, 0, approvals));
+        },
         [&](const ReopenSubject& it) -> Call {
             return std::pair(links, ledger::encode_reopen(it.other, it.next, approvals));
         },
         [](const auto&) -> Call { return std::nullopt; }};
     return std::visit(call, subject);
+}
+
+Result<VoteProgress> deliver_list(const LedgerClients& clients, const ProposalFile& file,
+                                  const VoteProgress& before, const Delivery& delivery) {
+    const LedgerClient& client = clients.front();
+    const ProposalFile valid = unsent_part(clients, file, before);
+    if (!before.state) TRY(check_enough_approvals(client, valid));
+    const auto send = [&](const Bytes& call, const std::string& label) {
+        return send_vote(*client.rpc, delivery, ledger::links_address(), call, label,
+                         label.empty() ? same_vote(file.subject) : SameCall{});
+    };
+    TRY(send_release_list(*client.rpc, std::get<ReleaseListSubject>(file.subject),
+                          valid.approvals(), send));
+    return VoteProgress{.state = ProposalState::passed};
 }
 
 /// So that a reference that cannot be honoured is refused, also if there is nothing to send.
@@ -283,6 +306,8 @@ Result<VoteProgress> deliver_responses(const LedgerClients& clients, const Propo
                                        const Delivery& delivery) {
     TRY(check_reference(clients, file, delivery));
     auto before = TRY(fetch_progress(clients, file.subject));
+    if (std::holds_alternative<ReleaseListSubject>(file.subject))
+        return deliver_list(clients, file, before, delivery);
     const ProposalFile unsent = unsent_part(clients, file, before);
     const auto* proposal = std::get_if<chain::Proposal>(&file.subject);
     const auto* member = std::get_if<MemberSubject>(&file.subject);

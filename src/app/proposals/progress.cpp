@@ -10,6 +10,7 @@
 #include "app/client/rights_client.h"
 #include "app/proposals/drafts.h"
 #include "app/proposals/errors.h"
+#include "app/proposals/release_list.h"
 #include "ledger/contracts/governance/parameters.h"
 #include "ledger/contracts/links/links.h"
 
@@ -168,6 +169,10 @@ Result<VoteProgress> progress_at(RpcClient& rpc, const ReleaseSubject& subject) 
     if (TRY(is_shown_as_paid(rpc, subject))) return VoteProgress{.state = ProposalState::passed};
     return VoteProgress{.state = ProposalState::superseded,
                         .reason = "its number is used up, and no log shows that it was paid"};
+}
+
+Result<VoteProgress> progress_at(RpcClient& rpc, const ReleaseListSubject& subject) {
+    return TRY(fetch_list_progress(rpc, subject)).as_vote();
 }
 
 Result<VoteProgress> progress_at(RpcClient& rpc, const ReopenSubject& subject) {

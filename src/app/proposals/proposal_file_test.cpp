@@ -20,6 +20,15 @@ crypto::AccountKey key_number(int number) {
     return read_account_key("dev:" + std::to_string(number)).value();
 }
 
+/// With two pages.
+ReleaseListSubject list_subject() {
+    const Hash32 here{{1}}, other{{2}};
+    const ledger::IssuedAsset token{.home = other, .issuer = {}, .id = here};
+    const chain::Bundle bundle{9, 1, {{other, {}, here, {}, token.name(), U256(5)}}};
+    const std::vector<ledger::ListEntry> entries(2, {.bundle = bundle, .offset = U256(2)});
+    return {here, here, {other, 3, ledger::cut_into_pages(entries, 1)}, {token}};
+}
+
 std::vector<Subject> all_subjects() {
     const Hash32 here{{1}}, other{{2}};
     const Address account = account_of(key_number(1));
@@ -33,6 +42,7 @@ std::vector<Subject> all_subjects() {
         RulesSubject{here, Height(100), {{8}}},
         SpreadSubject{{1, {{here, 128}, {other, 0}}}},
         ReleaseSubject{here, other, {other, here, 2, U256(3)}, account},
+        list_subject(),
         ReopenSubject{here, other, {.instance = other}, {.height = Height(4), .members = here}}};
 }
 
@@ -55,6 +65,15 @@ TEST(ProposalFile, KeepsSubjectAndSigner) {
         EXPECT_EQ(id_of(file.subject), id_of(subject));
         EXPECT_TRUE(file.responses.contains(account_of(key_number(2)))) << kind_of(subject);
     }
+}
+
+TEST(ProposalFile, HasNoPartOfAListThatItsApprovalsDoNotCover) {
+    std::vector<ReleaseListSubject> changed(4, list_subject());
+    changed[0].list.pages[1].entries[0].offset = {};
+    changed[1].list.pages.pop_back();
+    changed[2].list.pages.clear();
+    changed[3].issued[0].is_unique = true;
+    for (const ReleaseListSubject& one : changed) EXPECT_FALSE(decode_subject(encode_subject(one)));
 }
 
 TEST(ProposalFile, KeepsTheLaterVerdictOfTwoCopies) {

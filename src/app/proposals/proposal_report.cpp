@@ -4,6 +4,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "app/proposals/release_list.h"
 #include "base/shown_text.h"
 #include "base/time.h"
 #include "crypto/typed_address.h"
@@ -81,6 +82,8 @@ std::string subject_report(const Subject& subject) {
     const auto* release = std::get_if<ReleaseSubject>(&subject);
     if (release != nullptr && !release->issued)
         text += fmt::format("That is {}.\n", amount_text(release->correction.amount));
+    if (const auto* list = std::get_if<ReleaseListSubject>(&subject))
+        text += release_list_report(*list);
     if (const auto* recovery = std::get_if<chain::Recovery>(&subject))
         text += remaining_in_words(*recovery);
     return text;
@@ -140,6 +143,8 @@ json::object proposal_json(const ProposalFile& file, const std::optional<VotePro
         out["proposer"] = to_hex0x(proposal->proposer.view());
         out["deadline"] = proposal->deadline_s;
     }
+    if (const auto* list = std::get_if<ReleaseListSubject>(&file.subject))
+        out["payments"] = release_list_json(*list);
     json::array responses, waiting;
     for (const auto& [account, shown] : shown_verdicts(file, progress.value_or(VoteProgress{})))
         responses.push_back(json::object{{"operator", to_hex0x(account.view())},

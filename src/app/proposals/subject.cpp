@@ -1,6 +1,8 @@
 // The texts come from the contracts that check their signatures.
 #include "app/proposals/subject.h"
 
+#include <set>
+
 #include <fmt/format.h>
 
 #include "app/client/sender.h"
@@ -32,6 +34,30 @@ std::string approval_transaction_text(const MemberSubject& subject) {
         amount_text(approval.max_fee_per_gas * U256(approval.gas_limit)));
 }
 
+void page_fields(ByteWriter& out, const ledger::ListPage& page) {
+    out.bytes(ledger::encode(page));
+}
+void page_fields(ByteReader& in, ledger::ListPage& page) {
+    auto read = ledger::decode_list_page(in.bytes(chain::transaction_bytes_max));
+    if (!read) return in.fail_with(codec_errc::bad_value);
+    page = std::move(*read);
+}
+
+/// An approval names only the first page. It covers the others because each page names the next,
+/// and the descriptions because an asset's name is their hash.
+bool is_covered_by_first_page(const ReleaseListSubject& subject) {
+    const auto& pages = subject.list.pages;
+    std::set<Hash32> assets;
+    for (size_t i = 0; i < pages.size(); ++i) {
+        if (pages[i].next != (i + 1 < pages.size() ? pages[i + 1].hash() : Hash32{})) return false;
+        for (const ledger::ListEntry& entry : pages[i].entries)
+            assets.insert(entry.bundle.moves[entry.move].asset);
+    }
+    return !pages.empty() && std::ranges::all_of(subject.issued, [&](const auto& asset) {
+        return assets.erase(asset.name()) == 1;
+    });
+}
+
 }  // namespace
 
 void fields(auto& codec, Like<MemberSubject> auto& it) {
@@ -59,6 +85,13 @@ void fields(auto& codec, Like<ReleaseSubject> auto& it) {
     codec(it.correction.ledger, it.correction.asset, it.correction.number, it.correction.amount);
     codec(it.issued);
     codec.expect([&] { return !it.issued || it.issued->name() == it.correction.asset; });
+}
+void fields(auto& codec, Like<ReleaseListSubject> auto& it) {
+    constexpr size_t pages_max = 4'096, issued_max = 4'096;
+    codec(it.ledger, it.instance, it.list.ledger, it.list.number);
+    codec.list(it.list.pages, pages_max, [&](auto& page) { page_fields(codec, page); });
+    codec.list(it.issued, issued_max);
+    codec.expect([&] { return is_covered_by_first_page(it); });
 }
 void fields(auto& codec, Like<ReopenSubject> auto& it) {
     codec(it.ledger, it.other, it.known.instance);
@@ -93,7 +126,9 @@ Hash32 id_of(const Subject& subject) {
 std::string_view kind_of(const Subject& subject) {
     if (const auto change = change_of(subject)) return chain::kind_name(*change);
     if (std::holds_alternative<SpreadSubject>(subject)) return "spread";
-    if (std::holds_alternative<ReleaseSubject>(subject)) return "release";
+    if (std::holds_alternative<ReleaseSubject>(subject) ||
+        std::holds_alternative<ReleaseListSubject>(subject))
+        return "release";
     return std::holds_alternative<ReopenSubject>(subject) ? "reopen" : "recovery";
 }
 
@@ -136,6 +171,9 @@ std::string subject_text(const Subject& subject) {
         [](const SpreadSubject& it) { return ledger::spread_text(it.spread); },
         [](const ReleaseSubject& it) {
             return ledger::release_text(it.instance, it.correction, it.to);
+        },
+        [](const ReleaseListSubject& it) {
+            return ledger::release_list_text(it.instance, it.list);
         },
         [](const ReopenSubject& it) {
             return ledger::reopen_text(it.ledger, it.other, it.known, it.next);

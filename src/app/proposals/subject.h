@@ -9,6 +9,7 @@
 #include "ledger/contracts/links/homes.h"
 #include "ledger/contracts/links/issued_assets.h"
 #include "ledger/contracts/links/links_corrections.h"
+#include "ledger/contracts/links/release_lists.h"
 #include "ledger/contracts/members/validators_store.h"
 
 namespace holdfast::app {
@@ -43,15 +44,20 @@ struct ReleaseSubject {
     Address to;
     std::optional<ledger::IssuedAsset> issued = {};  ///< null: it is money
 };
+struct ReleaseListSubject {
+    Hash32 ledger, instance;
+    ledger::ReleaseList list;
+    std::vector<ledger::IssuedAsset> issued = {};  ///< the assets of the list that are no money
+};
 struct ReopenSubject {
     Hash32 ledger, other;
     ledger::Link known, next;
 };
 
 /// Files contain the index, so new ones come last.
-using Subject =
-    std::variant<chain::Proposal, MemberSubject, ParametersSubject, AdministratorSubject,
-                 RulesSubject, SpreadSubject, ReleaseSubject, ReopenSubject, chain::Recovery>;
+using Subject = std::variant<chain::Proposal, MemberSubject, ParametersSubject,
+                             AdministratorSubject, RulesSubject, SpreadSubject, ReleaseSubject,
+                             ReopenSubject, chain::Recovery, ReleaseListSubject>;
 
 Bytes encode_subject(const Subject& subject);
 /// Errors: codec_errc.

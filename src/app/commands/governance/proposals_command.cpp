@@ -6,6 +6,7 @@
 
 #include "app/client/member_changes.h"
 #include "app/commands/links/link_decisions.h"
+#include "app/commands/links/link_payments.h"
 #include "app/config/keys.h"
 #include "app/config/print.h"
 #include "app/proposals/delivery.h"
@@ -48,6 +49,43 @@ struct FoundProposal {
     std::optional<VoteProgress> progress;
 };
 
+/// Only the nodes of both ledgers can confirm a list of lost payments.
+bool can_check_list(const ProposalsArguments& options, const Subject& subject) {
+    return std::holds_alternative<ReleaseListSubject>(subject) && !options.links.ledgers.empty();
+}
+
+Status add_list_trial(const ProposalsArguments& options, ProposalFile& file) {
+    auto trial = TRY(review_release_list(options.links, options.key,
+                                         std::get<ReleaseListSubject>(file.subject)));
+    file.review.findings = std::move(trial.findings);
+    file.review.objection = std::move(trial.objection);
+    return {};
+}
+
+/// No operator signs a list unless its own nodes have confirmed it, here or on another machine.
+/// Returns the ledger that has just done so.
+Result<LedgerClients> check_list(const ProposalsArguments& options, ProposalFile& file) {
+    if (!options.checked.empty()) {
+        if (fixed_from_hex<Hash32>(options.checked) == id_of(file.subject)) return LedgerClients{};
+        return fail(errc::proposal_risky,
+                    "--checked is not the whole id of this file, so another list was checked");
+    }
+    if (!std::holds_alternative<ReleaseListSubject>(file.subject)) return LedgerClients{};
+    if (!can_check_list(options, file.subject))
+        return fail(errc::proposal_risky,
+                    "a list must be checked before it is signed: name a node of each of its two "
+                    "ledgers with --ledger. If this key stays offline, run `holdfast proposals "
+                    "show FILE` with --ledger on another machine, and give the id that it prints "
+                    "as --checked");
+    TRY(add_list_trial(options, file));
+    if (!file.review.objection.empty())
+        return fail(errc::proposal_risky,
+                    file.review.objection +
+                        ". Nothing is signed: see what is still missing with "
+                        "`holdfast link list --payments`, and make a new list");
+    return connect_for_file(options, file.subject);
+}
+
 /// A file stays as it is, unless the options are for a node.
 Result<FoundProposal> find_named_proposal(const ProposalsArguments& options, size_t digits_min) {
     FoundProposal found;
@@ -57,13 +95,16 @@ Result<FoundProposal> find_named_proposal(const ProposalsArguments& options, siz
         found.clients = TRY(deciding_ledgers({client}, found.file.subject));
     } else {
         found.file = TRY(read_proposal_files({options.proposal}));
-        if (found.file.plan ||
-            (options.connection.rpc.empty() && options.key.empty() && options.out.empty()))
-            return found;
+        const bool is_for_node = !options.connection.rpc.empty() || !options.key.empty() ||
+                                 !options.out.empty() ||
+                                 can_check_list(options, found.file.subject);
+        if (found.file.plan || !is_for_node) return found;
         found.clients = TRY(connect_for_file(options, found.file.subject));
     }
     const auto progress = TRY(fetch_progress(found.clients, found.file.subject));
     found.file.review = TRY(fetch_review(found.clients, found.file.subject, progress));
+    if (can_check_list(options, found.file.subject) && !progress.is_closed())
+        TRY(add_list_trial(options, found.file));
     found.progress = progress;
     return found;
 }
@@ -101,6 +142,9 @@ Result<ExitCode> show_proposal(const ProposalsArguments& options) {
     if (!options.json)
         print_out("{}{}", subject_report(file.subject),
                   review_report(file.review, review_source(clients)));
+    if (can_check_list(options, file.subject) && !file.review.findings.empty() && !options.json)
+        print_out("A key that stays offline approves this list with --checked {}\n\n",
+                  to_hex0x(id_of(file.subject).view()));
     return print_proposal(options, clients, file, progress);
 }
 
@@ -145,7 +189,9 @@ Result<ExitCode> respond_in_file(const ProposalsArguments& options, chain::Verdi
         print_err(
             "holdfast: --rpc is not used for a file. For your node's trial, first run: "
             "holdfast proposals show FILE --out FILE\n");
-    TRY(sign_after_review(options, {}, file, verdict));
+    LedgerClients checkers;
+    if (verdict == chain::Verdict::approve) checkers = TRY(check_list(options, file));
+    TRY(sign_after_review(options, checkers, file, verdict));
     TRY(write_proposal_file(options.proposal, file));
     if (!file.plan)
         print_err("It counts once it is sent: holdfast proposals send FILE --key PAYER_KEY\n");
@@ -364,8 +410,14 @@ void add_proposals_command(CLI::App& app, Run& chosen) {
         .option("--key", options->key, reader_help)
         .rpc(options->connection)
         .with(add_ledgers_option, options->links)
+        .with(add_payments_options, options->links)
         .option("--out", options->out, "Write it to this file, with a new trial by the node");
     operator_verb("approve", "Approve a proposal", respond_to_proposal<chain::Verdict::approve>)
+        .with(add_ledgers_option, options->links)
+        .with(add_payments_options, options->links)
+        .option("--checked", options->checked,
+                "For a list of lost payments and an offline key: the id that `proposals show` "
+                "has confirmed")
         .with(add_force_option, *options)
         .with(add_without_option, *options);
     operator_verb("reject", "Reject a proposal", respond_to_proposal<chain::Verdict::reject>);

@@ -17,6 +17,7 @@ struct ProposalsArguments {
     std::string proposal;  ///< an id, or a file
     std::vector<std::string> files;
     std::string key, out;
+    std::string checked;  ///< the id of a list that another machine has checked
     std::vector<uint64_t> without;
     uint64_t wait_ms = 30'000;
     bool json = false, force = false, only_waiting = false, with_closed = false;

@@ -5,6 +5,7 @@
 #include "app/commands/governance/member_options.h"
 #include "app/commands/governance/proposals_command.h"
 #include "app/commands/links/link_decisions.h"
+#include "app/commands/links/link_payments.h"
 #include "app/config/keys.h"
 #include "app/config/print.h"
 #include "app/proposals/drafts.h"
@@ -194,6 +195,18 @@ Result<ExitCode> decide_on_linked_ledgers(const ProposalsArguments& options) {
     return ExitCode::ok;
 }
 
+Result<ExitCode> propose_release(const ProposalsArguments& options) {
+    if (!options.links.by_payment) {
+        if (options.links.value.empty() || options.links.to.empty())
+            return refuse_option("give --all, or --value and --to");
+        return decide_on_linked_ledgers<release_decision>(options);
+    }
+    if (options.out.empty())
+        return refuse_option("--all writes a list for the operators to check: give --out FILE");
+    const auto nodes = TRY(connect_all(options.links, options.key));
+    return propose_to_linked(options, nodes, draft_release_list(options.links, nodes));
+}
+
 CliCommand add_proposal_kind(CliCommand& command, const char* name, const char* about,
                              ProposalsArguments& options) {
     return command.verb(name, about)
@@ -254,9 +267,8 @@ void add_link_kinds(CliCommand& command, Run& chosen) {
     kind("spread", "Spread accounts over several ledgers",
          decide_on_linked_ledgers<spread_decision>)
         .with(add_spread_options, options->links);
-    kind("release", "Credit payments that a restart has lost",
-         decide_on_linked_ledgers<release_decision>)
-        .with(add_release_options, options->links);
+    kind("release", "Credit payments that a restart has lost", propose_release)
+        .with(add_release_list_options, options->links);
     kind("reopen", "Follow another ledger's restart", decide_on_linked_ledgers<reopen_decision>)
         .with(add_reopen_options, options->links);
 }

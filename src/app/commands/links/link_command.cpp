@@ -10,6 +10,7 @@
 #include "app/commands/governance/rules.h"
 #include "app/commands/links/link_debts.h"
 #include "app/commands/links/link_decisions.h"
+#include "app/commands/links/link_payments.h"
 #include "app/commands/links/token_commands.h"
 #include "app/commands/verbs.h"
 #include "app/config/keys.h"
@@ -98,7 +99,8 @@ Result<json::array> list_unchecked_links(const LinkArguments& options, LinkedNod
     return unchecked;
 }
 
-Result<ExitCode> list(const LinkArguments& options) {
+Result<ExitCode> list_links(const LinkArguments& options) {
+    if (options.by_payment) return list_lost_payments(options);
     const auto reached = TRY(connect_some(options));
     const LinkedNodes& nodes = reached.nodes;
     const auto differences = find_debts(nodes, options.assets_max);
@@ -380,8 +382,10 @@ void add_link_command(CLI::App& app, Run& chosen) {
         .key(options->key, payer, opt::required)
         .option("--allowance", options->allowance,
                 "Add this to the family's money that the other ledger may send (default: 0)");
-    verb("list", "List unfinished bundles, and debts", list)
-        .with(add_assets_option, options->assets_max)
+    verb("list", "List unfinished bundles, and debts", list_links)
+        .option("--payments", options->by_payment,
+                "Instead, list each payment that a restart has lost, by account")
+        .with(add_payments_options, *options)
         .json(options->json);
     add_link_audit_verb(command.app(), chosen);
     add_token_verbs(command.app(), chosen);

@@ -286,8 +286,8 @@ Status check_no_round_trip(const PlannedCorrection& plan) {
         errc::link_argument,
         fmt::format("{} has lost payments in both directions. If this account got a "
                     "payment and sent it back, it has lost nothing, and a release would pay "
-                    "it twice. Offset such round trips with --to debt, as `holdfast link "
-                    "list` prints it. If the account has really lost this amount, add "
+                    "it twice. Follow `holdfast link list --payments`, or offset such round trips "
+                    "with --to debt. If the account has really lost this amount, add "
                     "--force",
                     plan.debtor->name()));
 }

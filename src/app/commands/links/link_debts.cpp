@@ -141,39 +141,26 @@ Result<std::vector<ListedDebt>> debts_of(const FoundDebts& found, LinkedNode& de
 }
 
 std::string next_step_text(const ListedDebt& debt, uint64_t number) {
-    links::Difference it = debt.difference;
+    const links::Difference& it = debt.difference;
     if (debt.next == "wait")
         return fmt::format(
             "    {} still holds their bundles, so its operators cannot release them yet.\n"
             "    After {}, end the bundles with a relayer, and then list again:\n"
             "    holdfast link relay\n",
             it.receiver.name, utc_text(debt.until * 1000));
-    if (debt.next == "later")
-        return fmt::format(
-            "    First offset the round trips that {} has lost, and then list again.\n",
-            it.receiver.name);
     if (debt.next == "relay")
         return fmt::format(
             "    A relayer can still restore payments to {}, and any release would prevent that.\n"
             "    Run a relayer, and then list again:\n"
             "    holdfast link relay\n",
             it.receiver.name);
-    if (debt.opposite.is_zero()) return fmt::format("    {}\n", correcting_command(it, number));
-    if (debt.next == "repay")
+    if (debt.next == "repay" && debt.opposite.is_zero())
         return fmt::format(
-            "    Payments in this asset are also missing. Follow the advice for them first, and\n"
-            "    repay only the debt that remains:\n    {}\n",
+            "    {}\n    To see which accounts owe it, add --payments to `link list`.\n",
             correcting_command(it, number));
-    it.amount = std::min(it.amount, debt.opposite);
-    return fmt::format(
-        "    {} has lost payments in both directions. An account that got a payment and sent it\n"
-        "    back has lost nothing, so a release or a relayer would pay it twice. Stop the "
-        "relayers,\n"
-        "    and offset such round trips:\n"
-        "    {}\n"
-        "    If an account has really lost a payment, leave that amount out of --value, and\n"
-        "    release it with --to ACCOUNT --force.\n",
-        it.receiver.name, correcting_command(it, number, "debt"));
+    // The totals cannot tell a round trip from the losses of two accounts.
+    return "    Name the accounts and their payments, with the steps that correct them:\n"
+           "    holdfast link list --payments\n";
 }
 
 }  // namespace

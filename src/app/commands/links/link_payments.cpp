@@ -1,0 +1,190 @@
+// All three commands compute the same report. An approval trusts nothing that the file claims.
+#include "app/commands/links/link_payments.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "app/commands/links/link_debts.h"
+#include "app/commands/links/link_decisions.h"
+#include "app/config/print.h"
+#include "app/links/payments_report.h"
+#include "app/proposals/errors.h"
+#include "app/proposals/release_list.h"
+
+namespace holdfast::app {
+namespace {
+
+/// eth_getBlockByNumber.
+struct BlockGasLimit {
+    uint64_t gas = 0;
+    void read(Fields& json) { json.quantity("gasLimit", gas); }
+};
+
+/// A page leaves half of a block free.
+Result<size_t> fetch_page_entries(LinkedNode& node) {
+    const auto block =
+        TRY(node.client().fetch<BlockGasLimit>("eth_getBlockByNumber", {"latest", false}));
+    return std::clamp<size_t>(block.gas / 2 / ledger::list_entry_gas, 1, ledger::page_entries_max);
+}
+
+/// A file has its subject in hexadecimal digits, and also needs room for the approvals.
+void fit_into_file(std::vector<ledger::ListEntry>& entries) {
+    constexpr size_t bytes_max = proposal_file_bytes_max * 3 / 8, description_bytes = 128;
+    std::set<Hash32> assets;
+    size_t count = 0, bytes = 0;
+    for (const ledger::ListEntry& entry : entries) {
+        bytes += ledger::encode(ledger::ListPage{.entries = {entry}}).size();
+        if (assets.insert(entry.bundle.moves[entry.move].asset).second) bytes += description_bytes;
+        if (bytes <= bytes_max) ++count;
+    }
+    if (count == entries.size()) return;
+    print_err(
+        "holdfast: a file has room for only {} of the {} payments. Make another list when this one "
+        "is paid\n",
+        count, entries.size());
+    entries.resize(count);
+}
+
+Status check_takes_lists(LinkedNode& node) {
+    const chain::RuleSet rules = TRY(node.rules());
+    if (rules.has_release_lists()) return {};
+    return fail(errc::proposal_unsupported,
+                fmt::format("a list needs rules 9, and {} has rules {}. Its operators vote for "
+                            "them first: holdfast proposals new rules",
+                            node.name(), rules.number));
+}
+
+Result<LinkedNode*> node_of_list(const LinkedNodes& nodes, const Hash32& ledger) {
+    for (const auto& node : nodes)
+        if (node->ledger() == ledger) return node.get();
+    return fail(errc::ledger_unnamed,
+                fmt::format("the list is about the ledger {}: name a node of it with --ledger",
+                            to_hex0x(ledger.view())));
+}
+
+std::string objection_to_list(const ReleaseListSubject& subject, const ListProgress& progress,
+                              const PaymentsReport& report) {
+    constexpr size_t shown_max = 5;
+    if (progress.is_void) return "the ledger has restarted since this list was made";
+    if (progress.unpaid.empty()) return "all payments of this list are paid already";
+    if (!progress.page)
+        return report.found.list_number < subject.list.number
+                   ? "the list has a number that the ledger has not reached"
+                   : "a release or another list has ended this list";
+    auto lines = links::objections_to(progress.unpaid, report.found.list);
+    if (lines.empty()) return {};
+    if (const size_t count = lines.size(); count > shown_max) {
+        lines.resize(shown_max);
+        lines.push_back(fmt::format("and {} more", count - shown_max));
+    }
+    return fmt::format("the list differs from what the nodes show: {}", fmt::join(lines, "; "));
+}
+
+}  // namespace
+
+void add_payments_options(CLI::App& verb, LinkArguments& options) {
+    CliCommand(verb)
+        .option("--old-blocks", options.old_blocks,
+                "For lost payments: node with the blocks that the node of --ledger has deleted, as "
+                "NAME=HOST:PORT",
+                opt::comma_list)
+        .with(add_assets_option, options.assets_max);
+}
+
+Result<ExitCode> list_lost_payments(const LinkArguments& options) {
+    const auto reached = TRY(connect_some(options));
+    TRY(reached.check_all("lost payments show only in a comparison of both ledgers"));
+    TRY(places_of(options));
+    std::vector<PaymentsReport> reports;
+    for (const auto& here : reached.nodes) {
+        TRY(here->confirm_newest());
+        // Proof of work does not record its restarts.
+        if (!here->is_final_by_work() && !TRY(here->has_gone_back())) continue;
+        for (const auto& other : reached.nodes)
+            if (other->ledger() != here->ledger())
+                reports.push_back(TRY(fetch_payments(options, reached.nodes, *here, *other)));
+    }
+    boost::json::array all;
+    if (reports.empty() && !options.json) print_out("none of these ledgers has restarted\n");
+    for (const PaymentsReport& report : reports) {
+        if (options.json) {
+            all.push_back(payments_json(report));
+        } else if (const std::string text = payments_text(report); !text.empty()) {
+            print_out("{}", text);
+        } else if (check_nothing_hidden(report)) {
+            print_out("the totals of {} and {} show no lost payment\n", report.here.name,
+                      report.other.name);
+        }
+    }
+    if (options.json) print_json(all);
+    for (const PaymentsReport& report : reports) TRY(check_nothing_hidden(report));
+    return ExitCode::ok;
+}
+
+void add_release_list_options(CLI::App& verb, LinkArguments& options) {
+    add_release_options(verb, options);
+    for (const char* name : {"--value", "--to"}) verb.get_option(name)->required(false);
+    CliCommand(verb)
+        .option("--all", options.by_payment,
+                "Instead of one amount, release all that `link list --payments` shows",
+                opt::excludes("--value"), opt::excludes("--to"), opt::excludes("--number"),
+                opt::excludes("--money-of"), opt::excludes("--asset"), opt::excludes("--unchecked"))
+        .with(add_payments_options, options);
+}
+
+Result<Subject> draft_release_list(const LinkArguments& options, const LinkedNodes& nodes) {
+    LinkedNode* here = TRY(linked_node_named(nodes, options.here));
+    LinkedNode* other = TRY(linked_node_named(nodes, options.other));
+    if (here->ledger() == other->ledger())
+        return fail(errc::link_argument, "name the ledger that has restarted, and then the other");
+    TRY(check_takes_lists(*here));
+    const PaymentsReport report = TRY(fetch_payments(options, nodes, *here, *other));
+    auto entries = links::entries_of(report.found.list, options.is_forced);
+    if (const Status whole = check_nothing_hidden(report); !whole) {
+        if (entries.empty()) return std::unexpected(whole.error());
+        print_err("holdfast: {}\n", whole.error().detail);
+    }
+    if (entries.empty())
+        return fail(errc::link_argument,
+                    fmt::format("{} has no payment from {} that a list can release now: see "
+                                "`holdfast link list --payments`",
+                                here->name(), other->name()));
+    fit_into_file(entries);
+    const size_t page_entries = TRY(fetch_page_entries(*here));
+    ReleaseListSubject subject{.ledger = here->ledger(),
+                               .instance = report.instance,
+                               .list = {.ledger = other->ledger(),
+                                        .number = report.found.list_number,
+                                        .pages = ledger::cut_into_pages(entries, page_entries)}};
+    std::set<Hash32> assets;
+    for (const ledger::ListEntry& entry : entries)
+        assets.insert(entry.bundle.moves[entry.move].asset);
+    for (const Hash32& asset : assets)
+        if (const auto& issued = report.assets.at(asset).issued) subject.issued.push_back(*issued);
+    return subject;
+}
+
+Result<Review> review_release_list(const LinkArguments& options, const std::string& reader,
+                                   const ReleaseListSubject& subject) {
+    const auto nodes = TRY(connect_all(options, reader));
+    LinkedNode* here = TRY(node_of_list(nodes, subject.ledger));
+    LinkedNode* other = TRY(node_of_list(nodes, subject.list.ledger));
+    // The bits are read last, so that a payment that arrives meanwhile is no difference.
+    const PaymentsReport report = TRY(fetch_payments(options, nodes, *here, *other));
+    const ListProgress progress = TRY(fetch_list_progress(here->client(), subject));
+    Review review{.objection = objection_to_list(subject, progress, report)};
+    if (!review.objection.empty()) {
+        TRY(check_nothing_hidden(report));
+        return review;
+    }
+    review.findings.push_back(
+        fmt::format("the nodes of {} and {} confirm the {} payments that this list can still pay",
+                    here->name(), other->name(), progress.unpaid.size()));
+    if (const size_t all = links::entries_of(report.found.list).size();
+        all > progress.unpaid.size())
+        review.findings.push_back(
+            fmt::format("{} more need a later list", all - progress.unpaid.size()));
+    return review;
+}
+
+}  // namespace holdfast::app
