@@ -36,6 +36,15 @@ AccountReport with_code(AccountReport account_report, CodeKind kind) {
     return account_report;
 }
 
+TEST(GatewayRules, AChoiceOfHomeEndsOnlyTheClaimOfTheRing) {
+    AccountReports seen{resident_at(0), resident_at(1), stranger_at(2, first_part)};
+    EXPECT_EQ(claims_in(seen), (std::vector{first_part, second_part}));
+    seen[0].is_chosen = true;
+    EXPECT_EQ(claims_in(seen), std::vector{first_part});
+    seen[1].has_sent = true;
+    EXPECT_EQ(claims_in(seen), (std::vector{first_part, second_part}));
+}
+
 TEST(GatewayHome, IsWhereTheLedgersAgree) {
     EXPECT_EQ(home_in(std::array{stranger_at(0, second_part), resident_at(1)}), second_part);
     EXPECT_EQ(home_in({}), std::nullopt);

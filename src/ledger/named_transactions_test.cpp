@@ -155,7 +155,7 @@ TEST_F(NamedTransactions, ACallThatAContractPassesOnHasNoName) {
     EXPECT_FALSE(find_name(chain.reader(), wallet, name));
 }
 
-TEST_F(NamedTransactions, ASimulationTellsTheSameContentFromOther) {
+TEST_F(NamedTransactions, ASimulationReportsWhetherTheContentIsTheSame) {
     EXPECT_EQ(run({next(0, payee, tagged(), ether * U256(900))}), "+");
     const auto refusal = [&](const U256& value) {
         return decode_name_used(

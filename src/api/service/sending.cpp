@@ -291,7 +291,7 @@ std::string outcome_json(const std::string& receipt) {
     const boost::json::value whole = boost::json::parse(receipt, error);
     if (error || !whole.is_object()) return receipt;
     boost::json::object outcome;
-    for (const char* field_name : {"transactionHash", "blockHash", "blockNumber", "status"})
+    for (const char* field_name : {"transactionHash", "blockHash", "blockNumber", "status", "name"})
         if (const auto* value = whole.get_object().if_contains(field_name))
             outcome[field_name] = *value;
     return boost::json::serialize(outcome);

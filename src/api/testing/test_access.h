@@ -88,6 +88,7 @@ inline constexpr auto guarded_calls = std::to_array<GuardedCall>({
     {"holdfast_receiptProof", R"(["$tx"])", "$kept"},
     {"holdfast_rules", "[]", R"("known":)"},
     {"holdfast_slotProof", R"(["$teller","0x0","$block"])", "$kept"},
+    {"holdfast_transactionByName", R"(["$teller","$tx"])", R"("result":null)"},
     {"holdfast_transactionFate", R"(["$tx"])", R"("status":"executed")"},
     {"holdfast_transactionStatus", R"(["$tx"])", R"("status":"executed")"},
     {"holdfast_tryChange", R"(["0x010300000000000000"])", R"("mayFail":)"},
