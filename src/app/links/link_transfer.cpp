@@ -102,6 +102,11 @@ class TransferAttempt {
         const bool may_repeat = !progress_.is_new && TRY(was_over(bundle));
 
         const TransferOutcome end = TRY(relay(bundle));
+        if (end == TransferOutcome::open && progress_.here == BundleStatus::aborted)
+            return fail(errc::transfer_unfinished,
+                        fmt::format("its last attempt was aborted, and a relayer must first end "
+                                    "that bundle on {}",
+                                    there_.node().name()));
         if (end == TransferOutcome::open) return true;
         if (end == TransferOutcome::arrived) {
             progress_.there = BundleStatus::committed;
