@@ -90,6 +90,9 @@ class TransferredMoney final : public TransferredAsset {
         chain::Bundle bundle{.salt = salt_, .moves = transfer_.moves};
         const auto complete = [&](Bytes& call) -> Status {
             bundle.deadline = TRY(deadline_after(here_.node(), within_s));
+            // The attempts share a salt, and `begin` does nothing for a bundle that it knows.
+            const auto is_equal = [&bundle](const auto& one) { return one.second == bundle; };
+            while (std::ranges::any_of(bundles_, is_equal)) ++bundle.deadline;
             call = ledger::encode_begin(bundle);
             return transfer_.is_checked ? check_before(call) : Status();
         };
