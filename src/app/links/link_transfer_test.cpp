@@ -8,6 +8,7 @@
 #include "app/links/asset_text.h"
 #include "app/links/bundle_text.h"
 #include "app/links/money_transfer.h"
+#include "app/links/token_transfer.h"
 #include "ledger/bundle_logs.h"
 #include "ledger/contracts/links/links_arrivals.h"
 #include "links/lost_payments.h"
