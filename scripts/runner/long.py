@@ -27,6 +27,14 @@ def by_node(tally: Tally, file: str, arguments: list[str]) -> None:
     live_step(tally, file, ["nice", "node", file, *arguments])
 
 
+def by_node_in_memory(tally: Tally, name: str, file: str, arguments: list[str]) -> None:
+    holdfast = program(tally)
+    with temporary_folder(True) as in_memory:
+        variables = [f"{key}={value}" for key, value in in_memory.items()]
+        live_step(tally, name,
+                  ["env", f"HOLDFAST={holdfast}", *variables, "node", file, *arguments])
+
+
 def full(tally: Tally, arguments: list[str]) -> None:
     """every unit test and every functional file, within 75 minutes or MINUTES. CI runs this for
     each commit"""
@@ -57,11 +65,13 @@ def history(tally: Tally, arguments: list[str]) -> None:
 def payments(tally: Tally, arguments: list[str]) -> None:
     """services pay each invoice once and see every event, under 100 seeds of faults; continues
     like faults, and a NAME such as seed-007 repeats that seed"""
-    holdfast = program(tally)
-    with temporary_folder(True) as in_memory:
-        variables = [f"{name}={value}" for name, value in in_memory.items()]
-        live_step(tally, "payments", ["env", f"HOLDFAST={holdfast}", *variables, "node",
-                                      "tests/functional/exactly_once/matrix.mjs", *arguments])
+    by_node_in_memory(tally, "payments", "tests/functional/exactly_once/matrix.mjs", arguments)
+
+
+def verbs(tally: Tally, arguments: list[str]) -> None:
+    """every command that sends is killed at each step, repeated and doubled, and acts once;
+    continues like faults, and a NAME such as stake repeats those fixtures"""
+    by_node_in_memory(tally, "verbs", "tests/functional/verbs/matrix.mjs", arguments)
 
 
 def names(tally: Tally, arguments: list[str]) -> None:
@@ -171,5 +181,5 @@ def systems(tally: Tally, _: list[str]) -> None:
 
 TESTS: dict[str, Callable[[Tally, list[str]], None]] = {
     test.__name__: test for test in (full, faults, restore, links, history, payments, names,
-                                     endure, console, spec, explore, combinations, drills, restarts,
-                                     rough, arm64, reproducible, systems)}
+                                     verbs, endure, console, spec, explore, combinations, drills,
+                                     restarts, rough, arm64, reproducible, systems)}
