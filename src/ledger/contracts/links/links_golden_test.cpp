@@ -12,6 +12,7 @@
 #include "ledger/contracts/links/links_homes.h"
 #include "ledger/contracts/links/links_install.h"
 #include "ledger/contracts/links/links_work.h"
+#include "ledger/contracts/links/release_lists.h"
 #include "ledger/testing/bare_links.h"
 
 namespace holdfast::ledger {
@@ -48,6 +49,8 @@ class RandomEpisode {
                 disturb(bundle);
             else if (kind < 89)
                 correct();
+            else if (kind < 94 && ledgers_[0].rules.set.has_release_lists() && !one_in(4))
+                send_list();
             else if (kind < 94)
                 use_assets();
             else if (kind < 96)
@@ -248,6 +251,33 @@ class RandomEpisode {
         const auto approvals = BareLedger::approve(release_text(instance, correction, account));
         call(at, relayer, encode_release(correction, account, approvals));
     }
+    /// Mostly for payments that the ledger can have lost.
+    void send_list() {
+        const chain::Move wanted = any(any(bundles_).moves);
+        BareLedger& at = ledger(wanted.to_ledger);
+        std::vector<ListEntry> entries;
+        for (const Bundle& bundle : bundles_)
+            for (size_t i = 0; i < bundle.moves.size(); ++i) {
+                const chain::Move& move = bundle.moves[i];
+                const bool fits = move.from_ledger == wanted.from_ledger &&
+                                  move.to_ledger == at.id && !move.amount.is_zero();
+                if (!fits && !one_in(100)) continue;
+                entries.push_back({bundle, static_cast<uint8_t>(i), one_in(3) ? 1U : 0U,
+                                   one_in(9) ? 1U : 0U, move.to, random_.below(3)});
+            }
+        if (entries.empty()) return;
+        if (one_in(2)) at.now += 600;
+        ReleaseList list{.ledger = wanted.from_ledger,
+                         .pages = cut_into_pages(entries, random_.between(1, 3))};
+        if (!one_in(9))
+            list.number = at.slot(list_number_slot(at.rules.genesis, list.ledger)).low64();
+        const Hash32 instance = one_in(9) ? at.id : at.rules.genesis;
+        const auto approvals = BareLedger::approve(release_list_text(instance, list));
+        for (size_t page = 0; page < list.pages.size(); ++page) {
+            call(at, relayer, encode_release_list(list, page, approvals));
+            if (one_in(4)) correct();
+        }
+    }
     void use_assets() {
         BareLedger& at = any(ledgers_);
         const IssuedAsset issued = any_issued(one_in(9) ? Hash32{} : any(ledgers_).id);
@@ -388,6 +418,10 @@ TEST(LinksGolden, Rules7) {
 TEST(LinksGolden, Rules8) {
     EXPECT_EQ(hash_of_episodes(8, 200),
               "0x4ab6a9205fd0361b78aa411feaa3420a4a32b691d1b449c823b1ce1780d58eb7");
+}
+TEST(LinksGolden, Rules9) {
+    EXPECT_EQ(hash_of_episodes(9, 150),
+              "0x1cfc010056987682ba66500771be7f4851ee7c73f22244913949a1824dd0520b");
 }
 TEST(LinksGolden, MixedRules) {
     EXPECT_EQ(hash_of_episodes(0, 150),
