@@ -7,7 +7,8 @@
 // any later time, and any number of times. So relayers, honest or not, need no steps of their own.
 //
 // All accounts of a ledger are one purse here, so their consent is left out. So are ledgers that
-// lose blocks or are dishonest as a whole, and families that share one money.
+// are dishonest as a whole, and families that share one money. A ledger can restart from a backup.
+// Then only `noAccountPaidTwice` is promised, for the corrections of rules 9.
 module bundles {
   type Ledger = int
   /// Money is named after the ledger that issued it. Tokens have other names.
@@ -61,8 +62,35 @@ module bundles {
     isKept: bool,
     // All fates that the slot has had. The contract does not store them: relayers do, as proofs.
     provable: Set[Fate],
+    // The contract marks the deadline of a bundle that it forgets.
+    wasForgotten: bool,
+    // The bits that a list or a late arrival has set.
+    isCorrected: bool,
+    // How often the coordinator's money was credited here. Only the logs show that.
+    timesPaid: int,
   }
-  type State = { time: int, books: Books, slots: Name -> Slot }
+  type Counters = {
+    // Raised by each page and each release.
+    lists: int,
+    // Raised by each correction that pays, and by each late arrival.
+    releases: int,
+    releasedAt: int,
+    // The rest of the running list. The contract stores its hash.
+    pages: List[Name],
+  }
+  type Backup = { books: Books, slots: Name -> Slot, counters: Counters }
+  /// Operators have signed it, so any account can send it at any later time.
+  type Approval = { instance: int, isList: bool, number: int, payments: List[Name] }
+  type State = {
+    time: int,
+    books: Books,
+    slots: Name -> Slot,
+    counters: Counters,
+    // No restart loses these three.
+    instance: int,
+    backups: List[Backup],
+    approvals: Set[Approval],
+  }
   var ledgers: Ledger -> State
 
   action init =
@@ -76,8 +104,14 @@ module bundles {
         vault: TOKENS.keys().filter(token => homeOf(token) == here).mapBy(_ => 0),
         described: Set(),
       },
-      slots: BUNDLES.keys().mapBy(_ =>
-        { fate: Unknown, heard: Set(), isKept: false, provable: Set() }),
+      slots: BUNDLES.keys().mapBy(_ => {
+        fate: Unknown, heard: Set(), isKept: false, provable: Set(),
+        wasForgotten: false, isCorrected: false, timesPaid: 0,
+      }),
+      counters: { lists: 0, releases: 0, releasedAt: 0, pages: [] },
+      instance: 0,
+      backups: [],
+      approvals: Set(),
     })
 
   def booksOf(here: Ledger): Books = ledgers.get(here).books
@@ -98,7 +132,13 @@ module bundles {
 
   action become(here: Ledger, name: Name, fate: Fate, books: Books): bool =
     val slot = slotOf(here, name)
-    store(here, name, { ...slot, fate: fate, provable: slot.provable.union(Set(fate)) }, books)
+    val isPaid = fate == Committed and here != coordinatorOf(name)
+    store(here, name, {
+      ...slot,
+      fate: fate,
+      provable: slot.provable.union(Set(fate)),
+      timesPaid: slot.timesPaid + (if (isPaid) 1 else 0),
+    }, books)
 
   // ---------------------------------------------------------------------------------------- money
 
@@ -291,8 +331,128 @@ module bundles {
       here == coordinatorOf(name) implies participantsOf(name).forall(it => hasFinished(it, name)),
       hasPaid implies keepsFate,
       keepsFate implies slot.fate != Refused,
-      store(here, name, { ...slot, fate: left, heard: Set(), isKept: keepsFate }, booksOf(here)),
+      store(here, name,
+        { ...slot, fate: left, heard: Set(), isKept: keepsFate, wasForgotten: true },
+        booksOf(here)),
     }
+
+  // ------------------------------------------------------------------- restarts and corrections
+  //
+  // A *payment* is what the coordinator of a bundle pays to this ledger, each to an account of its
+  // own. One set of counters serves all payers and assets. Debts, offsets and the lost bundles of
+  // a coordinator are left out.
+
+  action change(here: Ledger, state: State): bool = ledgers' = ledgers.set(here, state)
+
+  action backUp(here: Ledger): bool =
+    val it = ledgers.get(here)
+    val backup = { books: it.books, slots: it.slots, counters: it.counters }
+    change(here, { ...it, backups: it.backups.append(backup) })
+
+  /// Proofs of the lost blocks remain. The contract keeps its lists by instance.
+  action restart(here: Ledger, index: int): bool =
+    val it = ledgers.get(here)
+    val backup = it.backups[index]
+    change(here, {
+      ...it,
+      instance: it.instance + 1,
+      books: backup.books,
+      slots: BUNDLES.keys().mapBy(name =>
+        { ...backup.slots.get(name), provable: it.slots.get(name).provable }),
+      counters: { ...backup.counters, lists: 0, pages: [] },
+    })
+
+  pure def paymentOf(here: Ledger, name: Name): List[Move] =
+    credits(here, name, Set(coordinatorOf(name)))
+  /// Repeats this ledger's half of a payment. Approvals of a release are void after it.
+  pure def credit(state: State, here: Ledger, name: Name): State = {
+    ...state,
+    books: state.books.reserve(paymentOf(here, name)).pay(paymentOf(here, name)),
+    slots: state.slots.setBy(name, it => { ...it, timesPaid: it.timesPaid + 1 }),
+    counters: { ...state.counters, releases: state.counters.releases + 1 },
+  }
+  pure def setBits(state: State, name: Name): State =
+    { ...state, slots: state.slots.setBy(name, it => { ...it, isCorrected: true }) }
+
+  /// `finish` for a bundle that was held in lost blocks.
+  action arriveLate(here: Ledger, name: Name): bool =
+    val it = ledgers.get(here)
+    val slot = slotOf(here, name)
+    val mayBeOver = or {
+      slot.wasForgotten,
+      BUNDLES.get(name).deadline <= it.counters.releasedAt,
+      slot.isCorrected,
+    }
+    val arrived = it.credit(here, name).setBits(name)
+    all {
+      here.in(participantsOf(name)) and debits(here, name) == [],
+      slot.fate == Unknown,
+      canProve(coordinatorOf(name), name, Committed),
+      not(isLate(here, name) and mayBeOver),
+      isCovered(arrived.books),
+      change(here,
+        { ...arrived, slots: arrived.slots.setBy(name, one => { ...one, fate: Committed }) }),
+    }
+
+  /// What operators must check in the logs of both ledgers, because the contract cannot.
+  def isLost(here: Ledger, name: Name): bool = and {
+    here.in(participantsOf(name)),
+    canProve(coordinatorOf(name), name, Committed),
+    isGone(here, name),
+    slotOf(here, name).timesPaid == 0,
+  }
+
+  action approve(here: Ledger, isList: bool, payments: List[Name]): bool =
+    val it = ledgers.get(here)
+    val number = if (isList) it.counters.lists else it.counters.releases
+    val approval = { instance: it.instance, isList: isList, number: number, payments: payments }
+    all {
+      payments != [] and (isList or payments.length() == 1),
+      payments.select(name => not(isLost(here, name))) == [],
+      change(here, { ...it, approvals: it.approvals.union(Set(approval)) }),
+    }
+
+  def isValid(here: Ledger, approval: Approval): bool =
+    val it = ledgers.get(here)
+    and {
+      approval.in(it.approvals),
+      approval.instance == it.instance,
+      approval.number == (if (approval.isList) it.counters.lists else it.counters.releases),
+    }
+  pure def advanceLists(state: State, pages: List[Name]): State =
+    { ...state, counters: { ...state.counters, lists: state.counters.lists + 1, pages: pages } }
+
+  /// The contract does not learn which bundle this is for, so it sets no bit.
+  action releaseOne(here: Ledger, approval: Approval): bool =
+    val paid = ledgers.get(here).credit(here, approval.payments.head()).advanceLists([])
+    all {
+      not(approval.isList) and isValid(here, approval),
+      isCovered(paid.books),
+      change(here, { ...paid, counters: { ...paid.counters, releasedAt: paid.time } }),
+    }
+
+  /// Each page has one entry.
+  def afterPage(here: Ledger, pages: List[Name]): State =
+    val name = pages.head()
+    val skipped = ledgers.get(here).advanceLists(pages.tail())
+    val released = skipped.credit(here, name).setBits(name)
+    val pays = and {
+      not(slotOf(here, name).isCorrected),
+      fateOf(here, name).in(Set(Unknown, Refused, Aborted)),
+      isLate(here, name),
+      isCovered(released.books),
+    }
+    if (pays) released else skipped
+
+  action firstPage(here: Ledger, approval: Approval): bool = all {
+    approval.isList and isValid(here, approval),
+    change(here, afterPage(here, approval.payments)),
+  }
+
+  action nextPage(here: Ledger): bool = all {
+    ledgers.get(here).counters.pages != [],
+    change(here, afterPage(here, ledgers.get(here).counters.pages)),
+  }
 
   // --------------------------------------------------------------------------------------- blocks
 
@@ -347,4 +507,8 @@ module bundles {
 
   /// No NFT is in two purses. By `vaultsAreExact`, a deposited one is in one purse in the end.
   val oneOwner = TOKENS.keys().forall(token => isUnique(token) implies inPurses(token) <= 1)
+
+  /// In the blocks that a ledger has now, whatever it has lost and corrected.
+  val noAccountPaidTwice = tuples(ledgers.keys(), BUNDLES.keys()).forall(((here, name)) =>
+    slotOf(here, name).timesPaid <= 1)
 }

@@ -7,7 +7,11 @@ import { explore } from "./explore.mjs";
 import { Specification } from "./quint.mjs";
 import { inProject, readConstants, SPECIFICATIONS } from "./traces.mjs";
 
-/** @typedef {{ of: string, what: string, constants: string[], goals: string[] }} Instance */
+/**
+ * Without `promises`, it must keep all those of its specification.
+ * @typedef {{ of: string, what: string, constants: string[], goals: string[],
+ *             promises?: string[] }} Instance
+ */
 
 /** @type {(weights: number[]) => string} */
 const committee = (weights) => `[${weights.flatMap((weight, i) =>
@@ -38,7 +42,20 @@ function bundles(what, goals, ledgers, all) {
     const tokens = [...TOKENS].filter(([name]) => all.flat().some((move) => move[2] === name))
         .map((it) => it.join(" -> "));
     return { of: "bundles", what, goals, constants: [
-        `ISSUED = Map(${issued})`, `TOKENS = Map(${tokens})`, `BUNDLES = Map(${named})`] };
+        `ISSUED = Map(${issued})`, `TOKENS = Map(${tokens})`, `BUNDLES = Map(${named})`,
+        "RESTARTS = 0", "BACKUPS = 0", "APPROVALS = 0"] };
+}
+
+/**
+ * Ledger 1 makes these payments to ledger 2, which restarts.
+ * @type {(what: string, payments: number, limits: Record<string, number>) => Instance}
+ */
+function restarting(what, payments, limits) {
+    const plain = bundles(what, ["aListPaidAll"], 2, Array(payments).fill([[1, 2, 1]]));
+    // Of two values for a constant, the later one counts.
+    const more = Object.entries({ ISSUED: `Map(1 -> ${payments}, 2 -> 0)`, ...limits });
+    return { ...plain, promises: ["noAccountPaidTwice"],
+             constants: [...plain.constants, ...more.map((it) => it.join(" = "))] };
 }
 
 const FOUR = { FOUNDERS: committee([1, 1, 1, 1]), HONEST: "Set(1, 2, 4)", DISHONEST: "Set(3)" };
@@ -68,6 +85,10 @@ export const INSTANCES = {
         ["allWereCommitted", "allWereAborted"], 2, [[[1, 2, NFT_OF_1], [2, 1, TOKEN_OF_2]]]),
     "nft-returns": bundles("2 ledgers, 2 bundles: an NFT leaves, and returns",
         ["allWereCommitted"], 2, [[[1, 2, NFT_OF_1]], [[2, 1, NFT_OF_1]]]),
+    restarts: restarting("1 payment, 2 restarts from 2 backups of any step, 1 approval",
+        1, { RESTARTS: 2, BACKUPS: 2, APPROVALS: 1 }),
+    lists: restarting("2 lost payments, and 2 approvals of lists or releases",
+        2, { RESTARTS: 1, BACKUPS: 1, APPROVALS: 2 }),
 };
 
 /**
@@ -149,6 +170,32 @@ export const WEAKENINGS = {
         instance: "sale", promise: "vaultsAreExact",
         rule: "amount <= booksOf(here).purse", by: "amount <= booksOf(here).vault",
     },
+    "list-without-bits": {
+        what: "a list sets no bit",
+        instance: "lists", promise: "noAccountPaidTwice",
+        rule: "skipped.credit(here, name).setBits(name)", by: "skipped.credit(here, name)",
+    },
+    "arrival-without-bits": {
+        what: "a late arrival sets no bit",
+        instance: "lists", promise: "noAccountPaidTwice",
+        rule: "it.credit(here, name).setBits(name)", by: "it.credit(here, name)",
+    },
+    "list-after-release": {
+        what: "a release ends no list",
+        instance: "lists", promise: "noAccountPaidTwice",
+        rule: ".advanceLists([])", by: "",
+    },
+    "release-after-list": {
+        what: "a list voids no release",
+        instance: "lists", promise: "noAccountPaidTwice",
+        rule: "if (pays) released else",
+        by: "if (pays) { ...released, counters: skipped.counters } else",
+    },
+    "old-approval": {
+        what: "an approval outlasts a restart",
+        instance: "restarts", promise: "noAccountPaidTwice",
+        rule: "approval.instance == it.instance,", by: "",
+    },
 };
 
 /**
@@ -168,9 +215,8 @@ export function withChoices(name, weakening) {
 
 /** @type {(name: string, weakening?: Weakening) => import("./explore.mjs").Exploration} */
 export function exploreInstance(name, weakening) {
-    const { of, constants, goals } = INSTANCES[name];
+    const { of, constants, goals, promises = SPECIFICATIONS[of].promises } = INSTANCES[name];
     const specification = withChoices(of, weakening);
     specification.start(readConstants(constants));
-    const promises = weakening ? [weakening.promise] : SPECIFICATIONS[of].promises;
-    return explore(specification, { promises, goals });
+    return explore(specification, { promises: weakening ? [weakening.promise] : promises, goals });
 }

@@ -17,7 +17,8 @@ export const SPECIFICATIONS = {
     },
     bundles: {
         path: inProject("src/links/bundles.qnt"),
-        promises: ["allOrNone", "noMoneyCreated", "noMoneyLost", "vaultsAreExact", "oneOwner"],
+        promises: ["allOrNone", "noMoneyCreated", "noMoneyLost", "vaultsAreExact", "oneOwner",
+                   "noAccountPaidTwice"],
     },
 };
 
