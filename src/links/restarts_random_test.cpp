@@ -1,11 +1,13 @@
 // Any ledger restarts at any step, from a backup of any age, and a dishonest user replays every
-// proof that it has seen. HOLDFAST_SEED is the first seed, HOLDFAST_RESTART_SEEDS their number.
+// proof that it has seen. Operators correct with lists at any time, and each account is checked.
+// HOLDFAST_SEED is the first seed, HOLDFAST_RESTART_SEEDS their number.
 #include <cstdlib>
 
 #include <gtest/gtest.h>
 
 #include "ledger/contracts/links/links_stock.h"
 #include "links/testing/restarting_world.h"
+#include "sim/model/payment_book.h"
 
 namespace holdfast::links {
 namespace {
@@ -23,6 +25,7 @@ class RestartRun : testing::RestartingWorld {
         fund();
         for (int step = 0; step < steps && !::testing::Test::HasFailure(); ++step) {
             act();
+            if (counts_all()) race_with_lists();
             // Without totals, open bundles can hide a debt.
             if (step % 4 == 0 && bank.chain.genesis().rules.counts_link_totals())
                 expect_debts_to_explain_the_money(false);
@@ -61,6 +64,7 @@ class RestartRun : testing::RestartingWorld {
             issued_[one->money()] = in_hands(one->money());
             backups_[one->id].push_back(one->back_up());
         }
+        if (counts_all()) unexplained_ = unexplained_balances();
     }
 
     void act() {
@@ -70,7 +74,8 @@ class RestartRun : testing::RestartingWorld {
         if (kind < 6) return static_cast<void>(relay());
         if (kind < 7) return pass(random_.between(1, timeout_s));
         if (kind < 9) return back_up_or_restart();
-        if (kind < 10) return lose_a_cancellation();
+        if (kind < 10)
+            return random_.chance(2, 3) ? lose_a_cancellation() : lose_cleared_payments();
         // Most interference goes to the newest bundle, so that its steps meet.
         Offer& offer = random_.chance(2, 3) ? offers_.back() : any_of(offers_);
         if (kind < 12) return random_.chance(1, 2) ? begin(offer) : end_early(offer);
@@ -179,6 +184,19 @@ class RestartRun : testing::RestartingWorld {
             decides.call(ben, ledger::encode_vote(other, bundle, offer.proofs[other].back()));
     }
 
+    /// No relayer can bring these again, but the users have kept their proofs.
+    void lose_cleared_payments() {
+        testing::RestartingLedger& one = any_ledger();
+        if (!may_restart(one)) return;
+        const auto backup = one.back_up();
+        for (int left = 3; left > 0; --left)
+            begin(offers_.emplace_back(Offer{.bundle = bundle_of({drawn_move()}), .proofs = {}}));
+        relay_all();
+        for (Offer& offer : offers_) keep_proofs(offer);
+        rest();
+        one.restart_from(backup);
+    }
+
     void back_up_or_restart() {
         testing::RestartingLedger& one = any_ledger();
         auto& backups = backups_[one.id];
@@ -192,12 +210,122 @@ class RestartRun : testing::RestartingWorld {
         reopen_links();
     }
 
+    bool counts_all() { return bank.chain.genesis().rules.counts_link_totals(); }
+    sim::PaymentBook book() {
+        std::map<Hash32, sim::PaymentBook::Ledger> ledgers;
+        for (const testing::RestartingLedger* one : all()) {
+            auto& it = ledgers[one->id];
+            it.slots = [one](const Hash32& key) { return one->slot(key); };
+            it.time = one->now();
+            const ledger::LedgerView reader = one->chain.reader();
+            for (Height height(1); height <= reader.head(); ++height) {
+                const auto receipts = reader.receipts(height).value();
+                for (const chain::Receipt& receipt : receipts)
+                    it.logs.insert(it.logs.end(), receipt.logs.begin(), receipt.logs.end());
+            }
+        }
+        return sim::PaymentBook(std::move(ledgers));
+    }
+    /// The money of each user that no payment explains. At rest, that is what it began with.
+    std::vector<std::string> unexplained_balances() {
+        const sim::PaymentBook payments = book();
+        EXPECT_EQ(payments.problems(), std::vector<std::string>{});
+        std::vector<std::string> found;
+        for (const testing::RestartingLedger* one : all())
+            for (const Hash32& money : {bank.id, shop.id})
+                for (const uint64_t user : users) {
+                    const Address account = ledger::testing::account_address(user);
+                    const U256 gain = payments.gain(one->id, money, account);
+                    found.push_back((one->holding(money, user) - gain).to_decimal());
+                }
+        return found;
+    }
+
+    struct Page {
+        testing::RestartingLedger* at;
+        Bytes call;
+    };
+    /// The pages of one list for each ledger that has lost payments from another.
+    std::vector<Page> approve_lists(bool offsets) {
+        const sim::PaymentBook payments = book();
+        std::vector<Page> pages;
+        for (testing::RestartingLedger* at : all())
+            for (const testing::RestartingLedger* payer : all()) {
+                const auto entries = payments.lost(payer->id, at->id, offsets);
+                if (entries.empty()) continue;
+                for (const auto& asset : assets_) at->call(treasury, encode_describe(asset));
+                const ledger::ReleaseList list{
+                    .ledger = payer->id,
+                    .number = at->slot(ledger::list_number_slot(at->instance(), payer->id)).low64(),
+                    .pages = ledger::cut_into_pages(entries, random_.between(1, 3))};
+                const auto approvals = at->approvals_of(release_list_text(at->instance(), list));
+                for (size_t page = 0; page < list.pages.size(); ++page)
+                    pages.push_back({at, encode_release_list(list, page, approvals)});
+            }
+        return pages;
+    }
+    /// Pages wait while bundles and restarts continue, and can be sent repeatedly.
+    void race_with_lists() {
+        if (random_.chance(1, 10)) std::ranges::move(approve_lists(true), back_inserter(pages_));
+        if (pages_.empty() || !random_.chance(1, 4)) return;
+        const Page& page = any_of(pages_);
+        page.at->call(ben, page.call);
+    }
+    /// Users try the proof of each commit, and clear what has arrived.
+    void replay_commits() {
+        for (Offer& offer : offers_) {
+            const chain::Bundle& bundle = offer.bundle;
+            for (testing::RestartingLedger* at : all()) {
+                if (!at->slot(ledger::status_slot(bundle.name())).is_zero()) continue;
+                const bool decides = at->id == bundle.coordinator();
+                const Hash32 source = decides ? bundle.participants()[0] : bundle.coordinator();
+                std::vector<Bytes> calls;
+                for (const chain::StorageProof& proof : offer.proofs[source])
+                    calls.push_back(decides ? ledger::encode_acknowledge(source, bundle, proof)
+                                            : ledger::encode_finish(bundle, proof));
+                calls.push_back(ledger::encode_forget(bundle));
+                if (at->restarts > 0) at->execute(testing::links_calls(at->chain, ben, calls));
+            }
+        }
+    }
+    /// True: a payment was listed.
+    bool pay_lists(bool offsets) {
+        const std::vector<Page> pages = approve_lists(offsets);
+        if (pages.empty()) return false;
+        if (random_.chance(1, 2)) replay_commits();
+        for (const Page& page : pages) EXPECT_TRUE(page.at->call(treasury, page.call));
+        replay_commits();
+        return true;
+    }
+    /// A credit can need the repayment of a debt first, and the treasury's money for that.
+    void correct_by_lists() {
+        if (pay_lists(true)) rest();
+        for (int rounds = 3; rounds > 0 && !approve_lists(false).empty(); --rounds) {
+            for (const Difference& one : differences())
+                if (one.kind == Difference::Kind::debt && !one.asset.is_issued()) correct(one);
+            pay_lists(false);
+            rest();
+        }
+        const sim::PaymentBook payments = book();
+        for (const testing::RestartingLedger* at : all())
+            for (const testing::RestartingLedger* payer : all())
+                for (const ledger::ListEntry& left : payments.lost(payer->id, at->id, false)) {
+                    const chain::Move& one = left.bundle.moves[left.move];
+                    EXPECT_TRUE(one.asset != bank.id && one.asset != shop.id)
+                        << "account " << to_hex0x(one.to.view()) << " still lacks its money";
+                }
+    }
+
     /// Before all has come to rest, some money is held, or in flight.
     void expect_debts_to_explain_the_money(bool is_exact) {
         std::map<Hash32, U256> named_money = issued_;
         for (const auto& asset : assets_) named_money[asset.name()] = supply_of(asset);
         for (const Difference& one : differences()) {
-            EXPECT_GT(named(one.debtor().ledger).restarts, 0)
+            // A second restart can bring back a held bundle that the first one had lost. The payer
+            // then commits it, although the receiver has its proof that it never will.
+            const bool may_be_revived =
+                one.kind == Difference::Kind::missing && named(one.payer.ledger).restarts > 1;
+            EXPECT_TRUE(named(one.debtor().ledger).restarts > 0 || may_be_revived)
                 << "ledger " << one.debtor().name
                 << " has lost nothing, and owes: " << to_string(one.kind);
             U256& sum = named_money.at(one.asset.name);
@@ -246,8 +374,12 @@ class RestartRun : testing::RestartingWorld {
         rest();
         expect_debts_to_explain_the_money(is_at_rest());
         EXPECT_EQ(audit().empty(), differences().empty());
+        if (counts_all()) correct_by_lists();
         correct_all();
         ASSERT_TRUE(is_at_rest());
+        if (counts_all()) {
+            EXPECT_EQ(unexplained_balances(), unexplained_);
+        }
         EXPECT_TRUE(differences().empty());
         EXPECT_TRUE(audit().empty());
         expect_debts_to_explain_the_money(true);
@@ -272,6 +404,8 @@ class RestartRun : testing::RestartingWorld {
     uint64_t victims_;  ///< the ledgers that restart, as bits
     std::array<ledger::IssuedAsset, 2> assets_{asset_of(shop, 1, false), asset_of(shop, 1, true)};
     std::vector<Offer> offers_;
+    std::vector<Page> pages_;
+    std::vector<std::string> unexplained_;
     std::map<Hash32, U256> issued_;
     std::map<Hash32, std::vector<testing::RestartingLedger::Backup>> backups_;
 };

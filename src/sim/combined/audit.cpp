@@ -29,16 +29,6 @@ U256 balances_outside_links(const ledger::LedgerView& reader) {
     return sum - reader.account_at_head(ledger::links_address()).balance;
 }
 
-/// `step` takes its next step at most that often, so that the one before can end.
-std::function<bool()> paced(Script& script, std::function<bool()> step) {
-    return [&script, step = std::move(step), next = Duration{}]() mutable {
-        constexpr Duration pause = 2s;
-        if (script.now() < next) return false;
-        next = script.now() + pause;
-        return step();
-    };
-}
-
 void release_to(LedgerSite& debtor, const ledger::Correction& missing, const Address& to) {
     const std::string text = ledger::release_text(debtor.instance(), missing, to);
     debtor.call_links(ledger::encode_release(missing, to, debtor.cluster().approvals(text)));
@@ -56,15 +46,6 @@ void release(LedgerSite& debtor, ledger::Correction missing, const Hash32& home,
         missing.amount =
             std::min(missing.amount, slots(ledger::remote_balance_slot(holder, missing.asset)));
     release_to(debtor, missing, account(receiver));
-}
-
-/// A step. True: `at` has the description.
-bool copy_description(LedgerSite& at, const LedgerSite& from, const Hash32& asset) {
-    const ledger::LedgerView here = at.newest(), there = from.newest();
-    if (ledger::read_description(ledger::links_slots(here), asset)) return true;
-    if (const auto description = ledger::read_description(ledger::links_slots(there), asset))
-        at.call_links(ledger::encode_describe(*description));
-    return false;
 }
 
 }  // namespace
@@ -93,6 +74,9 @@ void Audit::check_in_flight() {
 }
 
 void Audit::run() {
+    // A bundle that a backup holds is listed only after its time-out.
+    if (wait_for_rest()) check_corrected(differences());
+    lists_.pay_lists();
     settle();
     users_.replay_all();
     script_.wait(1s);
@@ -135,6 +119,7 @@ void Audit::settle() {
         const bool rests = wait_for_rest() || wait_for_rest();
         std::vector<links::Difference> named = differences();
         check_debtors(named);
+        lists_.check_accounts();
         if (rests) check_money(named);
         if (rests) token_audit_.check_vaults(named);
         if (rests) check_corrected(named);

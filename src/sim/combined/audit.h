@@ -12,6 +12,7 @@
 #include "ledger/contracts/links/links_corrections.h"
 #include "ledger/queries/link_proof.h"
 #include "links/differences.h"
+#include "sim/combined/list_audit.h"
 #include "sim/combined/token_users.h"
 
 namespace holdfast::sim {
@@ -53,11 +54,13 @@ class TokenAudit {
 class Audit {
   public:
     /// All must outlive it.
-    Audit(const Tokens& tokens, Users& users, TokenUsers& token_users, Script& script)
+    Audit(const Tokens& tokens, Users& users, TokenUsers& token_users, ListAudit& lists,
+          Script& script)
         : sites_(tokens.sites()),
           tokens_(tokens),
           token_audit_(tokens, token_users, script),
           users_(users),
+          lists_(lists),
           script_(script) {}
 
     /// Payments in flight must not look like debts, or like missing money.
@@ -99,6 +102,7 @@ class Audit {
     const Tokens& tokens_;
     TokenAudit token_audit_;
     Users& users_;
+    ListAudit& lists_;
     Script& script_;
     /// Of each token. Under zero: of all money.
     std::optional<std::map<Hash32, U256>> debts_at_rest_;

@@ -77,6 +77,7 @@ class CombinedRun {
     std::deque<Party> parties_;
     std::optional<PrivateGroup> group_;  ///< of the last party
     std::optional<Users> users_;
+    std::optional<ListAudit> lists_;
     std::optional<Tokens> tokens_;
     std::optional<TokenUsers> token_users_;
     std::optional<Relayers> relayers_;
@@ -103,6 +104,7 @@ CombinedRun::CombinedRun(uint64_t seed) : script_(seed) {
     }
     if (!group_ && script_.random().chance(2, 3)) only_victim_ = &script_.any_of(parties_);
     users_.emplace(sites(), script_);
+    lists_.emplace(sites(), *users_, script_);
     token_users_.emplace(tokens_.emplace(sites()), *users_, script_);
     for (Party& party : parties_) {
         script_.note(fmt::format("{} has {} and rules {}", party.site.name(),
@@ -405,7 +407,7 @@ void CombinedRun::heal() {
 
 Outcome CombinedRun::run() {
     constexpr uint64_t steps_min = 5, steps_max = 9;
-    Audit audit(*tokens_, *users_, *token_users_, script_);
+    Audit audit(*tokens_, *users_, *token_users_, *lists_, script_);
     script_.wait(script_.a_while(1s, tokens_->all().empty() ? 4s : 10s));
     for (uint64_t left = script_.random().between(steps_min, steps_max); left > 0; --left) {
         Party& party = script_.random().chance(1, 3) ? bank() : script_.any_of(parties_);

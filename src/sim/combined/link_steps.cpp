@@ -1,6 +1,7 @@
 // Each reads the newest block of a ledger, whichever node has it.
 #include "sim/combined/link_steps.h"
 
+#include "ledger/contracts/links/issued_assets.h"
 #include "ledger/contracts/links/links.h"
 #include "ledger/contracts/links/links_corrections.h"
 #include "ledger/queries/link_proof.h"
@@ -27,6 +28,23 @@ chain::Move own_move(const LedgerSite& from, const LedgerSite& to, uint64_t acco
             .to = sim::account(account),
             .asset = asset,
             .amount = amount};
+}
+
+std::function<bool()> paced(Script& script, std::function<bool()> step) {
+    return [&script, step = std::move(step), next = Duration{}]() mutable {
+        constexpr Duration pause = 2s;
+        if (script.now() < next) return false;
+        next = script.now() + pause;
+        return step();
+    };
+}
+
+bool copy_description(LedgerSite& at, const LedgerSite& from, const Hash32& asset) {
+    const ledger::LedgerView here = at.newest(), there = from.newest();
+    if (ledger::read_description(ledger::links_slots(here), asset)) return true;
+    if (const auto description = ledger::read_description(ledger::links_slots(there), asset))
+        at.call_links(ledger::encode_describe(*description));
+    return false;
 }
 
 uint64_t clock_s(const LedgerSite& site) {

@@ -18,6 +18,11 @@ uint64_t clock_s(const LedgerSite& site);
 chain::Bundle bundle_at(const LedgerSite& coordinator, uint64_t within_s, uint64_t salt,
                         std::vector<chain::Move> moves);
 
+/// `step` takes its next step at most every two seconds, so that the one before can end.
+std::function<bool()> paced(Script& script, std::function<bool()> step);
+
+/// True: `at` has the description.
+bool copy_description(LedgerSite& at, const LedgerSite& from, const Hash32& asset);
 /// Makes `home` the account's part, with a call at `queried`. True: `queried` already has it so.
 bool choose_home(LedgerSite& queried, const LedgerSite& home, uint64_t account);
 /// The same at each of its parts among `all`.
