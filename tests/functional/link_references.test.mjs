@@ -10,7 +10,8 @@ import { toHex } from "viem";
 import { holdfast } from "./lib/binary.mjs";
 import { back_up } from "./lib/link_audit.mjs";
 import { carrier, LinkedLedgers, payer } from "./lib/linked.mjs";
-import { filter_api } from "./lib/proxy.mjs";
+import { filter_api, refusal } from "./lib/proxy.mjs";
+import { SpreadLedger } from "./lib/spread.mjs";
 import { new_receiver } from "./lib/token_commands.mjs";
 import { until } from "./lib/wait.mjs";
 import { restart_ahead, wrong_clock } from "./lib/wrong_clock.mjs";
@@ -87,6 +88,17 @@ it("without a reference each run pays, and prints one that continues it", async 
     assert.equal(await received(), 2);
 });
 
+it("a new transfer waits for a ledger that cannot prove its blocks yet", async (t) => {
+    const { linked, bank, address, pay } = await payment(t);
+    let refusals = 0;
+    const too_early = refusal("no certificate yet", { code: "ledger.not_certified" });
+    const door = await filter_api(t, bank.nodes[0], (method) =>
+        method === "holdfast_bundle" && refusals++ < 2 && too_early);
+    const line = pay(`shop:${address}`, "--token", "money", "--amount", "1").with(2, door);
+    assert.equal((await linked.json(...line)).delivered, true);
+    assert.ok(refusals > 2);
+});
+
 it("a cancelled payment gets one new attempt, which outlasts its bundle", with_clock, async (t) => {
     const { linked, bank, line, received, ends_with, clear } = await payment(t);
     const first = await linked.json(...line, "--relayed");
@@ -129,6 +141,22 @@ it("a receiver's ledger that has lost the payment is not paid again", with_clock
     await restart_ahead(shop.nodes[0], 4_200);
     await ends_with(line, unknown, /transfer\.missing/);
     assert.equal(await received(), 0);
+});
+
+it("a payment between parts is not repeated from the payer's new home", async (t) => {
+    const spread = await SpreadLedger.create(2);
+    t.after(() => spread.destroy());
+    const doors = spread.env.HOLDFAST_LEDGERS.split(",").map((one) => one.split("=")[1]);
+    const line = ["transfer", "--key", "dev:5", "--to", `part1:${new_receiver().address}`];
+    line.push("--value", "1ether", "--reference", "invoice-17");
+    await spread.ok("link", "home", "part0", "--key", "dev:5");
+    await spread.ok(...line, "--rpc", doors[0]);
+    await spread.ok("link", "home", "part1", "--key", "dev:5");
+
+    const { code, error_out } = await holdfast([...line, "--rpc", doors[1]], spread);
+    assert.equal(code, unknown, error_out);
+    assert.match(error_out, /used the reference on part0.*a node of that part/);
+    assert.equal(JSON.parse(await spread.ok(...line, "--rpc", doors[0], "--json")).repeated, true);
 });
 
 for (const [old, rules] of [["bank", 8], ["shop", 7]])

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "app/client/earlier_attempts.h"
 #include "app/commands/verbs.h"
 #include "app/config/print.h"
 #include "app/links/money_transfer.h"
@@ -18,6 +19,34 @@ std::string own_ledger_name(const TransferRoute& route) {
         if (const auto place = parse_ledger_place(text))
             if (node_address(place->endpoint).endpoint == endpoint) return place->name;
     return endpoint;
+}
+
+/// An account takes its money along to another part, and leaves its names behind. The key does not
+/// help either, because it belongs to the paying part.
+Status check_other_parts(const TransferRoute& route, LedgerAccount& here, const Hash32& receiver,
+                         const std::string& reference) {
+    using Parts = LinkedNode::Parts;
+    const auto parts = TRY(here.node().client().fetch<std::optional<Parts>>("holdfast_parts"));
+    if (!parts || std::ranges::count(parts->all, receiver, &Parts::Part::ledger) == 0) return {};
+    ReachedLedgers reached = TRY(connect_some({.ledgers = route.ledgers}));
+    for (const Parts::Part& part : parts->all) {
+        if (part.ledger == here.node().ledger()) continue;
+        const auto node = std::ranges::find(reached.nodes, part.ledger, &LinkedNode::ledger);
+        if (node == reached.nodes.end())
+            return fail(errc::action_unknown,
+                        "the payer may have paid from the part " + to_hex0x(part.ledger.view()),
+                        "name a running node of each part with --ledger");
+        (*node)->client().read_as(route.signer.key);
+        const auto until = ActionClock::now() + std::chrono::milliseconds(route.signer.wait_ms);
+        const auto used = TRY(
+            look_up_name((*node)->client(), here.address(), name_of_step(reference, {}), until));
+        if (used)
+            return fail(errc::action_unknown,
+                        fmt::format("the payer has used the reference on {}, for {}",
+                                    (*node)->name(), used->text()),
+                        "run the same command with a node of that part as --rpc");
+    }
+    return {};
 }
 
 void print_payment_json(const MoneyReceipt& receipt, Action& action) {
@@ -91,6 +120,8 @@ Result<ExitCode> run_money_transfer(const MoneyArguments& options, const Transfe
                            .to = to,
                            .asset = asset,
                            .amount = options.value};
+    if (action.may_be_repeat())
+        TRY(check_other_parts(route, here, move.to_ledger, action.given_reference()));
     const MoneyReceipt receipt = transfer_money(
         here, there, {.moves = {move}, .how = route.how, .is_checked = !options.is_unchecked},
         action);
