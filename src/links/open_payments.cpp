@@ -23,11 +23,12 @@ bool awaits_refund(const ledger::StatusRecord& at_coordinator, uint64_t receiver
 bool is_unreserved(const ledger::StatusRecord& at_receiver, const OpenPayment& it,
                    uint64_t payer_bit) {
     if (at_receiver.status == BundleStatus::unknown) return true;
+    // This includes a coordinator that has lost its bundle, and so has never held it.
+    if (it.receiver_decides && at_receiver.status == BundleStatus::aborted)
+        return (at_receiver.reporters & payer_bit) == 0;
     if (!at_receiver.defers_reservation || it.payer_decides) return false;
     if (at_receiver.status == BundleStatus::preparing) return true;
-    if (it.receiver_decides)
-        return at_receiver.status == BundleStatus::aborted &&
-               (at_receiver.reporters & payer_bit) == 0;
+    if (it.receiver_decides) return false;
     return at_receiver.status == BundleStatus::held || (at_receiver.awaited & payer_bit) != 0;
 }
 

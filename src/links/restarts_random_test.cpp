@@ -423,5 +423,10 @@ TEST(RandomRestarts, CreateAndStrandNoMoney) {
     }
 }
 
+// A coordinator has lost its bundle, and one source's NFT can arrive only after a repayment.
+TEST(RandomRestarts, ShowTheDebtThatALostCoordinatorWaitsFor) {
+    RestartRun(164).play();
+}
+
 }  // namespace
 }  // namespace holdfast::links
