@@ -1,4 +1,5 @@
 // References, the four answers, and keys that stay offline, on real nodes.
+// @run bft bft-dpos
 // @covers src/app/client/action src/app/client/send_file src/app/commands/governance/
 import assert from "node:assert/strict";
 import { copyFileSync, existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
@@ -7,11 +8,12 @@ import { it } from "node:test";
 import { keccak256, toHex } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { find_binary, run } from "./lib/binary.mjs";
-import { Cluster, ether, is_bft, is_hosted, is_pow, voter_again } from "./lib/cluster.mjs";
+import { Cluster, ether, is_bft, is_hosted, is_pow, policy, voter_again } from "./lib/cluster.mjs";
 import { Page } from "./lib/page.mjs";
 import { until } from "./lib/wait.mjs";
 
 const skip = (is_pow || is_hosted) && "it needs operators";
+const is_dpos = is_bft && policy === "dpos";
 const payee = "0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed";
 const page = new Page("reference/actions.md");
 
@@ -105,7 +107,7 @@ it("an operator changes its member while its key is offline", { skip }, async (t
     assert.match(shown, /member 2 may be away until 2.*\n.*reference "ticket-413"/);
     const [send] = page.take("offline send");
     await first.stop();
-    await until("the node to miss it", async () => (await node.status()).contact.missing.length);
+    await until("the node to miss it", async () => (await node.status()).missing.length);
     assert.match(await shell(`${send} --wait-ms 2000`, is_bft ? 1 : 8), /quorum_at_risk|unknown/);
     await first.start();
     await voter_again(first);
@@ -138,9 +140,8 @@ it("an operator changes its member while its key is offline", { skip }, async (t
     await voter_again(node);
 });
 
-it("stake moves by files, and only on their own ledger", { skip: !is_bft }, async (t) => {
-    const init = ["--dev", "--policy", "dpos"];
-    const cluster = await Cluster.create(t, { nodes: 2, init });
+it("stake moves by files, on their own ledger only", { skip: !is_dpos }, async (t) => {
+    const cluster = await Cluster.create(t, { nodes: 2, init: ["--dev"] });
     const other = await Cluster.create(t, { nodes: 1, init: ["--dev"] });
     const { shell, sign, operator } = desk(cluster, cluster.node(1));
     const steps = [
