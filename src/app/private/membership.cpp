@@ -243,7 +243,9 @@ Status PrivateMember::check_free(const std::string& name) const {
         return fail(errc::private_exists,
                     fmt::format("\"{}\" is half erased: repeat `holdfast private erase`", name));
     if (!storage::is_there(home / "config.toml")) return {};
-    return fail(errc::private_exists, fmt::format("{} is there already", home.string()));
+    return fail(errc::private_exists, fmt::format("{} is there already", home.string()),
+                "if an earlier run has created it, start its node. Only for a second ledger, "
+                "choose another name");
 }
 
 // Without such a node, the last copy of a post is deleted, and the keys restore nothing. A member
@@ -284,7 +286,9 @@ Result<PrivateMember::Joined> PrivateMember::create(const Options& options) {
     const auto ledgers = TRY(list());
     if (std::ranges::count(ledgers, options.name, &Found::name) > 0)
         return fail(errc::private_exists,
-                    fmt::format("there is a private ledger \"{}\" of this member", options.name));
+                    fmt::format("there is a private ledger \"{}\" of this member", options.name),
+                    "if an earlier run has created it, finish with `holdfast private join NAME`. "
+                    "Only for a second ledger, choose another name");
 
     std::vector<NodeId> ids{id_};
     for (const uint64_t id : options.others) ids.emplace_back(id);
