@@ -73,7 +73,10 @@ asio::awaitable<api::RpcResult> GatewayLedgers::fetch_parts(Watched& watched) {
     const CallOptions how;
     RpcResults responses = co_await watched.client.probe(std::move(upstream_calls), how);
     update_watched(watched, responses);
-    co_return std::move(responses.front());
+    // So a client knows that all parts are asked for its names.
+    api::RpcResult& parts = responses.front();
+    if (parts && parts->starts_with("{\"")) parts->insert(1, R"("isGateway":true,)");
+    co_return std::move(parts);
 }
 
 asio::awaitable<void> GatewayLedgers::watch(Watched& watched) {

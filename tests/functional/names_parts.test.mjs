@@ -48,6 +48,19 @@ describe("names on a ledger with two parts", () => {
         assert.equal(await balance_of(payer.address), before_payment - 10n);
     });
 
+    it("let a command pay with a reference only through the gateway", async () => {
+        const line = ["transfer", "--to", to, "--value", 7, "--key", "dev:4", "--reference", "x"];
+        const transfer = (port) => spread.ok(...line, "--rpc", `127.0.0.1:${port}`);
+        const before_payment = await balance_of(wallet_of(4).address);
+        await transfer(spread.gateway_port);
+        const home = 1 - (await spread.home_of(wallet_of(4).address));
+        await spread.ok("link", "home", `part${home}`, "--key", "dev:4");
+        await assert.rejects(transfer(spread.parts[home].rpc_port), /action\.unprotected/);
+        await transfer(spread.gateway_port);
+        await all_at_home(spread);
+        assert.equal(await balance_of(wallet_of(4).address), before_payment - 7n);
+    });
+
     it("neither send nor deny while a part is silent", async () => {
         const payer = wallet_of(6);
         await spread.ok("link", "home", "part0", "--key", "dev:6");

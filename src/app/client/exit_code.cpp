@@ -379,10 +379,9 @@ constexpr std::array advices{
            "run the same command with the same reference, later or at another node: the action "
            "then happens once. With another reference, it can happen twice"},
     Advice{"action.unprotected", ExitCode::failed,
-           "nothing was sent: only a ledger with rules 9 remembers a reference, and this node "
-           "has older rules or an older program",
-           "use an upgraded node, and adopt rules 9. Without --reference the command works, but "
-           "each run counts"},
+           "nothing was sent, because the reference would not protect at this node",
+           "references need rules 9, and a node with this release. Without --reference the "
+           "command works, but each run counts"},
     Advice{"offline.bad_file", ExitCode::failed, "this is not a valid file of transactions",
            "copy the file that a command wrote with --signer and --out again, and do not edit it"},
     Advice{"offline.file_exists", ExitCode::failed, "the file of --out was not replaced",

@@ -29,6 +29,22 @@ Status add_stamp(RpcClient& client, const Address& payer, chain::Transaction& pa
     return {};
 }
 
+/// holdfast_parts, which is null unless accounts are spread over several ledgers.
+struct PartsSource {
+    bool is_gateway = false;
+    void read(Fields& json) { json.if_present("isGateway", is_gateway); }
+};
+
+/// An account takes its money along to another part, and leaves its names behind.
+Status check_sees_all_names(RpcClient& client) {
+    const auto parts = client.fetch<std::optional<PartsSource>>("holdfast_parts");
+    if (!parts) return fail(errc::action_unknown, describe(parts.error()));
+    if (!*parts || (*parts)->is_gateway) return {};
+    return fail(errc::action_unprotected,
+                client.url() + " is one of several parts, and another part may have this payment",
+                "give a gateway of this release as --rpc (listen.gateway): it asks all parts");
+}
+
 /// Without the block, the node still knows its number, and that the payment has succeeded.
 boost::json::object receipt_json(const Executed& done) {
     boost::json::object receipt = done.receipt.whole;
@@ -56,6 +72,7 @@ Result<ExitCode> pay_locally(const LocalPayment& payment, Action& action) {
     step.wait_ms = payment.wait_ms;
     const auto client = connect_to(payment.endpoints, payment.key);
     warn_of_public_key(*client, payment.to);
+    if (action.may_be_repeat()) step.before = [&](Step&) { return check_sees_all_names(*client); };
     if (payment.is_stamped)
         step.adjust = [&](chain::Transaction& made) {
             return add_stamp(*client, payer.account, made);
