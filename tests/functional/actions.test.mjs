@@ -11,6 +11,7 @@ import { find_binary, run } from "./lib/binary.mjs";
 import { Cluster, ether, is_bft, is_hosted, is_pow, policy, voter_again } from "./lib/cluster.mjs";
 import { Page } from "./lib/page.mjs";
 import { until } from "./lib/wait.mjs";
+import { newcomer } from "./proposals/commands.mjs";
 
 const skip = (is_pow || is_hosted) && "it needs operators";
 const is_dpos = is_bft && policy === "dpos";
@@ -87,11 +88,41 @@ it("older rules refuse a reference, and sign offline without one", { skip }, asy
     assert.match(shown, /Pay 10 wei to 0x5aAe.*\n.*no name/);
     await shell("holdfast offline send a.json");
     assert.match(await shell("holdfast offline send a.json"), /already done/);
+    await sign("member away --id 1 --for 0m --force", "late.json");
+    await shell(`holdfast transfer --to ${payee} --value 0 --key dev:8`);
+    assert.match(await shell("holdfast offline send late.json", 1), /shows the same nonce/);
     await sign(`transfer --to ${payee} --value 100`, "b.json");
     await shell("holdfast rules adopt --key operator.key");
     assert.match(await shell("holdfast offline send b.json", 1), /has used the nonce/);
     await shell(named);
     assert.equal(await balance(cluster.node(1)), 12n);
+});
+
+it("a reference hides no answer that a proposal has not taken", { skip }, async (t) => {
+    const cluster = await Cluster.create(t, { nodes: 2, init: ["--dev"] });
+    const { shell } = desk(cluster, cluster.node(1));
+    const second = `--key ${cluster.node(2).folder}/keys/operator.key`;
+    const propose = async (value, reference) => {
+        const line = `holdfast proposals new ${value} --key operator.key --force --json`;
+        return JSON.parse(await shell(`${line} --reference ${reference} 2>/dev/null`)).id;
+    };
+    const id = await propose("parameters gasLimit=50000000", "gas");
+    assert.equal(await propose("parameters gasLimit=50000000", "gas"), id);
+    await shell(`holdfast proposals show ${id} --out p.json`);
+    const send = "holdfast proposals send p.json --key dev:8 --reference";
+    await shell(`holdfast proposals approve p.json --key operator.key && ${send} file`);
+    await shell(`${send} file && holdfast proposals withdraw p.json --key operator.key`);
+    assert.match(await shell(`${send} file`, 7), /action\.conflict/);
+    assert.match(await shell(`${send} withdrawal`), /withdrawn/);
+
+    // Both have the same keys, so only one can become a member.
+    const member_5 = `add-member ${newcomer(5, payee, 1)}`;
+    const slow = await propose(member_5.replace("--id 5", "--id 6"), "slow");
+    const quick = await propose(member_5, "quick");
+    await shell(`holdfast proposals approve ${quick} ${second} --force`);
+    const late = `holdfast proposals approve ${slow} ${second} --force --reference late`;
+    assert.match(await shell(late, 1), /proposal\.closed/);
+    assert.match(await shell(late, 1), /proposal\.closed/);
 });
 
 it("an operator changes its member while its key is offline", { skip }, async (t) => {
@@ -113,6 +144,11 @@ it("an operator changes its member while its key is offline", { skip }, async (t
     await voter_again(first);
     await Promise.all([shell(send), shell(send)]);
     assert.ok((await member(node)).awayUntil > 0);
+    const key = `${first.folder}/keys/operator.key`;
+    const too_many = `holdfast member away --id 1 --for 1h --key ${key} --reference also`;
+    await shell(`${too_many} --force`);
+    assert.match(await shell(too_many, 1), /do not stop the node yet/);
+    await shell(`holdfast member back --id 1 --key ${key}`);
 
     // Both files have the same nonce.
     const back = "member back --id 2 --reference back";

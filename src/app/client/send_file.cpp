@@ -108,6 +108,12 @@ Result<Executed> send_once(const SignedAttempt& attempt, const CheckSigned& chec
     // The cause may be another run that has sent this file, or a file with the same reference.
     const Status waited = await_pending(attempt.client, attempt.signer, attempt.deadline());
     if (auto earlier = TRY(find_signed(attempt))) return std::move(*earlier);
+    const bool has_name =
+        chain::named_call(attempt.transaction.to, attempt.transaction.data).has_value();
+    if (done.error().code == errc::offline_outdated && !has_name)
+        done.error().repair =
+            "it has no reference, and stays valid until its nonce is used. Write the file again, "
+            "and sign that only if it shows the same nonce: otherwise both can be executed";
     return waited ? done : unknown_because(waited.error());
 }
 

@@ -78,13 +78,18 @@ Result<Executed> send_rules_vote(RpcClient& rpc, const Delivery& delivery,
                             done.height()));
 }
 
-/// Recognises a page of this file, whichever of its responses the ledger had then.
-SameCall same_page(const chain::Proposal& proposal, const ProposalFile& file) {
-    return same_submission([&proposal, &file](const ledger::Submission& sent) {
-        const auto in_file = std::views::values(file.responses);
-        return sent.proposal == proposal && std::ranges::all_of(sent.responses, [&](auto& one) {
-                   return std::ranges::find(in_file, one) != in_file.end();
-               });
+/// Recognises an earlier page of this file. It must have all responses in `unsent`, or a repeat
+/// would skip those that were added to the file since.
+SameCall same_page(const chain::Proposal& proposal, const ProposalFile& file,
+                   std::vector<chain::Response> unsent = {}) {
+    return same_submission([&proposal, &file, unsent](const ledger::Submission& sent) {
+        const auto contains = [](const auto& all, const auto& some) {
+            return std::ranges::all_of(some, [&all](const chain::Response& one) {
+                return std::ranges::find(all, one) != all.end();
+            });
+        };
+        return sent.proposal == proposal && contains(sent.responses, unsent) &&
+               contains(std::views::values(file.responses), sent.responses);
     });
 }
 
@@ -109,7 +114,7 @@ Status submit_responses(RpcClient& rpc, const ProposalFile& file, const Proposal
         TRY(send_vote(rpc, delivery, ledger::proposals_address(),
                       ledger::encode_submit(proposal, page),
                       at == 0 ? "" : fmt::format("responses from {}", at),
-                      delivery.is_same ? delivery.is_same : same_page(proposal, file)));
+                      delivery.is_same ? delivery.is_same : same_page(proposal, file, page)));
     }
     return {};
 }

@@ -247,6 +247,20 @@ Status check_same_duration(RpcClient& client, const OwnArguments& options, const
                             earlier.transaction_text(), utc_text(until * 1000)));
 }
 
+/// A repeat withdraws nothing. But its success lets a script stop the node, unless it has stopped.
+Status check_repeated_absence(RpcClient& client, NodeId member, const StopVerdict& verdict) {
+    if (verdict.allows_stop()) return {};
+    const auto status = TRY(fetch_whole_status(client));
+    if (status.contact && std::ranges::any_of(status.contact->missing,
+                                              [member](auto& one) { return one.id == member; }))
+        return {};
+    return fail(
+        verdict.outcome == StopVerdict::Outcome::no ? errc::quorum_at_risk : errc::action_unknown,
+        verdict.why +
+            ". The announcement of the earlier run stands, but do not stop the "
+            "node yet");
+}
+
 /// Takes the announcement back, and returns why.
 Error withdraw_absence(RpcClient& client, Action& action, const Signer& signer, Step withdrawal,
                        const StopVerdict& verdict) {
@@ -289,7 +303,7 @@ Result<ExitCode> leave(const OwnArguments& options, Action& action) {
                         "another reference");
     }
     if (done.is_repeat || !options.force) verdict = judge_after_announcement(*client, member);
-    // A repeat withdraws nothing, because the node may have stopped long ago.
+    if (done.is_repeat && !options.force) TRY(check_repeated_absence(*client, member, verdict));
     if (!verdict.allows_stop() && !options.force && !done.is_repeat)
         return std::unexpected(withdraw_absence(*client, action, signer, withdrawal, verdict));
     if (!verdict.allows_stop())

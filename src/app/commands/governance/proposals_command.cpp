@@ -336,14 +336,14 @@ Result<ExitCode> respond_once(const ProposalsArguments& options, const LedgerCli
                               const OwnResponse& response) {
     Action& action = *options.action;
     std::optional<crypto::AccountKey> key;
-    std::optional<chain::Proposal> earlier;
+    std::optional<ProposalFile> earlier;
     const SameCall is_same = same_submission([&](const ledger::Submission& sent) {
         ProposalFile first{.subject = sent.proposal};
         if (!response.is_meant(sent.proposal) || sent.responses.size() != 1 ||
             sent.responses[0].position.verdict != response.verdict ||
             !first.add(sent.responses[0]) || !first.responses.contains(account_of(*key)))
             return false;
-        earlier = sent.proposal;
+        earlier = first;
         return true;
     });
     ProposalFile file;
@@ -367,8 +367,10 @@ Result<ExitCode> respond_once(const ProposalsArguments& options, const LedgerCli
         .to = ledger::proposals_address(), .wait_ms = options.wait_ms, .is_same = is_same};
     TRY(key ? action.once(*client.rpc, account_of(*key), step, attempt) : attempt());
     if (earlier) {
-        file = {.subject = *earlier};
+        file = *earlier;
         progress = TRY(fetch_progress({client}, file.subject));
+        if (progress.state == ledger::ProposalState::failed)
+            TRY(check_late_verdict(progress, response.verdict));
     }
     print_proposal(options, {client}, file, progress);
     TRY(check_all_counted({client}, file, progress));
