@@ -121,14 +121,20 @@ boost::asio::awaitable<std::optional<api::RpcError>> GatewayRouter::name_refusal
                      claims.size(), ledgers_.name_of(view.seen.front().belongs))});
 }
 
+// If a part cannot answer, the transaction would be refused after it was signed.
 boost::asio::awaitable<std::optional<api::RpcError>> GatewayRouter::name_revert(ledger::Call call) {
     const auto named = chain::named_call(call.to, call.data);
     if (!named || is_native_contract(*call.to)) co_return std::nullopt;
     const std::vector<LedgerResult> all = co_await query_name(call.from, named->name);
-    for (const LedgerResult& one : all)
-        if (const auto first = decode_result<ShownNameUse>(one.responses->front()))
+    std::optional<api::RpcError> unsure;
+    for (const LedgerResult& one : all) {
+        const RpcResult& response = one.responses->front();
+        if (const auto first = decode_result<ShownNameUse>(response))
             co_return repeat_of(*first, chain::content_hash(*call.to, call.value, named->call));
-    co_return std::nullopt;
+        if (!is_free_there(response))
+            unsure = response ? ledgers_.silence_of(one.ledger) : response.error();
+    }
+    co_return unsure;
 }
 
 }  // namespace holdfast::gateway

@@ -67,6 +67,11 @@ describe("names on a ledger with two parts", () => {
         await spread.parts[1].kill();
         await assert.rejects(pay(payer, "invoice-3"), /gateway\.ledger_silent/);
         await assert.rejects(look_up({ rpc: gateway }, payer, "invoice-3"), /ledger_silent/);
+        const call = { from: payer.address, to: payer.address, data: tag_of("invoice-3") };
+        await assert.rejects(gateway.call("eth_estimateGas", [call]), /gateway\.ledger_silent/);
+        // Without a reference, the command pays without a name, as it does on older ledgers.
+        const door = ["--rpc", `127.0.0.1:${spread.gateway_port}`];
+        await spread.ok("transfer", "--to", payer.address, "--value", 1, "--key", "dev:6", ...door);
         await spread.parts[1].start();
         const hash = await until("the part to be back", () => pay(payer, "invoice-3"));
         assert.equal((await receipt_of(hash)).status, "0x1");
