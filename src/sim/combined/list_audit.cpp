@@ -148,7 +148,8 @@ void ListAudit::check_paid(const LedgerSite& at, const LedgerSite& payer,
     for (const chain::Log& log : logs_of(at)) {
         const auto result = ledger::read_entry_result(log);
         if (!result || result->ledger != payer.id()) continue;
-        if (result->skipped == ledger::SkipReason::refused)
+        if (result->skipped == ledger::SkipReason::refused ||
+            result->skipped == ledger::SkipReason::repeated)
             refused.emplace(result->bundle, result->move);
         script_.count(result->skipped == ledger::SkipReason::refused ? "listed payment refused"
                       : result->skipped                              ? "listed payment arrived late"

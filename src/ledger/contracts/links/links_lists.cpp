@@ -80,6 +80,9 @@ std::optional<SkipReason> Links::reason_to_skip(const BundleStep& step, const Li
         return SkipReason::corrected;
     if (!is_left_unpaid(step.record, step.bundle, move)) return SkipReason::known;
     if (!is_past_deadline(step)) return SkipReason::before_deadline;
+    // The payer can have lost this attempt too, and have repeated the transfer.
+    if (const Hash32 owner = key_owner(step.bundle); !owner.is_zero() && owner != step.name)
+        return SkipReason::repeated;
     if (entry.offset.is_zero()) return std::nullopt;
     const auto repaid =
         checked_add(store_.storage().read(repaid_slot(move.from_ledger, move.asset, entry.debtor)),

@@ -130,6 +130,8 @@ std::string_view to_string(SkipReason why) {
             return "the debt that it should offset was repaid";
         case SkipReason::refused:
             return "the ledger cannot credit that much of the asset";
+        case SkipReason::repeated:
+            return "another attempt of the same transfer has arrived";
     }
     return "";
 }
@@ -140,7 +142,7 @@ std::optional<EntryResult> read_entry_result(const chain::Log& log) {
     EntryResult result{.bundle = log.topics[1], .ledger = log.topics[2], .move = in.number64()};
     if (log.topics[0] == abi::topic(payment_skipped_event)) {
         const uint64_t why = in.number64();
-        if (why == 0 || why > static_cast<uint64_t>(SkipReason::refused)) return std::nullopt;
+        if (why == 0 || why > static_cast<uint64_t>(SkipReason::repeated)) return std::nullopt;
         result.skipped = static_cast<SkipReason>(why);
     } else if (log.topics[0] == abi::topic(payment_released_event)) {
         result.to = in.address();

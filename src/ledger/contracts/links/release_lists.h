@@ -101,6 +101,7 @@ enum class SkipReason : uint8_t {
     before_deadline = 3,  ///< the bundle can still be prepared here
     repaid = 4,           ///< the debt for its offset was repaid meanwhile
     refused = 5,          ///< this ledger cannot credit that much of the asset
+    repeated = 6,         ///< another bundle with its key is held or committed here
 };
 /// Completes the sentence "The payment was skipped, because".
 std::string_view to_string(SkipReason why);

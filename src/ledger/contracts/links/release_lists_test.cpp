@@ -342,6 +342,13 @@ TEST_F(LostList, UsesUpTheKeyOfThePayment) {
     EXPECT_EQ(shop.result.output, to_bytes(bundle.name().view()));
 }
 
+TEST_F(LostList, SkipsAnAttemptThatThePayerHasRepeated) {
+    const chain::Bundle lost{for_ann.deadline, key_salt_mark, {to_shop(ben, 9)}};
+    complete({bank.now + timeout_s, key_salt_mark, lost.moves});
+    EXPECT_EQ(result_of({lost}).skipped, SkipReason::repeated);
+    EXPECT_EQ(holding(ben), U256(9));
+}
+
 TEST_F(LostList, ChangesNothingWithTooLittleGas) {
     const Bytes page = approved(list_of({with_offset(), {for_ben}, {for_ann}}, 3))[0];
     BareLedger trial = shop;
