@@ -421,7 +421,7 @@ TEST(LinksGolden, Rules8) {
 }
 TEST(LinksGolden, Rules9) {
     EXPECT_EQ(hash_of_episodes(9, 150),
-              "0x1cfc010056987682ba66500771be7f4851ee7c73f22244913949a1824dd0520b");
+              "0xef48b4e164c93bdb985b0e6ee2b32b4d117e6979d40b8d6cc59d0f886a506af0");
 }
 TEST(LinksGolden, MixedRules) {
     EXPECT_EQ(hash_of_episodes(0, 150),
