@@ -121,7 +121,7 @@ describe("commands", () => {
             ...["transfer", "--value", "1ether", "--key", operator_key(node)],
             ...["--to", `0x${"ab".repeat(20)}`, "--rpc", liar],
         ]);
-        assert.match(paid.error_out, /does not show by which.*transfer\.disputed.*ask another/);
+        assert.match(paid.error_out, /does not show by which.*transfer\.disputed.*--reference/);
         assert.equal(kept.size, 1);
     });
 
@@ -297,7 +297,7 @@ describe("commands", () => {
         const nobody = await run("member", "remove", "--id", "77", ...by(first));
         assert.equal(nobody.code, 1);
         assert.equal(
-            nobody.error_out,
+            nobody.error_out.replace(/^holdfast: reference \w+\n/, ""),
             "holdfast: refused: no such member (rpc.refused). " +
                 "Repair: `holdfast member list` shows all members\n",
         );
@@ -355,7 +355,7 @@ describe("text that others have chosen", () => {
         const pay = (index) => run("transfer", "--to", address(index), "--value", "1", ...key);
         for (const [index, [, shown]] of reasons.entries())
             assert.equal(
-                (await pay(index)).error_out,
+                (await pay(index)).error_out.replace(/^holdfast: reference \w+\n/, ""),
                 `holdfast: refused: the contract ${address(index)} has refused the call: ` +
                     `"${shown}" (rpc.refused). Repair: check the address and what you send; ` +
                     "only the contract's authors can explain its reason\n",
