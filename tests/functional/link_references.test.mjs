@@ -116,6 +116,32 @@ it("a cancelled payment gets one new attempt, which outlasts its bundle", with_c
     assert.equal(await received(), 5);
 });
 
+it("an abort is no failure while the next attempt is open", async (t) => {
+    const { linked, bank, line, received } = await payment(t);
+    const first = await linked.json(...line, "--relayed");
+    await linked.ok("link", "cancel", first.bundle, "--key", payer);
+    const { bundle } = await until("the next attempt", () =>
+        linked.json(...line, "--relayed").catch(() => null));
+    // This run does not see that the first attempt was over before it started.
+    const behind = (method) => method === "eth_getStorageAt" && { result: "0x0" };
+    const door = await filter_api(t, bank.nodes[0], behind);
+    assert.equal((await linked.json(...line.with(2, door))).bundle, bundle);
+    assert.equal(await received(), 5);
+});
+
+it("a repeated cancellation returns the tokens of a cleared bundle", with_clock, async (t) => {
+    const { linked, bank, address, pay, clear } = await payment(t);
+    const tokens = pay(`shop:${address}`, "--token", "money", "--amount", "1", "--relayed");
+    const { bundle } = await linked.json(...tokens);
+    const cancel = ["link", "cancel", bundle, "--key", payer, "--reference", "stop"];
+    let sent = 0;
+    const door = await filter_api(t, bank.nodes[0], (method) =>
+        method === "eth_sendRawTransaction" && ++sent > 1 && refusal("closed for this test"));
+    await assert.rejects(linked.ok(...cancel, "--ledger", `bank=${door}`));
+    await clear();
+    assert.match(await linked.ok(...cancel), /delivered to/);
+});
+
 it("a payer's ledger that has lost the payment does not pay again", async (t) => {
     const { linked, bank, named, line, received, ends_with } = await payment(t);
     const restart = await back_up(linked, bank);
@@ -123,6 +149,10 @@ it("a payer's ledger that has lost the payment does not pay again", async (t) =>
     await restart();
     await ends_with(line, unknown, /transfer\.may_have_arrived/);
     await ends_with(named("--value", "6ether"), conflict, /action\.conflict/);
+    const rules = { ...(await bank.nodes[0].rpc.call("holdfast_rules")), rules: 8 };
+    const before_vote = (method) => method === "holdfast_rules" && { result: rules };
+    const door = await filter_api(t, bank.nodes[0], before_vote);
+    await ends_with(line.with(2, door), unknown, /transfer\.may_have_arrived/);
     assert.equal(await received(), 5);
 
     const repay = ["link", "repay", "bank", "shop", "--money-of", "bank", "--value", "2ether"];

@@ -127,7 +127,9 @@ class TransferAttempt {
             return fail(errc::transfer_aborted,
                         name + ", after a restart; only another --reference sends it again",
                         "to pay again, run the command with another --reference");
-        if (may_repeat) return false;
+        // Another run may have begun the next attempt, and that can still pay the receiver.
+        const auto find_next = [this] { return asset_.find(static_cast<uint8_t>(number_ + 1)); };
+        if (may_repeat || TRY(here_.read_newest(find_next))) return false;
         return fail(errc::transfer_aborted, progress_.problem.empty() ? name : progress_.problem);
     }
 

@@ -9,7 +9,6 @@
 #include "ledger/bundle_logs.h"
 #include "ledger/contracts/links/homes.h"
 #include "ledger/contracts/links/links.h"
-#include "ledger/contracts/links/links_arrivals.h"
 #include "ledger/contracts/links/links_stock.h"
 
 namespace holdfast::app {
@@ -89,6 +88,7 @@ class TransferredMoney final : public TransferredAsset {
     Result<bool> send(uint8_t attempt, uint64_t within_s) override {
         chain::Bundle bundle{.salt = salt_, .moves = transfer_.moves};
         const auto complete = [&](Bytes& call) -> Status {
+            if (transfer_.complete) TRY(transfer_.complete(bundle.moves));
             bundle.deadline = TRY(deadline_after(here_.node(), within_s));
             // The attempts share a salt, and `begin` does nothing for a bundle that it knows.
             const auto is_equal = [&bundle](const auto& one) { return one.second == bundle; };
@@ -128,12 +128,7 @@ class TransferredMoney final : public TransferredAsset {
     Result<Hash32> arrival() override {
         // Without a key, the only bundle is that of this run, and its commit is all that is known.
         if (naming_ == nullptr) return committed_;
-        RpcClient& client = there_.node().client();
-        const Bytes output = TRY(query_contract(
-            client, ledger::links_address(),
-            ledger::encode_arrival_of({first().from_ledger, first().from, first().to, salt_})));
-        if (const auto name = Hash32::from(output)) return *name;
-        return fail(errc::rpc_malformed, client.url() + ": no output of the links contract");
+        return arrival_at(there_.node(), {first().from_ledger, first().from, first().to, salt_});
     }
 
     Status check_same(const Hash32& arrival) override {
@@ -195,7 +190,29 @@ Result<bool> has_rules(LedgerAccount& at, bool is_needed, bool (chain::RuleSet::
                             at.node().name()));
 }
 
+/// The payer's ledger may have had names, before it restarted from a backup without them.
+Status check_never_arrived(LedgerAccount& there, const chain::Move& move,
+                           std::string_view reference) {
+    const ledger::ArrivalKey key{move.from_ledger, move.from, move.to,
+                                 salt_of_reference(reference)};
+    const auto read_arrival = [&]() -> Result<Hash32> {
+        if (!TRY(there.node().rules()).counts_link_totals()) return Hash32{};
+        return arrival_at(there.node(), key);
+    };
+    const Hash32 arrived = TRY(there.read_newest(read_arrival));
+    if (arrived.is_zero()) return {};
+    return fail(errc::may_have_arrived, fmt::format("{} has it as bundle {}", there.node().name(),
+                                                    to_hex0x(arrived.view())));
+}
+
 }  // namespace
+
+Result<Hash32> arrival_at(LinkedNode& node, const ledger::ArrivalKey& key) {
+    const Bytes output =
+        TRY(query_contract(node.client(), ledger::links_address(), ledger::encode_arrival_of(key)));
+    if (const auto name = Hash32::from(output)) return *name;
+    return fail(errc::rpc_malformed, node.client().url() + ": no output of the links contract");
+}
 
 Status check_receiver(const Address& to) {
     for (const ledger::NativeContract& native : ledger::native_contracts())
@@ -225,10 +242,11 @@ MoneyReceipt transfer_money(LedgerAccount& here, LedgerAccount& there,
     MoneyReceipt receipt;
     receipt.end = [&]() -> Status {
         const bool is_needed = action.may_be_repeat();
-        const bool has_names =
-            TRY(has_rules(here, is_needed, &chain::RuleSet::has_named_transactions));
-        receipt.has_key =
-            has_names && TRY(has_rules(there, is_needed, &chain::RuleSet::counts_link_totals));
+        const auto is_named = has_rules(here, is_needed, &chain::RuleSet::has_named_transactions);
+        if (!is_named && is_named.error().code == errc::action_unprotected)
+            TRY(check_never_arrived(there, transfer.moves.front(), action.given_reference()));
+        if (TRY(is_named))
+            receipt.has_key = TRY(has_rules(there, is_needed, &chain::RuleSet::counts_link_totals));
         TransferredMoney asset(here, there, transfer, receipt.has_key ? &action : nullptr);
         return transfer_over_link(here, there, asset, transfer.how, receipt.progress);
     }();

@@ -5,6 +5,7 @@
 
 #include "app/client/action.h"
 #include "app/links/link_transfer.h"
+#include "ledger/contracts/links/links_arrivals.h"
 
 namespace holdfast::app {
 
@@ -22,11 +23,16 @@ uint64_t salt_of_reference(std::string_view reference);
 /// The bundle that this call of the links contract begins. Null: it is another call.
 std::optional<chain::Bundle> begun_bundle(ByteView call);
 
+/// The bundle with this key that the ledger holds or has committed, or zero. It needs rules 8.
+Result<Hash32> arrival_at(LinkedNode& node, const ledger::ArrivalKey& key);
+
 struct MoneyTransfer {
     /// They take from the signer. A repeat must have the same first move.
     std::vector<chain::Move> moves;
     LinkSendOptions how;
     bool is_checked = false;  ///< begins it only if the first move can arrive
+    /// Adds moves to each attempt, if they depend on the moment.
+    std::function<Status(std::vector<chain::Move>&)> complete = {};
 };
 struct MoneyReceipt {
     Status end;  ///< as `transfer_over_link` returns it

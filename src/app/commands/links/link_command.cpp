@@ -271,7 +271,13 @@ Result<bool> was_sent_earlier(const ReachedLedgers& reached, const Address& send
     return false;
 }
 
-/// Null: the ledgers have cleared the bundle, after an earlier run of this action.
+/// Null: the call has other arguments than one bundle.
+std::optional<chain::Bundle> bundle_argument(ByteView call) {
+    constexpr size_t selector_bytes = 4;
+    return ledger::bundle_in(call.subspan(std::min(call.size(), selector_bytes)));
+}
+
+/// Null: an earlier run of this action has done all, and the ledgers have cleared the bundle.
 Result<std::optional<PayersBundle>> find_payers_bundle(const LinkArguments& options,
                                                        bool (*is_meant)(ByteView, const Hash32&),
                                                        Action& action) {
@@ -282,9 +288,18 @@ Result<std::optional<PayersBundle>> find_payers_bundle(const LinkArguments& opti
     if (bundle)
         return PayersBundle{
             .key = key, .reached = std::move(reached), .bundle = std::move(*bundle)};
-    const auto is_about_it = [&](ByteView call) { return is_meant(call, name); };
-    if (TRY(was_sent_earlier(reached, account_of(key), is_about_it, action))) return std::nullopt;
-    return std::unexpected(bundle.error());
+    std::optional<chain::Bundle> cancelled;
+    const auto is_about_it = [&](ByteView call) {
+        if (!is_meant(call, name)) return false;
+        cancelled = bundle_argument(call);
+        return true;
+    };
+    if (!TRY(was_sent_earlier(reached, account_of(key), is_about_it, action)))
+        return std::unexpected(bundle.error());
+    // The tokens of a cancelled transfer may still be in the mailbox.
+    const Address mailbox = links::token_link::mailbox_of(account_of(key));
+    if (!cancelled || cancelled->moves.front().from != mailbox) return std::nullopt;
+    return PayersBundle{.key = key, .reached = std::move(reached), .bundle = std::move(*cancelled)};
 }
 
 bool is_consent(ByteView call, const Hash32& name) {
@@ -292,8 +307,7 @@ bool is_consent(ByteView call, const Hash32& name) {
 }
 
 bool is_cancellation(ByteView call, const Hash32& name) {
-    constexpr size_t selector_bytes = 4;
-    const auto bundle = ledger::bundle_in(call.subspan(std::min(call.size(), selector_bytes)));
+    const auto bundle = bundle_argument(call);
     return bundle && bundle->name() == name &&
            (equal(call, ledger::encode_cancel(*bundle)) ||
             equal(call, ledger::encode_refuse(*bundle)) ||

@@ -152,25 +152,32 @@ Result<ExitCode> move_home(const LinkArguments& options, Action& action) {
         if (!used && used.error().code == errc::action_unprotected) continue;
         if (TRY(used)) from = node.get();
     }
-    const auto price = TRY(fetch_quantity(from->client(), "eth_gasPrice"));
     const auto money = TRY(from->money());
-    constexpr uint64_t gas_for_it = 2'000'000;
-    const auto rest = checked_sub(balance, price * U256(2 * gas_for_it)).value_or(U256{});
-    chain::Move move{.from_ledger = from->ledger(),
-                     .from = account,
-                     .to_ledger = to->ledger(),
-                     .to = account,
-                     .asset = money,
-                     .amount = {}};
-    std::vector<chain::Move> moves{move};
-    move.amount = rest;
-    if (!rest.is_zero()) moves.push_back(move);
+    const chain::Move choice{.from_ledger = from->ledger(),
+                             .from = account,
+                             .to_ledger = to->ledger(),
+                             .to = account,
+                             .asset = money,
+                             .amount = {}};
+    // An earlier attempt can still hold the money when this run starts.
+    const auto add_money = [&](std::vector<chain::Move>& moves) -> Status {
+        if (from == to) return {};
+        constexpr uint64_t gas_for_it = 2'000'000;
+        const U256 price = TRY(fetch_quantity(from->client(), "eth_gasPrice"));
+        const U256 owned = TRY(from->home(account)).balance;
+        chain::Move rest = choice;
+        rest.amount = checked_sub(owned, price * U256(2 * gas_for_it)).value_or(U256{});
+        if (!rest.amount.is_zero()) moves.push_back(rest);
+        return {};
+    };
     const LinkSigner signer{.key = key, .wait_ms = options.wait_ms};
     LedgerAccount here(*from, signer), there(*to, signer);
-    const MoneyReceipt receipt =
-        transfer_money(here, there, {.moves = std::move(moves), .how = {.within_s = 600}}, action);
+    const MoneyReceipt receipt = transfer_money(
+        here, there, {.moves = {choice}, .how = {.within_s = 600}, .complete = add_money}, action);
     const TransferProgress& done = receipt.progress;
-    if (!receipt.end && (action.may_be_repeat() || !done.bundle))
+    // Once the old part has committed, relayers complete the move.
+    if (!receipt.end && (action.may_be_repeat() || !done.bundle ||
+                         receipt.end.error().code != errc::transfer_unfinished))
         return end_of_transfer(receipt.end.error(), action);
     if (!receipt.end && done.here != chain::BundleStatus::committed) {
         print_err(

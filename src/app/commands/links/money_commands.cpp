@@ -21,32 +21,50 @@ std::string own_ledger_name(const TransferRoute& route) {
     return endpoint;
 }
 
-/// An account takes its money along to another part, and leaves its names behind. The key does not
-/// help either, because it belongs to the paying part.
-Status check_other_parts(const TransferRoute& route, LedgerAccount& here, const Hash32& receiver,
-                         const std::string& reference) {
+/// An account takes its money along to another part, and leaves its names behind. The key belongs
+/// to the paying part too. So this looks for both, for each other part.
+Status check_other_parts(const TransferRoute& route, LedgerAccount& here, LedgerAccount& there,
+                         const Address& to, const std::string& reference) {
     using Parts = LinkedNode::Parts;
     const auto parts = TRY(here.node().client().fetch<std::optional<Parts>>("holdfast_parts"));
-    if (!parts || std::ranges::count(parts->all, receiver, &Parts::Part::ledger) == 0) return {};
-    ReachedLedgers reached = TRY(connect_some({.ledgers = route.ledgers}));
+    if (!parts) return {};
+    const bool is_to_part =
+        std::ranges::count(parts->all, there.node().ledger(), &Parts::Part::ledger) != 0;
+    const bool has_keys = TRY(there.node().rules()).counts_link_totals();
+    const ReachedLedgers reached = TRY(connect_some({.ledgers = route.ledgers}));
+    const auto used_on = [](const std::string& part) {
+        return fail(errc::action_unknown, "the payer has used the reference on " + part,
+                    "run the same command with a node of that part as --rpc");
+    };
     for (const Parts::Part& part : parts->all) {
         if (part.ledger == here.node().ledger()) continue;
         const auto node = std::ranges::find(reached.nodes, part.ledger, &LinkedNode::ledger);
-        if (node == reached.nodes.end())
-            return fail(errc::action_unknown,
-                        "the payer may have paid from the part " + to_hex0x(part.ledger.view()),
+        const std::string name = "the part " + to_hex0x(part.ledger.view());
+        if (node != reached.nodes.end()) {
+            (*node)->client().read_as(route.signer.key);
+            const auto until = ActionClock::now() + std::chrono::milliseconds(route.signer.wait_ms);
+            if (TRY(look_up_name((*node)->client(), here.address(), name_of_step(reference, {}),
+                                 until)))
+                return used_on((*node)->name());
+        } else if (is_to_part) {
+            return fail(errc::action_unknown, "the payer may have paid from " + name,
                         "name a running node of each part with --ledger");
-        (*node)->client().read_as(route.signer.key);
-        const auto until = ActionClock::now() + std::chrono::milliseconds(route.signer.wait_ms);
-        const auto used = TRY(
-            look_up_name((*node)->client(), here.address(), name_of_step(reference, {}), until));
-        if (used)
-            return fail(errc::action_unknown,
-                        fmt::format("the payer has used the reference on {}, for {}",
-                                    (*node)->name(), used->text()),
-                        "run the same command with a node of that part as --rpc");
+        }
+        const ledger::ArrivalKey key{part.ledger, here.address(), to, salt_of_reference(reference)};
+        const auto read_arrival = [&] { return arrival_at(there.node(), key); };
+        if (has_keys && !TRY(there.read_newest(read_arrival)).is_zero()) return used_on(name);
     }
     return {};
+}
+
+/// The usual advice is to run the command again, and without --reference that is a new payment.
+Error with_safe_advice(Error error, const MoneyReceipt& receipt, Action& action) {
+    if (action.may_be_repeat() || !leaves_transfer_open(error)) return error;
+    if (receipt.has_key) error.detail += "; its reference is " + action.reference();
+    error.repair = receipt.has_key
+                       ? "repeat the command only with --reference and this reference"
+                       : "another run can pay twice, so first look at `holdfast link list`";
+    return error;
 }
 
 void print_payment_json(const MoneyReceipt& receipt, Action& action) {
@@ -121,7 +139,7 @@ Result<ExitCode> run_money_transfer(const MoneyArguments& options, const Transfe
                            .asset = asset,
                            .amount = options.value};
     if (action.may_be_repeat())
-        TRY(check_other_parts(route, here, move.to_ledger, action.given_reference()));
+        TRY(check_other_parts(route, here, there, to, action.given_reference()));
     const MoneyReceipt receipt = transfer_money(
         here, there, {.moves = {move}, .how = route.how, .is_checked = !options.is_unchecked},
         action);
@@ -132,7 +150,7 @@ Result<ExitCode> run_money_transfer(const MoneyArguments& options, const Transfe
         (end || (end.error().code == errc::transfer_unfinished && !action.may_be_repeat()) ||
          (end.error().code == errc::transfer_aborted &&
           receipt.progress.here == chain::BundleStatus::aborted));
-    if (!is_shown) return end_of_transfer(end.error(), action);
+    if (!is_shown) return end_of_transfer(with_safe_advice(end.error(), receipt, action), action);
     if (end) note_earlier_run(receipt.progress);
     route.is_json ? print_payment_json(receipt, action)
                   : print_payment(receipt, there.node().name(), action);
