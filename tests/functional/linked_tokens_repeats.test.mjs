@@ -99,13 +99,13 @@ for (const program of ["the command", "the library"])
     });
 
 it("a transfer that the receiver's ledger has lost is not reported as delivered", async (t) => {
-    const { linked, line, owned, both_refuse, relay_until, correct } = await one_transfer(t);
+    const { linked, line, owned, received, both_refuse, relay_until } = await one_transfer(t);
     const restart = await back_up(linked, linked.ledgers[1]);
     await linked.ok(...line, "--within", 15);
     await relay_until(is_cleared);
     await restart();
     await both_refuse("transfer.missing");
     await pay_advised_list(linked);
-    await both_refuse("transfer.missing");
-    assert.equal(await owned(), 8n * unit);
+    const { contract } = await linked.json(...line);
+    assert.deepEqual([await owned(), await received(contract)], [8n * unit, unit]);
 });

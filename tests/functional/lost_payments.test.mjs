@@ -112,6 +112,7 @@ function operators_of({ linked, bank, shop }) {
             const offline = { env: { HOLDFAST_LEDGERS: "" } };
             const line = ["proposals", "approve", file, ...key(third)];
             await refused(offline, line, /proposals show FILE.*--checked/s);
+            await refused(offline, [...line, "--checked", keccak256("0x")], /another list/);
             const checked = /--checked \w+/.exec(shown)[0].split(" ");
             const signed = await holdfast([...line, ...checked], offline);
             assert.equal(signed.code, 0, signed.error_out);

@@ -11,6 +11,7 @@ import { set_backup } from "./lib/continuous_backup.mjs";
 import { carrier, payer } from "./lib/linked.mjs";
 import { LosingLedgers, pay_advised_list, printed_command } from "./lib/lost_payments.mjs";
 import { filter_api, refusal } from "./lib/proxy.mjs";
+import { vote_for_newest_rules } from "./lib/rules_vote.mjs";
 import { refused, transfer_line } from "./lib/token_commands.mjs";
 import { balance_of, bond, coin, contract_at, create } from "./lib/token_ledgers.mjs";
 import { token_ledgers } from "./lib/token_ledgers.mjs";
@@ -141,4 +142,23 @@ it("deleted blocks and silent ledgers are named, and nothing is guessed", with_c
     assert.match(warned, /keeps only 100000 blocks[^]*set backup.to/);
     const to = path.join(linked.folder, "continuous");
     assert.doesNotMatch(await doctor(() => set_backup(node, { to })), /keeps only/);
+});
+
+it("a payment that no total counts is unexplained", with_clock, async (t) => {
+    const { linked, losing, alice, home, away, pay, money_of } =
+        await losing_ledgers(t, "--rules", "7");
+    const restart = await losing.back_up(away);
+    await pay(home, away, alice, "5ether");
+    await losing.clear();
+    await restart();
+    await vote_for_newest_rules(away.nodes[0], [carrier]);
+
+    const advice = printed_command(await linked.ok("link", "list"), "link list");
+    const { code, error_out } = await holdfast(advice, linked);
+    assert.equal(code, 1);
+    assert.match(error_out, /unexplained: away owes 5 ether[^]*before rules 8/);
+    const release = printed_command(error_out, "link release").with(-1, alice.address);
+    await linked.ok(...release, "--key", carrier);
+    assert.equal(await money_of(alice), 5);
+    assert.match(await linked.ok(...payments), /show no lost payment/);
 });

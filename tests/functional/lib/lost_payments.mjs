@@ -94,7 +94,9 @@ export class LosingLedgers {
                 await linked.ok("init", "--refound", "--discard", "--config", config);
             }
             await ledger.all((node) => node.start());
-            const is_current = (node) => node.linearizable("eth_blockNumber", []);
+            const time = Date.now() / 1000 + this.ahead - 1;
+            const newest = (node) => node.linearizable("eth_getBlockByNumber", ["latest", false]);
+            const is_current = async (node) => Number((await newest(node)).timestamp) >= time;
             await ledger.all((node) => until("the restart", () => is_current(node), slowly));
         };
     }

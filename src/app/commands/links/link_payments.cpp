@@ -7,6 +7,7 @@
 #include "app/commands/links/link_debts.h"
 #include "app/commands/links/link_decisions.h"
 #include "app/config/print.h"
+#include "app/links/difference_text.h"
 #include "app/links/payments_report.h"
 #include "app/proposals/errors.h"
 #include "app/proposals/release_list.h"
@@ -52,6 +53,32 @@ Status check_takes_lists(LinkedNode& node) {
                 fmt::format("a list needs rules 9, and {} has rules {}. Its operators vote for "
                             "them first: holdfast proposals new rules",
                             node.name(), rules.number));
+}
+
+/// `link list` also finds what no total counts, by how much of an asset the ledgers have.
+Status check_all_debts_listed(const LinkArguments& options, const LinkedNodes& nodes,
+                              const std::vector<PaymentsReport>& reports) {
+    const FoundDebts found = TRY(find_debts(nodes, options.assets_max));
+    size_t count = 0;
+    for (const links::Difference& one : found.all) {
+        const auto has_it = [&](const PaymentsReport& report) {
+            return report.here.ledger == one.debtor().ledger &&
+                   report.other.ledger == one.other().ledger &&
+                   report.assets.contains(one.asset.name);
+        };
+        if (std::ranges::any_of(reports, has_it)) continue;
+        LinkedNode* debtor = TRY(linked_node_named(nodes, one.debtor().name));
+        const uint64_t number =
+            TRY(next_correction(*debtor, one.other().ledger, one.asset.name, one.kind));
+        print_err("holdfast: unexplained: {}\n  {}\n", difference_text(one),
+                  correcting_command(one, number));
+        ++count;
+    }
+    if (count == 0) return {};
+    return fail(errc::ledger_unchecked,
+                "no list names these payments, because they are from before rules 8, or their "
+                "ledger has recorded no restart. Find their accounts in the other ledger's "
+                "BundleBegun logs before you run a command above");
 }
 
 Result<LinkedNode*> node_of_list(const LinkedNodes& nodes, const Hash32& ledger) {
@@ -118,6 +145,7 @@ Result<ExitCode> list_lost_payments(const LinkArguments& options) {
     }
     if (options.json) print_json(all);
     for (const PaymentsReport& report : reports) TRY(check_nothing_hidden(report));
+    TRY(check_all_debts_listed(options, reached.nodes, reports));
     return ExitCode::ok;
 }
 
