@@ -42,9 +42,10 @@ struct AccountBook {
     U256 repaid;    ///< with the offsets of lists
     U256 released;  ///< by `release`
     U256 settled;   ///< the part of earlier releases that lists have used up
-    /// The other ledger holds a payment of this account that is lost here. An old proof can
-    /// complete it until then, which would make a round trip.
+    /// Until then, an old transaction or proof can complete a payment of this account that is lost
+    /// here. That would change its offset.
     uint64_t undecided_until = 0;
+    uint64_t retaken_until = 0;  ///< the same, for payments in `sent`
 
     [[nodiscard]] U256 missing_below(Standing end) const {
         U256 sum;
@@ -147,7 +148,8 @@ class PaymentLister {
         std::vector<AssetPayments> all;
         for (auto& [asset, book] : books_) {
             const auto &own = here_.totals.at(asset), &theirs = other_.totals.at(asset);
-            if (own.sent != theirs.received || own.received != theirs.sent)
+            if (records_.has_other_restarted || own.sent != theirs.received ||
+                own.received != theirs.sent)
                 all.push_back(payments_of(asset, book));
         }
         return all;
@@ -231,7 +233,12 @@ class PaymentLister {
         if (is_in) return;
         // Money that a bundle holds here is not back with its payer.
         if (is_credited && !is_taken && !is_undecided(own.status)) {
-            book.accounts[account].sent += move.amount;
+            AccountBook& payer = book.accounts[account];
+            payer.sent += move.amount;
+            if (own.status == BundleStatus::unknown && here_.time < bundle.deadline) {
+                payer.retaken_until = std::max(payer.retaken_until, bundle.deadline);
+                payer.undecided_until = std::max(payer.undecided_until, bundle.deadline);
+            }
             book.undone.push_back({name, position, account, move.amount});
         }
         if (is_orphan(records_, name, bundle)) {
@@ -399,6 +406,8 @@ class PaymentLister {
             }
             const bool has_debt = !left.is_zero() && debts > book.stray_repayments;
             if (has_debt) all.debts[address] = left;
+            if (has_debt && account.retaken_until != 0)
+                all.debts_wait_until[address] = account.retaken_until;
             if (has_debt || left != account.sent) all.owed[address] = account.sent;
         }
         for (const UndonePayment& it : book.undone)

@@ -52,6 +52,8 @@ struct AssetPayments {
     std::map<Address, U256> owed = {};
     /// What remains of that after those offsets. Empty if other accounts have repaid it all.
     std::map<Address, U256> debts = {};
+    /// The ledger can take these accounts' payments again until then, so they must not repay yet.
+    std::map<Address, uint64_t> debts_wait_until = {};
     U256 repaid_by_others = {};  ///< for any of `debts`
     /// By the totals, so much more is missing or owed than these payments explain.
     U256 unexplained_missing = {}, unexplained_debt = {};
@@ -61,7 +63,7 @@ struct AssetPayments {
     bool is_complete = false;
 };
 
-/// For each asset of `records.here.totals` in which the ledgers differ.
+/// For each asset of `records.here.totals` in which the ledgers can differ.
 std::vector<AssetPayments> list_payments(const PaymentRecords& records);
 
 /// Whether the logs show that only one of the two ledgers has booked a move between them, or that

@@ -110,7 +110,8 @@ class LosingShop : public testing::RestartingWorld {
         return find_payments({.here = at_shop,
                               .other = at_bank,
                               .recoveries = ledger::recoveries(shop.chain.reader().view()),
-                              .assets = {bank.id, shop.id, token.name()}})
+                              .assets = {bank.id, shop.id, token.name()},
+                              .has_other_restarted = bank.restarts != 0})
             .value();
     }
     /// The calls for a list of what is missing now, with two entries on each page.
@@ -148,7 +149,9 @@ class LosingShop : public testing::RestartingWorld {
                                 it.payout().to_decimal()),
                     it.move().amount);
             for (const auto& [account, amount] : all.debts)
-                add(fmt::format("{} owes", who(account)), amount);
+                add(fmt::format("{} {}", who(account),
+                                all.debts_wait_until.contains(account) ? "may owe" : "owes"),
+                    amount);
             add("others repaid", all.repaid_by_others);
             add("unexplained missing", all.unexplained_missing);
             add("unexplained debt", all.unexplained_debt);
@@ -257,6 +260,19 @@ const LossCase loss_cases[] = {
      "ann release 0 of 5"},
     {"the same before its deadline",
      [](LosingShop& it) { it.gets(ann, 5), it.sends(ann, 5), it.restart(); }, "ann wait 0 of 5"},
+    {"the way back can be taken again",
+     [](LosingShop& it) {
+         it.gets(ann, 5), it.clear(), it.sends(ann, 3), it.sends(ben, 1), it.restart();
+     },
+     "ann wait 2 of 5; ben may owe 1"},
+    {"a loss of the bank cancels it in the totals",
+     [](LosingShop& it) {
+         it.gets(ann, 5), it.clear();
+         const auto of_bank = it.bank.back_up();
+         it.shop.restart_from(it.backup), it.gets(ben, 5), it.clear();
+         it.bank.restart_from(of_bank);
+     },
+     "ann release 5 of 5"},
     {"a relayer has repeated half of a round trip",
      [](LosingShop& it) { it.gets(ann, 5), it.sends(ann, 5), it.restart(), it.clear(); },
      "ann owes 5"},

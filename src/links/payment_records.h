@@ -71,6 +71,8 @@ struct PaymentRecords {
     uint64_t released_at = 0, window_end = 0;      ///< of `here`: see LinksStore
     /// Deleted blocks of `here` may have corrected what looks lost.
     bool lacks_blocks = false;
+    /// Then the losses of the two ledgers can cancel each other, so equal totals prove nothing.
+    bool has_other_restarted = false;
 };
 
 }  // namespace holdfast::links

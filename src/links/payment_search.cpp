@@ -62,7 +62,8 @@ class PaymentSearcher {
             side->first = side->last.next();
         }
         TRY(choose_assets());
-        if (assets_.empty()) return finish({});
+        records_.has_other_restarted = search_.has_other_restarted;
+        if (assets_.empty() && !search_.has_other_restarted) return finish({});
         const auto& restarts = search_.recoveries;
         const Height backup = restarts.empty() ? here_.last : restarts.back().height;
         const uint64_t now = TRY(search_.here.time_at(here_.last));

@@ -42,6 +42,7 @@ struct PaymentSearch {
     LedgerHistory& other;
     chain::Recoveries recoveries;  ///< of `here`
     std::set<Hash32> assets;       ///< all that have passed between the two
+    bool has_other_restarted = false;
     /// The search goes no further back once it has read so many bundles.
     size_t bundles_max = 1'000'000;
 };

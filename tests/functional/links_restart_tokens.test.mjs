@@ -86,7 +86,7 @@ it("a home that has lost its vault repays, and the tokens can return", async (t)
 });
 
 it("a ledger that has lost round trips releases and repays them", async (t) => {
-    const { linked, alice, coins, bonds, run, relay_until, send, advice, result } =
+    const { linked, alice, coins, bonds, run, relay_until, send, result } =
         await with_tokens(t);
     const [home, away] = linked.ledgers;
     const restart = await back_up(linked, away);

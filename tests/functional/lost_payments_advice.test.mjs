@@ -160,5 +160,27 @@ it("a payment that no total counts is unexplained", with_clock, async (t) => {
     const release = printed_command(error_out, "link release").with(-1, alice.address);
     await linked.ok(...release, "--key", carrier);
     assert.equal(await money_of(alice), 5);
-    assert.match(await linked.ok(...payments), /show no lost payment/);
+    assert.doesNotMatch(await linked.ok("link", "list"), /owes/);
+});
+
+it("a restart of the paying ledger stops an approved list", with_clock, async (t) => {
+    const { linked, losing, alice, bob, home, away, pay, money_of } = await losing_ledgers(t);
+    const restart_away = await losing.back_up(away);
+    await pay(home, away, bob, "2ether");
+    const restart_home = await losing.back_up(home);
+    await pay(home, away, alice, "5ether");
+    await losing.clear();
+    await restart_away();
+    const file = path.join(linked.folder, "approved.json");
+    await linked.ok("proposals", "new", "release", "away", "home", "--all", "--out", file);
+    const [approve, send] = ["approve", "send"].map((verb) =>
+        ["proposals", verb, file, "--key", carrier]);
+    await linked.ok(...approve);
+    await restart_home();
+
+    for (const line of [approve, send]) await refused(linked, line, /paying ledger has restarted/);
+    await refused(linked, [...send, "--ledger", `away=${away.door}`], /name a node of it/);
+    await losing.clear();
+    if (/proposals new/.test(await linked.ok(...payments))) await pay_advised_list(linked);
+    assert.deepEqual([(await money_of(alice)) ?? 0, await money_of(bob)], [0, 2]);
 });

@@ -76,8 +76,12 @@ Result<PaymentsReport> fetch_payments(const LinkArguments& options, const Linked
                           .rules = rules,
                           .has_operators = !here.is_final_by_work(),
                           .has_all_assets = listed.longest <= options.assets_max};
-    const links::PaymentSearch search{
-        .here = own, .other = theirs, .recoveries = recoveries, .assets = std::move(listed.names)};
+    const bool has_other_restarted = TRY(other.has_gone_back());
+    const links::PaymentSearch search{.here = own,
+                                      .other = theirs,
+                                      .recoveries = recoveries,
+                                      .assets = std::move(listed.names),
+                                      .has_other_restarted = has_other_restarted};
     report.found = TRY(links::find_payments(search));
     TRY(describe_lost_assets(report, nodes, here, other));
     return report;

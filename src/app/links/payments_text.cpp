@@ -74,10 +74,17 @@ std::string accounts_text(const PaymentsReport& report, const AssetPayments& all
     U256 unpaid = U256{} - all.repaid_by_others;
     for (const auto& [account, amount] : all.debts) unpaid += amount;
     for (const auto& [account, amount] : all.debts)
-        accounts[account] += fmt::format(
-            "    owes {}. Repay that with its key:\n      {}\n", short_amount(asset, amount),
-            payment_command(report, all.asset, links::Difference::Kind::debt,
-                            std::min(amount, unpaid)));
+        if (const auto wait = all.debts_wait_until.find(account);
+            wait != all.debts_wait_until.end())
+            accounts[account] += fmt::format(
+                "    owes {}, but must not repay before {}: until then, the ledger can take it "
+                "again\n",
+                short_amount(asset, amount), utc_text(wait->second * 1000));
+        else
+            accounts[account] += fmt::format(
+                "    owes {}. Repay that with its key:\n      {}\n", short_amount(asset, amount),
+                payment_command(report, all.asset, links::Difference::Kind::debt,
+                                std::min(amount, unpaid)));
     std::string text;
     for (const auto& [account, lines] : accounts)
         text += fmt::format("  {}\n{}", crypto::with_checksum(account), lines);
@@ -102,7 +109,8 @@ std::string rest_text(const PaymentsReport& report, const AssetPayments& all) {
             payment_command(report, all.asset, links::Difference::Kind::debt,
                             all.unexplained_debt));
     add(all.excess_missing, "Unexplained: by the totals,",
-        "less are missing, as after a release to the wrong account.");
+        "less are missing, as after a release to the wrong account, or for a payment from before "
+        "rules 8.");
     add(all.excess_debt, "Unexplained: by the totals,",
         "less are owed, as after the repayment of a round trip.");
     return text;
@@ -192,9 +200,13 @@ boost::json::object asset_payments_json(const PaymentsReport& report, const Asse
                                              {"move", it.index},
                                              {"account", to_hex0x(it.account.view())},
                                              {"amount", it.amount.to_hex_quantity()}});
-    for (const auto& [account, amount] : all.debts)
-        debts.push_back(boost::json::object{{"account", to_hex0x(account.view())},
-                                            {"amount", amount.to_hex_quantity()}});
+    for (const auto& [account, amount] : all.debts) {
+        boost::json::object debt{{"account", to_hex0x(account.view())},
+                                 {"amount", amount.to_hex_quantity()}};
+        if (all.debts_wait_until.contains(account))
+            debt["until"] = all.debts_wait_until.at(account);
+        debts.push_back(std::move(debt));
+    }
     const PaymentsReport::Asset& asset = report.assets.at(all.asset);
     return {{"asset", to_hex0x(all.asset.view())},
             {"assetKind", to_string(asset.title.kind)},

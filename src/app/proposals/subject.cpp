@@ -88,7 +88,7 @@ void fields(auto& codec, Like<ReleaseSubject> auto& it) {
 }
 void fields(auto& codec, Like<ReleaseListSubject> auto& it) {
     constexpr size_t pages_max = 4'096, issued_max = 4'096;
-    codec(it.ledger, it.instance, it.list.ledger, it.list.number);
+    codec(it.ledger, it.instance, it.payer_instance, it.list.ledger, it.list.number);
     codec.list(it.list.pages, pages_max, [&](auto& page) { page_fields(codec, page); });
     codec.list(it.issued, issued_max);
     codec.expect([&] { return is_covered_by_first_page(it); });

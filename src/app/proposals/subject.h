@@ -48,6 +48,8 @@ struct ReleaseListSubject {
     Hash32 ledger, instance;
     ledger::ReleaseList list;
     std::vector<ledger::IssuedAsset> issued = {};  ///< the assets of the list that are no money
+    /// Of the paying ledger. No signature covers it, so each operator compares it with its node's.
+    Hash32 payer_instance = {};
 };
 struct ReopenSubject {
     Hash32 ledger, other;

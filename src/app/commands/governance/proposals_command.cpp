@@ -265,6 +265,10 @@ Result<ExitCode> send_proposal_files(const ProposalsArguments& options) {
     file.review = {};
     const auto payer = TRY(read_account_key(options.key));
     const auto clients = TRY(connect_for_file(options, file.subject));
+    const auto* list = std::get_if<ReleaseListSubject>(&file.subject);
+    if (list != nullptr && !options.force &&
+        !TRY(fetch_progress(clients, file.subject)).is_closed())
+        TRY(check_payer_unchanged(options.links, options.key, *list));
     return deliver_and_print(options, clients, file, delivery_of(options, payer));
 }
 

@@ -15,6 +15,9 @@
 namespace holdfast::app {
 namespace {
 
+constexpr std::string_view payer_has_restarted =
+    "the paying ledger has restarted since this list was made, so payers may have their money back";
+
 /// eth_getBlockByNumber.
 struct BlockGasLimit {
     uint64_t gas = 0;
@@ -166,6 +169,7 @@ Result<Subject> draft_release_list(const LinkArguments& options, const LinkedNod
     if (here->ledger() == other->ledger())
         return fail(errc::link_argument, "name the ledger that has restarted, and then the other");
     TRY(check_takes_lists(*here));
+    const Hash32 payer_instance = TRY(other->instance());
     const PaymentsReport report = TRY(fetch_payments(options, nodes, *here, *other));
     auto entries = links::entries_of(report.found.list, options.is_forced);
     if (const Status whole = check_nothing_hidden(report); !whole) {
@@ -184,6 +188,7 @@ Result<Subject> draft_release_list(const LinkArguments& options, const LinkedNod
                                .list = {.ledger = other->ledger(),
                                         .number = report.found.list_number,
                                         .pages = ledger::cut_into_pages(entries, page_entries)}};
+    subject.payer_instance = payer_instance;
     std::set<Hash32> assets;
     for (const ledger::ListEntry& entry : entries)
         assets.insert(entry.bundle.moves[entry.move].asset);
@@ -197,10 +202,12 @@ Result<Review> review_release_list(const LinkArguments& options, const std::stri
     const auto nodes = TRY(connect_all(options, reader));
     LinkedNode* here = TRY(node_of_list(nodes, subject.ledger));
     LinkedNode* other = TRY(node_of_list(nodes, subject.list.ledger));
+    TRY(check_takes_lists(*here));
     // The bits are read last, so that a payment that arrives meanwhile is no difference.
     const PaymentsReport report = TRY(fetch_payments(options, nodes, *here, *other));
     const ListProgress progress = TRY(fetch_list_progress(here->client(), subject));
     Review review{.objection = objection_to_list(subject, progress, report)};
+    if (TRY(other->instance()) != subject.payer_instance) review.objection = payer_has_restarted;
     if (!review.objection.empty()) {
         TRY(check_nothing_hidden(report));
         return review;
@@ -213,6 +220,19 @@ Result<Review> review_release_list(const LinkArguments& options, const std::stri
         review.findings.push_back(
             fmt::format("{} more need a later list", all - progress.unpaid.size()));
     return review;
+}
+
+Status check_payer_unchanged(const LinkArguments& options, const std::string& reader,
+                             const ReleaseListSubject& subject) {
+    const auto reached = TRY(connect_some(options, reader));
+    const auto payer = node_of_list(reached.nodes, subject.list.ledger);
+    if (!payer) TRY(reached.check_all("it is not known whether the paying ledger has restarted"));
+    if (!payer) return std::unexpected(payer.error());
+    TRY((*payer)->confirm_newest());
+    if (TRY((*payer)->instance()) == subject.payer_instance) return {};
+    return fail(errc::proposal_risky, fmt::format("{}. See what is still missing with `holdfast "
+                                                  "link list --payments`, and make a new list",
+                                                  payer_has_restarted));
 }
 
 }  // namespace holdfast::app

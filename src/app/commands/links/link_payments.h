@@ -24,4 +24,9 @@ Result<Subject> draft_release_list(const LinkArguments& options, const LinkedNod
 Result<Review> review_release_list(const LinkArguments& options, const std::string& reader,
                                    const ReleaseListSubject& subject);
 
+/// A restart of the paying ledger can give the payers their money back, which the contract cannot
+/// see. Errors: errc::proposal_risky, errc::ledger_unnamed, rpc.*.
+Status check_payer_unchanged(const LinkArguments& options, const std::string& reader,
+                             const ReleaseListSubject& subject);
+
 }  // namespace holdfast::app
