@@ -3,6 +3,7 @@
 
 #include "chain/members/approval.h"
 #include "ledger/contracts/links/homes.h"
+#include "ledger/contracts/members/operators.h"
 #include "ledger/contracts/stamp.h"
 #include "ledger/ledger.h"
 #include "ledger/rules/rules_vote.h"
@@ -91,12 +92,16 @@ bool is_signed_ahead(const LedgerView& reader, const chain::RecoveredTransaction
 
 RightsView rights_view(const LedgerView& reader) {
     const Height head = reader.head();
-    return {
-        .rights =
-            [&reader, head](const Hash32& key) {
-                return reader.slot(rights_address(), key, head).value_or(U256{});
-            },
-        .members = [&reader, head] { return reader.members(head).value_or(chain::MemberSet{}); }};
+    return {.rights =
+                [&reader, head](const Hash32& key) {
+                    return reader.slot(rights_address(), key, head).value_or(U256{});
+                },
+            .members =
+                [&reader, head] {
+                    return with_present_operators(
+                        validators_slots(reader),
+                        reader.members(head).value_or(chain::MemberSet{}));
+                }};
 }
 
 Status check_roles(const RightsView& view, const Rules& rules, const Address& sender,

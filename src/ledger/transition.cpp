@@ -13,6 +13,7 @@
 #include "ledger/contracts/governance/parameters.h"
 #include "ledger/contracts/links/homes.h"
 #include "ledger/contracts/links/links_work.h"
+#include "ledger/contracts/members/operators.h"
 #include "ledger/contracts/members/seat_recovered_members.h"
 #include "ledger/contracts/members/validators.h"
 #include "ledger/contracts/proposals/proposals.h"
@@ -107,7 +108,7 @@ std::expected<void, Refusal> check_against_state(JournaledState& state,
         return std::unexpected(Refusal{at_home.error(), false});
     const RightsView view{
         .rights = [&state](const Hash32& key) { return state.storage(rights_address(), key); },
-        .members = [&state] { return load_members(state); }};
+        .members = [&state] { return with_present_operators(state, load_members(state)); }};
     if (auto may = check_rights(view, rules, recovered, {.time = state.block().timestamp}); !may)
         return std::unexpected(Refusal{may.error(), false});
     const auto cost = upfront_cost(transaction);

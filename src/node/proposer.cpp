@@ -173,9 +173,11 @@ void Proposer::respond(std::vector<TransactionPtr> transactions) {
     const auto signalled = ledger::next_to_signal(
         context_.rules, std::min(context_.config.newest_rules, chain::final_rules));
     const bool signals = is_mined && signalled > chain::RuleSet{};
+    const chain::Member* own =
+        context_.config.pays_operator ? context_.members.find(context_.config.self) : nullptr;
     chain::Payload payload{
         .time_ms = signals ? ledger::signalling_time(time_ms, signalled) : time_ms,
-        .fee_recipient = context_.config.fee_recipient,
+        .fee_recipient = own != nullptr ? own->operator_account : context_.config.fee_recipient,
         .transactions = std::move(transactions)};
     auto known = std::make_shared<KnownPayload>();
     Bytes bytes = chain::encode_payload(payload);

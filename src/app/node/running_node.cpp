@@ -440,6 +440,7 @@ Status RunningNode::open_node(const EngineMaker& maker) {
         .other_voting_keys = keys_.other_voting,
         .private_hash = keys_.private_hash(),
         .fee_recipient = fixed_from_hex<Address>(config_.fee_recipient).value_or(fallback),
+        .pays_operator = config_.fee_recipient.empty(),
         .report_key = report_key,
         .fresh_incarnation = random_number(),
         .mempool = {.transactions_max = config_.mempool.transactions_max,

@@ -47,8 +47,8 @@ std::string parameters_summary(const SetParameters& change) {
 }  // namespace
 
 std::string_view kind_name(const ProposedChange& change) {
-    constexpr std::array names{"add-member", "remove-member", "add-observer", "promote",
-                               "parameters", "rules",         "administrator"};
+    constexpr std::array names{"add-member", "remove-member", "add-observer",  "promote",
+                               "parameters", "rules",         "administrator", "operator"};
     static_assert(names.size() == std::variant_size_v<ProposedChange>);
     return names.at(change.index());
 }
@@ -76,6 +76,10 @@ std::string change_summary(const ProposedChange& change) {
             [](const AdoptRules& it) { return fmt::format("adopt rules {}", it.rules.number); },
             [](const AppointAdministrator& it) {
                 return fmt::format("appoint {} as an administrator", to_hex0x(it.account.view()));
+            },
+            [](const ReplaceOperator& it) {
+                return fmt::format("replace the operator of member {} by {}", it.change.id,
+                                   to_hex0x(it.change.account.view()));
             }},
         change);
 }

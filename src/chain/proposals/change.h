@@ -6,6 +6,8 @@
 #include <variant>
 
 #include "chain/genesis/terms.h"
+#include "chain/members/operator_change.h"
+#include "crypto/secp256k1.h"
 
 namespace holdfast::chain {
 
@@ -42,12 +44,19 @@ struct AppointAdministrator {
     Address account;
     bool operator==(const AppointAdministrator&) const = default;
 };
+/// For a key that is lost or stolen. From rules 9 on.
+struct ReplaceOperator {
+    OperatorChange change;
+    crypto::RecoverableSignature consent;  ///< of `consent_text`, by the new account
+    bool operator==(const ReplaceOperator&) const = default;
+};
 
-using ProposedChange = std::variant<AddMember, RemoveMember, AddObserver, PromoteObserver,
-                                    SetParameters, AdoptRules, AppointAdministrator>;
+using ProposedChange =
+    std::variant<AddMember, RemoveMember, AddObserver, PromoteObserver, SetParameters, AdoptRules,
+                 AppointAdministrator, ReplaceOperator>;
 
-/// "add-member", "remove-member", "add-observer", "promote", "parameters", "rules" or
-/// "administrator".
+/// "add-member", "remove-member", "add-observer", "promote", "parameters", "rules",
+/// "administrator" or "operator".
 std::string_view kind_name(const ProposedChange& change);
 /// True for the first four kinds.
 bool is_about_nodes(const ProposedChange& change);
@@ -88,6 +97,9 @@ void fields(auto& codec, Like<AdoptRules> auto& it) {
 }
 void fields(auto& codec, Like<AppointAdministrator> auto& it) {
     codec(it.account);
+}
+void fields(auto& codec, Like<ReplaceOperator> auto& it) {
+    codec(it.change, it.consent.r, it.consent.s, it.consent.y_parity);
 }
 Bytes encode_change(const ProposedChange& change);
 /// Errors: codec_errc.

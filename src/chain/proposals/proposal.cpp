@@ -90,10 +90,11 @@ std::optional<Address> responder_of(const Proposal& proposal, const Response& re
 // An account that operates several members counts once, or with the sum of their weights.
 
 ProposalTally tally_of(const ProposedChange& change, const std::map<Address, Verdict>& verdicts,
-                       const MemberSet& members, EngineKind engine) {
+                       const MemberSet& members, EngineKind engine, bool has_stakes) {
     ProposalTally tally;
-    tally.is_by_weight =
-        !is_about_nodes(change) && quorum_rule_of(engine) == QuorumRule::two_thirds;
+    const bool is_by_count =
+        std::holds_alternative<ReplaceOperator>(change) ? !has_stakes : is_about_nodes(change);
+    tally.is_by_weight = !is_by_count && quorum_rule_of(engine) == QuorumRule::two_thirds;
     std::map<Address, uint64_t> weights;
     for (const Member& member : members.members)
         if (member.weight > 0) weights[member.operator_account] += member.weight;

@@ -83,7 +83,8 @@ void fields(auto& codec, Like<Response> auto& it) {
 }
 
 // Counts the verdicts on a change. Members and observers need more than half of the operators. All
-// else needs the quorum of chain/members/approval.h.
+// else needs the quorum of chain/members/approval.h. A new operator needs what a new member does:
+// more than half of the operators or, with stakes, that quorum.
 
 struct ProposalTally {
     uint64_t approvals = 0, rejections = 0, needed = 0, total = 0;
@@ -95,7 +96,7 @@ struct ProposalTally {
 };
 /// Only the operators of `members` count.
 ProposalTally tally_of(const ProposedChange& change, const std::map<Address, Verdict>& verdicts,
-                       const MemberSet& members, EngineKind engine);
+                       const MemberSet& members, EngineKind engine, bool has_stakes = false);
 
 void fields(auto& codec, Like<ProposalTally> auto& it) {
     codec(it.approvals, it.rejections, it.needed, it.total, it.is_by_weight);

@@ -4,6 +4,7 @@
 #include "chain/members/recovery.h"
 #include "ledger/contracts/members/arrivals.h"
 #include "ledger/contracts/members/member_proposals.h"
+#include "ledger/contracts/members/operator_replacement.h"
 #include "ledger/contracts/members/validators.h"
 #include "ledger/contracts/policy/policy.h"
 #include "ledger/contracts/proposals/change_executor.h"
@@ -184,6 +185,20 @@ void warn_of_kind(const chain::ProposedChange& change, std::vector<std::string>&
             "an administrator can revoke every role, also of other administrators");
 }
 
+/// Call it before the replacement.
+void warn_of_replacement(StateAtHead& scratch, const Rules& rules, NodeId id,
+                         std::vector<std::string>& warnings) {
+    for (const chain::Member& node :
+         OperatorReplacer(scratch.state, scratch.meter, rules).nodes_with(id))
+        warnings.push_back(fmt::format(
+            "{} loses member {}: ask that organisation whether the new account is its own",
+            to_hex0x(node.operator_account.view()), node.id));
+    if (rules.has_stakes())
+        warnings.emplace_back(
+            "the old account's stake is unbonded, and only the old key can withdraw it. The member "
+            "may lose its seat until the new account bonds");
+}
+
 }  // namespace
 
 Trial try_change(const LedgerView& reader, const chain::Genesis& genesis,
@@ -209,6 +224,8 @@ Trial try_change(const LedgerView& reader, const chain::Genesis& genesis,
         trial.refusal = "this node does not know these rules, and would stop";
     if (!trial.refusal.empty()) return trial;
 
+    if (const auto* replaced = std::get_if<chain::ReplaceOperator>(&change))
+        warn_of_replacement(scratch, rules, replaced->change.id, trial.warnings);
     executor.execute(change);
     trial.after = scratch_effects(scratch, rules, from);
     warn_of_kind(change, trial.warnings);

@@ -69,6 +69,8 @@ struct Config {
     /// Gives the same results after each start.
     crypto::PrivateHash private_hash{crypto::NodeSeed{}};
     Address fee_recipient;
+    /// While the node is a member, its operator of that time gets the fees instead.
+    bool pays_operator = false;
     /// Of the account that pays for reports about dishonest members. Without it, they are only
     /// logged.
     std::optional<crypto::AccountKey> report_key;

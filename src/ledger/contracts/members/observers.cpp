@@ -67,8 +67,12 @@ void ObserverList::add(const chain::Member& observer) {
     emit(observer_added_event, observer);
 }
 
-void ObserverList::move(const chain::Member& observer) {
+void ObserverList::update(const chain::Member& observer) {
     write_member(storage_, observer_area, observer.id.value, 0, observer);
+}
+
+void ObserverList::move(const chain::Member& observer) {
+    update(observer);
     emit(observer_moved_event, observer);
 }
 

@@ -35,6 +35,8 @@ class ObserverList {
     bool has_key_of(const chain::Member& node);
 
     void add(const chain::Member& observer);
+    /// Stores its new account.
+    void update(const chain::Member& observer);
     /// Stores its new endpoint.
     void move(const chain::Member& observer);
     void remove(const chain::Member& observer);

@@ -7,6 +7,7 @@
 #include "ledger/contracts/members/arrivals.h"
 #include "ledger/contracts/members/member_guards.h"
 #include "ledger/contracts/members/observers.h"
+#include "ledger/contracts/members/operators.h"
 #include "ledger/contracts/members/validators.h"
 #include "ledger/contracts/staking/staking_store.h"
 
@@ -103,7 +104,8 @@ std::expected<chain::Member, std::string_view> own_member(ValidatorsStore& store
     if (rules.has_stakes()) {
         StakingStore staking(store.host(), store.storage().meter());
         if (staking.exists(id)) found = staking.member(id);
-    } else if (const chain::MemberSet now = store.members(); now.find(id) != nullptr) {
+    } else if (const chain::MemberSet now = with_present_operators(store.host(), store.members());
+               now.find(id) != nullptr) {
         found = *now.find(id);
     }
     if (!found) return std::unexpected("no such member");

@@ -14,10 +14,12 @@
 #include "ledger/contracts/members/arrivals.h"
 #include "ledger/contracts/members/member_changer.h"
 #include "ledger/contracts/members/member_guards.h"
+#include "ledger/contracts/members/member_names.h"
 #include "ledger/contracts/members/member_notes.h"
 #include "ledger/contracts/members/member_proposals.h"
 #include "ledger/contracts/members/member_slots.h"
 #include "ledger/contracts/members/observers.h"
+#include "ledger/contracts/members/operator_replacement.h"
 #include "ledger/contracts/members/own_member.h"
 #include "ledger/contracts/members/validators_store.h"
 #include "ledger/contracts/policy/policy.h"
@@ -75,6 +77,10 @@ class Validators {
     Reason on_report(abi::Decoder& in);
     Reason on_faults(abi::Decoder& in);
     Reason on_observers(abi::Decoder& in);
+    Reason on_replace_operator(abi::Decoder& in) { return replacer().on_replace(caller_, in); }
+    Reason on_operator_of(abi::Decoder& in) { return replacer().on_operator_of(in, output); }
+    Reason on_set_name(abi::Decoder& in);
+    Reason on_name_of(abi::Decoder& in);
 
     /// For changes by the member's own operator.
     Reason on_own(NodeId id, const std::function<Reason(const chain::Member&)>& change);
@@ -84,6 +90,7 @@ class Validators {
     Reason approve(Action action, const chain::Member& member);
     Reason approve_by_older_rules(Action action, const chain::Member& member);
     ObserverList observers() { return {store_.host(), store_.storage().meter(), rules_.set}; }
+    OperatorReplacer replacer() { return {store_.host(), store_.storage().meter(), rules_}; }
 
     ValidatorsStore store_;
     MemberChanger changer_;
@@ -112,6 +119,10 @@ std::span<const Method<Validators>> Validators::methods() {
         {report_signature, false, &Validators::on_report},
         {faults_signature, false, &Validators::on_faults},
         {observers_signature, false, &Validators::on_observers},
+        {replace_operator_signature, false, &Validators::on_replace_operator},
+        {operator_of_signature, false, &Validators::on_operator_of},
+        {set_name_signature, false, &Validators::on_set_name},
+        {name_of_signature, false, &Validators::on_name_of},
     };
     return all;
 }
@@ -338,6 +349,26 @@ Reason Validators::on_observers(abi::Decoder& in) {
     if (!rules_.set.has_proposals()) return unknown_function;
     if (!in.done()) return "malformed arguments";
     output = encode_set({.epoch = store_.epoch(), .members = observers().all()});
+    return std::nullopt;
+}
+
+Reason Validators::on_set_name(abi::Decoder& in) {
+    if (!rules_.set.has_member_names()) return unknown_function;
+    const NodeId id(in.number64());
+    in.expect(2 * abi::word_bytes);
+    const std::string_view name = text_of(in.bytes(data_.size()));
+    if (!in.done()) return "malformed arguments";
+    return on_own(
+        id, [&](const chain::Member&) { return take_name(store_.storage(), caller_, id, name); });
+}
+
+Reason Validators::on_name_of(abi::Decoder& in) {
+    if (!rules_.set.has_member_names()) return unknown_function;
+    const NodeId id(in.number64());
+    if (!in.done()) return "malformed arguments";
+    const std::string name =
+        member_name([this](const Hash32& key) { return store_.storage().read(key); }, id);
+    output = abi::Encoder().word(abi::word_bytes).bytes(view_of(name)).take();
     return std::nullopt;
 }
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "ledger/contracts/members/operators.h"
 #include "ledger/contracts/members/retired_keys.h"
 #include "ledger/contracts/members/validators.h"
 #include "ledger/contracts/staking/staking_store.h"
@@ -55,7 +56,7 @@ chain::MemberSet members_for_call(Storage& storage, bool is_charged) {
         storage.host().storage(validators_address(), slot_key(globals, 0, member_count_field));
     if (is_charged) storage.meter().charge(count.low64() * contract_gas::slot_read);
     if (storage.out_of_gas()) return {};
-    return load_members(storage.host());
+    return with_present_operators(storage.host(), load_members(storage.host()));
 }
 
 bool ValidatorsStore::was_used(NodeId id) {

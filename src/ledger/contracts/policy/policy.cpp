@@ -4,6 +4,7 @@
 #include "chain/members/approval.h"
 #include "ledger/contracts/faults/duty.h"
 #include "ledger/contracts/members/arrivals.h"
+#include "ledger/contracts/members/operators.h"
 #include "ledger/contracts/policy/policy_committee.h"
 #include "ledger/contracts/policy/policy_poa.h"
 #include "ledger/contracts/staking/rewards.h"
@@ -12,9 +13,13 @@
 namespace holdfast::ledger {
 namespace {
 
-chain::MemberSet with_epoch(const chain::MemberSet& now, std::vector<chain::Member> members) {
-    const bool same = members == now.members;
-    return {.epoch = now.epoch + (same ? 0 : 1), .members = std::move(members)};
+/// The next set: with the present operators, and with a new number if it differs.
+chain::MemberSet following(Host& host, const chain::MemberSet& now,
+                           std::vector<chain::Member> members) {
+    chain::MemberSet next =
+        with_present_operators(host, {.epoch = now.epoch, .members = std::move(members)});
+    if (next != now) ++next.epoch;
+    return next;
 }
 
 /// Blocks were made, so members with more than two thirds of the weight voted in time. If those
@@ -45,22 +50,22 @@ std::vector<Applicant> applicants_of(StakingStore& store, const Rules& rules,
 /// If no candidate qualifies, the members stay, so that the ledger keeps working.
 chain::MemberSet seated(StakingStore& store, const chain::MemberSet& now,
                         const std::vector<Seat>& seats) {
-    if (seats.empty()) return now;
+    if (seats.empty()) return following(store.storage().host(), now, now.members);
     std::vector<chain::Member> members;
     for (const Seat& seat : seats) {
         members.push_back(store.member(seat.id));
         members.back().weight = seat.weight;
     }
-    return with_epoch(now, std::move(members));
+    return following(store.storage().host(), now, std::move(members));
 }
 
 void close_epoch_by_authority(Host& host, Meter& meter, const chain::MemberSet& now,
                               const Rules& rules) {
     ValidatorsStore store(host, meter);
     const auto pending = store.pending();
-    if (pending.empty()) return;
+    if (pending.empty() && !rules.set.replaces_operators()) return;
     AuthorityOutcome outcome = next_by_authority(now, pending);
-    const chain::MemberSet next = with_epoch(now, std::move(outcome.members.members));
+    const chain::MemberSet next = following(host, now, std::move(outcome.members.members));
     store.set_pending(outcome.stays);
     if (next.epoch == now.epoch) return;
     store.replace_members(now, next);
@@ -109,7 +114,7 @@ chain::MemberSet next_members(Host& host, Meter& meter, const chain::MemberSet& 
     if (!rules.has_epochs()) return now;
     if (!rules.has_stakes()) {
         auto outcome = next_by_authority(now, ValidatorsStore(host, meter).pending());
-        return with_epoch(now, std::move(outcome.members.members));
+        return following(host, now, std::move(outcome.members.members));
     }
     StakingStore store(host, meter);
     const uint64_t epoch = rules.epoch_of(host.block().number);

@@ -3,7 +3,9 @@
 
 #include "ledger/contracts/governance/rights.h"
 #include "ledger/contracts/members/member_guards.h"
+#include "ledger/contracts/members/operator_replacement.h"
 #include "ledger/contracts/proposals/proposal_store.h"
+#include "ledger/contracts/staking/operator_stake.h"
 #include "ledger/contracts/staking/staking_store.h"
 
 namespace holdfast::ledger {
@@ -41,6 +43,9 @@ Reason ChangeExecutor::check(const chain::AddMember& change) {
     if (rules_.has_stakes()) return chosen_by_stake;
     if (observers_.find(change.member.id)) return "that id is an observer's";
     if (observers_.has_key_of(change.member)) return "key already in use";
+    if (const Reason why =
+            OperatorReplacer(host_, meter_, rules_).refuse_seat(change.member.operator_account))
+        return why;
     return changer_.refuse(Action::add, members_, change.member);
 }
 
@@ -84,6 +89,9 @@ Reason ChangeExecutor::check(const chain::PromoteObserver& change) {
     if (rules_.has_stakes()) return chosen_by_stake;
     const auto observer = observers_.find(change.id);
     if (!observer) return "no such observer";
+    if (const Reason why =
+            OperatorReplacer(host_, meter_, rules_).refuse_seat(observer->operator_account))
+        return why;
     return changer_.refuse(Action::add, members_, with_weight(*observer, change.weight));
 }
 
@@ -130,8 +138,17 @@ void ChangeExecutor::make(const chain::AppointAdministrator& change) {
     appoint_administrator(host_, meter_, rules_, change.account, proposals_address());
 }
 
+Reason ChangeExecutor::check(const chain::ReplaceOperator& change) {
+    return OperatorReplacer(host_, meter_, rules_).refuse(change);
+}
+
+void ChangeExecutor::make(const chain::ReplaceOperator& change) {
+    OperatorReplacer(host_, meter_, rules_).execute(change);
+}
+
 bool is_temporary(std::string_view reason) {
-    return reason == too_many_pending || reason == still_signing || reason == no_money_for_vote;
+    return reason == too_many_pending || reason == still_signing || reason == no_money_for_vote ||
+           reason == stake_cannot_leave;
 }
 
 }  // namespace holdfast::ledger

@@ -27,6 +27,7 @@ class ChangeExecutor {
     Reason check(const chain::SetParameters& change);
     Reason check(const chain::AdoptRules& change);
     Reason check(const chain::AppointAdministrator& change);
+    Reason check(const chain::ReplaceOperator& change);
     void make(const chain::AddMember& change);
     void make(const chain::RemoveMember& change);
     void make(const chain::AddObserver& change);
@@ -34,6 +35,7 @@ class ChangeExecutor {
     void make(const chain::SetParameters& change);
     void make(const chain::AdoptRules& change);
     void make(const chain::AppointAdministrator& change);
+    void make(const chain::ReplaceOperator& change);
     Decision decision_of(const chain::SetParameters& change);
 
     Host& host_;

@@ -4,6 +4,7 @@
 
 #include "chain/members/approval.h"
 #include "crypto/hash.h"
+#include "ledger/contracts/members/operators.h"
 #include "ledger/contracts/members/validators_store.h"
 
 namespace holdfast::ledger {
@@ -55,7 +56,7 @@ ProposalStore::ProposalStore(Host& host, Meter& meter, const Rules& rules)
     : storage_(host, meter, proposals_address()),
       rules_(rules),
       now_{.height = host.block().number, .time_s = host.block().timestamp},
-      members_(ValidatorsStore(host, meter).members()),
+      members_(with_present_operators(host, ValidatorsStore(host, meter).members())),
       operators_(chain::operators_of(members_)) {}
 
 Bytes ProposalStore::read_bytes(uint8_t area, uint64_t number) {
@@ -173,13 +174,19 @@ std::map<Address, chain::Verdict> ProposalStore::verdicts(uint64_t number) {
 }
 
 chain::ProposalTally ProposalStore::tally(const ProposalRecord& record) {
-    return chain::tally_of(record.proposal.change, verdicts(record.number), members_,
-                           rules_.engine);
+    return chain::tally_of(record.proposal.change, verdicts(record.number), members_, rules_.engine,
+                           rules_.has_stakes());
 }
 
 void ProposalStore::complete(ProposalRecord& record) {
-    const uint64_t listed =
-        std::min<uint64_t>(number_in(responder_slot(record.number, 0)), listed_responses_max);
+    const uint64_t responders = number_in(responder_slot(record.number, 0));
+    // An operator can respond with ever new accounts, which must not hide the present ones.
+    const bool is_flooded = rules_.set.replaces_operators() && responders > listed_responses_max;
+    const uint64_t listed = is_flooded ? 0 : std::min<uint64_t>(responders, listed_responses_max);
+    if (is_flooded)
+        for (const Address& account : operators_)
+            if (const auto given = response(record.number, account))
+                record.responses.push_back(*given);
     for (uint64_t index = 1; index <= listed; ++index) {
         const Address account =
             address_of_slot(storage_.read(responder_slot(record.number, index)));

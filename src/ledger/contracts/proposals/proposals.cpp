@@ -51,10 +51,16 @@ class ProposalsContract {
     Bytes output;
 
   private:
+    /// Older rules could not decode a later kind.
+    [[nodiscard]] bool is_known(const chain::ProposedChange& change) const {
+        return store_.rules().set.replaces_operators() ||
+               !std::holds_alternative<chain::ReplaceOperator>(change);
+    }
+
     Reason on_submit(abi::Decoder& in) {
         if (store_.storage().out_of_gas()) return std::nullopt;  // no decoding without gas
         const auto submission = read_submission(in);
-        if (!submission) return "malformed arguments";
+        if (!submission || !is_known(submission->proposal.change)) return "malformed arguments";
         return take_submission(store_, *submission);
     }
 
@@ -62,7 +68,7 @@ class ProposalsContract {
         if (store_.storage().out_of_gas()) return std::nullopt;
         in.expect(abi::word_bytes);
         const auto change = chain::decode_change(in.bytes(chain::proposal_bytes_max));
-        if (!in.done() || !change) return "malformed arguments";
+        if (!in.done() || !change || !is_known(*change)) return "malformed arguments";
         return take_approval(store_, caller_, *change);
     }
 

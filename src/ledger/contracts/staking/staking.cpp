@@ -1,6 +1,7 @@
 // Adds and withdraws a candidate's stake.
 #include "ledger/contracts/staking/staking.h"
 
+#include "ledger/contracts/events.h"
 #include "ledger/contracts/members/arrivals.h"
 #include "ledger/contracts/members/member_guards.h"
 #include "ledger/contracts/members/observers.h"
@@ -27,7 +28,6 @@ constexpr std::string_view totals_signature = "totals()";
 
 constexpr std::string_view candidacy_event = "Candidacy(uint64,address,uint256)";
 constexpr std::string_view staked_event = "Staked(uint64,address,uint256)";
-constexpr std::string_view unstaked_event = "Unstaked(uint64,address,uint256,uint64)";
 constexpr std::string_view stake_moved_event = "Moved(uint64,address,uint64,uint256)";
 constexpr std::string_view withdrawn_event = "Withdrawn(uint64,address,uint256)";
 constexpr std::string_view unjailed_event = "Unjailed(uint64,address)";
