@@ -29,6 +29,10 @@ struct ChangeSubject {
     std::string operator()(const chain::AppointAdministrator& it) const {
         return crypto::with_checksum(it.account);
     }
+    std::string operator()(const chain::ReplaceOperator& it) const {
+        return fmt::format("{} → {}", texts.list({it.change.id}),
+                           crypto::with_checksum(it.change.account));
+    }
     std::string operator()(const chain::SetParameters& it) const {
         std::string all;
         for (const auto& [name, value] : it.values)

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "base/shown_text.h"
 #include "console/api_url.h"
 #include "console/checks.h"
 #include "console/format.h"
@@ -207,6 +208,13 @@ class Page {
         add("</ul></section>");
     }
 
+    /// Between quotes, so that it cannot pass for a part of the id.
+    [[nodiscard]] std::string chosen_name(NodeId id) const {
+        const auto named = facts_.names.find(id);
+        if (named == facts_.names.end()) return {};
+        return fmt::format(" <bdi>{}</bdi>", escaped(quoted_text(named->second)));
+    }
+
     void members() {
         add(R"(<section id="members"><h2>{}</h2> <small>{}</small><table class="card"><thead><tr>)"
             R"(<th>{}<th>{}<th class="number">{}<th class="number wide">{}<th class="number wide">{})"
@@ -217,8 +225,8 @@ class Page {
             translate("member.disk"), translate("member.clock"), translate("member.rules"));
         for (const MemberView& member : overview_.members) {
             const auto [level, state] = state_of(member);
-            add(R"(<tr class="{}"><td><b>{}</b> <bdi class="wide">{}</bdi>{}<td>{})",
-                name_of(level), member.id, escaped(member.endpoint),
+            add(R"(<tr class="{}"><td><b>{}</b>{} <bdi class="wide">{}</bdi>{}<td>{})",
+                name_of(level), member.id, chosen_name(member.id), escaped(member.endpoint),
                 member.is_here
                     ? fmt::format(R"( <span class="wide tag">{}</span>)", translate("here"))
                     : "",

@@ -31,6 +31,7 @@ struct PageFacts {
     std::vector<Contact> contacts;
     std::optional<NodeHistory> past = {};
     std::span<const OpenDecision> decisions = {};
+    std::map<NodeId, std::string> names = {};  ///< users' text, of the members that have one
 };
 struct HealthPage {
     std::string html;    ///< a whole document

@@ -3,8 +3,11 @@
 #include "api/methods/methods.h"
 #include "api/wire/json.h"
 #include "crypto/hash.h"
+#include "ledger/contracts/members/member_names.h"
+#include "ledger/contracts/members/operators.h"
 #include "ledger/queries/member_faults.h"
 #include "ledger/recovery/recoveries.h"
+#include "ledger/validators_slots.h"
 
 namespace holdfast::api {
 
@@ -20,6 +23,12 @@ void write_members(JsonOut& out, const chain::MemberSet& set, const ledger::Ledg
         out.key("operatorAccount").data(member.operator_account);
         out.key("endpoint").text(member.endpoint);
         out.key("weight").number(member.weight);
+        const ledger::ReadSlot slots = ledger::validators_slots(reader);
+        if (const Address present = ledger::read_operator_record(slots, member.id).account;
+            !present.is_zero() && present != member.operator_account)
+            out.key("replacedBy").data(present);
+        if (const std::string name = ledger::member_name(slots, member.id); !name.empty())
+            out.key("name").text(name);
         const ledger::MemberNote note = ledger::note_of(reader, member.id);
         if (!note.zone.empty()) out.key("zone").text(note.zone);
         if (note.away_until != 0) out.key("awayUntil").number(note.away_until);

@@ -10,6 +10,8 @@
 #include "console/explorer/pages.h"
 #include "console/page.h"
 #include "console/resources.h"
+#include "ledger/contracts/members/member_names.h"
+#include "ledger/validators_slots.h"
 
 namespace holdfast::api {
 namespace {
@@ -53,6 +55,11 @@ console::HealthPage write_health_page(Service& service, const RestRequest& reque
     if (telemetry) facts.past = telemetry->past(console::plot_range(links.range()));
     const auto decisions = telemetry ? telemetry->open_decisions() : nullptr;
     if (decisions) facts.decisions = *decisions;
+    const ledger::LedgerView reader = service.backend().reader();
+    for (const chain::Member& member : facts.status.members.members)
+        if (auto name = ledger::member_name(ledger::validators_slots(reader), member.id);
+            !name.empty())
+            facts.names[member.id] = std::move(name);
     console::HealthPage page = console::health_page(facts, texts, links);
     if (telemetry) telemetry->pages().keep(variant_of(request), page);
     return page;

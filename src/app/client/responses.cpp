@@ -36,6 +36,7 @@ void MembersResponse::Entry::read(Fields& json) {
     json("id", member.id)("votingKey", member.voting_key)("transportKey", member.transport_key);
     json("operatorAccount", member.operator_account)("endpoint", member.endpoint);
     json("weight", member.weight)("roomGigabytes", capacity_gb);
+    json("replacedBy", replaced_by).if_present("name", name);
     json.if_present("zone", zone).if_present("awayUntil", away_until);
 }
 

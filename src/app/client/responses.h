@@ -74,8 +74,9 @@ struct ParametersResponse {
 struct MembersResponse {
     struct Entry {
         chain::Member member;
-        std::string zone;
-        uint64_t away_until = 0;  ///< in seconds; 0: the member has announced no absence
+        std::string name, zone;
+        std::optional<Address> replaced_by;  ///< its present operator, if the set names another
+        uint64_t away_until = 0;             ///< in seconds; 0: the member has announced no absence
         std::optional<uint64_t> capacity_gb;
         void read(Fields& json);
     };

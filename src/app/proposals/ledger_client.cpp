@@ -15,7 +15,11 @@ Result<LedgerClient> connect_ledger(const std::vector<std::string>& endpoints,
     LedgerClient client{.rpc = connect_to(endpoints, reader)};
     client.id = TRY(fetch_ledger_id(*client.rpc));
     const auto listed = TRY(client.rpc->fetch<MembersResponse>("holdfast_members"));
-    for (const auto& one : listed.members) client.members.members.push_back(one.member);
+    for (const auto& one : listed.members) {
+        chain::Member& member = client.members.members.emplace_back(one.member);
+        member.operator_account = one.replaced_by.value_or(member.operator_account);
+        if (!one.name.empty()) client.names[member.id] = one.name;
+    }
     const auto node = TRY(fetch_whole_status(*client.rpc)).facts.value();
     client.engine = chain::engine_kind_from(node.engine).value_or(client.engine);
     client.self = node.self;

@@ -1,6 +1,7 @@
 // A connection to a node of any release, with what every decision needs to know of its ledger.
 #pragma once
 
+#include <map>
 #include <memory>
 
 #include "app/client/contract_client.h"
@@ -13,8 +14,9 @@ struct LedgerClient {
     Hash32 id;  ///< the hash of genesis
     chain::EngineKind engine = chain::EngineKind::bft;
     chain::RuleSet rules;
-    chain::MemberSet members;
-    NodeId self;  ///< the node at the other end
+    chain::MemberSet members;                  ///< with their present operators
+    NodeId self;                               ///< the node at the other end
+    std::map<NodeId, std::string> names = {};  ///< of the members that have one
 };
 /// One for each ledger that decides a subject. Only a spread has several.
 using LedgerClients = std::vector<LedgerClient>;

@@ -54,10 +54,13 @@ std::map<Address, ShownVerdict> shown_verdicts(const ProposalFile& file,
     return all;
 }
 
-std::string operator_name(const Address& account, const chain::MemberSet& members) {
+std::string operator_name(const Address& account, const LedgerClient& client) {
     std::string name = crypto::with_checksum(account);
-    for (const chain::Member& member : members.members)
-        if (member.operator_account == account) name += fmt::format(", member {}", member.id);
+    for (const chain::Member& member : client.members.members) {
+        if (member.operator_account != account) continue;
+        name += fmt::format(", member {}", member.id);
+        if (client.names.contains(member.id)) name += ' ' + quoted_text(client.names.at(member.id));
+    }
     return name;
 }
 
@@ -113,7 +116,7 @@ json::object review_json(const Review& review, ReviewSource source) {
 }
 
 std::string progress_report(const ProposalFile& file, const std::optional<VoteProgress>& progress,
-                            const chain::MemberSet& members) {
+                            const LedgerClient& client) {
     const VoteProgress known = progress.value_or(VoteProgress{});
     const auto verdicts = shown_verdicts(file, known);
     std::string text = fmt::format("proposal {}: {}\n", to_hex0x(id_of(file.subject).view()),
@@ -123,14 +126,13 @@ std::string progress_report(const ProposalFile& file, const std::optional<VotePr
     const bool shows_unsent = progress && (known.tally || !known.is_closed());
     for (const auto& [account, shown] : verdicts)
         text += fmt::format("  {:<9} {}{}\n", chain::to_string(shown.verdict),
-                            operator_name(account, members),
+                            operator_name(account, client),
                             shows_unsent && !shown.is_recorded ? " (not on the ledger)" : "");
     std::set<Address> waiting(known.waiting.begin(), known.waiting.end());
-    for (const chain::Member& member : members.members)
+    for (const chain::Member& member : client.members.members)
         if (waiting.erase(member.operator_account) > 0 &&
             !verdicts.contains(member.operator_account))
-            text +=
-                fmt::format("  no answer {}\n", operator_name(member.operator_account, members));
+            text += fmt::format("  no answer {}\n", operator_name(member.operator_account, client));
     return text;
 }
 

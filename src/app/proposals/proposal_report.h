@@ -17,7 +17,7 @@ boost::json::object review_json(const Review& review, ReviewSource source);
 
 /// The state, and each operator's verdict. `progress` is null without a network.
 std::string progress_report(const ProposalFile& file, const std::optional<VoteProgress>& progress,
-                            const chain::MemberSet& members);
+                            const LedgerClient& client);
 boost::json::object proposal_json(const ProposalFile& file,
                                   const std::optional<VoteProgress>& progress);
 /// For lists.

@@ -10,6 +10,7 @@
 #include "app/proposals/member_checks.h"
 #include "app/proposals/parameter_checks.h"
 #include "app/proposals/rules_checks.h"
+#include "base/shown_text.h"
 #include "chain/proposals/change.h"
 
 namespace holdfast::app {
@@ -120,8 +121,19 @@ Status review_trial(Review& review, RpcClient& rpc, const chain::ProposedChange&
     return {};
 }
 
+/// The signed text has only the id.
+void review_name(Review& review, const LedgerClient& client, NodeId id) {
+    if (const auto named = client.names.find(id); named != client.names.end())
+        add_findings(review,
+                     fmt::format("member {} calls itself “{}”", id, shown_line(named->second)));
+}
+
 Status review_change(Review& review, const LedgerClient& client,
                      const chain::ProposedChange& change) {
+    if (const auto* removed = std::get_if<chain::RemoveMember>(&change))
+        review_name(review, client, removed->id);
+    if (const auto* replaced = std::get_if<chain::ReplaceOperator>(&change))
+        review_name(review, client, replaced->change.id);
     if (const auto member = member_change_of(change)) TRY(review_member(review, client, *member));
     if (const auto* parameters = std::get_if<chain::SetParameters>(&change))
         TRY(review_parameters(review, client, *parameters));

@@ -18,6 +18,9 @@ constexpr auto native_declarations = std::to_array<std::string_view>({
     "function changeKeys(uint64 id, bytes32 votingKey, bytes32 transportKey, bytes proof)",
     "function arrive(uint64 id, uint64 height, bytes signature)",
     "function setZone(uint64 id, bytes32 zone)",
+    "function setName(uint64 id, string name)",
+    "function replaceOperator(uint64 id, uint64 number, address account, uint64 deadline, "
+    "bytes signatures)",
     "function setAway(uint64 id, uint64 until)",
     "function setRoom(uint64 id, uint64 gigabytes)",
     "function report(uint64 id, uint64 condition, uint64 number, bytes signatures)",
@@ -77,6 +80,8 @@ constexpr auto native_declarations = std::to_array<std::string_view>({
     "event MemberArrived(uint64 indexed id, address indexed account)",
     "event MemberMoved(uint64 indexed id, address indexed account, uint64 from)",
     "event MemberKeysChanged(uint64 indexed id, address indexed account, uint64 from)",
+    "event MemberNamed(uint64 indexed id, address indexed account, string name)",
+    "event OperatorReplaced(uint64 indexed id, address indexed account, address previous)",
     "event MemberNoted(uint64 indexed id, address indexed account, bytes32 zone, uint64 until, "
     "uint64 room)",
     "event ChangeDecided(uint64 indexed id, address indexed account, uint64 action, uint64 "

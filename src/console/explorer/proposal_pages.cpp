@@ -9,7 +9,10 @@
 #include "console/explorer/names.h"
 #include "console/format.h"
 #include "console/page.h"
+#include "ledger/contracts/members/member_names.h"
+#include "ledger/contracts/members/operators.h"
 #include "ledger/queries/proposals.h"
+#include "ledger/validators_slots.h"
 
 namespace holdfast::console::explorer {
 namespace {
@@ -40,7 +43,9 @@ class ProposalPages : private Names {
           genesis_(context.genesis),
           words_(context.texts),
           own_(own),
-          members_(reader_.members(reader_.head()).value_or(chain::MemberSet{})) {}
+          members_(reader_.members(reader_.head()).value_or(chain::MemberSet{})) {
+        members_ = ledger::with_present_operators(ledger::validators_slots(reader_), members_);
+    }
 
     [[nodiscard]] Page list(std::optional<uint64_t> before) const {
         const std::string title = translate("proposals");
@@ -86,12 +91,18 @@ class ProposalPages : private Names {
     /// By its present seats.
     [[nodiscard]] std::string operator_name(const Address& account) const {
         std::vector<NodeId> ids;
-        for (const chain::Member& member : members_.members)
-            if (member.operator_account == account) ids.push_back(member.id);
-        return fmt::format("{} {}",
+        std::string names;
+        const ledger::ReadSlot slots = ledger::validators_slots(reader_);
+        for (const chain::Member& member : members_.members) {
+            if (member.operator_account != account) continue;
+            ids.push_back(member.id);
+            if (const std::string name = ledger::member_name(slots, member.id); !name.empty())
+                names += " " + user_text('"' + name + '"');
+        }
+        return fmt::format("{}{} {}",
                            ids.empty() ? translate("proposal.former")
                                        : translate("proposal.member", {words_.list(ids)}),
-                           address(account));
+                           names, address(account));
     }
     [[nodiscard]] std::string tally_text(const chain::ProposalTally& tally) const {
         return translate(

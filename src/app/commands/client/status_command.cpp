@@ -11,6 +11,7 @@
 #include "app/commands/doctor/doctor.h"
 #include "app/commands/governance/can_stop.h"
 #include "app/commands/verbs.h"
+#include "base/shown_text.h"
 
 namespace holdfast::app {
 namespace {
@@ -24,6 +25,7 @@ struct PolledNode {
     std::vector<Diagnosis> diagnoses = {};
     std::string parameters = {};  ///< that votes have changed, or will change; a line for each
     OpenDecisions decisions = {};
+    std::string names = {};  ///< of the members that have one; a line for each
 };
 
 template <class Number>
@@ -76,6 +78,9 @@ void print_table(const std::vector<PolledNode>& all) {
     }
     for (const PolledNode& polled : all)
         if (polled.status) print_findings(polled);
+    std::set<std::string> names;  // nodes of one ledger give the same lines
+    for (const PolledNode& polled : all)
+        if (names.insert(polled.names).second) print_out("{}", polled.names);
     // All nodes have the same. One that is behind may not know the newest yet.
     const auto newest = std::ranges::max_element(
         all, {}, [](const PolledNode& polled) { return polled.parameters.size(); });
@@ -123,6 +128,12 @@ PolledNode poll_node(RpcClient& client, const StatusArguments& options) {
     if (options.json || options.can_stop) return polled;
     if (const auto parameters = client.fetch<ParametersResponse>("holdfast_parameters"))
         polled.parameters = parameters_text(*parameters, false);
+    if (options.voting || options.ready) return polled;
+    if (const auto listed = client.fetch<MembersResponse>("holdfast_members"))
+        for (const MembersResponse::Entry& one : listed->members)
+            if (!one.name.empty())
+                polled.names += fmt::format("member {} calls itself {}\n", one.member.id,
+                                            quoted_text(one.name));
     return polled;
 }
 

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "app/client/connection.h"
+#include "app/client/contract_client.h"
 #include "app/client/operators_line.h"
 #include "app/client/sender.h"
 #include "app/commands/doctor/doctor.h"
@@ -18,6 +19,7 @@
 #include "chain/genesis/terms.h"
 #include "chain/proposals/change.h"
 #include "crypto/typed_address.h"
+#include "ledger/contracts/members/operator_replacement.h"
 
 namespace holdfast::app {
 namespace {
@@ -84,6 +86,7 @@ class LedgerExamination {
         if (node_.reporter) look_at_reporter(*node_.reporter);
         if (const auto rules = fetch<RulesResponse>("rules", "holdfast_rules"))
             look_at_rules(rules->in_force);
+        if (rules_ && rules_->replaces_operators()) look_at_replaced_operator();
         look_at_parameters();
         if (auto change = examine_unsigned_change(config_)) all_.push_back(std::move(*change));
         if (const auto links =
@@ -142,6 +145,31 @@ class LedgerExamination {
         line->found += ", which is too little for one";
         line->repair = fmt::format(
             "send it some money: `holdfast transfer --to {} --value 1ether --key KEY`", who);
+    }
+
+    /// That key may be lost or stolen. A node that is no member has no answer, and no operator.
+    void look_at_replaced_operator() {
+        const auto response = query_contract(client_, ledger::validators_address(),
+                                             ledger::encode_operator_of(NodeId(config_.id)));
+        const auto record = response ? ledger::read_operator_of(*response) : std::nullopt;
+        if (!record || record->replacements == 0) return;
+        const auto check = [&](std::string_view setting, const std::optional<Address>& account,
+                               std::string_view value) {
+            if (!account) return;
+            const auto mark =
+                client_.call("eth_getStorageAt",
+                             {to_hex0x(ledger::validators_address().view()),
+                              to_hex0x(ledger::replaced_account_slot(*account).view()), "latest"});
+            if (!mark || !mark->is_string() || !mark->as_string().ends_with('1')) return;
+            add("operator", Health::warning,
+                fmt::format("{} is still {}, which {} has replaced as this member's operator",
+                            setting, crypto::with_checksum(*account),
+                            crypto::with_checksum(record->account)),
+                fmt::format("set {} to {}, and restart the node", setting, value));
+        };
+        check("report_key", node_.reporter, "the key of another account with a little money");
+        check("fee_recipient", fixed_from_hex<Address>(config_.fee_recipient),
+              "\"\", which means the present operator");
     }
 
     void look_at_rules(chain::RuleSet rules) {

@@ -6,10 +6,12 @@
 #include "app/client/action.h"
 #include "app/client/connection.h"
 #include "app/commands/governance/member_options.h"
+#include "app/commands/governance/operator_commands.h"
 #include "app/config/keys.h"
 #include "app/config/print.h"
 #include "app/proposals/drafts.h"
 #include "app/proposals/member_checks.h"
+#include "base/shown_text.h"
 #include "base/time.h"
 #include "crypto/typed_address.h"
 #include "ledger/contracts/members/validators.h"
@@ -72,6 +74,10 @@ Result<ExitCode> list_members(const MemberArguments& options) {
         const chain::Member& member = one.member;
         print_out("{:<4} {:<22} {:>6}  {}\n", member.id.value, chain::escaped_text(member.endpoint),
                   member.weight, crypto::with_checksum(member.operator_account));
+        if (!one.name.empty()) print_out("     calls itself {}\n", quoted_text(one.name));
+        if (one.replaced_by)
+            print_out("     its operator is now {}; the column changes at the end of the epoch\n",
+                      crypto::with_checksum(*one.replaced_by));
         if (removals.contains(member.id))
             print_out("     {}\n", removal_text(member.id, removals.at(member.id)));
         if (!one.zone.empty()) print_out("     in zone {}\n", one.zone);
@@ -284,6 +290,8 @@ void add_member_command(CLI::App& app, Run& chosen) {
                 "First digits of the proposal's hash, or the id of its member", opt::required)
         .option("--force", options->force, force_help);
     add_own_member_commands(command.app(), chosen);
+    add_member_name_command(command.app(), chosen);
+    add_operator_commands(command.app(), chosen);
 }
 
 }  // namespace holdfast::app

@@ -323,8 +323,8 @@ ExitCode print_proposal(const ProposalsArguments& options, const LedgerClients& 
         if (options.action != nullptr) options.action->add_reference(out);
         return print_json(out);
     }
-    const auto members = clients.size() == 1 ? clients.front().members : chain::MemberSet{};
-    print_out("{}", progress_report(file, progress, members));
+    const auto client = clients.size() == 1 ? clients.front() : LedgerClient{};
+    print_out("{}", progress_report(file, progress, client));
     return ExitCode::ok;
 }
 

@@ -8,6 +8,7 @@
 #include "app/commands/links/link_payments.h"
 #include "app/config/keys.h"
 #include "app/config/print.h"
+#include "app/proposals/consent_file.h"
 #include "app/proposals/drafts.h"
 #include "app/proposals/errors.h"
 #include "app/proposals/parameter_checks.h"
@@ -23,7 +24,7 @@ struct NewProposalArguments {
     DraftTerms terms;
     TypedMember member;
     std::vector<std::string> values;
-    std::string account;
+    std::string account, consent;
     std::optional<uint64_t> proposer;
     uint64_t from = 0, rules = chain::final_rules.number;
 };
@@ -149,6 +150,18 @@ Result<ExitCode> propose_administrator(const NewProposalArguments& options,
     return propose_change(options, client, chain::AppointAdministrator{account});
 }
 
+Result<ExitCode> propose_operator(const NewProposalArguments& options, const LedgerClient& client) {
+    const Consent consent = TRY(read_consent_file(options.consent));
+    TRY(check_consent_place(client, consent));
+    const auto signature = consent.signatures.find(consent.change.account);
+    if (signature == consent.signatures.end())
+        return fail(errc::proposal_too_few,
+                    "the new key has not signed. Where it is, run: holdfast member consent FILE "
+                    "--key NEW_KEY");
+    return propose_change(options, client,
+                          chain::ReplaceOperator{consent.change, signature->second});
+}
+
 template <auto Propose>
 Result<ExitCode> on_one_ledger(const NewProposalArguments& options) {
     const ProposalsArguments& common = options.common;
@@ -254,6 +267,9 @@ void add_change_kinds(CliCommand& command, Run& chosen) {
         .with(add_without_option, options->common);
     kind("administrator", "Appoint an administrator of roles", on_one_ledger<propose_administrator>)
         .option("account", options->account, "Address of the account", opt::required);
+    kind("operator", "Replace an operator's key that is lost", on_one_ledger<propose_operator>)
+        .option("consent", options->consent,
+                "File that the new key has signed with `holdfast member consent`", opt::required);
 }
 
 void add_link_kinds(CliCommand& command, Run& chosen) {

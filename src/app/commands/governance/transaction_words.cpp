@@ -36,6 +36,10 @@ constexpr std::array call_sentences{
                  "Replace the keys of member {id}\nvoting key {votingKey}\ntransport key "
                  "{transportKey}"},
     CallSentence{"setZone", "Set the zone of member {id} to {zone}"},
+    CallSentence{"setName", "Set the name of member {id} to {name}"},
+    CallSentence{"replaceOperator",
+                 "Replace the operator of member {id} by {account}\n"
+                 "It also gets the old operator's stake in that member, or its other members"},
     CallSentence{"setAway", "Announce that member {id} {until}"},
     CallSentence{"setRoom", "Give member {id} room for {gigabytes} GB of old blocks"},
     CallSentence{"bond",
