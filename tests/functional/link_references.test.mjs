@@ -170,6 +170,10 @@ it("a receiver's ledger that has lost the payment is not paid again", with_clock
     await restart();
     await restart_ahead(shop.nodes[0], 4_200);
     await ends_with(line, unknown, /transfer\.missing/);
+    const rules = { ...(await shop.nodes[0].rpc.call("holdfast_rules")), rules: 7 };
+    const before_vote = (method) => method === "holdfast_rules" && { result: rules };
+    const door = await filter_api(t, shop.nodes[0], before_vote);
+    await ends_with([...line, "--ledger", `shop=${door}`], unknown, /do not pay again/);
     assert.equal(await received(), 0);
 });
 
@@ -187,6 +191,19 @@ it("a payment between parts is not repeated from the payer's new home", async (t
     assert.equal(code, unknown, error_out);
     assert.match(error_out, /used the reference on part0.*a node of that part/);
     assert.equal(JSON.parse(await spread.ok(...line, "--rpc", doors[0], "--json")).repeated, true);
+});
+
+it("a payment to another ledger waits for a named part that is silent", async (t) => {
+    const spread = await SpreadLedger.create(2);
+    t.after(() => spread.destroy());
+    const doors = spread.env.HOLDFAST_LEDGERS.split(",").map((one) => one.split("=")[1]);
+    const [shop] = (await payment(t)).linked.ledgers;
+    const line = ["transfer", "--key", "dev:5", "--to", `shop:${new_receiver().address}`];
+    line.push("--value", "1ether", "--reference", "invoice-17", "--rpc", doors[1]);
+    line.push("--ledger", `part0=127.0.0.1:1,part1=${doors[1]},shop=${shop.door}`);
+    const { code, error_out } = await holdfast(line);
+    assert.equal(code, unknown, error_out);
+    assert.match(error_out, /the payer may have paid from the part/);
 });
 
 for (const [old, rules] of [["bank", 8], ["shop", 7]])

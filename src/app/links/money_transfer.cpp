@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "app/client/earlier_attempts.h"
 #include "app/config/keys.h"
 #include "chain/transactions/transaction_name.h"
 #include "ledger/bundle_logs.h"
@@ -205,6 +206,20 @@ Status check_never_arrived(LedgerAccount& there, const chain::Move& move,
                                                     to_hex0x(arrived.view())));
 }
 
+/// The receiver's ledger may have had keys, before it restarted from a backup without them.
+Status check_never_sent(LedgerAccount& here, LedgerAccount& there, const std::string& reference) {
+    const auto until = ActionClock::now() + std::chrono::milliseconds(here.signer().wait_ms);
+    const auto used =
+        TRY(look_up_name(here.node().client(), here.address(), name_of_step(reference, {}), until));
+    if (!used) return {};
+    return fail(errc::action_unknown,
+                fmt::format("the payer has used the reference for {}, and {} has older rules than "
+                            "this payment needs",
+                            used->text(), there.node().name()),
+                "do not pay again. If that ledger has restarted from a backup, its operators must "
+                "vote for newer rules; then repeat this command");
+}
+
 }  // namespace
 
 Result<Hash32> arrival_at(LinkedNode& node, const ledger::ArrivalKey& key) {
@@ -245,8 +260,12 @@ MoneyReceipt transfer_money(LedgerAccount& here, LedgerAccount& there,
         const auto is_named = has_rules(here, is_needed, &chain::RuleSet::has_named_transactions);
         if (!is_named && is_named.error().code == errc::action_unprotected)
             TRY(check_never_arrived(there, transfer.moves.front(), action.given_reference()));
-        if (TRY(is_named))
-            receipt.has_key = TRY(has_rules(there, is_needed, &chain::RuleSet::counts_link_totals));
+        if (TRY(is_named)) {
+            const auto has_key = has_rules(there, is_needed, &chain::RuleSet::counts_link_totals);
+            if (!has_key && has_key.error().code == errc::action_unprotected)
+                TRY(check_never_sent(here, there, action.given_reference()));
+            receipt.has_key = TRY(has_key);
+        }
         TransferredMoney asset(here, there, transfer, receipt.has_key ? &action : nullptr);
         return transfer_over_link(here, there, asset, transfer.how, receipt.progress);
     }();

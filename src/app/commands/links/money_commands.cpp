@@ -43,12 +43,14 @@ Status check_other_parts(const TransferRoute& route, LedgerAccount& here, Ledger
         if (node != reached.nodes.end()) {
             (*node)->client().read_as(route.signer.key);
             const auto until = ActionClock::now() + std::chrono::milliseconds(route.signer.wait_ms);
-            if (TRY(look_up_name((*node)->client(), here.address(), name_of_step(reference, {}),
-                                 until)))
-                return used_on((*node)->name());
-        } else if (is_to_part) {
+            const auto used =
+                look_up_name((*node)->client(), here.address(), name_of_step(reference, {}), until);
+            // A part under older rules has no names.
+            const bool has_names = used || used.error().code != errc::action_unprotected;
+            if (has_names && TRY(used)) return used_on((*node)->name());
+        } else if (is_to_part || !reached.unreached.empty()) {
             return fail(errc::action_unknown, "the payer may have paid from " + name,
-                        "name a running node of each part with --ledger");
+                        "name a running node of each part with --ledger, and no silent ledger");
         }
         const ledger::ArrivalKey key{part.ledger, here.address(), to, salt_of_reference(reference)};
         const auto read_arrival = [&] { return arrival_at(there.node(), key); };
