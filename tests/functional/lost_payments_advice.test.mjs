@@ -178,9 +178,32 @@ it("a restart of the paying ledger stops an approved list", with_clock, async (t
     await linked.ok(...approve);
     await restart_home();
 
-    for (const line of [approve, send]) await refused(linked, line, /paying ledger has restarted/);
+    for (const line of [approve, send, [...send, "--force"]])
+        await refused(linked, line, /paying ledger has restarted/);
     await refused(linked, [...send, "--ledger", `away=${away.door}`], /name a node of it/);
     await losing.clear();
     if (/proposals new/.test(await linked.ok(...payments))) await pay_advised_list(linked);
     assert.deepEqual([(await money_of(alice)) ?? 0, await money_of(bob)], [0, 2]);
+});
+
+it("an empty list ends one whose payers all have their money back", with_clock, async (t) => {
+    const { linked, losing, alice, home, away, pay, money_of } = await losing_ledgers(t);
+    const restarts = [await losing.back_up(away), await losing.back_up(home)];
+    await pay(home, away, alice, "5ether");
+    await losing.clear();
+    await restarts[0]();
+    const draft = ["proposals", "new", "release", "away", "home", "--all", "--out"];
+    const [old, empty] = ["old.json", "empty.json"].map((name) => path.join(linked.folder, name));
+    await linked.ok(...draft, old);
+    await linked.ok("proposals", "approve", old, "--key", carrier);
+    await restarts[1]();
+
+    await refused(linked, [...draft, empty], /With --force, an empty list/);
+    assert.match(await linked.ok(...draft, empty, "--force"), /only ends older lists/);
+    await linked.ok("proposals", "approve", empty, "--key", carrier);
+    for (const time of ["once", "again"])
+        assert.match(await linked.ok("proposals", "send", empty, "--key", carrier), /passed/, time);
+    const blind = ["--key", carrier, "--force", "--ledger", `away=${away.door}`];
+    await refused(linked, ["proposals", "send", old, ...blind], /not paid/);
+    assert.equal((await money_of(alice)) ?? 0, 0);
 });

@@ -49,18 +49,23 @@ Result<std::vector<U256>> fetch_list_slots(RpcClient& rpc, std::span<const Hash3
     return values;
 }
 
-Result<std::optional<size_t>> fetch_page_to_send(RpcClient& rpc,
-                                                 const ReleaseListSubject& subject) {
+Result<ledger::ListState> fetch_list_state(RpcClient& rpc, const ReleaseListSubject& subject) {
     const std::array keys{ledger::list_number_slot(subject.instance, subject.list.ledger),
                           ledger::next_page_slot(subject.instance, subject.list.ledger)};
     // A page between the two reads would make them look like those of another list.
     for (auto before = TRY(fetch_list_slots(rpc, keys));;) {
         const auto values = TRY(fetch_list_slots(rpc, keys));
         if (values[0] == before[0])
-            return ledger::page_to_send(subject.list, {.number = before[0].low64(),
-                                                       .next_page = {before[1].to_big_endian()}});
+            return ledger::ListState{.number = before[0].low64(),
+                                     .next_page = {before[1].to_big_endian()}};
         before = values;
     }
+}
+
+Result<std::optional<size_t>> fetch_page_to_send(RpcClient& rpc,
+                                                 const ReleaseListSubject& subject) {
+    const ledger::ListState state = TRY(fetch_list_state(rpc, subject));
+    return ledger::page_to_send(subject.list, state);
 }
 
 /// A restart can have lost the description of a token together with its first payment.
@@ -80,7 +85,10 @@ using SkipReasons = std::map<std::pair<Hash32, uint64_t>, ledger::SkipReason>;
 
 Status report_unpaid(const ReleaseListSubject& subject, const ListProgress& progress,
                      const SkipReasons& reasons) {
-    if (progress.unpaid.empty()) return {};
+    if (progress.is_done) return {};
+    if (progress.unpaid.empty())
+        return fail(errc::proposal_closed,
+                    "another list has come first, and can still pay: make a new list to end it");
     for (const ListEntry& entry : progress.unpaid) {
         const Hash32 name = entry.bundle.name();
         const auto reason = reasons.find({name, entry.move});
@@ -106,6 +114,7 @@ std::string release_list_report(const ReleaseListSubject& subject) {
     };
     std::map<Hash32, std::map<Address, Sums>> assets;
     const auto entries = entries_in(subject.list);
+    if (entries.empty()) return "The list pays nothing. It only ends older lists.\n";
     for (const ListEntry& entry : entries) {
         Sums& sums = assets[move_of(entry).asset][move_of(entry).to];
         ++sums.count;
@@ -147,10 +156,12 @@ boost::json::array release_list_json(const ReleaseListSubject& subject) {
 }
 
 VoteProgress ListProgress::as_vote() const {
-    if (unpaid.empty()) return {.state = ledger::ProposalState::passed};
+    if (is_done) return {.state = ledger::ProposalState::passed};
     if (is_void)
         return {.state = ledger::ProposalState::voided, .reason = "the ledger has restarted again"};
     if (page == size_t{0}) return {};
+    if (unpaid.empty())
+        return {.state = ledger::ProposalState::failed, .reason = "another list has come first"};
     return {.state = page ? ledger::ProposalState::open : ledger::ProposalState::failed,
             .reason = fmt::format("{} of its payments are not paid, and {}", unpaid.size(),
                                   page ? "pages remain to be sent" : "need a new list")};
@@ -158,7 +169,8 @@ VoteProgress ListProgress::as_vote() const {
 
 Result<ListProgress> fetch_list_progress(RpcClient& rpc, const ReleaseListSubject& subject) {
     ListProgress progress;
-    progress.page = TRY(fetch_page_to_send(rpc, subject));
+    const ledger::ListState state = TRY(fetch_list_state(rpc, subject));
+    progress.page = ledger::page_to_send(subject.list, state);
     const auto entries = entries_in(subject.list);
     std::vector<Hash32> keys;
     for (const ListEntry& entry : entries)
@@ -170,7 +182,10 @@ Result<ListProgress> fetch_list_progress(RpcClient& rpc, const ReleaseListSubjec
     const RpcClient::SureReads sure(rpc);
     progress.is_void =
         TRY(rpc.fetch<ProposalsPage>("holdfast_proposals")).instance != subject.instance;
-    if (progress.is_void || progress.unpaid.empty()) progress.page.reset();
+    const bool has_ended_older =
+        progress.is_void || (state.number > subject.list.number && state.next_page.is_zero());
+    progress.is_done = entries.empty() ? has_ended_older : progress.unpaid.empty();
+    if (progress.is_void || progress.is_done) progress.page.reset();
     return progress;
 }
 

@@ -14,6 +14,8 @@ struct ListProgress {
     std::vector<ledger::ListEntry> unpaid;
     std::optional<size_t> page;  ///< that can be sent now
     bool is_void = false;        ///< the ledger has restarted again
+    /// All its payments are paid. A list without payments is done once no older one can pay.
+    bool is_done = false;
 
     [[nodiscard]] VoteProgress as_vote() const;
 };

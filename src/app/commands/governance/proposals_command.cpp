@@ -266,9 +266,12 @@ Result<ExitCode> send_proposal_files(const ProposalsArguments& options) {
     const auto payer = TRY(read_account_key(options.key));
     const auto clients = TRY(connect_for_file(options, file.subject));
     const auto* list = std::get_if<ReleaseListSubject>(&file.subject);
-    if (list != nullptr && !options.force &&
-        !TRY(fetch_progress(clients, file.subject)).is_closed())
-        TRY(check_payer_unchanged(options.links, options.key, *list));
+    if (list != nullptr && !TRY(fetch_progress(clients, file.subject)).is_closed()) {
+        const Status payer_ledger = check_payer_unchanged(options.links, options.key, *list);
+        // --force replaces only an answer that is missing.
+        if (!payer_ledger && (!options.force || payer_ledger.error().code == errc::proposal_risky))
+            return std::unexpected(payer_ledger.error());
+    }
     return deliver_and_print(options, clients, file, delivery_of(options, payer));
 }
 

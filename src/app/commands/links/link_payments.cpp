@@ -96,7 +96,7 @@ std::string objection_to_list(const ReleaseListSubject& subject, const ListProgr
                               const PaymentsReport& report) {
     constexpr size_t shown_max = 5;
     if (progress.is_void) return "the ledger has restarted since this list was made";
-    if (progress.unpaid.empty()) return "all payments of this list are paid already";
+    if (progress.is_done) return "all payments of this list are paid already";
     if (!progress.page)
         return report.found.list_number < subject.list.number
                    ? "the list has a number that the ledger has not reached"
@@ -176,10 +176,11 @@ Result<Subject> draft_release_list(const LinkArguments& options, const LinkedNod
         if (entries.empty()) return std::unexpected(whole.error());
         print_err("holdfast: {}\n", whole.error().detail);
     }
-    if (entries.empty())
+    if (entries.empty() && !options.is_forced)
         return fail(errc::link_argument,
                     fmt::format("{} has no payment from {} that a list can release now: see "
-                                "`holdfast link list --payments`",
+                                "`holdfast link list --payments`. With --force, an empty list "
+                                "ends an older one",
                                 here->name(), other->name()));
     fit_into_file(entries);
     const size_t page_entries = TRY(fetch_page_entries(*here));
@@ -230,9 +231,11 @@ Status check_payer_unchanged(const LinkArguments& options, const std::string& re
     if (!payer) return std::unexpected(payer.error());
     TRY((*payer)->confirm_newest());
     if (TRY((*payer)->instance()) == subject.payer_instance) return {};
-    return fail(errc::proposal_risky, fmt::format("{}. See what is still missing with `holdfast "
-                                                  "link list --payments`, and make a new list",
-                                                  payer_has_restarted));
+    return fail(errc::proposal_risky,
+                fmt::format("{}. See what is still missing with `holdfast "
+                            "link list --payments`, and end this list with a new one. If nothing "
+                            "is missing, add --force to get an empty one",
+                            payer_has_restarted));
 }
 
 }  // namespace holdfast::app

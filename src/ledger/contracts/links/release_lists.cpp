@@ -58,7 +58,6 @@ Result<ListPage> decode_list_page(ByteView bytes) {
         in(entry.move, entry.offset, entry.released, entry.debtor, entry.repaid_max);
         in.expect([&] { return fits_its_move(entry); });
     });
-    in.expect([&] { return !page.entries.empty(); });
     TRY(in.finish());
     return page;
 }
@@ -70,12 +69,13 @@ std::vector<ListPage> cut_into_pages(std::span<const ListEntry> entries, size_t 
         const auto part = entries.subspan(at, std::min(page_entries, entries.size() - at));
         pages.push_back({.entries = {part.begin(), part.end()}});
     }
+    if (pages.empty()) pages.emplace_back();
     for (size_t i = pages.size(); i > 1; --i) pages[i - 2].next = pages[i - 1].hash();
     return pages;
 }
 
 std::string release_list_text(const Hash32& instance, const ReleaseList& list) {
-    CHECK(!list.pages.empty(), "an empty list needs no approval");
+    CHECK(!list.pages.empty(), "also an empty list has a page");
     return fmt::format(
         "Instance {}: pay the list of payments whose first page has the hash {}. Ledger {} sent "
         "them in blocks that are lost. (List {})",

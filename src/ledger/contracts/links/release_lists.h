@@ -52,8 +52,8 @@ struct ListPage {
     [[nodiscard]] Hash32 hash() const;
 };
 Bytes encode(const ListPage& page);
-/// Errors: codec_errc. A page has at least one entry, and each entry names a move of its bundle
-/// whose amount is not zero, and covers `offset` and `released`.
+/// Errors: codec_errc. Each entry names a move of its bundle whose amount is not zero, and covers
+/// `offset` and `released`.
 Result<ListPage> decode_list_page(ByteView bytes);
 
 struct ReleaseList {
@@ -62,7 +62,8 @@ struct ReleaseList {
     std::vector<ListPage> pages;
     bool operator==(const ReleaseList&) const = default;
 };
-/// Keeps the order of the entries. `page_entries` is 1 to page_entries_max.
+/// Keeps the order of the entries. `page_entries` is 1 to page_entries_max. Without entries, there
+/// is one empty page, which only ends older lists.
 std::vector<ListPage> cut_into_pages(std::span<const ListEntry> entries,
                                      size_t page_entries = page_entries_max);
 

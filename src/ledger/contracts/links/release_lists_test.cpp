@@ -175,7 +175,6 @@ TEST_F(LostList, RefusesEntriesThatMakeNoSense) {
     };
     for (const auto& [entry, reason] : cases)
         EXPECT_EQ(send(approved(list_of({{for_ben}, entry}, 2))[0]), reason);
-    EXPECT_EQ(send(approved({bank.id, 0, {ListPage{}}})[0]), malformed);
     EXPECT_EQ(send(approved({Hash32{{1}}, 0, cut_into_pages({{{for_ann}}})})[0]),
               "this ledger is not known here");
     EXPECT_EQ(holding(ben), U256(0));
@@ -284,6 +283,13 @@ TEST_F(LostList, EndsTheOlderListOrIsVoidedByItsNextPage) {
     shop = before;
     EXPECT_EQ(send(older[1]), "");
     EXPECT_EQ(send(newer), outrun);
+}
+
+TEST_F(LostList, IsEndedByAnEmptyList) {
+    const Bytes older = approved(list_of({{for_ann}}))[0];
+    EXPECT_EQ(send(approved(list_of({}))[0]), "");
+    EXPECT_EQ(send(older), outrun);
+    EXPECT_EQ(holding(ann), U256(0));
 }
 
 TEST_F(LostList, IsVoidAfterTheNextRestart) {
