@@ -211,7 +211,10 @@ it("a removed member returns under a new id", { skip }, async (t) => {
     await pay(first);
 
     await to_have(group.node(2), 2n);
-    assert.match(await group.command(one, "add", "deal", "--id", 3), /approved by 1 of 2/);
+    const replace = ["member", "operator", "--id", "1", "--new-key", "dev:7", ...at(first)];
+    await holdfast_ok([...replace, "--key", path.join(keys_of(one), "operator.key")]);
+    const add = ["add", "deal", "--id", 3, "--key", "dev:7"];
+    assert.match(await group.command(one, ...add), /approved by 1 of 2/);
     assert.match(await group.command(two, "add", "deal", "--id", 3), /join deal --id 1000003 /);
     const twice = await attempt(two, ["add", "deal", "--id", 3]);
     assert.match(twice.error_out, /with the id 1000003 \(private\.joined\)/);

@@ -832,7 +832,8 @@ Result<PrivateMember::Approval> approve_admissions(Inviter& inviter, const chain
 }  // namespace
 
 Result<PrivateMember::Approval> PrivateMember::invite(std::string_view name, NodeId id,
-                                                      bool only_reads, Action& action) {
+                                                      bool only_reads, const std::string& key,
+                                                      Action& action) {
     const auto config = read_config(folder() / name / "config.toml");
     if (!config) return fail(errc::private_unknown, fmt::format("\"{}\" is not joined", name));
     const auto genesis = TRY(read_genesis(config->path(config->genesis)));
@@ -840,7 +841,7 @@ Result<PrivateMember::Approval> PrivateMember::invite(std::string_view name, Nod
     const auto offers = TRY(cards())->offers(id, on_card.transport_key);
     chain::Member member = on_card;
     if (only_reads) member.weight = 0;
-    const auto operator_key = TRY(keys_.operator_key());
+    const auto operator_key = TRY(key.empty() ? keys_.operator_key() : read_account_key(key));
     RpcClient node(config->listen.api);
     node.read_as(operator_key);
     NodeId earlier_id;

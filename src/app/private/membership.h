@@ -129,8 +129,10 @@ class PrivateMember {
         NodeId id;
     };
     /// Approves that `member` joins, with the keys on its card. With `only_reads`, it joins as an
-    /// auditor. Errors: as `create`, errc::private_joined, those of the private ledger.
-    Result<Approval> invite(std::string_view name, NodeId member, bool only_reads, Action& action);
+    /// auditor. `key` names this member's operator there; empty: the one on its card. Errors: as
+    /// `create`, errc::private_joined, those of the private ledger.
+    Result<Approval> invite(std::string_view name, NodeId member, bool only_reads,
+                            const std::string& key, Action& action);
     /// Takes part in a ledger that another member created. If this member returns to it, `id` is
     /// its new id there. If its node runs as a service, `installed` names the settings of that
     /// service, which then get the id. Errors: errc::private_unknown, errc::private_strange,

@@ -20,6 +20,9 @@
 namespace holdfast::app {
 namespace {
 
+constexpr const char* operator_there_help =
+    "Key of this member's operator there (default: private/keys/operator.key)";
+
 struct PrivateArguments {
     std::string config = "config.toml", name, inbox, key, card, rpc;
     std::vector<uint64_t> others;
@@ -27,7 +30,7 @@ struct PrivateArguments {
     uint64_t chain_id = 0, id = 0;
     uint16_t port = 0;
     bool send = false, only_reads = false;
-    std::string again_key, installed;
+    std::string operator_there, installed;
     bool is_alone = false;
 };
 
@@ -161,8 +164,8 @@ Result<ExitCode> invite(const PrivateArguments& options, PrivateMember& member, 
         "holdfast: member {} will be able to read everything since block 0; to hide it, "
         "create another private ledger\n",
         options.id);
-    const auto approval =
-        TRY(member.invite(options.name, NodeId(options.id), options.only_reads, action));
+    const auto approval = TRY(member.invite(options.name, NodeId(options.id), options.only_reads,
+                                            options.operator_there, action));
     if (approval.differs)
         return refuse_option(fmt::format(
             "another operator has proposed member {} {} --auditor: agree on one of both",
@@ -206,10 +209,11 @@ Result<ExitCode> send_lost(const PrivateArguments& options, const std::filesyste
     if (const Status card = restore_card(options); !card)
         print_err("holdfast: {}; run `holdfast private on`\n", describe(card.error()));
     const auto usual_key = folder / "keys" / "operator.key";
-    const auto sent = TRY(resend_lost(
-        {.config = config.path(config.file_name),
-         .operator_key = options.again_key.empty() ? usual_key.string() : options.again_key,
-         .is_alone = options.is_alone}));
+    const auto sent =
+        TRY(resend_lost({.config = config.path(config.file_name),
+                         .operator_key = options.operator_there.empty() ? usual_key.string()
+                                                                        : options.operator_there,
+                         .is_alone = options.is_alone}));
     if (sent.has_restarted)
         print_out(
             "the private ledger has restarted. Linked ledgers accept only its new blocks after:  "
@@ -308,9 +312,7 @@ void add_loss_options(CLI::App& again, PrivateArguments& options) {
         .option("--alone", options.is_alone,
                 "Do not wait for other operators; the node signs no block until they approve",
                 opt::needs("--send"))
-        .option("--key", options.again_key,
-                "Key of this member's operator there (default: private/keys/operator.key)",
-                opt::needs("--send"))
+        .option("--key", options.operator_there, operator_there_help, opt::needs("--send"))
         .option("--inbox", options.inbox,
                 "If its inbox is lost: the address of another one, or `new` to create one",
                 opt::excludes("--send"));
@@ -367,6 +369,7 @@ void add_private_command(CLI::App& app, Run& chosen) {
         .id(options->id, "that member", opt::required)
         .option("--auditor", options->only_reads,
                 "It reads everything, and neither writes nor decides")
+        .option("--key", options->operator_there, operator_there_help)
         .option("--rpc", options->rpc, rpc_help);
     verb("again", "Begin again after the shared ledger has lost blocks", start_again)
         .option("name", options->name, name_help, opt::required)
