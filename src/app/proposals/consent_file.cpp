@@ -84,12 +84,16 @@ Result<Consent> draft_consent(const LedgerClient& client, NodeId id, const Addre
                    .present = record.account};
 }
 
-Status check_consent_place(const LedgerClient& client, const Consent& consent) {
+Status check_consent_ledger(const LedgerClient& client, const Consent& consent) {
     if (consent.ledger != client.id)
         return fail(errc::proposal_other_ledger,
                     fmt::format("the consent is for ledger {}: name one of its nodes with --rpc",
                                 to_hex0x(consent.ledger.view())));
-    TRY(check_replaces_operators(client));
+    return check_replaces_operators(client);
+}
+
+Status check_consent_place(const LedgerClient& client, const Consent& consent) {
+    TRY(check_consent_ledger(client, consent));
     const auto head = TRY(client.rpc->fetch<ProposalsPage>("holdfast_proposals"));
     if (head.instance == consent.instance) return {};
     return fail(errc::proposal_other_ledger,

@@ -30,8 +30,10 @@ Result<ledger::OperatorRecord> fetch_operator(const LedgerClient& client, NodeId
 /// Without signatures. Errors: the same.
 Result<Consent> draft_consent(const LedgerClient& client, NodeId id, const Address& account,
                               uint64_t days);
-/// Whether it was written for this ledger, after its newest recovery. Errors:
-/// errc::proposal_other_ledger, errc::proposal_unsupported, rpc.*.
+/// Whether it was written for this ledger. Errors: errc::proposal_other_ledger,
+/// errc::proposal_unsupported.
+Status check_consent_ledger(const LedgerClient& client, const Consent& consent);
+/// The same, and after the ledger's newest recovery. Errors: also rpc.*.
 Status check_consent_place(const LedgerClient& client, const Consent& consent);
 
 std::string consent_file_text(const Consent& consent);

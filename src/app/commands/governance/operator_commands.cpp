@@ -108,13 +108,10 @@ bool is_replacement_of(ByteView call, NodeId id, const Address& account) {
 
 void advise_after_replacement(const LedgerClient& client, const Address& account) {
     print_out(
-        "The new account also has the old one's stake in this member or, without stakes, all its "
-        "other members.\n"
-        "The old account keeps its balance and its roles. If report_key or fee_recipient of the "
-        "node "
-        "names that account, change the setting.\n"
-        "Take a new backup{}, and keep the old key until then: a restart from an older backup "
-        "brings it back.\n",
+        "The old account keeps its balance, its roles, and a stake that a proposal has unbonded. "
+        "If report_key or fee_recipient of the node names that account, change the setting.\n"
+        "Take a new backup{}. Keep the old key as long as it owns anything, and as long as you "
+        "keep older backups: a restart from one of them needs it.\n",
         chain::traits_of(client.engine).has_epochs ? " after the end of this epoch" : "");
     const auto balance = fetch_balance(*client.rpc, account);
     if (balance && balance->is_zero())
@@ -138,7 +135,7 @@ Result<ExitCode> run_replacement(const ReplacementArguments& options, Action& ac
     const Address account = consent ? consent->change.account : account_of(new_key.value());
     const Signer signer = TRY(action.signer(options.key));
     const auto client = TRY(connect_ledger(endpoints_of(options.connection), options.key));
-    if (consent) TRY(check_consent_place(client, *consent));
+    if (consent) TRY(check_consent_ledger(client, *consent));
 
     bool is_needless = false;
     Step step{.to = ledger::validators_address(), .wait_ms = options.wait_ms};
@@ -147,7 +144,9 @@ Result<ExitCode> run_replacement(const ReplacementArguments& options, Action& ac
         const Address present = TRY(fetch_operator(client, id)).account;
         is_needless = present == account;
         if (is_needless) return fail(errc::proposal_closed, "that is its operator already");
-        if (!consent) {
+        if (consent) {
+            TRY(check_consent_place(client, *consent));
+        } else {
             if (present != signer.account)
                 return fail(errc::proposal_no_operator,
                             fmt::format("{} operates member {}: give its key with --key",
