@@ -18,6 +18,7 @@ export const only_reading = [
     "link list --payments",
     "link parts",
     "link show $bundle",
+    "member consent consent.json --id 1 --account $dev2",
     "member list",
     "member proposals",
     "parameters show",
