@@ -23,7 +23,6 @@ Address rules_address();
 /// Votes for newer rules (chain/rule_set.h): the operators' approvals, in one transaction. To a
 /// program that knows only the first rules, this is a payment of zero to an account without code,
 /// with the same result. With proof of work, blocks vote by their times.
-/// times.
 /// The result depends on the blocks alone. So it can be computed again from a store that another
 /// program has written.
 struct RulesVote {
