@@ -13,8 +13,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        name: [faults, restore, links, history, payments, endure, console, spec, explore,
-               combinations, drills, restarts, rough, arm64, reproducible, systems]
+        name: [faults, restore, links, history, payments, names, verbs, endure, console, spec,
+               explore, combinations, drills, restarts, rough, arm64, reproducible, systems]
     uses: ./.github/workflows/test.yml
     with:
       options: --long ${{ matrix.name }}
