@@ -22,7 +22,13 @@ TEST(Refusals, EachReasonOfAContractHasARepair) {
     // Only programs can cause these, or the commands refuse them first.
     const std::set<std::string> without_repair{
         "malformed arguments", "malformed evidence", "never was a member", "proven before",
-        "the epoch has not begun", "too long ago",
+        "the epoch has not begun", "too long ago", "malformed page",
+        "an entry is no payment from that ledger to this one",
+        // These say why a list skips a payment, and are no refusals.
+        "its bundle can still arrive before its deadline",
+        "the debt that it should offset was repaid",
+        "the ledger cannot credit that much of the asset",
+        "another attempt of the same transfer has arrived",
         // Relayers check the state of the ledger first.
         "malformed bundle", "malformed decision", "malformed genesis", "malformed step",
         "malformed word", "more than can be counted", "this ledger has no part in it",
