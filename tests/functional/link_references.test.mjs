@@ -184,7 +184,8 @@ it("a payment between parts is not repeated from the payer's new home", async (t
     const line = ["transfer", "--key", "dev:5", "--to", `part1:${new_receiver().address}`];
     line.push("--value", "1ether", "--reference", "invoice-17");
     await spread.ok("link", "home", "part0", "--key", "dev:5");
-    await spread.ok(...line, "--rpc", doors[0]);
+    // A relayer may have taken the money to the former home, and then brings it back.
+    await until("the payment", () => spread.ok(...line, "--rpc", doors[0]).catch(() => null));
     await spread.ok("link", "home", "part1", "--key", "dev:5");
 
     const { code, error_out } = await holdfast([...line, "--rpc", doors[1]], spread);

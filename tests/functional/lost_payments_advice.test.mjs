@@ -199,7 +199,8 @@ it("an empty list ends one whose payers all have their money back", with_clock, 
     await restarts[1]();
 
     await refused(linked, [...draft, empty], /With --force, an empty list/);
-    assert.match(await linked.ok(...draft, empty, "--force"), /only ends older lists/);
+    await linked.ok(...draft, empty, "--force");
+    assert.match(await linked.ok("proposals", "show", empty), /only ends older lists/);
     await linked.ok("proposals", "approve", empty, "--key", carrier);
     for (const time of ["once", "again"])
         assert.match(await linked.ok("proposals", "send", empty, "--key", carrier), /passed/, time);

@@ -3,8 +3,10 @@
 // @covers src/app/commands/governance/operator_commands src/app/proposals/consent_file
 // @covers src/app/commands/governance/member_name_command src/ledger/contracts/members/operator
 import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { after, before, it } from "node:test";
+import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
 import { holdfast } from "./lib/binary.mjs";
 import { Cluster, has_stakes, is_bft, is_hosted } from "./lib/cluster.mjs";
 import { Page } from "./lib/page.mjs";
@@ -44,7 +46,7 @@ const account_of = async (key) => (await ok(`key show --kind account ${key}`)).m
 async function new_account(key) {
     await offline(`key new --kind account ${key}`);
     const account = await account_of(key);
-    await ok(`transfer --to ${account} --value 10ether --key ${first_key(1)}`);
+    await ok(`transfer --to ${account} --value 10ether --key rich.key`);
     return account;
 }
 async function until_seated() {
@@ -64,7 +66,11 @@ async function has_replaced(old) {
 }
 
 before(async () => {
-    cluster = await Cluster.create(null, { nodes: 4, init: is_bft ? ["--epoch-blocks", 8] : [] });
+    const init = is_bft ? ["--epoch-blocks", 8] : [];
+    const key = generatePrivateKey();
+    const alloc = [[privateKeyToAddress(key), 1_000]];
+    cluster = await Cluster.create(null, { nodes: 4, init, alloc });
+    writeFileSync(path.join(cluster.folder, "rich.key"), key, { mode: 0o600 });
     present = first_key(2);
 });
 after(() => cluster.destroy());
@@ -77,7 +83,7 @@ it("both keys replace the account, and only the new one acts afterwards", async 
     const line = replace.replace("operator.key", old);
     const printed = await ok(line);
     assert.match(printed, /has replaced the operator of member 2/);
-    await ok(printed.match(/holdfast transfer .*/)[0].replace("KEY", first_key(1)));
+    await ok(printed.match(/holdfast transfer .*/)[0].replace("KEY", "rich.key"));
     assert.match(await ok(line), /nothing to do/);
     use_key("new.key");
     await has_replaced(old);
