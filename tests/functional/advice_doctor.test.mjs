@@ -205,19 +205,10 @@ describe("holdfast doctor, and founders", { skip: is_pow && "nobody has to found
                 const [ill] = await ask_doctor(cluster, node);
                 return /every founder sets its data folder aside/.test(ill?.found) && ill;
             });
-        for (const { node, ill } of await Promise.all(
-            cluster.nodes.map(async (node) => ({ node, ill: await said(node) })),
-        )) {
-            if (ill.command) {
-                await type(ill.command);
-                await node.exit;
-                continue;
-            }
-            await node.stop();
-            rmSync(node.data, { recursive: true });
-            const [, command] = /`(holdfast init --found.*?)`/.exec(ill.found);
-            await type(`${command} --config ${node.config}`);
-        }
+        // The command waits for the other members, so all type it at the same time.
+        const advice = await Promise.all(cluster.nodes.map(said));
+        await Promise.all(advice.map(({ command }) => type(`${command} --yes`)));
+        await Promise.all(cluster.nodes.map((node) => node.exit));
         await Promise.all(cluster.nodes.map((node) => node.start()));
         await Promise.all(cluster.nodes.map(voter_again));
         assert.deepEqual(await ask_doctor(cluster, cluster.node(1)), []);
