@@ -93,7 +93,14 @@ struct MembersChanged {
 struct Read {
     ReadId id;
 };
-enum class AdminAction : uint8_t { transfer_leadership, start_mining, stop_mining };
+enum class AdminAction : uint8_t {
+    transfer_leadership,
+    start_mining,
+    stop_mining,
+    hand_over,        ///< the node will stop soon: it gives its turns away, and still votes
+    execution_lags,   ///< the host cannot answer NeedPayload for now
+    execution_ready,  ///< it can again
+};
 struct Admin {
     AdminAction action = AdminAction::transfer_leadership;
     NodeId target;  ///< of a transfer; 0: the most up-to-date member
@@ -276,6 +283,15 @@ struct JournalRecord {
 inline constexpr std::string_view promises_lost_note =
     "promises in this journal are lost: stop the node and run `holdfast init --rejoin --discard`";
 
+enum class SlowPart : uint8_t { unknown, disk, execution, link };
+/// A member that is heard, but makes too little progress. It may be this node. Of another one, it
+/// is a guess or that member's own word.
+struct SlowMember {
+    NodeId id;
+    SlowPart part = SlowPart::unknown;
+    bool operator==(const SlowMember&) const = default;
+};
+
 /// What an operator sees.
 struct EngineStatus {
     std::string role;              ///< such as "leader", "follower", "learner" or "abstaining"
@@ -286,6 +302,9 @@ struct EngineStatus {
     uint64_t members_epoch = 0;    ///< of the set in which it counts quorums now
     std::string note;              ///< one line on anything unusual, with the repair; else empty
     bool must_rejoin = false;      ///< the repair of that note is `init --rejoin --discard`
+    /// After `hand_over`: the others would still wait for this node if it stopped now.
+    bool is_handing_over = false;
+    std::vector<SlowMember> slow = {};
 };
 
 /// Plain data for checkers: name -> number, in a fixed order.
