@@ -2,6 +2,7 @@
 // effects.
 #include "consensus/testing/script.h"
 
+#include <array>
 #include <charconv>
 #include <utility>
 
@@ -104,6 +105,9 @@ class Run {
     void on_workers(const Words& words);
     void on_read(const Words& words);
     void on_transfer(const Words& words);
+    void on_host(const Words& words);
+    void on_links(const Words& words);
+    void on_slow(const Words& words);
     void on_missing(const Words& words);
     void on_copy(const Words& words);
     void on_garbage(const Words& words);
@@ -140,6 +144,8 @@ const std::map<std::string, Run::Command, std::less<>>& Run::commands() {
         {"silent", &Run::on_silent},     {"loud", &Run::on_loud},
         {"seal", &Run::on_seal},         {"mine", &Run::on_mine},
         {"mining", &Run::on_mining},     {"probe", &Run::on_probe},
+        {"host", &Run::on_host},         {"links", &Run::on_links},
+        {"slow", &Run::on_slow},
     };
     return table;
 }
@@ -414,6 +420,36 @@ void Run::on_transfer(const Words& words) {
     const NodeId target = words.size() > 3 ? node(words[3]) : NodeId{};
     cluster_->feed(node(words.at(1)),
                    Admin{.action = AdminAction::transfer_leadership, .target = target});
+}
+
+// host 1 stops | host 1 lags | host 1 ready
+void Run::on_host(const Words& words) {
+    static const std::map<std::string, AdminAction, std::less<>> actions{
+        {"stops", AdminAction::hand_over},
+        {"lags", AdminAction::execution_lags},
+        {"ready", AdminAction::execution_ready}};
+    const auto action = actions.find(words.at(2));
+    if (action == actions.end()) return print_line("no such report: " + words[2]);
+    cluster_->feed(node(words[1]), Admin{.action = action->second});
+}
+
+// links 2 to 3 4: node 2 now has connections to these nodes only
+void Run::on_links(const Words& words) {
+    Neighbours neighbours;
+    for (size_t i = 3; i < words.size(); ++i) neighbours.reachable.push_back(node(words[i]));
+    cluster_->feed(node(words.at(1)), neighbours);
+}
+
+// slow 1: prints the members that node 1 takes for slow, and whether it is handing over
+void Run::on_slow(const Words& words) {
+    static constexpr std::array<std::string_view, 4> parts{"unknown", "disk", "execution", "link"};
+    const auto& engine = cluster_->machine(node(words.at(1))).engine;
+    const EngineStatus status = engine ? engine->status() : EngineStatus{};
+    std::string text;
+    for (const SlowMember& member : status.slow)
+        text += fmt::format(" {} ({})", member.id, parts.at(static_cast<size_t>(member.part)));
+    print_line(fmt::format("{}: slow:{}{}", words[1], text.empty() ? " none" : text,
+                           status.is_handing_over ? ", handing over" : ""));
 }
 
 // copy 1 -> 3: node 3's ledger syncs blocks from node 1's
