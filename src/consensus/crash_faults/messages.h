@@ -12,6 +12,9 @@ struct CatchUpNotice {
     Height upto;
     uint64_t round = 0;
 };
+/// The answer to an order to campaign, from a node that stops or lags. Release 0.3.0 neither sends
+/// nor reads it: there the transfer times out.
+struct Declined {};
 /// One run of a node. A new journal also counts its boots from the start again.
 struct BootId {
     uint64_t incarnation = 0;

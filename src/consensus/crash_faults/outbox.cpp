@@ -4,6 +4,10 @@
 namespace holdfast::consensus {
 namespace {
 
+/// A smaller record counts as this much, so that the number of unsynced records has a limit too.
+constexpr size_t record_cost_bytes_min = 8 << 10;
+constexpr Duration hanging_after = 5s;
+
 template <class T>
 void move_all(std::vector<T>& from, Effects& out) {
     for (T& effect : from) out.emplace_back(std::move(effect));
@@ -11,6 +15,17 @@ void move_all(std::vector<T>& from, Effects& out) {
 }
 
 }  // namespace
+
+void Outbox::on_durable(Token token) {
+    durable = std::max(durable, token);
+    auto kept = unsynced.begin();
+    for (; kept != unsynced.end() && kept->token <= durable; ++kept) unsynced_bytes -= kept->bytes;
+    unsynced.erase(unsynced.begin(), kept);
+}
+
+bool Outbox::is_stuck() const {
+    return is_backlog_full() && sync_wait() >= hanging_after;
+}
 
 void Outbox::request_payload(std::vector<Buffer> ancestors, size_t bytes_max) {
     payload_request = ++last_request_id;
@@ -42,16 +57,18 @@ void Outbox::on_synced(Height position) {
 }
 
 void Outbox::forget_before(Token oldest) {
-    hard_state_changed = true;
+    hard_state_repeated = true;
     if (oldest - 1 <= forgotten) return;
     forgotten = oldest - 1;
     forget = forgotten;
 }
 
-// If the hard state is not on disk yet, it is written (again) before anything is sent.
+// If the hard state is not on disk yet, it is written (again) before anything is sent. Messages
+// stop waiting once its first copy is there. Otherwise, with a disk slower than the heartbeat, each
+// message would wait for the copy that the one before has caused.
 void Outbox::begin_flush(Instant deadline, Effects& out) {
-    if (!hard_state_durable() && !(sends.empty() && sends_after.empty())) hard_state_changed = true;
-    if (hard_state_changed) {
+    if (!hard_state_durable() && !(sends.empty() && sends_after.empty())) {
+        hard_state_repeated = true;
         sends.insert(sends.end(), sends_after.begin(), sends_after.end());
         sends_after = std::move(sends);
         sends.clear();
@@ -71,7 +88,9 @@ void Outbox::begin_flush(Instant deadline, Effects& out) {
 
 void Outbox::persist(Buffer record, Effects& out) {
     if (hard_state_changed) hard_state_token = next_token;
-    hard_state_changed = false;
+    hard_state_changed = hard_state_repeated = false;
+    unsynced.push_back({next_token, self->now, std::max(record->size(), record_cost_bytes_min)});
+    unsynced_bytes += unsynced.back().bytes;
     out.emplace_back(Persist{.token = next_token, .record = std::move(record)});
     ++next_token;
 }

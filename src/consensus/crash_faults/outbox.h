@@ -11,8 +11,9 @@ namespace holdfast::consensus {
 
 struct Outbox {
     /// `last`: the newest record in the journal. A restart writes the hard state again.
-    Outbox(const ThisNode& node, Token last, Height applied)
+    Outbox(const ThisNode& node, Token last, Height applied, size_t backlog_bytes_max)
         : self(&node),
+          unsynced_bytes_max(backlog_bytes_max),
           next_token(last.next()),
           hard_state_token(next_token),
           durable(last),
@@ -21,6 +22,22 @@ struct Outbox {
     [[nodiscard]] bool hard_state_durable() const {
         return !hard_state_changed && hard_state_token <= durable;
     }
+
+    /// The record of this step has to contain the hard state.
+    [[nodiscard]] bool writes_hard_state() const {
+        return hard_state_changed || hard_state_repeated;
+    }
+
+    void on_durable(Token token);
+    /// How long the oldest record has waited for the disk.
+    [[nodiscard]] Duration sync_wait() const {
+        return unsynced.empty() ? Duration{} : self->now - unsynced.front().written_at;
+    }
+    /// Then a leader proposes nothing new.
+    [[nodiscard]] bool is_backlog_full() const { return unsynced_bytes >= unsynced_bytes_max; }
+    /// The backlog is full, and the disk hangs. Then a follower ignores its peers, and does not
+    /// campaign: each answer would add a record, and wait for it in memory.
+    [[nodiscard]] bool is_stuck() const;
 
     /// Requests the next payload.
     void request_payload(std::vector<Buffer> ancestors, size_t bytes_max);
@@ -35,7 +52,7 @@ struct Outbox {
     void forget_before(Token oldest);
 
     // The end of a step, in this order. `persist` writes a record: the first one has to contain the
-    // hard state if that has changed.
+    // hard state if `writes_hard_state` says so.
     void begin_flush(Instant deadline, Effects& out);
     void persist(Buffer record, Effects& out);
     void end_flush(Effects& out);
@@ -49,11 +66,20 @@ struct Outbox {
     const ThisNode* self;
 
     // The journal
+    struct UnsyncedRecord {
+        Token token;
+        Instant written_at;
+        size_t bytes = 0;
+    };
+    std::vector<UnsyncedRecord> unsynced;  ///< oldest first
+    size_t unsynced_bytes = 0;
+    size_t unsynced_bytes_max;
     Token next_token;        ///< of the first record that this step may write
-    Token hard_state_token;  ///< of the record that holds the hard state
+    Token hard_state_token;  ///< of the first record that holds the present hard state
     Token durable;
     Token forgotten;
     bool hard_state_changed = true;
+    bool hard_state_repeated = false;  ///< written again as it is, which promises nothing new
 
     // What this step does
     std::vector<Send> sends;
@@ -70,13 +96,12 @@ struct Outbox {
     std::optional<Instant> armed_at;  ///< the timer that the host has set
 };
 
-/// Such engines request no checks, signatures or work. Their peers are the members, and elections
-/// have their own timer.
+/// Such engines request no checks, signatures or work. Elections have their own timer, which
+/// usually expires long before a member counts as silent.
 struct IgnoredInputs {
     void operator()(const Checked&) const {}
     void operator()(const Verified&) const {}
     void operator()(const Sealed&) const {}
-    void operator()(const Neighbours&) const {}
     void operator()(const SilentMembers&) const {}
     void operator()(const Signed&) const {}
 };

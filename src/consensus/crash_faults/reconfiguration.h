@@ -34,7 +34,8 @@ const Peer* peer_in(const Seat& seat, const std::map<NodeId, Peer>& peers) {
 struct Transfer {
     NodeId target;
     Instant until;
-    bool ordered = false;  ///< the target was told to campaign
+    bool ordered = false;          ///< the target was told to campaign
+    bool has_free_choice = false;  ///< another target would do as well (hand_over.h)
 };
 
 /// What a leader knows. It uses `has_responded`, `last_seen`, `identity`, `match` and `leaving` of

@@ -14,6 +14,12 @@ constexpr Duration grown_timeout_max = 4s;
 /// A poll also fails if the node is cut off, and then it should campaign soon after it is back. So
 /// polls only make a time-out grow that is shorter than this.
 constexpr Duration hasty_timeout = 250ms;
+/// By then, the others have campaigned. A resting node must not wait without end, because its log
+/// may be the only one that can win.
+constexpr int resting_timeouts = 2;
+/// After a leader's connection closed, in parts of the time-out. The other followers need a moment
+/// to notice it too, and the random part keeps them from campaigning together.
+constexpr int lost_leader_wait_divisor = 30, lost_leader_spread_divisor = 8;
 
 }  // namespace
 
@@ -48,6 +54,7 @@ void ThisNode::restart_election_timer() {
     const auto timeout = static_cast<uint64_t>(election_timeout.count());
     election_at = now + election_timeout +
                   Duration(static_cast<int64_t>(random.below(std::max<uint64_t>(timeout, 1))));
+    if (is_resting()) election_at += resting_timeouts * election_timeout;
 }
 
 // A new view needs a quorum that answers. If views pass and no block comes, the time-out is too
@@ -76,12 +83,33 @@ bool ThisNode::note_leader(NodeId from) {
     const bool is_new = leader != from;
     leader = from;
     leader_last_seen = now;
+    is_leader_lost_ = false;
     restart_election_timer();
     return is_new;
 }
 
 bool ThisNode::has_live_leader() const {
-    return leads() || (leader != NodeId{} && now < leader_last_seen + election_timeout);
+    return leads() ||
+           (leader != NodeId{} && !is_leader_lost_ && now < leader_last_seen + election_timeout);
+}
+
+void ThisNode::note_neighbours(const std::vector<NodeId>& reachable) {
+    if (leads() || !has_live_leader() || std::ranges::count(reachable, leader) != 0) return;
+    is_leader_lost_ = true;
+    if (is_resting()) return;
+    const auto spread =
+        static_cast<uint64_t>(election_timeout.count() / lost_leader_spread_divisor);
+    const Duration wait = election_timeout / lost_leader_wait_divisor +
+                          Duration(static_cast<int64_t>(random.below(spread + 1)));
+    election_at = std::min(election_at, now + wait);
+}
+
+void ThisNode::note_host(AdminAction action) {
+    if (action == AdminAction::execution_lags && !lags_since_) lags_since_ = now;
+    if (action == AdminAction::execution_ready) lags_since_.reset();
+    if (action != AdminAction::hand_over) return;
+    is_stopping = true;
+    if (role == Role::poller) role = Role::follower;
 }
 
 void ThisNode::campaign(Role as) {

@@ -63,6 +63,16 @@ struct ThisNode {
     /// A leader sent a message. True if it is another one than before.
     bool note_leader(NodeId from);
     [[nodiscard]] bool has_live_leader() const;
+    /// If the connection to its leader has closed, it supports other candidates at once, and
+    /// campaigns soon. A poll fails while a majority still hears that leader.
+    void note_neighbours(const std::vector<NodeId>& reachable);
+    /// What the host reports of itself: that it stops, or how its execution keeps up.
+    void note_host(AdminAction action);
+    /// How long its execution has been too far behind to propose.
+    [[nodiscard]] Duration execution_lag() const { return now - lags_since_.value_or(now); }
+    /// It does not follow an order to campaign.
+    [[nodiscard]] bool declines_to_lead() const { return is_stopping || lags_since_.has_value(); }
+    [[nodiscard]] bool is_resting() const { return now < rests_until; }
     /// `as` a poller or candidate.
     void campaign(Role as);
     /// It has won an election.
@@ -90,7 +100,10 @@ struct ThisNode {
     Role role = Role::follower;
     NodeId leader;  ///< 0: unknown
     Instant leader_last_seen, election_at;
-    Instant leader_since;  ///< since when it leads itself
+    Instant leader_since;      ///< since when it leads itself
+    bool is_stopping = false;  ///< then it votes, but does not campaign
+    /// It was too slow to lead. Until then, it campaigns only if no other member does.
+    Instant rests_until = Instant::min();
 
   private:
     /// The journal was written under this identity.
@@ -103,6 +116,8 @@ struct ThisNode {
     uint64_t attempts_ = 0;  ///< to elect a leader, since the last block
     uint64_t view_seen_ = 0;
     Height delivered_seen_;
+    bool is_leader_lost_ = false;        ///< the connection closed after the leader's last message
+    std::optional<Instant> lags_since_;  ///< of execution
 };
 
 /// Timers that run go on as they are.

@@ -15,7 +15,7 @@ Core::Core(const Config& config, const consensus::Base& base, RestoredState rest
       slots_(std::move(restored.slots)),
       hard_state_(restored.hard_state),
       round_seen_(restored.hard_state.ballot.round),
-      out_(self_, restored.last, base.applied) {
+      out_(self_, restored.last, base.applied, config.unsynced_bytes_max) {
     CHECK(config.payload_bytes_max <= value_bytes_max, "a payload must fit into a value");
     CHECK(config.record_values_bytes_max <= value_bytes_max, "the journal limits its records");
     CHECK(config.alpha > 0, "a leader that may not go ahead at all never begins");
@@ -42,6 +42,7 @@ void Core::step(Instant now, consensus::Input input, consensus::Effects& out) {
                    [&](const consensus::MembersChanged& in) { learn_members(in.members); },
                    [&](const consensus::Read& in) { reads_.begin(in.id); },
                    [&](const consensus::Admin& in) { on_admin(in); },
+                   [&](const consensus::Neighbours& in) { self_.note_neighbours(in.reachable); },
                    [&](const consensus::TimingChanged& in) { consensus::tune(config_, self_, in); },
                    consensus::IgnoredInputs{},
                },
@@ -65,12 +66,13 @@ void Core::on_tick() {
     } else {
         become_follower(NodeId{});
         self_.restart_election_timer();
-        inquire();
+        if (!out_.is_stuck()) inquire();
     }
 }
 
 void Core::on_received(NodeId from, const Buffer& bytes) {
     if (from == self_.id || from == NodeId{}) return;
+    if (out_.is_stuck() && !self_.leads()) return;
     const auto message = decode(*bytes);
     if (!message) return;
     const Header& theirs = message->header;
@@ -86,6 +88,7 @@ void Core::on_received(NodeId from, const Buffer& bytes) {
                    [&](const Decided& m) { on_decided(m); },
                    [&](const CatchUpNotice& m) { on_behind(from, theirs, m); },
                    [&](const Campaign&) { on_campaign(from); },
+                   [&](const Declined&) { hand_over_.on_declined(transfer_, from); },
                    [&](const ReadRequest& m) { reads_.on_request(from, m); },
                    [&](const ReadReply& m) {
                        if (!reads_.on_reply(from, m)) HF_SOMETIMES("paxos.read_refused");
@@ -96,7 +99,7 @@ void Core::on_received(NodeId from, const Buffer& bytes) {
 
 void Core::on_durable(consensus::Token token) {
     if (token >= out_.next_token) return;  // nothing of ours
-    out_.durable = std::max(out_.durable, token);
+    out_.on_durable(token);
     if (proposes() && out_.hard_state_durable()) count_own_promise();
 }
 
@@ -155,7 +158,7 @@ void Core::flush(consensus::Effects& out) {
 
 void Core::flush_record(consensus::Effects& out) {
     Record record;
-    if (out_.hard_state_changed) record.hard_state = hard_state_;
+    if (out_.writes_hard_state()) record.hard_state = hard_state_;
     if (start_changed_) record.start = slots_.start();
     record.leaps = start_leaps_;
     record.chosen = slots_.chosen();
@@ -185,6 +188,7 @@ consensus::EngineStatus Core::status() const {
     if (status.note.empty() && self_.leads()) status.note = succession().note();
     if (status.note.empty() && delivered_ < slots_.start().slot)
         status.note = "the ledger's store is older than the journal: syncing blocks from peers";
+    hand_over_.describe(status, transfer_, out_, succession());
     return status;
 }
 

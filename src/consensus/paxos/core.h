@@ -5,6 +5,7 @@
 #include <set>
 
 #include "consensus/crash_faults/commit_notice.h"
+#include "consensus/crash_faults/hand_over.h"
 #include "consensus/crash_faults/outbox.h"
 #include "consensus/crash_faults/read_queue.h"
 #include "consensus/crash_faults/reconfiguration.h"
@@ -38,6 +39,7 @@ struct Peer {
     uint64_t round = 0;  ///< the latest proof of leadership that it has answered
     Instant last_seen;
     std::optional<Instant> leaving;  ///< removed: gets messages until it knows, or until then
+    consensus::FollowerPace pace;
 
     [[nodiscard]] bool has(Slot slot) const { return slot <= match || beyond.contains(slot); }
 };
@@ -85,7 +87,7 @@ class Core final : public consensus::Engine {
     void flush_record(consensus::Effects& out);
     [[nodiscard]] bool proposes() const { return self_.role == Role::candidate || self_.leads(); }
     [[nodiscard]] bool writes() const {
-        return out_.hard_state_changed || start_changed_ || !accepted_.empty();
+        return out_.writes_hard_state() || start_changed_ || !accepted_.empty();
     }
 
     // acceptor.cpp: what is promised and accepted, learnt and delivered
@@ -130,6 +132,7 @@ class Core final : public consensus::Engine {
     [[nodiscard]] bool may_propose() const;
     [[nodiscard]] Value own_value(Kind kind, Buffer data) const;
     void advance_chosen();
+    void watch_disks();
     void replicate(NodeId id, Peer& peer);
     void send_accept(NodeId id, Peer& peer);
     void send_empty_accept(NodeId id, Peer& peer, bool wants_reply);
@@ -202,6 +205,7 @@ class Core final : public consensus::Engine {
     consensus::CommitNotice<Slot> notice_;
     uint64_t round_ = 0;
     std::optional<consensus::Transfer> transfer_;
+    consensus::HandOver hand_over_{config_.hands_over_if_slow};
     std::optional<EncodedAccept> last_accept_;  ///< shared by peers that need the same
 
     consensus::Outbox out_;

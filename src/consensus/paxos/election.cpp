@@ -13,6 +13,7 @@ namespace holdfast::paxos {
 // Every node with a seat in an open slot. A node that is about to lose its seat may be the only one
 // left that can complete the change.
 bool Core::may_campaign() const {
+    if (self_.is_stopping || out_.is_stuck()) return false;
     return std::max(round_seen_, hard_state_.ballot.round) + 1 < ordinal_max && seated();
 }
 
@@ -21,6 +22,7 @@ void Core::become_follower(NodeId leader) {
         out_.cancel_payload_request();
         reads_.refuse_all("leadership was lost");
         transfer_.reset();
+        hand_over_.on_leadership_lost();
         last_accept_.reset();
         self_.restart_election_timer();
     }
@@ -98,7 +100,9 @@ void Core::on_poll_reply(NodeId from, const Header& header, const PollReply& rep
 }
 
 void Core::on_campaign(NodeId from) {
-    if (from != self_.leader || self_.leads() || !may_campaign()) return;
+    if (from != self_.leader || self_.leads()) return;
+    if (self_.declines_to_lead() || !may_campaign()) return send(from, Declined{});
+    hand_over_.on_appointed(self_.now);
     become_candidate(true);
 }
 
@@ -158,6 +162,7 @@ void Core::on_promise(NodeId from, const Header& header, const Promise& promise)
     peer->send_mode = SendMode::stream;
     peer->match = std::min(promise.chosen, next_slot_.previous());
     peer->next = peer->match.next();
+    peer->pace.on_written(peer->match.value);
     // A peer that promises late learns at once that there is a leader.
     if (self_.leads()) return send_empty_accept(from, *peer, true);
     if (promised_by_quorum(slots_.chosen().next())) become_leader();

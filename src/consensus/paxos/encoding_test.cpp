@@ -66,7 +66,8 @@ std::vector<Body> some_bodies() {
             CatchUpNotice{.upto = Height(5), .round = 6},
             Campaign{},
             ReadRequest{.requester = {7, 1}, .number = 2},
-            ReadReply{.requester = {7, 1}, .number = 2, .granted = true, .height = Height(3)}};
+            ReadReply{.requester = {7, 1}, .number = 2, .granted = true, .height = Height(3)},
+            Declined{}};
 }
 
 const Header header{.ballot = ballot, .identity = {.incarnation = 77, .rejoined = true}};

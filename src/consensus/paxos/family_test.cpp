@@ -20,6 +20,7 @@ consensus::Family family() {
         config.payload_bytes_max = start.option("payload", config.payload_bytes_max);
         config.record_values_bytes_max =
             start.option("record_bytes", config.record_values_bytes_max);
+        config.unsynced_bytes_max = start.option("unsynced", config.unsynced_bytes_max);
         return paxos::restore(config, start.base, start.records, start.health, start.now, out);
     };
     return {.restore = restore_engine,

@@ -71,6 +71,7 @@ struct BodyPrinter {
         return fmt::format("Behind b={} upto={}", ballot, m.upto);
     }
     std::string operator()(const Campaign&) const { return fmt::format("Campaign b={}", ballot); }
+    std::string operator()(const Declined&) const { return fmt::format("Declined b={}", ballot); }
     std::string operator()(const ReadRequest& m) const {
         return fmt::format("ReadRequest number={}", m.number);
     }
@@ -220,6 +221,7 @@ Core::Core(const Core& other)
       notice_(other.notice_),
       round_(other.round_),
       transfer_(other.transfer_),
+      hand_over_(other.hand_over_),
       last_accept_(other.last_accept_),
       out_(other.out_) {
     CHECK(other.reads_.size() == 0, "an engine is not copied while reads wait");

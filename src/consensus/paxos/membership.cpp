@@ -86,12 +86,14 @@ void Core::leave_if_removed() {
 
 // Proposes nothing new until the target has caught up, or the transfer has timed out.
 void Core::on_admin(const consensus::Admin& admin) {
+    self_.note_host(admin.action);
     if (self_.leads() && succession().begin_transfer(transfer_, admin))
         out_.cancel_payload_request();
 }
 
 // Any acceptor may lead, but one that has everything need not request it first.
 void Core::drive_transfer() {
+    if (hand_over_.begin(transfer_, self_, out_, succession())) out_.cancel_payload_request();
     if (!consensus::is_due(transfer_, peers_, next_slot_.previous(), self_.now)) return;
     HF_SOMETIMES("paxos.transfer_ordered");
     send(transfer_->target, Campaign{});

@@ -77,11 +77,12 @@ using consensus::CatchUpNotice;
 /// Campaign at once.
 struct Campaign {};
 using consensus::BootId;
+using consensus::Declined;
 using consensus::ReadReply;
 using consensus::ReadRequest;
 
 using Body = std::variant<Poll, PollReply, Prepare, Promise, Accept, Accepted, Decided,
-                          CatchUpNotice, Campaign, ReadRequest, ReadReply>;
+                          CatchUpNotice, Campaign, ReadRequest, ReadReply, Declined>;
 struct Message {
     Header header;
     Body body;

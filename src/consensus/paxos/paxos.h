@@ -29,6 +29,8 @@ struct Config {
     size_t retained_bytes_max = 64 << 20;         ///< of delivered values, kept for slow followers
     size_t alpha = alpha_slots;                   ///< smaller only in tests
     size_t record_values_bytes_max = 12 << 20;    ///< likewise; in one record, one always fits
+    size_t unsynced_bytes_max = 32 << 20;         ///< of records that wait for this node's disk
+    bool hands_over_if_slow = true;               ///< crash_faults/hand_over.h
 };
 
 /// The only constructor, also after a crash. The engine's first effects (timers, first messages,

@@ -10,6 +10,7 @@ namespace holdfast::paxos {
 void Core::pump() {
     if (!self_.leads()) return;
     advance_chosen();
+    watch_disks();
     // Earlier accepted values go first: a payload made for their place would come too late.
     if (!recovered_.empty()) out_.cancel_payload_request();
     recover();
@@ -44,6 +45,7 @@ void Core::propose(Value value, Duration notice_delay) {
     slots_.accept(next_slot_, hard_state_.ballot, std::move(value), out_.next_token);
     accepted_.push_back(next_slot_);
     notice_.on_proposed(next_slot_, notice_delay);
+    hand_over_.on_proposed(next_slot_.value, out_);
     ++next_slot_;
 }
 
@@ -161,13 +163,22 @@ void Core::send_chosen() {
             send_empty_accept(id, peer, false);
 }
 
+void Core::watch_disks() {
+    hand_over_.observe(slots_.chosen().value, out_);
+    for (auto& [id, peer] : peers_)
+        peer.pace.observe(slots_.chosen().value, peer.send_mode == SendMode::stream, self_.now);
+}
+
 // Optimization: adaptive batching. The next payload is requested when the last one is on this disk:
 // an idle ledger answers at once, a busy one in batches as large as the disk makes them.
+// If a quorum of other disks is faster, the request follows the commit.
 void Core::request_payload() {
     const Slots::Cell* newest = slots_.find(next_slot_.previous());
-    const bool written = newest == nullptr || newest->token <= out_.durable;
+    const bool written =
+        newest == nullptr || newest->token <= out_.durable || next_slot_ == slots_.chosen().next();
     const bool has_capacity =
         recovered_.empty() && written && may_propose() && delivered_ >= slots_.chosen();
+    if (out_.is_backlog_full()) return;
     if (out_.payload_request || transfer_ || !has_capacity) return;
     std::vector<Buffer> ancestors;
     for (Slot slot = delivered_.next(); slot < next_slot_; ++slot) {
@@ -212,6 +223,8 @@ void Core::on_accepted(NodeId from, const Header& header, const Accepted& accept
     Slot slot = accepted.first;
     for (uint64_t i = 0; i < accepted.count && slot <= end; ++i, ++slot)
         if (slot > peer->match) peer->beyond.insert(slot);
+    // Not `match`: that includes what the peer only knows to be chosen, even if its disk hangs.
+    if (accepted.count > 0) peer->pace.on_written(slot.value - 1);
     while (peer->beyond.contains(peer->match.next())) ++peer->match;
     std::erase_if(peer->beyond, [&](Slot one) { return one <= peer->match; });
     std::erase_if(peer->in_flight, [&](Slot last) { return peer->has(last); });
@@ -221,6 +234,7 @@ void Core::on_accepted(NodeId from, const Header& header, const Accepted& accept
                       accepted.reached < accepted.sent;
     if (!back && !lost) return;
     if (lost) HF_SOMETIMES("paxos.lost_message_noticed");
+    if (back) peer->pace.on_written(std::min(accepted.reached, end).value);
     peer->send_mode = SendMode::stream;
     peer->next = std::min(accepted.reached, end).next();
     peer->in_flight.clear();

@@ -1,6 +1,6 @@
-// Election time-outs grow while no block comes, and only then.
+// Election time-outs grow while no block comes, and only then. A slow leader hands over.
 #include "consensus/paxos/testing/family_test.h"
-#include "consensus/testing/election_timeouts_test.h"
+#include "consensus/testing/slow_leaders_test.h"
 
 namespace holdfast::paxos {
 namespace {
@@ -15,6 +15,14 @@ TEST(Timeouts, AreShortAgainAfterABlock) {
 
 TEST(Timeouts, DoNotGrowOnANodeThatIsCutOff) {
     consensus::expect_no_growth_without_a_quorum(family());
+}
+
+TEST(SlowLeader, DoesNotThrottleTheLedger) {
+    consensus::expect_the_rate_of_the_faster_disks(family());
+}
+
+TEST(SlowLeader, StaysIfAllDisksAreSlow) {
+    consensus::expect_one_leader_if_all_disks_are_slow(family());
 }
 
 }  // namespace

@@ -14,7 +14,7 @@ Core::Core(const Config& config, const consensus::Base& base, RestoredState rest
       self_(std::move(self)),
       log_(std::move(restored.log)),
       hard_state_(restored.hard_state),
-      out_(self_, restored.last, base.applied) {
+      out_(self_, restored.last, base.applied, config.unsynced_bytes_max) {
     CHECK(config.payload_bytes_max <= entry_bytes_max, "a payload must fit into an entry");
     // Without a checkpoint the store is at genesis, which may be far before the log's start.
     delivered_ = decoded<Checkpoint>(base.checkpoint).value_or(Checkpoint{}).index;
@@ -44,6 +44,7 @@ void Core::step(Instant now, consensus::Input input, consensus::Effects& out) {
                    [&](const consensus::MembersChanged& in) { learn_members(in.members); },
                    [&](const consensus::Read& in) { reads_.begin(in.id); },
                    [&](const consensus::Admin& in) { on_admin(in); },
+                   [&](const consensus::Neighbours& in) { self_.note_neighbours(in.reachable); },
                    [&](const consensus::TimingChanged& in) { consensus::tune(config_, self_, in); },
                    consensus::IgnoredInputs{},
                },
@@ -72,6 +73,7 @@ void Core::on_tick() {
 
 void Core::on_received(NodeId from, const Buffer& bytes) {
     if (from == self_.id || from == NodeId{}) return;
+    if (out_.is_stuck() && !self_.leads()) return;
     const auto message = decode(*bytes);
     if (!message) return;
     if (const auto* ahead = std::get_if<AheadNotice>(&message->body)) return on_ahead(from, *ahead);
@@ -84,6 +86,7 @@ void Core::on_received(NodeId from, const Buffer& bytes) {
                    [&](const AppendReply& m) { on_append_reply(from, theirs, m); },
                    [&](const CatchUpNotice& m) { on_behind(from, m); },
                    [&](const TimeoutNow&) { on_timeout_now(from); },
+                   [&](const Declined&) { hand_over_.on_declined(transfer_, from); },
                    [&](const ReadRequest& m) { reads_.on_request(from, m); },
                    [&](const ReadReply& m) {
                        if (!reads_.on_reply(from, m)) HF_SOMETIMES("raft.read_refused");
@@ -122,7 +125,7 @@ bool Core::accept_term(NodeId from, const Message& message) {
 
 void Core::on_durable(consensus::Token token) {
     if (token >= out_.next_token) return;  // nothing of ours
-    out_.durable = std::max(out_.durable, token);
+    out_.on_durable(token);
     log_.on_durable(out_.durable);
     if (self_.role == Role::candidate && out_.hard_state_durable()) count_own_vote();
 }
@@ -176,9 +179,9 @@ void Core::flush(consensus::Effects& out) {
     const Instant deadline =
         self_.leads() ? notice_.deadline(self_.now, beat_at_) : self_.election_at;
     out_.begin_flush(std::min(deadline, reads_.deadline().value_or(deadline)), out);
-    if (out_.hard_state_changed || start_changed_ || first_appended_) {
+    if (out_.writes_hard_state() || start_changed_ || first_appended_) {
         Record record;
-        if (out_.hard_state_changed) record.hard_state = hard_state_;
+        if (out_.writes_hard_state()) record.hard_state = hard_state_;
         record.start = std::move(start_changed_);
         if (first_appended_) {
             record.first = *first_appended_;
@@ -206,6 +209,7 @@ consensus::EngineStatus Core::status() const {
     if (status.note.empty() && self_.leads()) status.note = succession().note();
     if (status.note.empty() && delivered_ < log_.start().index)
         status.note = "the ledger's store is older than the journal: syncing blocks from peers";
+    hand_over_.describe(status, transfer_, out_, succession());
     return status;
 }
 

@@ -5,6 +5,7 @@
 #include <map>
 
 #include "consensus/crash_faults/commit_notice.h"
+#include "consensus/crash_faults/hand_over.h"
 #include "consensus/crash_faults/outbox.h"
 #include "consensus/crash_faults/read_queue.h"
 #include "consensus/crash_faults/reconfiguration.h"
@@ -37,6 +38,7 @@ struct Peer {
     uint64_t round = 0;  ///< the latest proof of leadership that it has answered
     Instant last_seen;
     std::optional<Instant> leaving;  ///< removed: gets messages until it knows, or until then
+    consensus::FollowerPace pace;
 };
 
 class Core final : public consensus::Engine {
@@ -101,6 +103,7 @@ class Core final : public consensus::Engine {
     void beat();
     void send_commit();
     void advance_commit();
+    void watch_disks();
     void request_payload();
     void on_append_reply(NodeId from, const Header& header, const AppendReply& reply);
     void on_refusal(Peer& peer, const AppendReply& reply);
@@ -158,6 +161,7 @@ class Core final : public consensus::Engine {
     consensus::CommitNotice<Index> notice_;
     uint64_t round_ = 0;
     std::optional<consensus::Transfer> transfer_;
+    consensus::HandOver hand_over_{config_.hands_over_if_slow};
     struct EncodedAppend {
         Index previous;
         size_t count = 0;

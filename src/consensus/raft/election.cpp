@@ -11,6 +11,7 @@ namespace holdfast::raft {
 // others' logs are too short, only this node can complete it. It does not count itself.
 // [RaftDiss §4.2.2]
 bool Core::may_campaign() const {
+    if (self_.is_stopping || out_.is_stuck()) return false;
     const bool voter = log_.configuration().seats(self_.id, self_.identity);
     const bool leaving = log_.configuration_index() > commit_ &&
                          log_.configuration_before().seats(self_.id, self_.identity);
@@ -25,6 +26,7 @@ void Core::become_follower(Term term, NodeId leader) {
         reads_.refuse_all("leadership was lost");
         peers_.clear();
         transfer_.reset();
+        hand_over_.on_leadership_lost();
         last_append_.reset();
         self_.restart_election_timer();
     }
@@ -163,7 +165,9 @@ void Core::on_vote_reply(NodeId from, const Header& header, const VoteReply& rep
 }
 
 void Core::on_timeout_now(NodeId from) {
-    if (from != self_.leader || self_.leads() || !may_campaign()) return;
+    if (from != self_.leader || self_.leads()) return;
+    if (self_.declines_to_lead() || !may_campaign()) return send(from, Declined{});
+    hand_over_.on_appointed(self_.now);
     become_candidate(true);
 }
 

@@ -47,7 +47,8 @@ std::vector<Body> some_bodies() {
         TimeoutNow{},
         ReadRequest{.requester = {7, 1}, .number = 2},
         ReadReply{.requester = {7, 1}, .number = 2, .granted = true, .height = Height(3)},
-        AheadNotice{.upto = Height(9)}};
+        AheadNotice{.upto = Height(9)},
+        Declined{}};
 }
 
 const Header header{.term = Term(3), .identity = {.incarnation = 77, .rejoined = true}};

@@ -16,6 +16,7 @@ consensus::Family family() {
         config.entries_in_flight_max = start.option("in_flight", config.entries_in_flight_max);
         config.append_bytes_max = start.option("append_bytes", config.append_bytes_max);
         config.log_bytes_retained = start.option("retained", config.log_bytes_retained);
+        config.unsynced_bytes_max = start.option("unsynced", config.unsynced_bytes_max);
         return raft::restore(config, start.base, start.records, start.health, start.now, out);
     };
     return {.restore = restore_engine,

@@ -52,6 +52,7 @@ struct BodyPrinter {
     std::string operator()(const TimeoutNow&) const {
         return fmt::format("TimeoutNow term={}", term);
     }
+    std::string operator()(const Declined&) const { return fmt::format("Declined term={}", term); }
     std::string operator()(const ReadRequest& m) const {
         return fmt::format("ReadRequest term={} number={}", term, m.number);
     }
@@ -209,6 +210,7 @@ Core::Core(const Core& other)
       notice_(other.notice_),
       round_(other.round_),
       transfer_(other.transfer_),
+      hand_over_(other.hand_over_),
       last_append_(other.last_append_),
       out_(other.out_) {
     CHECK(other.reads_.size() == 0, "an engine is not copied while reads wait");

@@ -75,6 +75,7 @@ void Core::leave_if_removed() {
 
 // Proposes nothing new until the target has caught up, or the transfer has timed out.
 void Core::on_admin(const consensus::Admin& admin) {
+    self_.note_host(admin.action);
     if (self_.leads() && succession().begin_transfer(transfer_, admin))
         out_.cancel_payload_request();
 }
@@ -82,6 +83,7 @@ void Core::on_admin(const consensus::Admin& admin) {
 // The target needs the whole log, or it would lose the election that it is told to start.
 // [RaftDiss §3.10]
 void Core::drive_transfer() {
+    if (hand_over_.begin(transfer_, self_, out_, succession())) out_.cancel_payload_request();
     if (!consensus::is_due(transfer_, peers_, log_.last_index(), self_.now)) return;
     HF_SOMETIMES("raft.transfer_ordered");
     send(transfer_->target, TimeoutNow{});

@@ -55,11 +55,12 @@ struct AheadNotice {
     Height upto;
 };
 using consensus::BootId;
+using consensus::Declined;
 using consensus::ReadReply;
 using consensus::ReadRequest;
 
 using Body = std::variant<VoteRequest, VoteReply, Append, AppendReply, CatchUpNotice, TimeoutNow,
-                          ReadRequest, ReadReply, AheadNotice>;
+                          ReadRequest, ReadReply, AheadNotice, Declined>;
 struct Message {
     Header header;
     Body body;

@@ -24,6 +24,8 @@ struct Config {
     size_t append_bytes_max = 1'000'000;   ///< of entries in one message; one entry always fits
     size_t appends_in_flight_max = 32;     ///< per peer
     size_t log_bytes_retained = 64 << 20;  ///< of delivered entries, kept for slow followers
+    size_t unsynced_bytes_max = 32 << 20;  ///< of records that wait for this node's disk
+    bool hands_over_if_slow = true;        ///< crash_faults/hand_over.h
 };
 
 /// The only constructor, also after a crash. The engine's first effects (timers, first messages,

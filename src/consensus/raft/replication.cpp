@@ -11,6 +11,7 @@ namespace holdfast::raft {
 void Core::pump() {
     if (!self_.leads()) return;
     advance_commit();
+    watch_disks();
     drive_membership();
     leave_if_removed();
     if (!self_.leads()) return;
@@ -32,6 +33,7 @@ void Core::append_own(EntryKind kind, Buffer data, Duration notice_delay) {
                  .data = std::move(data)},
                 out_.next_token);
     notice_.on_proposed(log_.last_index(), notice_delay);
+    hand_over_.on_proposed(log_.last_index().value, out_);
 }
 
 // Optimization: pipelining. Once the logs are known to match, appends follow each other without
@@ -152,11 +154,20 @@ void Core::advance_commit() {
     commit_through(agreed);
 }
 
+void Core::watch_disks() {
+    hand_over_.observe(commit_.value, out_);
+    for (auto& [id, peer] : peers_)
+        peer.pace.observe(commit_.value, peer.send_mode == SendMode::replicate, self_.now);
+}
+
 // Optimization: adaptive batching. The next payload is requested when the last one is on this disk:
 // an idle ledger answers at once, a busy one in batches as large as the disk makes them.
+// If a quorum of other disks is faster, the request follows the commit.
 void Core::request_payload() {
+    const bool written = std::max(log_.durable_index(), commit_) == log_.last_index();
     const bool has_capacity = log_.last_index() - commit_ < config_.entries_in_flight_max &&
-                              log_.durable_index() == log_.last_index() && delivered_ >= commit_;
+                              written && delivered_ >= commit_;
+    if (out_.is_backlog_full()) return;
     if (out_.payload_request || transfer_ || !has_capacity) return;
     std::vector<Buffer> ancestors;
     for (Index i = delivered_.next(); i <= log_.last_index(); ++i)
@@ -180,6 +191,7 @@ void Core::on_append_reply(NodeId from, const Header& header, const AppendReply&
     if (reply.index > log_.last_index()) return;
     // Answers may arrive in any order, but what is on the peer's disk never shrinks.
     peer.match = std::max(peer.match, reply.index);
+    peer.pace.on_written(peer.match.value);
     while (!peer.in_flight.empty() && peer.in_flight.front() <= peer.match)
         peer.in_flight.pop_front();
     peer.next = std::max(peer.next, peer.match.next());

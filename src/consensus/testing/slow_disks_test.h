@@ -1,6 +1,7 @@
 // A cluster in which time passes, and each sync of a disk takes a while. Messages take no time.
 #pragma once
 
+#include "base/random.h"
 #include "consensus/testing/cluster.h"
 
 namespace holdfast::consensus {
@@ -44,12 +45,15 @@ class SlowDisks {
     [[nodiscard]] Cluster& cluster() { return cluster_; }
 
     Duration sync_time{};
+    std::map<NodeId, Duration> own_sync_times;  ///< of nodes whose disks differ
+    bool are_syncs_random = false;              ///< each takes between nothing and twice its time
 
   private:
     /// A sync covers the records that waited when it started.
     struct Sync {
         Instant started_at;
         size_t records = 0;
+        int64_t percent = 100;  ///< of the usual time
     };
 
     void pass_a_moment() {
@@ -60,9 +64,13 @@ class SlowDisks {
             if (const auto need = std::exchange(machine.need, std::nullopt))
                 cluster_.feed(id, cluster_.payload_for(*need, std::to_string(++payloads_)));
             if (machine.writing.empty()) continue;
+            const auto percent = static_cast<int64_t>(are_syncs_random ? random_.below(200) : 100);
             const Sync sync =
-                syncs_.try_emplace(id, Sync{cluster_.now(), machine.writing.size()}).first->second;
-            if (cluster_.now() < sync.started_at + sync_time) continue;
+                syncs_.try_emplace(id, Sync{cluster_.now(), machine.writing.size(), percent})
+                    .first->second;
+            const auto own = own_sync_times.find(id);
+            const Duration usual = own == own_sync_times.end() ? sync_time : own->second;
+            if (cluster_.now() < sync.started_at + usual * sync.percent / 100) continue;
             syncs_.erase(id);
             cluster_.sync(id, sync.records);
             cluster_.respond(id);
@@ -73,6 +81,7 @@ class SlowDisks {
     Cluster cluster_;
     std::map<NodeId, Sync> syncs_;
     uint64_t payloads_ = 0;
+    Random random_{1};
 };
 
 }  // namespace holdfast::consensus

@@ -46,6 +46,7 @@ void CertifiedFinality::start() {
 }
 
 void CertifiedFinality::on_neighbours() {
+    parts_.host.step(consensus::Neighbours{context_.neighbours});
     if (feed_) feed_->request();
 }
 

@@ -20,8 +20,8 @@ class Raft final : public ProtocolOf<raft::Core> {
         NodeId self, const consensus::Base& base,
         const std::vector<consensus::JournalRecord>& records, Instant now,
         consensus::Effects& out) const override {
-        // Every tick of a leader is a heartbeat, though time stands still.
-        const raft::Config config{.self = self, .heartbeat = {}};
+        // Every tick of a leader is a heartbeat, though time stands still. No speed is measured.
+        const raft::Config config{.self = self, .heartbeat = {}, .hands_over_if_slow = false};
         return raft::restore(config, base, records, consensus::JournalHealth::intact, now, out);
     }
 
@@ -77,8 +77,8 @@ class Paxos final : public ProtocolOf<paxos::Core> {
         NodeId self, const consensus::Base& base,
         const std::vector<consensus::JournalRecord>& records, Instant now,
         consensus::Effects& out) const override {
-        // Every tick of a leader is a heartbeat, though time stands still.
-        const paxos::Config config{.self = self, .heartbeat = {}};
+        // Every tick of a leader is a heartbeat, though time stands still. No speed is measured.
+        const paxos::Config config{.self = self, .heartbeat = {}, .hands_over_if_slow = false};
         return paxos::restore(config, base, records, consensus::JournalHealth::intact, now, out);
     }
 

@@ -6,7 +6,7 @@
 namespace holdfast::paxos {
 
 /// Options: nameless (1: incarnations stay unknown), seed, alpha, window, message_bytes,
-/// record_bytes (of values), retained (bytes), payload (bytes).
+/// record_bytes (of values), retained, unsynced and payload (bytes).
 consensus::Family family();
 
 }  // namespace holdfast::paxos

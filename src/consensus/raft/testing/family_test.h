@@ -6,7 +6,7 @@
 namespace holdfast::raft {
 
 /// Options: nameless (1: incarnations stay unknown), seed, window, in_flight, append_bytes,
-/// retained (bytes).
+/// retained and unsynced (bytes).
 consensus::Family family();
 
 }  // namespace holdfast::raft
