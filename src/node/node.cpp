@@ -394,6 +394,10 @@ Status Node::transfer_leadership(NodeId to) {
     return {};
 }
 
+void Node::hand_over() {
+    host_.step(consensus::Admin{.action = consensus::AdminAction::hand_over, .target = {}});
+}
+
 void Node::stop(const Error& reason) {
     if (context_.stopped()) return;
     context_.problem = describe(reason);

@@ -69,6 +69,8 @@ class Node final : private EngineClient {
     Status pay(PaidCall call) { return payer_.pay(std::move(call)); }
     /// Errors: errc::stopped, errc::no_work.
     Status set_mining(bool on);
+    /// The node will stop soon. It gives its turns away, but it keeps voting and executing.
+    void hand_over();
     /// For a reason outside, such as a second node with the same key.
     void stop(const Error& reason);
 
