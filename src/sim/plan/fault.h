@@ -60,8 +60,9 @@ enum class FaultKind : uint8_t {
     die_within,    ///< as `kill_within`, and the power always stays
     power_within,  ///< the same, and the power always fails
     leap,          ///< both clocks of all machines advance by `amount` ms, as after a suspension
+    stop,          ///< as `kill`, but the node first hands over, as it does on SIGTERM
 };
-inline constexpr size_t fault_kind_count = 44;
+inline constexpr size_t fault_kind_count = 45;
 /// In place of a fault's node or peer: the leader at that time.
 inline constexpr NodeId current_leader{UINT64_MAX};
 /// In an ambush: the node that the fault before has hit, and any other one.

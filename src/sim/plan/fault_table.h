@@ -98,6 +98,7 @@ inline constexpr std::array<KindRow, fault_kind_count> kind_table{{
      Unit::count, "effects", 0, 1'000'000},
     {FaultKind::leap, "leap", "all clocks leap ahead by {amount}", Unit::milliseconds, "by", 0,
      age_ms_max / 100},
+    {FaultKind::stop, "stop", "{who} hands over and stops"},
 }};
 
 constexpr const KindRow& row_of(FaultKind kind) {
@@ -106,6 +107,7 @@ constexpr const KindRow& row_of(FaultKind kind) {
 
 /// Whether a fault that ends a process cuts the power too. `kill_within` does if its amount is odd.
 constexpr bool loses_power(const Fault& fault) {
+    if (fault.kind == FaultKind::stop) return false;
     return fault.kind == FaultKind::kill_within
                ? fault.amount % 2 == 1
                : fault.kind != FaultKind::kill && fault.kind != FaultKind::die_within;

@@ -17,6 +17,12 @@ namespace holdfast::sim {
 
 // What each fault of a plan does to the world.
 
+namespace {
+
+constexpr Duration stop_look_interval = 5ms;
+
+}  // namespace
+
 void Run::later(Duration after, std::function<void()> action) {
     Random random = draw(plan_.seed, "later", events_);
     schedule_.at(schedule_.now() + after, random.next(), [this, action = std::move(action)] {
@@ -173,6 +179,7 @@ std::string Run::strike_process(const Fault& fault, Machine& machine) {
     }
     const bool within = ends_within(fault.kind);
     if (!machine.up() && !within) return "it is down";
+    if (fault.kind == FaultKind::stop) return stop(machine, fault.duration);
     const CrashCause death = loses_power(fault) ? CrashCause::power_lost : CrashCause::killed;
     if (fault.kind == FaultKind::pause) {
         machine.pause();
@@ -183,6 +190,25 @@ std::string Run::strike_process(const Fault& fault, Machine& machine) {
         kill(machine, death, fault.duration);
     }
     return {};
+}
+
+std::string Run::stop(Machine& machine, Duration down) {
+    const Duration latest =
+        schedule_.now() + std::chrono::milliseconds(genesis_.parameters.election_timeout_ms);
+    // Otherwise it would stay up, and never campaign again.
+    if (latest + stop_look_interval >= plan_.duration) return "the faults end before it is down";
+    machine.handle([&machine] { machine.node()->hand_over(); });
+    kill_once_handed_over(machine, latest, down);
+    return {};
+}
+
+void Run::kill_once_handed_over(Machine& machine, Duration latest, Duration down) {
+    later(stop_look_interval, [this, &machine, latest, down, boot = machine.boots()] {
+        if (!machine.up() || machine.boots() != boot) return;
+        if (schedule_.now() < latest && machine.engine()->status().is_handing_over)
+            return kill_once_handed_over(machine, latest, down);
+        kill(machine, CrashCause::killed, down);
+    });
 }
 
 std::string Run::strike_disk(const Fault& fault, Machine& machine) {

@@ -127,6 +127,8 @@ class Run final : public RunView {
     void judge_committee(const ledger::Executed& executed);
     [[nodiscard]] std::string strike(const Fault& fault);
     [[nodiscard]] std::string strike_process(const Fault& fault, Machine& machine);
+    [[nodiscard]] std::string stop(Machine& machine, Duration down);
+    void kill_once_handed_over(Machine& machine, Duration latest, Duration down);
     [[nodiscard]] std::string strike_disk(const Fault& fault, Machine& machine);
     [[nodiscard]] std::string strike_pieces(const Fault& fault, Machine& machine);
     [[nodiscard]] bool are_pieces_spare(NodeId without) const;

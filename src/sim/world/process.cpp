@@ -207,7 +207,8 @@ Logger Process::logger() {
 
 void Process::idle() {
     if (!node_) return;
-    if (context_.plan.is_pow() || !context_.observers.empty()) report_neighbours();
+    const bool has_elections = context_.plan.engine == "raft" || context_.plan.engine == "paxos";
+    if (has_elections || context_.plan.is_pow() || !context_.observers.empty()) report_neighbours();
     node_->on_idle();
     look_at_leader();
 }
