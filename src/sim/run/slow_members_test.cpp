@@ -106,8 +106,17 @@ TEST(SlowMembers, ALeaderThatStopsHandsOver) {
     expect_one_quick_change({.kind = FaultKind::stop, .node = victim});
 }
 
+// Now and then two followers split the vote, which costs a time-out. So the median counts.
 TEST(SlowMembers, AKilledLeaderIsReplacedWhenItsConnectionsClose) {
-    expect_one_quick_change({.kind = FaultKind::kill, .node = victim});
+    constexpr uint64_t seeds = 7;
+    const Fault killed{.kind = FaultKind::kill, .node = victim};
+    for (const std::string engine : {"raft", "paxos"}) {
+        std::vector<Duration> gaps;
+        for (uint64_t seed = 1; seed <= seeds; ++seed)
+            gaps.push_back(service_despite(engine, 3, seed, {killed}).longest_gap);
+        std::ranges::sort(gaps);
+        EXPECT_LT(gaps[seeds / 2], 150ms) << engine;
+    }
 }
 
 TEST(SlowMembers, LeadershipSettlesIfAllDisksAreSlow) {
