@@ -14,10 +14,12 @@ struct FollowerPace {
     void on_written(uint64_t place) {
         if (place <= written) return;
         written = place;
+        written_at.reset();
         behind_since.reset();
     }
     /// `is_served`: it gets new values as they are proposed.
     void observe(uint64_t committed, bool is_served, Instant now) {
+        if (!written_at) written_at = now;
         // The newest value may just be on a longer way to this follower.
         if (!is_served || committed <= written + 1)
             behind_since.reset();
@@ -26,7 +28,7 @@ struct FollowerPace {
     }
 
     uint64_t written = 0;  ///< the newest place that it has acknowledged
-    std::optional<Instant> behind_since;
+    std::optional<Instant> written_at, behind_since;
 };
 
 /// It uses `pace` of a `Peer`, in addition to what Reconfiguration uses.
@@ -58,9 +60,10 @@ class HandOver {
         const ThisNode& self = members.self;
         if (const auto part = own_slow_part(out)) status.slow.push_back({self.id, *part});
         if (!self.leads()) return;
+        // A follower's line or its execution can delay its answers too.
         for (const auto& [id, peer] : members.peers)
             if (is_in_touch(peer, self) && is_long_ago(peer.pace.behind_since, self))
-                status.slow.push_back({id, SlowPart::disk});
+                status.slow.push_back({id, SlowPart::unknown});
         // A new leader's peers count as heard until they have had the time to answer.
         const auto may_succeed = [&](const Seat& seat) {
             const auto peer = members.peers.find(seat.id);
@@ -79,16 +82,19 @@ class HandOver {
         Instant at;
     };
 
-    /// Of the voters that answer, the one whose disk is furthest; 0 if there is none.
+    /// Of the voters that answer, the one whose disk is furthest, and was there first; 0 if there
+    /// is none.
     template <class Peer>
     [[nodiscard]] NodeId heir(const Reconfiguration<Peer>& members) const {
         NodeId best;
-        std::pair<uint64_t, Instant> best_rank;
+        std::tuple<uint64_t, Duration, Instant> best_rank;
         for (const Seat& seat : members.voters) {
             const Peer* peer = peer_in(seat, members.peers);
             if (peer == nullptr || !is_in_touch(*peer, members.self) || was_tried(seat.id))
                 continue;
-            const std::pair rank(peer->pace.written, peer->last_seen);
+            const Instant now = members.self.now;
+            const Duration ahead = now - peer->pace.written_at.value_or(now);
+            const std::tuple rank(peer->pace.written, ahead, peer->last_seen);
             if (best != NodeId{} && rank <= best_rank) continue;
             best = seat.id;
             best_rank = rank;
