@@ -211,6 +211,7 @@ class Maker {
             case 6:
                 return certified(about(StatementKind::finalize), NodeId(1 + kind / 8 % 4));
             default:
+                if (kind >= 128) return bft::SkipRequest{bft::SkipReason(which % 5)};
                 if (shown_.empty()) return std::nullopt;
                 return bft::Fetched{shown_[which % shown_.size()], std::nullopt};
         }
@@ -281,6 +282,9 @@ void take_step(Boot& boot, ByteReader& in) {
     } else if (from == fuzz::tested) {
         boot.step(consensus::SilentMembers{{NodeId(2), NodeId(3), fuzz::byzantine_node}});
         boot.step(consensus::Read{});
+        boot.step(consensus::Admin{is_host_slow ? consensus::AdminAction::execution_lags
+                                                : consensus::AdminAction::execution_ready,
+                                   {}});
     } else if (is_made) {
         const uint8_t kind = in.u8();
         const auto body = Maker(boot).make(from, kind, in.u8());

@@ -188,10 +188,10 @@ def bft_message_seeds():
         "inquiry": struct.pack("<Q", 5), "recollect": struct.pack("<Q", 5),
         "answer": struct.pack("<Q", 5) + place * 2 + b"\1" + notarized,
         "recollected": struct.pack("<Q", 5) + place + struct.pack("<QIQ", 2, 1, 2) + digest,
-        "placed": body + finalized,
+        "placed": body + finalized, "skip_request": b"\3",
     }
     kinds = ["propose", "vote", "certified", "waiting", "standing", "fetch", "fetched",
-             "in_ledger", "inquiry", "answer", "recollect", "recollected", "placed"]
+             "in_ledger", "inquiry", "answer", "recollect", "recollected", "placed", "skip_request"]
     messages = {key: bytes([1, kinds.index(key.removesuffix("_filler"))]) + body
                 for key, body in bodies.items()}
     seeds = {**messages, "skip_with_digest": b"\1\1" + statement(SKIP, 1, digest) + bytes(64)}
@@ -227,6 +227,7 @@ def bft_lives():
         "slow_host": one + block(1, 0, 2, 1, slow=1) + block(2, 0, 3, 2, slow=1) + read,
         "stops": one + stop + two[:6] + stop + two[6:] + stop + one + two + three,
         "two_proposals": one + two + lie + three[3:] + read, "two_votes": one + two + lie + both,
+        "asks_to_be_skipped": made(liar, 135, 3) + one + two + made(liar, certify_skip) + b"\x08",
         "skipped": skips + one + skips + stop + skips + two + read,
     }
 

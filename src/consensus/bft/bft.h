@@ -1,5 +1,5 @@
 // Byzantine agreement as an engine: weighted Simplex [Simplex]. README.md lists the rules R1 to
-// R10. Read README.md, bft.h, safety_rules.h, slot.h, core.h, in this order.
+// R11. Read README.md, bft.h, safety_rules.h, slot.h, core.h, in this order.
 #pragma once
 
 #include <memory>
@@ -26,6 +26,8 @@ struct Config {
     /// The block at each multiple of this closes an epoch: after it, the next members vote.
     uint64_t epoch_blocks = 256;
     bool proposes_early = true;  ///< before the parent is notarized: README.md
+    /// Off where a lost turn costs money: then only a member that would miss it anyway is skipped.
+    bool skips_slow_leaders = true;
     size_t payload_bytes_max = 1'000'000;
     size_t unfinal_blocks_max = 16;         ///< notarized but not final: then only fillers follow
     size_t journal_bytes_max = 8 << 20;     ///< written before old records may be dropped

@@ -33,6 +33,7 @@ void Core::verify(PendingCheck requested, std::vector<consensus::VerifyItem> ite
 
 void Core::on_vote(NodeId from, const SignedStatement& signed_statement) {
     const Statement& statement = signed_statement.statement;
+    laggards_.on_vote(from, place_of(statement), now_, view_timeout());
     if (statement.epoch != epoch_.number || is_closed() || epoch_.voter(from) == nullptr) return;
     // The voter has left the views before. So can this node, once it has their certificates.
     if (statement.view > current_ + 1) announce_at_ = std::min(announce_at_, now_ + config_.delta);

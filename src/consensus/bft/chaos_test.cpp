@@ -1,8 +1,8 @@
 // Random runs of small clusters: loss, repetition, reordering, cuts, crashes that lose unsynced
 // records, lost disks, epochs with other members and weights, late workers, slow signing devices,
-// reads, and members with a twin that signs with the same key. Every invariant is checked after
-// each step. At the end, all members must agree, and no honest one may be accused. A failure is a
-// seed.
+// reads, members that ask to be skipped, and members with a twin that signs with the same key.
+// Every invariant is checked after each step. At the end, all members must agree, and no honest one
+// may be accused. A failure is a seed.
 #include <gtest/gtest.h>
 
 #include "consensus/bft/core.h"
@@ -122,6 +122,11 @@ class Chaos : public consensus::Storm {
             ring_earliest();
         } else if (roll < 9600) {
             supply_payload(id, false);
+        } else if (roll < 9620) {
+            const bool lags = random_.chance(1, 3);
+            cluster_.feed(id, consensus::Admin{lags ? consensus::AdminAction::execution_lags
+                                                    : consensus::AdminAction::execution_ready,
+                                               {}});
         } else if (roll < 9700) {
             cluster_.flush(id);
         } else if (roll < 9750) {

@@ -68,11 +68,10 @@ void Core::step(Instant now, consensus::Input input, consensus::Effects& out) {
             [&](const consensus::Synced& in) { on_synced(in); },
             [&](const consensus::MembersChanged& in) { on_members(in); },
             [&](const consensus::Read& in) { on_read(in.id); },
-            // Leaders take turns, and there is no mining.
-            [&](const consensus::Admin&) {},
+            [&](const consensus::Admin& in) { on_admin(in); },
+            // There is no mining.
             [&](const consensus::Sealed&) {},
-            // The members are the peers.
-            [&](const consensus::Neighbours&) {},
+            [&](const consensus::Neighbours& in) { on_neighbours(in); },
             [&](const consensus::SilentMembers& in) {
                 silent_ = {in.members.begin(), in.members.end()};
             },
@@ -107,6 +106,7 @@ void Core::on_received(NodeId from, const Buffer& bytes) {
     if (!body) return;
     idle_leaders_.erase(from);
     silent_.erase(from);
+    laggards_.on_message(from, now_);
     std::visit(Overload{
                    [&](const Propose& m) { on_propose(from, m); },
                    [&](const Vote& m) { on_vote(from, m.signed_statement); },
@@ -121,6 +121,7 @@ void Core::on_received(NodeId from, const Buffer& bytes) {
                    [&](const RejoinRequest& m) { on_rejoin_request(from, m); },
                    [&](const RejoinReply& m) { on_rejoin_reply(from, m); },
                    [&](const CheckpointHint& m) { on_placed(m); },
+                   [&](const SkipRequest& m) { on_skip_request(from, m); },
                },
                *body);
 }
@@ -129,6 +130,7 @@ void Core::on_received(NodeId from, const Buffer& bytes) {
 void Core::on_durable(consensus::Token token) {
     if (token >= next_token_) return;  // nothing of ours
     durable_ = std::max(durable_, token);
+    pace_.on_durable(token, now_, config_.delta / 8);
     while (!unsynced_.empty() && unsynced_.front().token <= durable_) {
         const SignedStatement signed_statement = unsynced_.front().signed_statement;
         unsynced_.pop_front();
@@ -144,6 +146,7 @@ void Core::progress() {
         changed_ = false;
         deliver();
         while (advance_view()) changed_ = true;
+        request_skips();
         vote();
         lead();
         skip_if_due();
@@ -169,6 +172,7 @@ void Core::send_to_others(const Body& body, std::vector<consensus::Send>& out,
 
 // Certificates and answers promise nothing, so they wait for no disk. Statements do.
 void Core::flush(consensus::Effects& out) {
+    if (record_.is_binding()) pace_.on_persist(next_token_, now_);
     flush_timer(out);
     for (const consensus::RequestId request_id : keys_.forget(safety_.floor()))
         requests_.emplace_back(consensus::Cancel{request_id});
@@ -248,6 +252,7 @@ void Core::flush_timer(consensus::Effects& out) {
         if (at) next = std::min(next, *at);
     };
     sooner(skip_at());
+    sooner(skip_request_at());
     if (payload_request_ && payload_request_->opening.view == current_)
         sooner(payload_request_->waiting_sent_at + config_.delta);
     if (round_) sooner(round_->repeat_at);
@@ -299,6 +304,8 @@ consensus::EngineStatus Core::status() const {
         if (known.candidate.proposal.place.epoch == epoch_.number)
             status.last = std::max(status.last, known.candidate.proposal.height);
     status.members_epoch = epoch_.number;
+    status.is_handing_over = is_handing_over();
+    status.slow = slow_members();
     status.must_rejoin = has_lost_promises_ && note_.empty();
     status.note = status.must_rejoin ? consensus::promises_lost_note : note_;
     if (!status.note.empty() || !is_voter || is_closed()) return status;
@@ -352,6 +359,8 @@ Config config_for(const chain::Genesis& genesis) {
     // A dishonest leader can spoil the next early proposal. With stakes, that would cost an honest
     // member its reward, and count towards an absence.
     config.proposes_early = !genesis.has_stakes();
+    // The same holds for a turn that is skipped on a guess.
+    config.skips_slow_leaders = !genesis.has_stakes();
     config.payload_bytes_max = genesis.parameters.payload_bytes_max;
     return config;
 }

@@ -8,6 +8,8 @@
 
 #include "base/random.h"
 #include "consensus/bft/keys.h"
+#include "consensus/bft/laggards.h"
+#include "consensus/bft/pace.h"
 #include "consensus/bft/pending_state.h"
 #include "consensus/bft/records.h"
 #include "consensus/digest.h"
@@ -69,6 +71,25 @@ class Core final : public consensus::Engine {
     [[nodiscard]] std::optional<Height> height_of(View view, const Hash32& digest) const;
     [[nodiscard]] std::optional<Instant> skip_at() const;
     [[nodiscard]] Duration grown_timeout(uint64_t deltas) const;
+    [[nodiscard]] Duration view_timeout() const;
+
+    // yielding.cpp: R11
+    void on_skip_request(NodeId from, const SkipRequest& request);
+    void on_neighbours(const consensus::Neighbours& neighbours);
+    void on_admin(const consensus::Admin& admin);
+    void request_skips();
+    [[nodiscard]] std::optional<Instant> skip_request_at() const;
+    [[nodiscard]] SkipReason own_problem() const;
+    [[nodiscard]] std::optional<Instant> disk_hangs_at() const;
+    /// A member that cannot propose for this long asks to be skipped: a third of a time-out.
+    [[nodiscard]] Duration stall_min() const { return config_.delta * 2 / 3; }
+    [[nodiscard]] bool has_recent_finality() const;
+    [[nodiscard]] bool has_proposal(View view) const;
+    /// Its leader, which may be this node, asks to be skipped and has not proposed.
+    [[nodiscard]] bool is_turn_given_up(View view) const;
+    [[nodiscard]] bool is_leader_late() const;
+    [[nodiscard]] bool is_handing_over() const;
+    [[nodiscard]] std::vector<consensus::SlowMember> slow_members() const;
 
     // leading.cpp: R2
     void lead();
@@ -160,6 +181,14 @@ class Core final : public consensus::Engine {
     std::set<NodeId> idle_leaders_;       ///< missed their turn, and silent since
     uint64_t cautious_turns_ = 0;         ///< own turns until it proposes early again
     std::set<NodeId> silent_;             ///< no node hears them, from the host
+    // slow members
+    Laggards laggards_;
+    Pace pace_;
+    std::set<NodeId> connected_;                         ///< from the host
+    bool is_stopping_ = false, execution_lags_ = false;  ///< from the host
+    std::optional<Instant> undelivered_since_;     ///< something is final that it cannot deliver
+    SkipReason requested_for_ = SkipReason::none;  ///< in its last request to be skipped
+    Instant request_again_at_;
     // finality
     View final_view_ = 0, delivered_view_ = 0, checkpoint_view_ = 0;
     Hash32 final_digest_, delivered_digest_;

@@ -134,10 +134,13 @@ size_t Core::candidates_missing() const {
     }));
 }
 
+// A peer that was not heard since it missed a turn would probably not answer.
 NodeId Core::some_peer() {
     std::vector<NodeId> peers;
     for (const consensus::Voter& one : epoch_.members.voters)
         if (one.id != config_.self) peers.push_back(one.id);
+    const auto is_idle = [this](NodeId id) { return idle_leaders_.contains(id); };
+    if (!std::ranges::all_of(peers, is_idle)) std::erase_if(peers, is_idle);
     return peers.empty() ? config_.self : peers[random_.below(peers.size())];
 }
 

@@ -47,6 +47,7 @@ consensus::Family family() {
         if (start.boot == start.option("keyless_life", UINT64_MAX))
             config.voting_key = crypto::VotingKey(crypto::NodeSeed{});
         config.proposes_early = start.option("early", 1) != 0;
+        config.skips_slow_leaders = (start.option("cautious", 0) >> config.self.value & 1) == 0;
         // Another one for each start, as in a node: it numbers inquiries.
         config.seed = start.option("seed", 0) ^ (start.boot << 48);
         config.incarnation = start.incarnation;

@@ -172,6 +172,7 @@ void Core::start_epoch(uint64_t number, const consensus::Members& members, Heigh
     certifying_.clear();
     unsynced_.clear();
     std::erase_if(idle_leaders_, [this](NodeId id) { return epoch_.voter(id) == nullptr; });
+    laggards_.keep_voters(epoch_);
     accused_.clear();
     catch_up_throttles_.clear();
     final_view_ = delivered_view_ = checkpoint_view_ = 0;

@@ -90,6 +90,11 @@ std::string describe_message(ByteView bytes) {
                 return fmt::format("Placed {} [{}]", describe(m.checkpoint.proposal),
                                    describe(m.checkpoint.certificate));
             },
+            [](const SkipRequest& m) {
+                static constexpr std::array<std::string_view, 5> reasons{
+                    "withdrawn", "stopping", "catching up", "disk", "execution"};
+                return fmt::format("SkipRequest {}", reasons.at(static_cast<size_t>(m.reason)));
+            },
         },
         *body);
 }
@@ -203,6 +208,7 @@ void put(ByteWriter& out, const CandidateEntry& known) {
 
 void Core::digest(consensus::Digest& digest) const {
     CHECK(verifying_.empty() && checking_.empty() && !round_, "no question or read is pending");
+    CHECK(!config_.skips_slow_leaders, "R11 compares durations, which a digest leaves out");
     ByteWriter& out = digest.out;
     const auto is_recent = [this](Instant at) { return consensus::is_recent(at, now_); };
     out(config_.self, forgetful_, silenced_, epoch_.number, current_, final_view_, final_digest_,

@@ -22,7 +22,8 @@ std::optional<ProposalSlot> Core::opening() const {
         // Before it lost its journal, it may have proposed where it is now closed or has skipped.
         return epoch_.leader_of(view) == config_.self && place(view) > safety_.closed() &&
                safety_.find(place(view), StatementKind::skip) == nullptr &&
-               safety_.find(place(view), StatementKind::propose) == nullptr;
+               safety_.find(place(view), StatementKind::propose) == nullptr &&
+               !is_turn_given_up(view);
     };
     if (is_open(current_)) {
         // The parent is the highest notarized view with only skipped views above it.

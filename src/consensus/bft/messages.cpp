@@ -67,6 +67,13 @@ void fields(auto& codec, Like<RejoinReply> auto& it) {
 void fields(auto& codec, Like<CheckpointHint> auto& it) {
     codec(it.checkpoint);
 }
+static void fields(ByteWriter& out, const SkipRequest& it) {
+    out.u8(static_cast<uint8_t>(it.reason));
+}
+static void fields(ByteReader& in, SkipRequest& it) {
+    it.reason = static_cast<SkipReason>(in.u8());
+    in.expect([&] { return it.reason <= SkipReason::execution; });
+}
 
 Buffer encode(const Body& body) {
     ByteWriter out(expected_bytes(body));

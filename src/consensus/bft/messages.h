@@ -80,10 +80,17 @@ struct CheckpointHint {
     Checkpoint checkpoint;
 };
 
+enum class SkipReason : uint8_t { none, stopping, catching_up, disk, execution };
+/// Asks the others to skip the sender's turns for the next second; `none` withdraws that. It is not
+/// signed, since it promises nothing and affects only its sender.
+struct SkipRequest {
+    SkipReason reason = SkipReason::none;
+};
+
 /// New kinds come last: an older program drops what it does not know.
 using Body =
     std::variant<Propose, Vote, Certified, LeaderIdle, ProgressReport, Fetch, Fetched, SyncHint,
-                 Inquiry, InquiryReply, RejoinRequest, RejoinReply, CheckpointHint>;
+                 Inquiry, InquiryReply, RejoinRequest, RejoinReply, CheckpointHint, SkipRequest>;
 
 Buffer encode(const Body& body);
 /// Errors: codec_errc.

@@ -32,6 +32,9 @@ bool Core::advance_view() {
         ++current_;
     }
     if (current_ == before) return false;
+    if (const Slot* left = slot(before); left != nullptr && left->notarized && proposal_at_ &&
+                                         epoch_.leader_of(before) != config_.self)
+        pace_.on_notarized(now_ - *proposal_at_);
     // After a lost journal, a member skips views far ahead. Such a skip leaves only from the view
     // before on, like any other: the next recovery could not know of it, and might contradict it.
     for (View view = std::max(before + 2, current_); view <= current_ + 1; ++view) {
@@ -44,6 +47,7 @@ bool Core::advance_view() {
 
 void Core::enter_view() {
     entered_at_ = leader_last_seen_ = now_;
+    laggards_.on_view(place(current_), now_);
     proposal_at_.reset();
     announcements_ = 0;
     announce_at_ = now_ + grown_timeout(4);
@@ -53,6 +57,11 @@ void Core::enter_view() {
 
 Duration Core::grown_timeout(uint64_t deltas) const {
     return grown_for(current_ - final_view_, config_.delta, config_.delta * growth_max) * deltas;
+}
+
+Duration Core::view_timeout() const {
+    const Duration grown = grown_for(current_ - final_view_, config_.delta, grown_view_timeout / 2);
+    return std::max({grown_timeout(2), 2 * grown, view_timeout_min_});
 }
 
 // ---------------------------------------------------------------------------------------- voting
@@ -229,10 +238,10 @@ std::optional<Instant> Core::skip_at() const {
         !safety_.allows(skip_in(place(current_))))
         return std::nullopt;
     const NodeId leader = epoch_.leader_of(current_);
-    const Duration grown = grown_for(current_ - final_view_, config_.delta, grown_view_timeout / 2);
-    const Duration timeout = std::max({grown_timeout(2), 2 * grown, view_timeout_min_});
+    const Duration timeout = view_timeout();
     if (proposal_at_) return *proposal_at_ + timeout;
-    if (idle_leaders_.contains(leader)) return entered_at_;
+    if (idle_leaders_.contains(leader) || is_leader_late() || is_turn_given_up(current_))
+        return entered_at_;
     return std::min(leader_last_seen_, entered_at_ + config_.empty_interval) + timeout;
 }
 
@@ -259,15 +268,19 @@ void Core::skip_if_due() {
     if (!proposal_at_ && epoch_.leader_of(current_) != config_.self) {
         HF_SOMETIMES("bft.leader_let_its_turn_pass");
         idle_leaders_.insert(epoch_.leader_of(current_));
+        const bool has_timed_out = *at > entered_at_ && now_ >= *at;
+        if (has_timed_out) laggards_.on_missed_turn(epoch_.leader_of(current_));
     }
     sign_and_broadcast(StatementKind::skip, current_, Hash32{});
 }
 
 // R5, one view early: so the turn of an absent member costs no time. Only if it missed a turn
-// before and no node has heard it since: a wrong guess costs a live member no turn.
+// before and no node has heard it since: a wrong guess costs a live member no turn. Or if it
+// asks for that (R11). Never further ahead: `remember` depends on it.
 void Core::skip_ahead() {
     const NodeId leader = epoch_.leader_of(current_ + 1);
-    if (!idle_leaders_.contains(leader) || !silent_.contains(leader)) return;
+    const bool is_absent = idle_leaders_.contains(leader) && silent_.contains(leader);
+    if (!is_absent && !(config_.skips_slow_leaders && is_turn_given_up(current_ + 1))) return;
     if (sign_and_broadcast(StatementKind::skip, current_ + 1, Hash32{}))
         HF_SOMETIMES("bft.skipped_ahead");
 }

@@ -41,9 +41,11 @@ TEST(EarlyProposals, AreNotMadeWhereALostTurnCostsMoney) {
     chain::Genesis genesis;
     genesis.engine = chain::EngineKind::bft;
     EXPECT_TRUE(config_for(genesis).proposes_early);
+    EXPECT_TRUE(config_for(genesis).skips_slow_leaders);
     for (const auto policy : {chain::Policy::pos, chain::Policy::dpos}) {
         genesis.bft.policy = policy;
         EXPECT_FALSE(config_for(genesis).proposes_early);
+        EXPECT_FALSE(config_for(genesis).skips_slow_leaders);
     }
 }
 

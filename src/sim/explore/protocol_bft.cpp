@@ -52,6 +52,8 @@ class Bft final : public ProtocolOf<bft::Core> {
         bft::Config config;
         config.self = self;
         config.voting_key = crypto::VotingKey(seed_of(self));
+        // R11 only makes a member vote skip sooner, and here any timer may expire at any time.
+        config.skips_slow_leaders = false;
         return bft::restore(config, base, records, consensus::JournalHealth::intact, now, out);
     }
 

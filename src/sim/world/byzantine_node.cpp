@@ -239,6 +239,9 @@ void ByzantineNode::rewrite(bft::Body body, NodeId to, std::vector<Buffer>& out)
                        if (exaggerates) it.final = it.final + random_.between(1, 2000);
                        if (exaggerates) it.current += random_.between(0, 50);
                        out.push_back(message(it));
+                       // Only some members get it, and the node proposes anyway.
+                       if (exaggerates)
+                           out.push_back(message(bft::SkipRequest{bft::SkipReason::disk}));
                    },
                    [&](bft::SyncHint& it) {
                        if (exaggerates) it.upto = it.upto + random_.between(1, 2000);
