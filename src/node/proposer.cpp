@@ -20,6 +20,12 @@ constexpr Duration gathering_max = 10ms;
 constexpr Duration gathering_each = 100us;
 /// A payload within this time after a block is probably followed by another one as soon.
 constexpr Duration brisk = 2ms;
+/// A node that is behind for a shorter time may only have waited for a processor.
+constexpr Duration lag_reported_after = 250ms;
+/// A node that stays a little behind is ready again if it has not been busy for this long.
+constexpr Duration lag_ends_after = 1s;
+/// Members finish a block at slightly different times, so one block is no lag.
+constexpr uint64_t lag_blocks_min = 2;
 
 /// No other node posts the transactions of a private ledger's node, so these would wait forever.
 void drop_unpostable(mempool::Mempool& pool, size_t payload_bytes_max) {
@@ -94,7 +100,27 @@ Instant Proposer::gathering_end(size_t under_way) const {
     return quiet_since_ + std::min(static_cast<int64_t>(usual_) * gathering_each, gathering_max);
 }
 
+// If all members are equally busy, none lags: a leader that waits then slows the ledger down to
+// what they can execute. A node lags only if others have executed much of what waits here.
+void Proposer::report_lag(bool is_busy) {
+    if (!is_busy && !behind_since_) return;
+    const Instant now = context_.now();
+    if (is_busy) busy_at_ = now;
+    const uint64_t blocks_min =
+        std::max<uint64_t>(lag_blocks_min, has_reported_lag_ ? 0 : pipeline_.depth() / 2);
+    if (hooks_.others_at() < context_.head.number + blocks_min || now >= busy_at_ + lag_ends_after)
+        behind_since_.reset();
+    else if (!behind_since_)
+        behind_since_ = now;
+    const bool lags = behind_since_ && busy_at_ >= *behind_since_ + lag_reported_after;
+    if (lags == std::exchange(has_reported_lag_, lags)) return;
+    host_.step(consensus::Admin{.action = lags ? consensus::AdminAction::execution_lags
+                                               : consensus::AdminAction::execution_ready,
+                                .target = {}});
+}
+
 void Proposer::poke() {
+    if (!context_.stopped()) report_lag(hooks_.busy());
     gathering_until_.reset();
     if (!payload_request_ || context_.stopped() || hooks_.busy()) return;
     std::string why = hooks_.hold();

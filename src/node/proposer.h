@@ -1,5 +1,6 @@
 // Answers the engine's request for a payload: at once if there are transactions, with an empty one
-// after a while if there are none, and not at all while a new block would do harm.
+// after a while if there are none, and not at all while a new block would do harm. It also
+// reports to the engine when this node's execution is behind that of the other members.
 #pragma once
 
 #include <functional>
@@ -21,6 +22,8 @@ class Proposer {
         std::function<std::string()> hold;
         /// Before the engine gets a new payload.
         std::function<void(const KnownPayload&)> proposed;
+        /// Readiness::members_at.
+        std::function<Height()> others_at = [] { return Height{}; };
     };
 
     Proposer(const Context& context, Payloads& payloads, EngineHost& host, Intake& intake,
@@ -39,6 +42,7 @@ class Proposer {
     [[nodiscard]] const std::string& holding() const { return holding_; }
 
   private:
+    void report_lag(bool is_busy);
     /// When the request is answered, even with an empty payload.
     [[nodiscard]] Instant due() const;
     [[nodiscard]] std::vector<std::shared_ptr<KnownPayload>> on_their_way();
@@ -62,6 +66,9 @@ class Proposer {
     Buffer worked_on_;     ///< with proof of work: the newest payload
     Instant quiet_since_;  ///< neither proposed nor executed anything since
     std::string holding_;
+    std::optional<Instant> behind_since_;  ///< busy with blocks that other members have executed
+    Instant busy_at_;                      ///< the last time
+    bool has_reported_lag_ = false;
 };
 
 }  // namespace holdfast::node

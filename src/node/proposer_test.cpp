@@ -10,7 +10,10 @@ class ProposerTest : public PoolPartTest, private EngineClient {
   protected:
     ProposerTest() {
         const auto script = [this](const consensus::Input& input, consensus::Effects& /*out*/) {
-            ready_.push_back(std::get<consensus::PayloadReady>(input));
+            if (const auto* admin = std::get_if<consensus::Admin>(&input))
+                lags_.push_back(admin->action == consensus::AdminAction::execution_lags);
+            else
+                ready_.push_back(std::get<consensus::PayloadReady>(input));
         };
         host_.start(std::make_unique<ScriptedEngine>(script), {}, Height{});
     }
@@ -39,6 +42,8 @@ class ProposerTest : public PoolPartTest, private EngineClient {
     uint64_t nonce_ = 0;
     consensus::RequestId request_id_;
     bool is_busy_ = false;
+    Height others_at_;
+    std::vector<bool> lags_;  ///< the reports to the engine
     std::string hold_;
     Numbers counts_;
     std::vector<consensus::PayloadReady> ready_;
@@ -53,7 +58,8 @@ class ProposerTest : public PoolPartTest, private EngineClient {
         pipeline_,
         {.busy = [this] { return is_busy_; },
          .hold = [this] { return hold_; },
-         .proposed = [this](const KnownPayload& it) { counts_.push_back(it.hashes.size()); }}};
+         .proposed = [this](const KnownPayload& it) { counts_.push_back(it.hashes.size()); },
+         .others_at = [this] { return others_at_; }}};
 
   private:
     void on_effect(const consensus::Effect& /*effect*/) override {}
@@ -127,6 +133,52 @@ TEST_F(ProposerTest, ProposesNothingWhileItIsBusyOnHoldOrStopped) {
     pass(0s);
     EXPECT_EQ(proposed(), Numbers{1});
     EXPECT_EQ(proposer_.holding(), "");
+}
+
+TEST_F(ProposerTest, ReportsLastingLagOnceAndWithoutARequestUntilItIsLevel) {
+    is_busy_ = true;
+    others_at_ = context_.head.number + 2;
+    pass(0s);
+    is_busy_ = false;
+    pass(100ms);
+    is_busy_ = true;
+    pass(150ms - 1us);
+    EXPECT_EQ(lags_, std::vector<bool>{});
+    pass(1us);
+    for (const bool is_busy : {false, true, false, true}) {
+        is_busy_ = is_busy;
+        pass(300ms);
+    }
+    EXPECT_EQ(lags_, std::vector{true});
+    ++context_.head.number;
+    pass(0s);
+    EXPECT_EQ(lags_, (std::vector{true, false}));
+}
+
+TEST_F(ProposerTest, IsReadyAgainASecondAfterItWasBusy) {
+    is_busy_ = true;
+    others_at_ = context_.head.number + 2;
+    pass(0s);
+    pass(250ms);
+    is_busy_ = false;
+    pass(1s - 1us);
+    EXPECT_EQ(lags_, std::vector{true});
+    pass(1us);
+    pass(5s);
+    EXPECT_EQ(lags_, (std::vector{true, false}));
+}
+
+TEST_F(ProposerTest, ReportsNoLagWhileTheOthersAreAsBusyOrOnTheirWordAlone) {
+    others_at_ = context_.head.number + 100;
+    pass(1s);
+    pass(1s);
+    is_busy_ = true;
+    for (uint64_t height = 1; height <= 16; ++height)
+        pipeline_.deliver({Height(height), payload_of({}), {}, {}});
+    others_at_ = context_.head.number + 7;
+    pass(1s);
+    pass(1s);
+    EXPECT_EQ(lags_, std::vector<bool>{});
 }
 
 TEST_F(ProposerTest, KeepsWithinTheBytesOfTheEngineAndOfTheLedger) {
