@@ -265,6 +265,29 @@ TEST_F(Admission, ForwardsGossipOnlyIfAnyNodeMayJoin) {
     EXPECT_EQ(flushed(), Numbers{2});
 }
 
+TEST_F(Admission, RelaysNewGossipAtOnceToAMemberCutOffFromItsSender) {
+    const auto relayed = [this](const TransactionPtr& transaction, uint64_t from) {
+        gossip({transaction}, NodeId(from));
+        run_lanes();
+        return wire_.items.empty() ? Numbers{} : sent<Transactions>().to;
+    };
+    const auto cut_off = [this](uint64_t member, std::vector<NodeId> others) {
+        intake_.on_heartbeat(NodeId(member), {.unreachable = std::move(others)});
+    };
+    cut_off(4, {NodeId(3)});
+    EXPECT_EQ(relayed(payment(1, 0), 3), Numbers{4});
+    EXPECT_EQ(relayed(payment(1, 0), 3), Numbers{}) << "it is known";
+    EXPECT_EQ(relayed(payment(1, 1), 2), Numbers{}) << "member 4 has it too";
+    cut_off(4, {NodeId(1), NodeId(3)});
+    EXPECT_EQ(relayed(payment(1, 2), 3), Numbers{}) << "member 2 relays it";
+    context_.config.self = NodeId(5);
+    EXPECT_EQ(relayed(payment(1, 3), 3), Numbers{}) << "member 2 relays it";
+    cut_off(2, {NodeId(1), NodeId(3), NodeId(5)});
+    EXPECT_EQ(relayed(payment(1, 4), 3), Numbers{4});
+    cut_off(4, {});
+    EXPECT_EQ(relayed(payment(1, 5), 3), Numbers{});
+}
+
 TEST_F(Admission, TakesOnRepeatedGossipUntilItRepeats1024Transactions) {
     for (uint64_t nonce = 0; nonce < 1023; ++nonce) submit(unsigned_payment(nonce));
     const List all = payments(3);

@@ -102,11 +102,29 @@ void drop_forbidden(const Context& context, mempool::Mempool& pool) {
     }
 }
 
+void in_gossip_messages(const std::vector<TransactionPtr>& transactions,
+                        const std::function<void(const Transactions&)>& send) {
+    Transactions message;
+    size_t bytes = 0;
+    for (const TransactionPtr& transaction : transactions) {
+        const bool is_full = message.raw.size() == portion(gossip_transactions_max, 2) ||
+                             bytes + transaction->raw.size() > gossip_bytes_max;
+        if (is_full && !message.raw.empty()) {
+            send(std::exchange(message, {}));
+            bytes = 0;
+        }
+        message.raw.push_back(transaction->raw);
+        bytes += transaction->raw.size();
+    }
+    if (!message.raw.empty()) send(message);
+}
+
 }  // namespace
 
 /// One job of the workers.
 struct Intake::GossipList {
     std::vector<Bytes> raw;
+    std::set<NodeId> relay_to;
     std::vector<TransactionPtr> recovered = {};
     std::vector<SenderRead> senders = {};  ///< one for each of them, or none
     size_t refused = 0;
@@ -253,27 +271,36 @@ void Intake::on_proposed(const std::vector<Hash32>& hashes) {
 // they are repeated to all members too.
 void Intake::offer(const std::vector<TransactionPtr>& transactions, Attempt attempt) {
     const bool is_for_all = context_.feeder == NodeId{} || attempt == Attempt::repeated;
-    Transactions message;
-    size_t bytes = 0;
-    const auto send = [&] {
-        if (message.raw.empty()) return;
+    in_gossip_messages(transactions, [&](const Transactions& message) {
         if (is_for_all) context_.broadcast(env::Priority::gossip, message);
         if (!is_for_all || context_.is_observer(context_.feeder))
             context_.send(context_.feeder, env::Priority::gossip, message);
-        message.raw.clear();
-        bytes = 0;
-    };
-    for (const TransactionPtr& transaction : transactions) {
-        if (message.raw.size() == portion(gossip_transactions_max, 2) ||
-            bytes + transaction->raw.size() > gossip_bytes_max)
-            send();
-        message.raw.push_back(transaction->raw);
-        bytes += transaction->raw.size();
-    }
-    send();
+    });
 }
 
-void Intake::on_gossip(const Transactions& transactions) {
+void Intake::on_heartbeat(NodeId from, const health::Heartbeat& heartbeat) {
+    unreachable_by_[from] = {heartbeat.unreachable.begin(), heartbeat.unreachable.end()};
+    std::erase_if(unreachable_by_, [this](const auto& entry) {
+        return entry.second.empty() || context_.members.find(entry.first) == nullptr;
+    });
+}
+
+// If `to` does not hear `from`, it would lead without the transactions of that member's clients.
+// The first member with both links passes them on. If that member fails to, repetition remains.
+NodeId Intake::relay_between(NodeId from, NodeId to) const {
+    const auto receives = [this](NodeId receiver, NodeId sender) {
+        const auto unreachable = unreachable_by_.find(receiver);
+        return unreachable == unreachable_by_.end() || !unreachable->second.contains(sender);
+    };
+    if (from == to || receives(to, from) || context_.is_unreachable(to)) return {};
+    for (const chain::Member& member : context_.members.members)
+        if (member.id != from && member.id != to && !context_.is_unreachable(member.id) &&
+            receives(member.id, from) && receives(to, member.id))
+            return member.id;
+    return {};
+}
+
+void Intake::on_gossip(const Transactions& transactions, NodeId from) {
     if (context_.stopped()) return;
     // A flood is dropped before it costs signature checks. The node that admitted it sends it
     // again.
@@ -281,6 +308,9 @@ void Intake::on_gossip(const Transactions& transactions) {
         ++context_.counters.messages_refused;
         return;
     }
+    if (gossiped_.empty()) relay_to_.clear();
+    for (const auto& [to, unreachable] : unreachable_by_)
+        if (relay_between(from, to) == context_.config.self) relay_to_.insert(to);
     const bool is_new = seems_new(transactions.raw, pool_);
     std::vector<Hash32> hashes(is_new ? 0 : transactions.raw.size());
     if (!is_new) crypto::keccak256_each(transactions.raw, hashes);
@@ -296,7 +326,7 @@ void Intake::on_gossip(const Transactions& transactions) {
         std::exchange(gossip_at_, context_.now()) + lone_interval <= context_.now();
     if (!is_rare || recovering_ > 0 || gossiped_.empty() || !is_lone_and_small(transactions.raw))
         return recover_gossiped();
-    GossipList list{.raw = std::exchange(gossiped_, {})};
+    GossipList list{.raw = std::exchange(gossiped_, {}), .relay_to = relay_to_};
     list.recover(context_.genesis.tx_rules());
     admit_gossip(list);
 }
@@ -314,7 +344,8 @@ void Intake::after_gossip(std::function<void()> then) {
 
 void Intake::start_list() {
     const size_t count = gossiped_.size();
-    const auto list = std::make_shared<GossipList>(GossipList{.raw = std::exchange(gossiped_, {})});
+    const auto list = std::make_shared<GossipList>(
+        GossipList{.raw = std::exchange(gossiped_, {}), .relay_to = relay_to_});
     recovering_ += count;
     open_lists_.insert(++lists_);
     context_.ports.lanes.run(
@@ -341,6 +372,7 @@ void Intake::admit_gossip(const GossipList& list) {
     context_.counters.signatures_recovered += list.recovered.size();
     context_.counters.messages_refused += list.refused;
     bool any = false;
+    std::vector<TransactionPtr> relayed;
     for (size_t i = 0; i < list.recovered.size(); ++i) {
         const TransactionPtr& transaction = list.recovered[i];
         const SenderRead* const sender = list.senders.empty() ? nullptr : &list.senders[i];
@@ -352,7 +384,12 @@ void Intake::admit_gossip(const GossipList& list) {
         any = true;
         // If any node may join, not all nodes are connected to each other.
         if (context_.genesis.traits().is_open) unsent_.push_back(transaction);
+        // Only what is new here, so nothing travels in a circle.
+        if (!list.relay_to.empty()) relayed.push_back(transaction);
     }
+    in_gossip_messages(relayed, [&](const Transactions& message) {
+        for (const NodeId to : list.relay_to) context_.send(to, env::Priority::gossip, message);
+    });
     if (any) admitted_();
 }
 

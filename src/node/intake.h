@@ -4,6 +4,7 @@
 
 #include <deque>
 #include <functional>
+#include <map>
 #include <set>
 
 #include <boost/unordered/unordered_flat_set.hpp>
@@ -24,9 +25,11 @@ class Intake {
     Status submit(const TransactionPtr& transaction, mempool::Admit admit,
                   const SenderRead* sender);
     /// From a peer: senders are recovered on the workers. The node that admitted a transaction
-    /// sends it to all members. So this node forwards it only if it arrives again, or if any node
-    /// may join.
-    void on_gossip(const Transactions& transactions);
+    /// sends it to all members. So this node forwards it only if it arrives again, if any node
+    /// may join, or to a member that does not hear `from`.
+    void on_gossip(const Transactions& transactions, NodeId from = {});
+    /// It names the members that its sender does not hear.
+    void on_heartbeat(NodeId from, const health::Heartbeat& heartbeat);
     /// Calls `then` when the gossip that has arrived by now is in the pool, or refused.
     void after_gossip(std::function<void()> then);
     /// Sends the transactions admitted since the last call, many in one message. While this node
@@ -64,6 +67,7 @@ class Intake {
     void admit_gossip(const GossipList& list);
     enum class Attempt : uint8_t { first, repeated };
     void offer(const std::vector<TransactionPtr>& transactions, Attempt attempt);
+    [[nodiscard]] NodeId relay_between(NodeId from, NodeId to) const;
     void recover_gossiped();
     void start_list();
 
@@ -90,7 +94,10 @@ class Intake {
     std::vector<Bytes> gossiped_;  ///< gossiped transactions that wait for the workers
     size_t recovering_ = 0;        ///< those on the workers
     Instant gossip_at_;            ///< of the last message
-    uint64_t lists_ = 0;           ///< given to the workers so far
+    std::set<NodeId> relay_to_;    ///< members that do not hear some sender of `gossiped_`
+    /// For each member that does not hear all others: those that it does not hear.
+    std::map<NodeId, std::set<NodeId>> unreachable_by_;
+    uint64_t lists_ = 0;  ///< given to the workers so far
     std::set<uint64_t> open_lists_;
     /// Calls of `after_gossip`, each with the last list that it waits for.
     std::deque<std::pair<uint64_t, std::function<void()>>> after_lists_;

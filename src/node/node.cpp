@@ -244,7 +244,7 @@ void Node::on_engine_message(NodeId from, Buffer bytes) {
 void Node::dispatch(NodeId from, Message& message) {
     if (short_proposals_.take(from, message)) return;
     std::visit(Overload{
-                   [&](Transactions& it) { intake_.on_gossip(it); },
+                   [&](Transactions& it) { intake_.on_gossip(it, from); },
                    [&](BlocksRequest& it) { sync_server_.on_blocks_request(from, it); },
                    [&](SnapshotRequest&) { sync_server_.on_snapshot_request(from); },
                    [&](ChunkRequest& it) { sync_server_.on_chunk_request(from, it); },
@@ -252,7 +252,7 @@ void Node::dispatch(NodeId from, Message& message) {
                    [&](RulesKnown& it) { known_rules_.on_announced(from, it); },
                    [&](JournalNotice& it) { stale_copy_detector_.on_message(from, it); },
                    [&](Echo& it) { latencies_.on_echo(from, it); },
-                   [](health::Heartbeat&) {},  // for readiness alone
+                   [&](health::Heartbeat& it) { intake_.on_heartbeat(from, it); },
                    [&](FaultVote& it) { fault_reports_.on_message(from, it); },
                    [&](ArrivalNotice& it) { arrivals_.on_message(from, it); },
                    [&](SealVote& it) { archive_.on_message(from, it); },

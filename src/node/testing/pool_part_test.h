@@ -42,10 +42,10 @@ class PoolPartTest : public PartTest {
     void add_to_pool(const TransactionPtr& transaction) {
         EXPECT_TRUE(intake_.pool().add(transaction, context_.next_base_fee));
     }
-    void gossip(const List& transactions) {
+    void gossip(const List& transactions, NodeId from = {}) {
         Transactions message;
         for (const TransactionPtr& one : transactions) message.raw.emplace_back(one->raw);
-        intake_.on_gossip(message);
+        intake_.on_gossip(message, from);
     }
 
     size_t admissions_ = 0;
