@@ -156,6 +156,31 @@ TEST(Speed, ThreeSilentOfTenCostOneDelayEachAtMost) {
     }
 }
 
+// Clients use node 2, in the last two seconds. Repetition alone would take up to four.
+TEST(Speed, TransfersPassABrokenLinkToALeaderAtOnce) {
+    for (const std::string engine : {"raft", "bft"}) {
+        for (const uint64_t peer : {1U, 3U, 4U}) {
+            SCOPED_TRACE(fmt::format("{}, link to {}", engine, peer));
+            Plan plan = steady(4, 2'000, 20, 1);
+            plan.engine = engine;
+            plan.delta_us = Plan{}.delta_us;
+            std::erase_if(plan.operations, [](auto& it) { return it.at < run_duration - 2s; });
+            for (auto& operation : plan.operations) operation.node = NodeId(2);
+            plan.faults.push_back({.at = 2s,
+                                   .kind = FaultKind::cut,
+                                   .duration = plan.duration,
+                                   .node = NodeId(2),
+                                   .peer = NodeId(peer)});
+            const Figures seen = measured(plan);
+            EXPECT_GT(seen.blocks, 25U) << "an idle ledger has ten, and the 40 transfers add more";
+            // A follower that its leader does not hear gets the blocks only when it asks for them.
+            if (engine == "raft") continue;
+            ASSERT_GT(seen.latencies.size(), 30U);
+            EXPECT_LT(seen.latencies.back(), 400ms);
+        }
+    }
+}
+
 // A round trip takes more than three times as long as the time-outs of genesis. With paxos,
 // candidates get in each other's way for ten seconds in one of six seeds, so the mean counts.
 TEST(Speed, TimeOutsFollowASlowNetwork) {
