@@ -18,6 +18,9 @@ class Transport {
   public:
     virtual ~Transport() = default;
     virtual void send(NodeId to, Priority priority, Buffer message) = 0;
+    /// A count that changes while a large bulk message from this peer is arriving. It stays the
+    /// same if the transport receives messages only as a whole.
+    [[nodiscard]] virtual uint64_t bulk_bytes_from(NodeId /*peer*/) const { return 0; }
 };
 
 }  // namespace holdfast::env

@@ -101,6 +101,13 @@ void Hub::send(NodeId to, env::Priority priority, Buffer message) {
     loops_[loop_of(to)]->send(to, priority, std::move(message));
 }
 
+uint64_t Hub::bulk_bytes_from(NodeId peer) const {
+    Loop& loop = *loops_[loop_of(peer)];
+    const auto turn = loop.context().turn.take();
+    const auto link = loop.links().find(peer);
+    return link == loop.links().end() ? 0 : link->second->info().counters.bulk_bytes;
+}
+
 void Hub::flush() {
     for (const auto& loop : loops_) loop->flush();
 }

@@ -22,6 +22,7 @@ class Hub final : public Network {
 
     Status open(std::vector<Peer> peers);
     void send(NodeId to, env::Priority priority, Buffer message) override;
+    [[nodiscard]] uint64_t bulk_bytes_from(NodeId peer) const override;
     void flush() override;
     void set_peers(std::vector<Peer> peers) override;
     [[nodiscard]] std::vector<PeerInfo> peers() const override;

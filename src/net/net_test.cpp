@@ -28,6 +28,17 @@ TEST(Network, messages_go_both_ways) {
     EXPECT_EQ(a.out_of_order() + b.out_of_order(), 0U);
 }
 
+TEST(Network, the_parts_of_large_bulk_messages_are_counted_for_their_sender) {
+    TestNode a(1), b(2);
+    a.start({});
+    b.start({a.as_peer()});
+    a.set_peers({b.as_peer()});
+    a.send(b, 1, 3 * session::fragment_bytes_max, Priority::bulk);
+    EXPECT_TRUE(b.wait([&] { return b.count_from(a) == 1; }));
+    EXPECT_EQ(b.network->bulk_bytes_from(a.id()), 2 * session::fragment_bytes_max);
+    EXPECT_EQ(b.network->bulk_bytes_from(NodeId(3)), 0U);
+}
+
 TEST(Network, a_peer_without_endpoint_calls_us_whichever_id_is_lower) {
     for (const uint64_t caller_id : {1U, 3U}) {
         TestNode listener(2), caller(caller_id);

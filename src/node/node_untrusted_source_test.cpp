@@ -111,7 +111,9 @@ TEST_F(UntrustedSource, RepeatedBlocksDoNotPileUp) {
     far.ordinal(Height(1000));
     machine(4).node->on_message(NodeId(2), encode_message(EngineMessage{far.take()}));
     run_until_idle();
-    const Buffer reply = encode_message(BlocksReply{.blocks = {SyncBlock{}}});
+    SyncBlock block;
+    block.header.number = Height(1000);
+    const Buffer reply = encode_message(BlocksReply{.blocks = {block}});
     for (int i = 0; i < 100; ++i)
         for (const uint64_t id : {1U, 2U, 3U}) machine(4).node->on_message(NodeId(id), reply);
     EXPECT_EQ(machine(4).lanes.waiting(env::Lane::bulk), 1U);

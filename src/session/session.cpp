@@ -34,6 +34,7 @@ Counters& Counters::operator+=(const Counters& other) {
     connections += other.connections;
     queued_bytes += other.queued_bytes;
     in_flight_bytes += other.in_flight_bytes;
+    bulk_bytes += other.bulk_bytes;
     return *this;
 }
 
@@ -248,6 +249,8 @@ Status Session::on_fragment(Instant now, const Fragment& fragment, Output& out) 
     } else {
         if (!assembly) assembly.emplace();
         append(*assembly, fragment.payload);
+        if (fragment.priority == env::Priority::bulk)
+            counters_.bulk_bytes += fragment.payload.size();
     }
     return {};
 }

@@ -77,6 +77,8 @@ struct Output {
 struct Counters {
     uint64_t sent = 0, received = 0, resent = 0, dropped = 0, repeated = 0, connections = 0;
     size_t queued_bytes = 0, in_flight_bytes = 0;
+    /// Received in the fragments of bulk messages, except the last fragment of each.
+    uint64_t bulk_bytes = 0;
     Counters& operator+=(const Counters& other);
 };
 

@@ -30,5 +30,21 @@ TEST(Window, small_messages_do_not_starve_a_large_one_of_a_higher_priority) {
     EXPECT_EQ(arrived, (std::vector<size_t>{1, 9'000}));
 }
 
+TEST(Window, only_the_parts_of_a_large_bulk_message_count_as_its_progress) {
+    Session session({.genesis = {}, .self = NodeId(1), .incarnation = 11}, NodeId(2), {});
+    Session peer({.genesis = {}, .self = NodeId(2), .incarnation = 22}, NodeId(1), {});
+    const Instant now{Duration{1'000'000}};
+    const Output hello = session.connected(now);
+    (void)session.received(now, *peer.connected(now).frames.front());
+    (void)peer.received(now, *hello.frames.front());
+    (void)session.send(now, env::Priority::consensus, make_buffer(Bytes(2 * fragment_bytes_max)));
+    (void)session.send(now, env::Priority::bulk, make_buffer(Bytes(1)));
+    (void)session.send(now, env::Priority::bulk, make_buffer(Bytes(3 * fragment_bytes_max)));
+    for (const uint64_t fragments : {0U, 0U, 0U, 1U, 2U, 2U}) {
+        (void)peer.received(now, *session.writable(now, 1).frames.at(0));
+        EXPECT_EQ(peer.counters().bulk_bytes, fragments * fragment_bytes_max);
+    }
+}
+
 }  // namespace
 }  // namespace holdfast::session

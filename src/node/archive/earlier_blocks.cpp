@@ -33,6 +33,10 @@ std::optional<Instant> EarlierBlocks::deadline() const {
 
 void EarlierBlocks::on_tick() {
     if (!is_lacking_ || is_busy_ || context_.now() < next_) return;
+    if (requested_ && watch_.judge(request_) == ReplyWatch::Verdict::arriving) {
+        next_ = context_.now() + ReplyWatch::look_interval;
+        return;
+    }
     if (requested_) pass_over();
     look();
 }
@@ -63,6 +67,7 @@ void EarlierBlocks::send_request() {
     next_ = context_.now() + request_timeout;
     context_.send(source_, env::Priority::bulk,
                   EarlierRequest{.upto = *requested_, .offset = bytes_.size()});
+    request_ = watch_.begin(source_);
 }
 
 // In turn, so that no peer has all the work.

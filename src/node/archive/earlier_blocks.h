@@ -7,7 +7,7 @@
 
 #include "ledger/history/pruning.h"
 #include "node/archive/archive_map.h"
-#include "node/shared/context.h"
+#include "node/shared/reply_watch.h"
 
 namespace holdfast::node {
 
@@ -17,7 +17,7 @@ class EarlierBlocks {
     using IsFetching = std::function<bool()>;
 
     EarlierBlocks(const Context& context, const ArchiveMap& map, IsFetching is_fetching)
-        : context_(context), map_(map), is_fetching_(std::move(is_fetching)) {}
+        : context_(context), map_(map), is_fetching_(std::move(is_fetching)), watch_(context) {}
 
     /// Call it again when the ledger's lowest block may have changed.
     void start();
@@ -47,6 +47,8 @@ class EarlierBlocks {
     const Context& context_;
     const ArchiveMap& map_;
     IsFetching is_fetching_;
+    ReplyWatch watch_;
+    ReplyWatch::Request request_;
     bool is_lacking_ = false;          ///< as far as is known
     bool is_logged_ = false;           ///< it was logged
     bool is_busy_ = false;             ///< a lane checks the answer

@@ -44,6 +44,7 @@ class BeganWithASnapshot : public NodeTest {
         };
     }
     size_t count_ = 0;
+    Buffer held_;
 };
 
 TEST_F(BeganWithASnapshot, GetsTheBlocksBelowIt) {
@@ -69,6 +70,26 @@ TEST_F(BeganWithASnapshot, PassesOverAPeerThatSendsByteByByte) {
     pass(40s);
     EXPECT_GT(count_, 0U);
     EXPECT_LT(count_, 10U);
+}
+
+TEST_F(BeganWithASnapshot, WaitsForAReplyThatIsArriving) {
+    begin();
+    cut_.clear();
+    tamper_ = [this](Wire::Item& item) {
+        const Message message = decode_message(*item.bytes).value();
+        if (item.from != NodeId(3) || !std::holds_alternative<EarlierReply>(message)) return;
+        if (count_++ == 0) held_ = item.bytes;
+        item.to = NodeId(99);
+    };
+    for (int second = 0; second < 60 && !held_; ++second) pass(1s);
+    ASSERT_TRUE(held_);
+    for (int second = 0; second < 15; ++second) {
+        ++machine(4).transport.bulk_bytes[3];
+        pass(1s);
+    }
+    machine(4).node->on_message(NodeId(3), held_);
+    run_until_idle();
+    EXPECT_EQ(lowest_at(4), Height{});
 }
 
 TEST_F(BeganWithASnapshot, PassesItOnThoughItHasAllBlocks) {

@@ -49,6 +49,7 @@ void PieceFetch::send_request(const PieceId& id, Fetch& fetch) {
     fetch.due = context_.now() + piece_timeout;
     context_.send(fetch.sources.front(), env::Priority::bulk,
                   PieceRequest{.id = id, .offset = fetch.bytes.size()});
+    fetch.request = watch_.begin(fetch.sources.front());
 }
 
 void PieceFetch::request_from_next(const PieceId& id) {
@@ -100,8 +101,13 @@ void PieceFetch::finish(const PieceId& id, const Buffer& piece) {
 
 void PieceFetch::on_tick() {
     std::vector<PieceId> late;
-    for (const auto& [id, fetch] : fetches_)
-        if (!fetch.is_checked && fetch.due <= context_.now()) late.push_back(id);
+    for (auto& [id, fetch] : fetches_) {
+        if (fetch.is_checked || fetch.due > context_.now()) continue;
+        if (!fetch.sources.empty() && watch_.judge(fetch.request) == ReplyWatch::Verdict::arriving)
+            fetch.due = context_.now() + ReplyWatch::look_interval;
+        else
+            late.push_back(id);
+    }
     for (const PieceId& id : late)
         if (fetches_.contains(id)) request_from_next(id);
 }

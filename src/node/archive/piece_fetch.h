@@ -5,7 +5,7 @@
 #include <deque>
 #include <map>
 
-#include "node/shared/context.h"
+#include "node/shared/reply_watch.h"
 
 namespace holdfast::node {
 
@@ -29,7 +29,7 @@ class PieceFetch {
     /// Called on the node's thread, never from within `begin`; null: no peer has the piece.
     using Done = std::function<void(const Buffer& piece)>;
 
-    explicit PieceFetch(const Context& context) : context_(context) {}
+    explicit PieceFetch(const Context& context) : context_(context), watch_(context) {}
 
     /// Asks `from` one after the other. A second call for the same piece waits for the first
     /// request.
@@ -44,6 +44,7 @@ class PieceFetch {
         std::deque<NodeId> sources;  ///< the first one is being asked
         Bytes bytes;
         Instant due;
+        ReplyWatch::Request request;
         std::vector<Done> done;
         bool is_checked = false;  ///< the piece is complete, and a lane hashes it
     };
@@ -53,6 +54,7 @@ class PieceFetch {
     void finish(const PieceId& id, const Buffer& piece);
 
     const Context& context_;
+    ReplyWatch watch_;
     std::map<PieceId, Fetch> fetches_;
 };
 

@@ -44,6 +44,17 @@ TEST_F(FetchOfAPiece, GivesEachPeerFiveSeconds) {
     EXPECT_FALSE(fetch_.deadline());
 }
 
+TEST_F(FetchOfAPiece, WaitsHalfAMinuteLongerForAPartThatIsArriving) {
+    begin();
+    expect_request(2, 0);
+    for (int second = 0; second < 35; ++second) {
+        EXPECT_TRUE(wire_.items.empty()) << second;
+        ++transport_.bulk_bytes[2];
+        pass(1s);
+    }
+    expect_request(3, 0);
+}
+
 TEST_F(FetchOfAPiece, FailsAtTheNextTickWithoutPeers) {
     begin({});
     reply(2, 0, 3, piece_);

@@ -100,7 +100,9 @@ void PieceKeeper::serve(NodeId to, const Reply& reply, Fill fill) {
         },
         [this, filled, to] {
             --requests_;
-            context_.send(to, env::Priority::bulk, *filled);
+            // On a slow line, a proof would come too late if it waited behind blocks or pieces.
+            constexpr bool is_proof = std::is_same_v<Reply, ChallengeReply>;
+            context_.send(to, is_proof ? env::Priority::consensus : env::Priority::bulk, *filled);
         });
 }
 

@@ -39,6 +39,7 @@ Feed::Feed(const Context& context, NodeId& feeder, Pipeline& pipeline, Sync& syn
       sync_(sync),
       members_at_(std::move(members_at)),
       source_(context),
+      watch_(context),
       look_at_(context.now()),
       fed_at_(context.now()),
       chosen_at_(context.now()),
@@ -50,9 +51,14 @@ bool Feed::needs_sync() const {
            (context_.config.catch_up_blocks_max != 0 && context_.head.number == Height{});
 }
 
+bool Feed::is_receiving() const {
+    return requested_ && source_.is_connected(feeder_) && watch_.has_begun(request_);
+}
+
 void Feed::request() {
-    if (const NodeId chosen = source_.choose(); chosen != feeder_) {
+    if (const NodeId chosen = source_.choose(); chosen != feeder_ && !is_receiving()) {
         feeder_ = chosen;
+        is_slow_ = false;
         chosen_at_ = context_.now();
         requested_.reset();
     }
@@ -63,6 +69,7 @@ void Feed::request() {
         return;
     requested_ = next;
     context_.send(feeder_, env::Priority::bulk, FeedRequest{next});
+    request_ = watch_.begin(feeder_);
 }
 
 void Feed::on_reply(NodeId from, FeedReply& reply) {
@@ -72,6 +79,7 @@ void Feed::on_reply(NodeId from, FeedReply& reply) {
         if (!context_.is_observer(from)) sync_.explore();
         return give_up(from, "lacks the next block, or its certificate");
     }
+    watch_.on_reply(request_);
     const auto members = std::make_shared<const chain::MemberSet>(context_.members);
     const auto last = std::ranges::find_if(reply.blocks, [hash = members->hash()](const auto& one) {
         return changes_members(one, hash);
@@ -97,6 +105,7 @@ void Feed::on_reply(NodeId from, FeedReply& reply) {
             }
             if (sync_.is_idle() && sent->from == pipeline_.next_height())
                 take(from, sent->blocks, members);
+            if (is_slow_) leave_slow_source();
             request();
         });
 }
@@ -118,8 +127,17 @@ void Feed::take(NodeId from, std::span<SyncBlock> blocks,
 void Feed::give_up(NodeId peer, std::string_view why) {
     source_.give_up(peer, why);
     requested_.reset();
+    is_slow_ = false;
     chosen_at_ = context_.now();
     if (context_.is_observer(peer) && source_.choose() != peer) request();
+}
+
+void Feed::leave_slow_source() {
+    source_.leave_slow(feeder_);
+    source_timeout_ = std::min(2 * source_timeout_, source_timeout_max);
+    requested_.reset();
+    is_slow_ = false;
+    chosen_at_ = context_.now();
 }
 
 // No block is that high, so the reply has only the member's height.
@@ -138,10 +156,15 @@ void Feed::judge_source() {
     const bool is_behind = pipeline_.next_height() <= std::exchange(expected_, members_at_());
     if (!is_behind && now < fed_at_ + feed_look_interval + intervals * interval) {
         source_timeout_ = source_timeout_min;
+        is_slow_ = false;
         return;
     }
     // While blocks wait for their execution, a faster source would not help.
     if (!requested_ || pipeline_.depth() > 0 || now < chosen_at_ + source_timeout_) return;
+    const ReplyWatch::Verdict verdict = watch_.judge(request_);
+    if (verdict == ReplyWatch::Verdict::too_slow) return leave_slow_source();
+    is_slow_ = verdict == ReplyWatch::Verdict::arriving || now < request_.sent_at + source_timeout_;
+    if (is_slow_) return;
     source_timeout_ = std::min(2 * source_timeout_, source_timeout_max);
     give_up(feeder_, is_behind ? "sent its blocks too late" : "sent no blocks");
 }

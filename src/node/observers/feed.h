@@ -23,9 +23,11 @@ class Feed {
 
   private:
     [[nodiscard]] bool needs_sync() const;
+    [[nodiscard]] bool is_receiving() const;
     void take(NodeId from, std::span<SyncBlock> blocks,
               const std::shared_ptr<const chain::MemberSet>& signers);
     void give_up(NodeId peer, std::string_view why);
+    void leave_slow_source();
     void query_members();
     void judge_source();
 
@@ -35,6 +37,8 @@ class Feed {
     Sync& sync_;
     std::function<Height()> members_at_;
     FeedSource source_;
+    ReplyWatch watch_;
+    ReplyWatch::Request request_;      ///< the last one
     std::optional<Height> requested_;  ///< from the feeder
     bool is_checking_ = false;         ///< a reply is on the workers
     /// The newest block here that changes the members. Only its execution shows who signs the next.
@@ -44,6 +48,8 @@ class Feed {
     NodeId queried_;   ///< the member that was last asked for its height
     Instant chosen_at_;
     Duration source_timeout_;  ///< a new source has this long
+    /// The source has used up that time. It is left after the reply that is in flight.
+    bool is_slow_ = false;
 };
 
 }  // namespace holdfast::node

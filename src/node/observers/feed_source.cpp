@@ -31,8 +31,20 @@ NodeId FeedSource::choose() const {
 }
 
 void FeedSource::give_up(NodeId peer, std::string_view why) {
+    if (gate_.pass(context_.now()))
+        context_.log().warn("sync", "node {} {}; trying another", peer, why);
+    leave(peer, why);
+}
+
+void FeedSource::leave_slow(NodeId peer) {
+    constexpr std::string_view why = "or the line to it is slow";
+    if (slow_gate_.pass(context_.now()))
+        context_.log().info("sync", "node {} {}; trying another", peer, why);
+    leave(peer, why);
+}
+
+void FeedSource::leave(NodeId peer, std::string_view why) {
     const Instant now = context_.now();
-    if (gate_.pass(now)) context_.log().warn("sync", "node {} {}; trying another", peer, why);
     if (peer != upstream_of(context_)) {
         after_ = peer;
         return;

@@ -308,6 +308,36 @@ TEST_F(FeedAlone, ASourceThatComesWithANewConnectionHasItsWholeTime) {
     EXPECT_EQ(time_until_next_source(), 1500ms);
 }
 
+TEST_F(FeedAlone, ASourceThatIsSlowIsLeftOnlyAfterItsReply) {
+    members_at_ = Height(9);
+    request();
+    sent_after({});
+    for (int look = 0; look < 20; ++look) {
+        ++machine_->transport.bulk_bytes[3];
+        sent_after(1s);
+    }
+    EXPECT_EQ(receive(3, blocks(1, 1)), "FeedRequest 2 to 4");
+    EXPECT_TRUE(logged("node 3 or the line to it is slow"));
+}
+
+TEST_F(FeedAlone, AnObserverThatTricklesGainsNoTimeByDoingItAgain) {
+    follow(6);
+    members_at_ = Height(9);
+    for (uint64_t height = 1; height <= 2; ++height) {
+        request();
+        const Instant began = now();
+        ASSERT_EQ(context_->feeder, NodeId(6));
+        while (context_->feeder == NodeId(6) && now() < began + 1h) {
+            ++machine_->transport.bulk_bytes[6];
+            sent_after(1s);
+        }
+        EXPECT_LE(now() - began, 32s);
+        receive(3, blocks(height, height));
+        run_lanes();
+        clock_.advance(16s);
+    }
+}
+
 TEST_F(FeedAlone, ASourceIsNotLeftWhileItsBlocksWaitForTheirExecution) {
     members_at_ = Height(9);
     request();

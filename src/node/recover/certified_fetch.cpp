@@ -61,6 +61,7 @@ Result<std::unique_ptr<CertifiedFetch>> CertifiedFetch::open(NodeId self, const 
     // Before a recovery that it knows, a store may have certificates that the recovery has voided.
     if (!fetch->is_before_recovery()) vouch_for_gaps(outside.store);
     fetch->server_.emplace(*fetch->context_);
+    fetch->watch_.emplace(*fetch->context_);
     const auto needs_approval = [&it = *fetch] {
         return it.is_notice_untrusted_ || it.hooks_.keeps_votes();
     };
@@ -143,8 +144,7 @@ void CertifiedFetch::on_tick(const std::function<bool(NodeId)>& may_use) {
         if (snapshot_source_->deadline().value_or(Instant::max()) <= now) snapshot_->on_timeout();
         return run_jobs();
     }
-    if (is_busy() && now >= request_again_at_)
-        ++timeouts_ < timeouts_max ? request() : end("does not send the blocks that it reports");
+    if (is_busy() && now >= request_again_at_) on_timeout();
     if (is_busy()) return;
     // A source that has failed comes last, so that it cannot keep the others from their turn.
     std::optional<std::tuple<bool, bool, Height, NodeId>> best;
@@ -203,6 +203,16 @@ void CertifiedFetch::begin(NodeId peer) {
 void CertifiedFetch::request() {
     request_again_at_ = outside_.clock.now() + blocks_timeout;
     context_->send(active_, env::Priority::bulk, BlocksRequest{wanted_});
+    request_ = watch_->begin(active_);
+}
+
+void CertifiedFetch::on_timeout() {
+    const ReplyWatch::Verdict verdict = watch_->judge(request_);
+    if (verdict == ReplyWatch::Verdict::too_slow) return end("or the line to it is slow");
+    if (verdict == ReplyWatch::Verdict::arriving)
+        request_again_at_ = outside_.clock.now() + ReplyWatch::look_interval;
+    else
+        ++timeouts_ < timeouts_max ? request() : end("does not send the blocks that it reports");
 }
 
 void CertifiedFetch::end(std::string error) {

@@ -74,6 +74,7 @@ class CertifiedFetch final : env::Lanes, Events {
 
     void begin(NodeId peer);
     void request();
+    void on_timeout();
     void end(std::string error);
     void on_blocks(BlocksReply& reply);
     /// False if the attempt has ended.
@@ -101,6 +102,7 @@ class CertifiedFetch final : env::Lanes, Events {
     std::unique_ptr<Context> context_;
     std::unique_ptr<ledger::Ledger> ledger_;
     std::optional<SyncServer> server_;
+    std::optional<ReplyWatch> watch_;
     std::optional<MissedRecovery> missed_recovery_;
     bool is_notice_untrusted_ = false;  ///< the one that it examines
     std::map<NodeId, Source> sources_;
@@ -111,6 +113,7 @@ class CertifiedFetch final : env::Lanes, Events {
     Height wanted_;                   ///< the next block that it has to send
     std::vector<SyncBlock> pending_;  ///< those before it that are not proven yet
     uint64_t pending_bytes_ = 0;
+    ReplyWatch::Request request_;
     Instant request_again_at_;
     unsigned timeouts_ = 0;
     std::optional<SyncSource> snapshot_source_;

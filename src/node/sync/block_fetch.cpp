@@ -67,7 +67,8 @@ void BlockFetch::request() {
     is_held_ = members_may_lie() && pipeline_.next_height() > attested_upto();
     if (is_held_) return source_.retry_later();
     is_requested_ = true;
-    source_.send_request(BlocksRequest{pipeline_.next_height()});
+    requested_from_ = pipeline_.next_height();
+    source_.send_request(BlocksRequest{requested_from_});
 }
 
 void BlockFetch::on_blocks(BlocksReply& reply) {
@@ -163,6 +164,7 @@ void BlockFetch::take(std::span<const SyncBlock> blocks) {
         ++context_.counters.blocks_synced;
         HF_SOMETIMES("node.block_synced");
     }
+    source_.leave_if_slow();
     if (!blocks.empty() && !is_full()) return request();
     is_held_ = !blocks.empty();
     arrived_();

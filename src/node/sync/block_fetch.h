@@ -36,6 +36,11 @@ class BlockFetch {
         request();
     }
     void request();
+    /// Whether the reply has only blocks below the requested one. If it counted, the pending
+    /// request would be sent again, and from then on each block would be fetched twice.
+    [[nodiscard]] bool is_repeated(const BlocksReply& reply) const {
+        return !reply.blocks.empty() && reply.blocks.back().header.number < requested_from_;
+    }
     void on_blocks(BlocksReply& reply);
     /// Call it after each executed block. It sends a request that was held back, as soon as half of
     /// the pipeline is free. Otherwise the executor would be idle until the next timer, and a
@@ -80,6 +85,7 @@ class BlockFetch {
     /// Set by each request, and cleared by the first reply. Further replies are dropped, so that a
     /// peer cannot fill the bulk lane with checks by repeating its reply.
     bool is_requested_ = false;
+    Height requested_from_;  ///< by the last request
     /// No request is pending, because the next one must wait for the executor. Either the pipeline
     /// is full, or the members or the rules of the next block depend on a block that is not
     /// executed yet. `on_executed` then tries again.

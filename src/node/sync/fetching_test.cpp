@@ -40,6 +40,14 @@ class FetchingBlocks : public PartTest {
         sync_->on_tick();
         return sent();
     }
+    /// Parts of a large message keep arriving. Returns the first thing that the node sends.
+    std::string while_arriving(uint64_t from, Duration time) {
+        for (const Instant until = now() + time; now() < until;) {
+            ++machine_->transport.bulk_bytes[from];
+            if (std::string text = time_out(); !text.empty()) return text;
+        }
+        return {};
+    }
     static BlocksReply keeps(uint64_t lowest, uint64_t head) {
         return {.lowest = Height(lowest), .head = Height(head), .blocks = {}};
     }
@@ -96,6 +104,62 @@ TEST_F(FetchingBlocks, AfterTwoSilentSecondsOnlyTheNextPeerCounts) {
     receive(2, peer_->reply(1, 1));
     EXPECT_EQ(fetched(), 1U);
     EXPECT_EQ(sync_->deadline(), now() + 2s) << "a useful reply ends the longer waits";
+}
+
+TEST_F(FetchingBlocks, AReplyThatIsArrivingHasHalfAMinuteAndTheNextFourTimesAsLong) {
+    start();
+    need(1);
+    const Instant began = now();
+    EXPECT_EQ(while_arriving(2, 1h), "BlocksRequest 1 to 3");
+    EXPECT_EQ(now(), began + 32s);
+    EXPECT_TRUE(logged("perhaps because of this node's own line"));
+    EXPECT_EQ(while_arriving(3, 120s), "");
+    EXPECT_EQ(while_arriving(3, 5s), "BlocksRequest 1 to 4");
+}
+
+TEST_F(FetchingBlocks, ASourceIsLeftEightSecondsAfterItsReplyHasStalled) {
+    start();
+    need(1);
+    while_arriving(2, 5s);
+    for (int second = 1; second < 8; ++second) EXPECT_EQ(time_out(), "");
+    EXPECT_EQ(time_out(), "BlocksRequest 1 to 3");
+}
+
+TEST_F(FetchingBlocks, ASlowSourceIsReplacedBetweenTwoRequestsAfterHalfAMinute) {
+    start();
+    peer_->grow_to(9);
+    need(9);
+    while_arriving(2, 20s);
+    EXPECT_EQ(receive(2, peer_->reply(1, 1)), "BlocksRequest 2 to 2");
+    while_arriving(2, 10s);
+    EXPECT_EQ(receive(2, peer_->reply(2, 2)), "BlocksRequest 3 to 3");
+    clock_.advance(1h);
+    receive(3, peer_->reply(3, 3));
+    for (uint64_t height = 4; height < 9; ++height) {
+        clock_.advance(height == 4 ? 29s : 500ms);
+        EXPECT_EQ(receive(4, peer_->reply(height, height)),
+                  fmt::format("BlocksRequest {} to 4", height + 1));
+    }
+}
+
+TEST_F(FetchingBlocks, ARepeatedReplyCausesNoSecondRequest) {
+    start();
+    peer_->grow_to(3);
+    need(3);
+    receive(2, peer_->reply(1, 1));
+    EXPECT_EQ(receive(2, peer_->reply(1, 1)), "");
+    EXPECT_EQ(receive(2, peer_->reply(2, 2)), "BlocksRequest 3 to 2");
+}
+
+TEST_F(FetchingBlocks, AnExploredPeerStaysTheSourceIfItsReplyIsArriving) {
+    start(EngineKind::raft, 2);
+    peer_->grow_to(1);
+    sync_->explore();
+    ++machine_->transport.bulk_bytes[1];
+    sync_->on_catch_up({.from = Height(1), .upto = Height(1), .source = NodeId(4)});
+    EXPECT_EQ(sent(), "BlocksRequest 1 to 1");
+    receive(1, peer_->reply(1, 1));
+    EXPECT_EQ(fetched(), 1U);
 }
 
 TEST_F(FetchingBlocks, WhileBlocksArriveNoUnreachableMemberIsQueried) {
@@ -324,6 +388,16 @@ TEST_F(FetchingUntrustedBlocks, ACheckedReplyIsDroppedIfTheSourceOrTheHeadHasCha
     grow_to(1);
     run_lanes();
     EXPECT_EQ(fetched(), 1U);
+}
+
+TEST_F(FetchingUntrustedBlocks, ASlowReplyHasTwoMoreSecondsForItsCheck) {
+    start(EngineKind::bft);
+    peer_->grow_to(1);
+    need(1);
+    while_arriving(2, 5s);
+    BlocksReply reply = peer_->reply(1, 1);
+    sync_->on_blocks(NodeId(2), reply);
+    EXPECT_EQ(sync_->deadline(), now() + 2s);
 }
 
 TEST_F(FetchingUntrustedBlocks, AReplyCountsUpToTheEndOfOneEpoch) {
@@ -675,6 +749,31 @@ TEST_F(FetchingSnapshot, EachChunkIsRequestedAgainThreeTimes) {
     offer_head(3);
     all_chunks(3);
     EXPECT_EQ(head(), 4U) << "the next source begins with the first chunk";
+}
+
+TEST_F(FetchingSnapshot, WhileAChunkArrivesOnlyTheOfferIsRenewed) {
+    offer_head();
+    const Instant began = now();
+    for (const Duration time : {10s, 20s}) {
+        EXPECT_EQ(while_arriving(2, 1h), "SnapshotRequest to 2");
+        EXPECT_EQ(std::chrono::floor<std::chrono::seconds>(now() - began), time);
+        EXPECT_EQ(offer_head(), "");
+    }
+    all_chunks();
+    EXPECT_EQ(head(), 4U);
+}
+
+TEST_F(FetchingSnapshot, ASourceWhoseChunkTricklesIsLeftAndTheNextHasLonger) {
+    offer_head();
+    for (int renewal = 0; renewal < 3; ++renewal) while_arriving(2, 1h);
+    EXPECT_EQ(while_arriving(2, 1h), "BlocksRequest 2 to 3");
+    EXPECT_FALSE(logged("is of no use"));
+    for (const uint64_t from : {3U, 2U, 4U}) receive(from, keeps(3, 9));
+    offer_head(3);
+    for (int renewal = 0; renewal < 10; ++renewal)
+        EXPECT_EQ(while_arriving(3, 1h), "SnapshotRequest to 3");
+    all_chunks(3);
+    EXPECT_EQ(head(), 4U);
 }
 
 TEST_F(FetchingSnapshot, OnlyTheRequestedChunkOfTheSourceCounts) {

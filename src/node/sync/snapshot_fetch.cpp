@@ -13,6 +13,8 @@ namespace {
 constexpr Duration pause_without_space = 10s;
 /// The pause before a peer without a certified block is asked again. It will soon have one.
 constexpr Duration pause_without_offer = 200ms;
+/// A third of the time for which a source keeps a snapshot without a request.
+constexpr Duration offer_renewal_interval = 10s;
 
 /// Whether the block may change the rules without its header showing that. By the first rules, no
 /// header names the rules of the next block: only a vote in the body does.
@@ -52,6 +54,7 @@ void SnapshotFetch::start() {
 }
 
 void SnapshotFetch::request() {
+    renewed_at_ = context_.now();
     switch (phase_) {
         case Phase::offer:
             return source_.send_request(SnapshotRequest{});
@@ -68,10 +71,22 @@ void SnapshotFetch::request() {
     }
 }
 
+// One chunk may take longer than the source keeps its snapshot. Every release keeps it longer when
+// it is asked for the offer again, and the repeated offer is ignored here.
+void SnapshotFetch::renew_offer() {
+    if (phase_ == Phase::offer || context_.now() < renewed_at_ + offer_renewal_interval) return;
+    renewed_at_ = context_.now();
+    context_.send(source_.id(), env::Priority::bulk, SnapshotRequest{});
+}
+
 void SnapshotFetch::on_timeout() {
+    const ReplyWatch::Verdict verdict = source_.on_timeout();
+    if (verdict == ReplyWatch::Verdict::arriving) return renew_offer();
     if (phase_ == Phase::importing) return finish_import();
     if (phase_ == Phase::offer)
         source_.next();
+    else if (verdict == ReplyWatch::Verdict::too_slow)
+        return source_.drop();
     else if (++retries_ > retries_max)
         return source_.give_up("it stopped sending its snapshot");
     request();

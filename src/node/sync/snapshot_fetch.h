@@ -51,6 +51,7 @@ class SnapshotFetch {
     };
 
     void request();
+    void renew_offer();
     /// The last block whose change of members the history must include.
     [[nodiscard]] Height last_of_history() const;
     [[nodiscard]] Status check_offer(const SnapshotOffer& offer,
@@ -99,6 +100,7 @@ class SnapshotFetch {
     Bytes cursor_;
     /// Time-outs of the present request. Each useful reply resets the count.
     unsigned retries_ = 0;
+    Instant renewed_at_ = {};  ///< when the source last got a request
 };
 
 }  // namespace holdfast::node

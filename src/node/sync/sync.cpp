@@ -19,13 +19,14 @@ Sync::Sync(const Context& context, ledger::Ledger& ledger, Pipeline& pipeline, H
 void Sync::on_catch_up(const consensus::CatchUp& wanted) {
     blocks_.need(wanted.upto);
     is_notable_ = true;
-    // An open request of `explore` is replaced, since its peer may be down. The source that the
-    // engine names is known to run.
     if (active()) return;
     context_.log().info("sync", "behind: at block {}, fetching up to {} from peers",
                         context_.head.number, blocks_.target());
-    source_.start_with(wanted.source);
     source_.want(SyncGoal::blocks);
+    // An open request of `explore` is replaced unless its reply is arriving, since its peer may be
+    // down. The source that the engine names is known to run.
+    if (source_.is_receiving()) return;
+    source_.start_with(wanted.source);
     blocks_.start();
 }
 
@@ -42,6 +43,7 @@ void Sync::on_blocks(NodeId from, BlocksReply& reply) {
     if (!source_.expects_blocks(from)) return snapshot_.on_blocks(from, reply);
     const Height next = pipeline_.next_height();
     if (active() && search_.is_late_reply(from, reply, next)) return;
+    if (blocks_.is_repeated(reply)) return;
     const bool has_deleted = reply.lowest > next;
     if (!has_deleted) source_.on_useful_reply();
     if (source_.wanted() == SyncGoal::news && !learn_news(from, reply)) return;
@@ -176,11 +178,12 @@ void Sync::finish_if_caught_up() {
 
 void Sync::on_tick() {
     if (!source_.deadline() || context_.now() < *source_.deadline()) return;
-    source_.stop_waiting();
+    if (source_.wanted() == SyncGoal::snapshot && !context_.stopped())
+        return snapshot_.on_timeout();
+    if (source_.on_timeout() == ReplyWatch::Verdict::arriving) return;
     // The peer has not replied. The next peer is asked when the node explores again.
     if (source_.wanted() == SyncGoal::news) source_.want(SyncGoal::nothing);
     if (source_.wanted() == SyncGoal::nothing || context_.stopped()) return;
-    if (source_.wanted() == SyncGoal::snapshot) return snapshot_.on_timeout();
     finish_if_caught_up();
     if (!active()) return;
     if (is_searching()) return continue_search();

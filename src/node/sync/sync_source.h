@@ -1,10 +1,10 @@
 // The peer that a node catches up from: which one it is, what it is asked for, and when to ask
 // again. One request is pending at a time. After silence or a useless reply, the next peer is
-// asked.
+// asked. A reply that is still arriving gets more time (node/shared/reply_watch.h).
 #pragma once
 
 #include "base/retry.h"
-#include "node/shared/context.h"
+#include "node/shared/reply_watch.h"
 
 namespace holdfast::node {
 
@@ -17,7 +17,7 @@ class SyncSource {
         snapshot
     };
 
-    explicit SyncSource(const Context& context) : context_(context) {}
+    explicit SyncSource(const Context& context) : context_(context), watch_(context) {}
 
     [[nodiscard]] NodeId id() const { return id_; }
     [[nodiscard]] SyncGoal wanted() const { return wanted_; }
@@ -35,28 +35,43 @@ class SyncSource {
     void next();
     /// Ignores the source from now on, and ends a snapshot from it. When the timer expires, the
     /// next peer is asked for blocks.
+    void drop();
+    /// The same, with a warning in the log, if the source is to blame.
     void give_up(std::string_view why);
+    /// Call it between two requests. It chooses the next peer if this one has had its turn, and its
+    /// last reply was slow.
+    void leave_if_slow();
 
     void send_request(const Message& message) {
         context_.send(id_, env::Priority::bulk, message);
         retry_later();
+        request_ = watch_.begin(id_);
     }
     void retry_later() {
+        request_.reset();
         next_request_at_ = context_.now() + std::max(retry_interval, retry_.next());
     }
     /// Brings the timer forward, but never postpones it. Otherwise a peer could remain the source
     /// forever by repeating an empty reply.
     void retry_within(Duration delay) {
+        request_.reset();
         const Instant then = context_.now() + delay;
         next_request_at_ = std::min(then, next_request_at_.value_or(then));
     }
     /// Stops the timer, because a reply has come, or because a lane is checking it. Whatever
     /// follows must start the timer again, or end the goal.
-    void stop_waiting() { next_request_at_.reset(); }
+    void stop_waiting() {
+        request_.reset();
+        next_request_at_.reset();
+    }
+    /// Call it when the timer has expired. If the reply is still arriving, the timer starts again.
+    /// Otherwise it stops.
+    [[nodiscard]] ReplyWatch::Verdict on_timeout();
+    [[nodiscard]] bool is_receiving() const { return request_ && watch_.has_begun(*request_); }
     [[nodiscard]] bool is_waiting() const { return next_request_at_.has_value(); }
     [[nodiscard]] std::optional<Instant> deadline() const { return next_request_at_; }
 
-    void on_useful_reply() { retry_.reset(); }
+    void on_useful_reply();
     void on_block() { rounds_ = 0; }
 
   private:
@@ -68,7 +83,12 @@ class SyncSource {
     static constexpr unsigned rounds_alone_max = 2;
 
     const Context& context_;
+    ReplyWatch watch_;
     NodeId id_;
+    Instant chosen_at_ = {};
+    /// The request for which the timer runs. Null: the timer only delays the next request.
+    std::optional<ReplyWatch::Request> request_;
+    bool was_slow_ = false;  ///< the last useful reply
     /// Set by `give_up`, and cleared when a source is chosen. The replies of that peer are ignored
     /// meanwhile, so that it cannot begin another attempt by itself.
     bool is_given_up_ = false;
@@ -76,8 +96,8 @@ class SyncSource {
     /// When the pending request counts as lost, or the next one is due. Null: the node is idle, or
     /// a lane is working on the last reply.
     std::optional<Instant> next_request_at_;
-    /// Lengthens the time-out with each request that has no useful reply, since a large reply on a
-    /// slow network may need longer.
+    /// Lengthens the time-out with each request that has no useful reply, since a busy peer may
+    /// need longer to begin its reply.
     Retry retry_{{.first = retry_interval, .cap = 4 * retry_interval}, 0};
     /// The source is outside the usual round of members: it is a follower, or a member from which
     /// this node receives nothing.

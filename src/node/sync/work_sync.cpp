@@ -19,9 +19,13 @@ constexpr Duration finding_kept = 60s;
 constexpr Duration outweighed_kept = 600s;
 /// The time allowed for fetching that chain. Its work is not known before all of it is here.
 constexpr Duration parted_timeout = 60s;
+/// The time in which a source must show more work than the chain here, however slow the line is.
+constexpr Duration more_work_timeout = 1200s;
 
 constexpr std::string_view parted = "its chain parts from what is final here";
 constexpr std::string_view too_early = "it sends a block that is ahead of the clock here";
+constexpr std::string_view arrives_slowly =
+    "its blocks arrive slowly, perhaps because of this node's own line";
 constexpr std::string_view too_old = "it keeps no blocks so old";
 
 }  // namespace
@@ -51,6 +55,7 @@ void WorkSync::begin() {
     parent_hash_ = *hash;
     parent_checkpoint_ = *checkpoint;
     next_ = from_;
+    slow_since_ = context_.now();
     request();
 }
 
@@ -60,6 +65,7 @@ void WorkSync::request() {
     phase_ = Phase::requesting;
     retry_at_ = context_.now() + work_retry_timeout;
     context_.send(source_, env::Priority::bulk, BlocksRequest{next_});
+    request_ = watch_.begin(source_);
 }
 
 void WorkSync::try_next_peer(std::string_view why) {
@@ -72,9 +78,25 @@ void WorkSync::try_next_peer(std::string_view why) {
         return finish(no_peer_has_them ? "no peer has the blocks between"
                                        : "no peer has more work to show");
     }
+    choose_next_peer();
+    begin();
+}
+
+void WorkSync::choose_next_peer() {
     const auto next = std::ranges::upper_bound(context_.neighbours, source_);
     source_ = next == context_.neighbours.end() ? NodeId{} : *next;
-    begin();
+}
+
+// A slow source is replaced only here, where its blocks are executed, because the next peer may not
+// have its chain. If that peer fails, the blocks that have become final are not fetched again.
+void WorkSync::request_next_batch() {
+    const bool has_had_turn = was_slow_ && context_.now() >= slow_since_ + ReplyWatch::slow_turn;
+    if (has_had_turn) {
+        first_ = from_ = std::max(first_, context_.reader().final().next());
+        choose_next_peer();
+    }
+    if (has_had_turn || !was_slow_) slow_since_ = context_.now();
+    request();
 }
 
 /// The source's chain branches off below the final blocks here, because the network was divided for
@@ -122,6 +144,7 @@ void WorkSync::on_blocks(NodeId from, BlocksReply& reply) {
             return try_next_peer("it takes long to show a chain that parts below what is final");
     }
     head_there_ = reply.head;
+    was_slow_ = context_.now() >= request_.sent_at + ReplyWatch::slow_reply;
     if (is_worth_more()) {
         phase_ = Phase::ready;
         retry_at_.reset();
@@ -131,6 +154,7 @@ void WorkSync::on_blocks(NodeId from, BlocksReply& reply) {
     if (next_ == before) return try_next_peer("it has no more work to show");
     if (chain_.size() > chain_blocks_max || chain_bytes_ > chain_bytes_max)
         return try_next_peer("it sends much with little work in it");
+    if (context_.now() > slow_since_ + more_work_timeout) return try_next_peer(arrives_slowly);
     request();
 }
 
@@ -185,7 +209,7 @@ void WorkSync::on_level() {
     context_.once_flushed([this] {
         hooks_.resume();
         if (chain_.empty() || head_there_ < next_) return finish("caught up");
-        request();
+        request_next_batch();
     });
 }
 
@@ -232,7 +256,11 @@ void WorkSync::on_wrong_block(Height height) {
 void WorkSync::on_tick() {
     if (!retry_at_ || context_.now() < *retry_at_) return;
     retry_at_.reset();
-    if (phase_ == Phase::requesting) try_next_peer("it does not answer");
+    if (phase_ != Phase::requesting) return;
+    const ReplyWatch::Verdict verdict = watch_.judge(request_);
+    if (verdict == ReplyWatch::Verdict::silent) return try_next_peer("it does not answer");
+    if (verdict == ReplyWatch::Verdict::too_slow) return try_next_peer(arrives_slowly);
+    retry_at_ = context_.now() + ReplyWatch::look_interval;
 }
 
 }  // namespace holdfast::node

@@ -7,7 +7,7 @@
 #include <functional>
 
 #include "node/pipeline.h"
-#include "node/shared/context.h"
+#include "node/shared/reply_watch.h"
 
 namespace holdfast::node {
 
@@ -25,7 +25,7 @@ class WorkSync {
     };
 
     WorkSync(const Context& context, Pipeline& pipeline, Hooks hooks)
-        : context_(context), pipeline_(pipeline), hooks_(std::move(hooks)) {}
+        : context_(context), pipeline_(pipeline), hooks_(std::move(hooks)), watch_(context) {}
 
     void on_catch_up(const consensus::CatchUp& wanted);
     void on_blocks(NodeId from, BlocksReply& reply);
@@ -65,6 +65,8 @@ class WorkSync {
     void begin();
     void request();
     void try_next_peer(std::string_view why);
+    void choose_next_peer();
+    void request_next_batch();
     bool step_back();
     void finish(std::string_view why);
     [[nodiscard]] std::string_view take(SyncBlock& block);
@@ -75,6 +77,7 @@ class WorkSync {
     const Context& context_;
     Pipeline& pipeline_;
     Hooks hooks_;
+    ReplyWatch watch_;
     Phase phase_ = Phase::idle;
     /// The first block that was not final here when the engine asked. Fetching begins there, since
     /// the peer may have other blocks from that height on.
@@ -85,6 +88,10 @@ class WorkSync {
     /// The height that the engine named. It is only shown in the status: work decides when to stop.
     Height target_;
     NodeId source_;
+    ReplyWatch::Request request_;
+    bool was_slow_ = false;  ///< the source's last reply
+    /// When the attempt began, the source changed, or a batch ended with a fast reply.
+    Instant slow_since_;
     /// The peers that have failed since the engine asked. After all neighbours, the node gives up.
     size_t tried_ = 0;
     /// How many of those had deleted the blocks. If all had, the finding is `left_behind`.

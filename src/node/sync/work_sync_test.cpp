@@ -183,6 +183,37 @@ TEST_F(WorkSyncAlone, EachPeerHasTwoSecondsAndTheFirstHasThemTwice) {
     }
 }
 
+TEST_F(WorkSyncAlone, AReplyThatIsArrivingHasHalfAMinuteMore) {
+    search_from(1);
+    for (int second = 1; second <= 32; ++second) {
+        ++machine_->transport.bulk_bytes[2];
+        EXPECT_EQ(sent_after(1s), second < 32 ? "" : "BlocksRequest 1 to 3") << second;
+    }
+    EXPECT_TRUE(logged("perhaps because of this node's own line"));
+}
+
+TEST_F(WorkSyncAlone, ASlowPeerIsReplacedOnceItsBlocksAreExecuted) {
+    fork(0, 0, 9);
+    search_from(1);
+    clock_.advance(30s);
+    EXPECT_EQ(receive(2, blocks(1, 1)), "BlocksRequest 2 to 2");
+    clock_.advance(1s);
+    receive(2, blocks(2, 4));
+    run_lanes();
+    ledger::put_final(machine_->store, Height(2));
+    EXPECT_EQ(execute_all(), "BlocksRequest 5 to 3");
+    EXPECT_EQ(sent_after(2s), "BlocksRequest 3 to 2") << "final blocks are not fetched again";
+}
+
+TEST_F(WorkSyncAlone, APeerHasTwentyMinutesToShowMoreWork) {
+    fork(3, 3, 9);
+    search_from(1);
+    clock_.advance(1200s);
+    EXPECT_EQ(receive(2, blocks(1, 1)), "BlocksRequest 2 to 2");
+    clock_.advance(moment);
+    EXPECT_EQ(receive(2, blocks(2, 2)), "BlocksRequest 1 to 3");
+}
+
 TEST_F(WorkSyncAlone, WithoutANamedSourceTheFirstNeighbourIsQueriedIfThereIsOne) {
     context_->neighbours.clear();
     EXPECT_EQ(search_from(1, 0), "");

@@ -98,6 +98,12 @@ class WireTransport final : public env::Transport {
     void send(NodeId to, env::Priority /*priority*/, Buffer message) override {
         wire_.items.push_back({self_, to, std::move(message)});
     }
+    [[nodiscard]] uint64_t bulk_bytes_from(NodeId peer) const override {
+        const auto found = bulk_bytes.find(peer.value);
+        return found == bulk_bytes.end() ? 0 : found->second;
+    }
+
+    std::map<uint64_t, uint64_t> bulk_bytes;  ///< by peer; a test raises it
 
   private:
     Wire& wire_;

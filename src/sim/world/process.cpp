@@ -270,6 +270,11 @@ void Process::send(NodeId to, env::Priority priority, Buffer message) {
         dispatch(to, priority, std::move(other));
 }
 
+uint64_t Process::bulk_bytes_from(NodeId peer) const {
+    const auto at = links_.find(peer);
+    return at == links_.end() ? 0 : at->second.session.counters().bulk_bytes;
+}
+
 // An old program neither sends nor reads what is newer than itself.
 bool Process::is_known_to_program(ByteView message) const {
     return !machine_.is_old() || first_release_reads(message, context_.genesis.engine);

@@ -43,6 +43,7 @@ class Process final : public env::Transport,
 
     // env::Transport
     void send(NodeId to, env::Priority priority, Buffer message) override;
+    [[nodiscard]] uint64_t bulk_bytes_from(NodeId peer) const override;
     // env::Lanes
     void run(env::Lane lane, std::function<void()> work, std::function<void()> done) override;
     Workers& workers() override { return *this; }
