@@ -85,7 +85,9 @@ Node::Node(Config config, const Ports& ports, std::unique_ptr<ledger::Ledger> le
           [this](PipelineItem& item) {
               finality_->on_executed(item);
               observer_reads_.advance();
+              engine_inbox_.release();
           }),
+      engine_inbox_(context_, host_, pipeline_),
       proposer_(
           context_, payloads_, host_, intake_, pipeline_,
           {.busy = [this] { return finality_->is_busy(); },
@@ -238,7 +240,7 @@ void Node::on_message(NodeId from, const Buffer& bytes) {
 void Node::on_engine_message(NodeId from, Buffer bytes) {
     if (stale_copy_detector_.has_forgotten(from) || stale_copy_detector_.awaits_confirmation(from))
         return;
-    host_.step(consensus::Received{.from = from, .bytes = std::move(bytes)});
+    engine_inbox_.on_message({.from = from, .bytes = std::move(bytes)});
 }
 
 void Node::dispatch(NodeId from, Message& message) {
@@ -435,6 +437,7 @@ void Node::on_idle() {
 
 void Node::on_tick() {
     if (context_.stopped()) return;
+    engine_inbox_.release();
     short_proposals_.on_tick();
     host_.on_tick();
     context_.signing->on_tick();

@@ -9,6 +9,7 @@
 #include <memory>
 
 #include "node/archive/archive.h"
+#include "node/engine_inbox.h"
 #include "node/finality/finality.h"
 #include "node/members/arrivals.h"
 #include "node/members/fault_reports.h"
@@ -82,6 +83,8 @@ class Node final : private EngineClient {
     /// The same as for Events::on_peers.
     [[nodiscard]] PeerSet peers() const { return peers_.all(); }
     [[nodiscard]] const EngineHost& engine() const { return host_; }
+    [[nodiscard]] const EngineInbox& engine_inbox() const { return engine_inbox_; }
+    [[nodiscard]] const Pipeline& pipeline() const { return pipeline_; }
     [[nodiscard]] const ShortProposals& short_proposals() const { return short_proposals_; }
     /// For record_sync_point, when the node has ended.
     [[nodiscard]] journal::SyncPoint journal_ending() const { return context_.journal_ending(); }
@@ -109,6 +112,7 @@ class Node final : private EngineClient {
     Intake intake_;
     ShortProposals short_proposals_;
     Pipeline pipeline_;
+    EngineInbox engine_inbox_;
     Proposer proposer_;
     SyncServer sync_server_;
     Reads reads_;

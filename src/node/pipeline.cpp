@@ -17,6 +17,8 @@ namespace {
 constexpr Duration slow_block = 200ms;
 /// A smaller block is executed in one job: waking a second thread would only delay it.
 constexpr size_t large_block_transactions = 128;
+/// About what an item takes without its transactions, so that many empty blocks are bounded too.
+constexpr size_t item_overhead_bytes = 1024;
 
 using BlockStep = PipelineItem::Step;
 
@@ -37,15 +39,31 @@ void Pipeline::deliver(const consensus::Deliver& delivered) {
     // Sync has fetched this block from a peer already.
     if (delivered.position < next_height()) return;
     auto item = std::make_shared<PipelineItem>();
-    item->payload = payloads_.know(delivered.payload, find_);
+    item->delivered = delivered.payload;
+    item->bytes = item_overhead_bytes + delivered.payload->size();
     item->ordered.height = delivered.position;
-    item->ordered.time_ms = item->payload->time_ms;
-    item->ordered.fee_recipient = item->payload->fee_recipient;
     item->ordered.payload_hash = delivered.payload_hash.value_or(Hash32{});
     item->lacks_payload_hash = !delivered.payload_hash;
     item->ordered.origin = to_chain(delivered.origin);
     item->ordered.checkpoint = delivered.checkpoint;
     push(item);
+    undecoded_.push_back(item);
+    undecoded_bytes_ += item->bytes;
+    decode_more();
+}
+
+// The first block is always decoded, since fetched blocks behind it may have used up the room.
+void Pipeline::decode_more() {
+    while (!undecoded_.empty() &&
+           (decoded_bytes() < working_bytes() || undecoded_.front() == items_.front())) {
+        const std::shared_ptr<PipelineItem> item = std::move(undecoded_.front());
+        undecoded_.pop_front();
+        undecoded_bytes_ -= item->bytes;
+        item->payload = payloads_.know(item->delivered, find_);
+        item->ordered.time_ms = item->payload->time_ms;
+        item->ordered.fee_recipient = item->payload->fee_recipient;
+        prepare(item);
+    }
 }
 
 void Pipeline::deliver_synced(const SyncBlock& block,
@@ -65,7 +83,10 @@ void Pipeline::deliver_synced(const SyncBlock& block,
     item->by_first_rules = block.header.extra_preimage.empty();
     item->certificate = block.certificate;
     item->certified_by = std::move(signers);
+    item->bytes = item_overhead_bytes;
+    for (const Bytes& raw : block.transactions) item->bytes += raw.size();
     push(item);
+    synced_checks_.add(item);
 }
 
 void Pipeline::roll_back(Height above) {
@@ -89,6 +110,9 @@ void Pipeline::push_event(PipelineItem::Kind kind, Height height) {
 
 void Pipeline::clear() {
     items_.resize(executing_ ? 1 : 0);
+    bytes_ = executing_ ? items_.front()->bytes : 0;
+    undecoded_.clear();
+    undecoded_bytes_ = 0;
     base_.reset();
 }
 
@@ -96,7 +120,7 @@ std::vector<Buffer> Pipeline::unexecuted() const {
     std::vector<Buffer> payloads;
     payloads.reserve(items_.size());
     for (const auto& item : items_)
-        if (item->payload && !item->expected_hash) payloads.push_back(item->payload->bytes);
+        if (item->delivered) payloads.push_back(item->delivered);
     return payloads;
 }
 
@@ -113,11 +137,21 @@ Height Pipeline::next_height() const {
 void Pipeline::push(const std::shared_ptr<PipelineItem>& item) {
     CHECK(item->ordered.height == next_height(), "node: the pipeline skipped a height");
     items_.push_back(item);
-    prepare(item);
+    bytes_ += item->bytes;
+}
+
+void Pipeline::pop() {
+    const PipelineItem& item = *items_.front();
+    if (item.delivered) payloads_.forget(item.delivered);
+    if (item.delivered && !item.payload) {
+        undecoded_bytes_ -= item.bytes;
+        undecoded_.pop_front();
+    }
+    bytes_ -= item.bytes;
+    items_.pop_front();
 }
 
 void Pipeline::prepare(const std::shared_ptr<PipelineItem>& item) {
-    if (item->expected_hash) return synced_checks_.add(item);
     // If nothing else waits, the execution lane is free, and need not be woken a second time.
     const env::Lane lane =
         items_.size() == 1 && !has_large_block() ? env::Lane::execute : env::Lane::verify;
@@ -234,21 +268,19 @@ void Pipeline::finished(const std::shared_ptr<PipelineItem>& item) {
     if (item->kind == PipelineItem::Kind::block) {
         if (item->ordered.height <= context_.head.number) return on_jumped();
         if (!item->executed) return;  // on_jumped follows
-        payloads_.forget(item->payload->bytes);
         is_slow_ = item->took + (context_.now() - executing_since_) >= slow_block;
     }
-    items_.pop_front();
+    pop();
     done_(*item);
+    decode_more();
     pump();
 }
 
 void Pipeline::on_jumped() {
     if (executing_) return;  // `finished` calls this again
     base_.reset();
-    while (!items_.empty() && items_.front()->ordered.height <= context_.head.number) {
-        payloads_.forget(items_.front()->payload->bytes);
-        items_.pop_front();
-    }
+    while (!items_.empty() && items_.front()->ordered.height <= context_.head.number) pop();
+    decode_more();
     pump();
 }
 

@@ -1,7 +1,8 @@
 // From an ordered payload to an executed block: decode it, recover the unknown senders, then
 // execute in order on the execution lane, which alone changes the ledger. Large blocks run on
 // another lane first, while their parents are sealed. With proof of work, blocks are rolled back
-// and become final in the same order.
+// and become final in the same order. The pipeline refuses no block. Its sources stop when it is
+// full: node/engine_inbox.h, and those that fetch blocks.
 #pragma once
 
 #include <deque>
@@ -41,6 +42,13 @@ class Pipeline {
     /// Payloads delivered and not yet executed, oldest first.
     [[nodiscard]] std::vector<Buffer> unexecuted() const;
     [[nodiscard]] size_t depth() const { return items_.size(); }
+    /// The size of all its blocks as they were sent, with an allowance for each.
+    [[nodiscard]] size_t bytes() const { return bytes_; }
+    [[nodiscard]] bool is_full() const { return bytes_ >= context_.config.pipeline_bytes_max; }
+    /// So many bytes keep the executor busy. A decoded block takes about three times its size, so
+    /// further blocks of the engine are decoded later, and no further blocks are fetched.
+    [[nodiscard]] size_t working_bytes() const { return context_.config.pipeline_bytes_max / 4; }
+    [[nodiscard]] size_t decoded_bytes() const { return bytes_ - undecoded_bytes_; }
     /// The last block took so long that a few more like it would delay payments by seconds.
     [[nodiscard]] bool is_slow() const { return is_slow_; }
     /// The height after the newest in the pipeline.
@@ -48,6 +56,8 @@ class Pipeline {
 
   private:
     void push(const std::shared_ptr<PipelineItem>& item);
+    void pop();
+    void decode_more();
     void push_event(PipelineItem::Kind kind, Height height);
     void prepare(const std::shared_ptr<PipelineItem>& item);
     void pump();
@@ -65,6 +75,8 @@ class Pipeline {
     Done done_;
     SyncedChecks synced_checks_;
     std::deque<std::shared_ptr<PipelineItem>> items_;
+    std::deque<std::shared_ptr<PipelineItem>> undecoded_;  ///< some of those, in the same order
+    size_t bytes_ = 0, undecoded_bytes_ = 0;
     /// Only while blocks wait, because it keeps old data in the store.
     std::shared_ptr<const ledger::RunBase> base_;
     bool running_ = false;

@@ -15,8 +15,10 @@ struct PipelineItem {
     };
     Kind kind = Kind::block;
     ledger::OrderedPayload ordered;
-    std::shared_ptr<KnownPayload> payload;
-    bool lacks_payload_hash = false;  ///< the execution lane computes it
+    size_t bytes = 0;                       ///< what a block counts for in Pipeline::bytes
+    Buffer delivered;                       ///< the payload, for a block from the engine
+    std::shared_ptr<KnownPayload> payload;  ///< null until that is decoded
+    bool lacks_payload_hash = false;        ///< the execution lane computes it
     /// The hash that execution must give, for a block from a peer.
     std::optional<Hash32> expected_hash;
     bool by_first_rules = false;  ///< that peer used the first rules: it may know no others

@@ -235,6 +235,7 @@ Height CertifiedFinality::keep_from(Height wanted) const {
 
 bool CertifiedFinality::is_busy() const {
     const Pipeline& pipeline = parts_.pipeline;
+    if (pipeline.bytes() >= 2 * pipeline.working_bytes()) return true;
     return pipeline.depth() >=
            (pipeline.is_slow() ? pipeline_busy_depth_if_slow : pipeline_busy_depth);
 }

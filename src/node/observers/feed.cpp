@@ -65,7 +65,7 @@ void Feed::request() {
     const Height next = pipeline_.next_height();
     if (feeder_ == NodeId{} || requested_ == next || is_checking_ || context_.stopped() ||
         !sync_.is_idle() || needs_sync() || pipeline_.depth() >= fed_blocks_max ||
-        context_.head.number < members_change_at_)
+        pipeline_.bytes() >= pipeline_.working_bytes() || context_.head.number < members_change_at_)
         return;
     requested_ = next;
     context_.send(feeder_, env::Priority::bulk, FeedRequest{next});

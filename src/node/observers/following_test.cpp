@@ -256,6 +256,15 @@ TEST_F(FeedAlone, With256BlocksToExecuteNoMoreAreRequested) {
     EXPECT_EQ(sent(), "FeedRequest 257 to 3");
 }
 
+TEST_F(FeedAlone, WithManyBytesToExecuteNoMoreAreRequested) {
+    context_->config.pipeline_bytes_max = 80'000;
+    peer_->add({peer_->call(1, account(9), Bytes(20'000))});
+    request();
+    EXPECT_EQ(receive(3, blocks(1, 1)), "");
+    run_lanes();
+    EXPECT_EQ(sent(), "FeedRequest 2 to 3");
+}
+
 TEST_F(FeedAlone, EachSecondTwoMembersAreQueriedIfTheyAreConnected) {
     EXPECT_EQ(sent_after({}), "BlocksRequest max to 1 2; FeedRequest 1 to 3");
     EXPECT_EQ(sent_after(1s - moment), "");

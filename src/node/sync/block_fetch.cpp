@@ -64,7 +64,8 @@ bool BlockFetch::is_target_suspect() const {
 }
 
 void BlockFetch::request() {
-    is_held_ = members_may_lie() && pipeline_.next_height() > attested_upto();
+    is_held_ =
+        pipeline_.is_full() || (members_may_lie() && pipeline_.next_height() > attested_upto());
     if (is_held_) return source_.retry_later();
     is_requested_ = true;
     requested_from_ = pipeline_.next_height();
@@ -172,7 +173,9 @@ void BlockFetch::take(std::span<const SyncBlock> blocks) {
 }
 
 void BlockFetch::on_executed() {
-    if (is_held_ && pipeline_.depth() <= pipeline_depth_max / 2) request();
+    if (is_held_ && pipeline_.depth() <= pipeline_depth_max / 2 &&
+        pipeline_.bytes() <= pipeline_.working_bytes() / 2)
+        request();
 }
 
 }  // namespace holdfast::node

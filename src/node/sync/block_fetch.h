@@ -53,7 +53,10 @@ class BlockFetch {
     [[nodiscard]] bool is_done() const {
         return context_.head.number >= target_ && pipeline_.depth() == 0;
     }
-    [[nodiscard]] bool is_full() const { return pipeline_.depth() >= pipeline_depth_max; }
+    [[nodiscard]] bool is_full() const {
+        return pipeline_.depth() >= pipeline_depth_max ||
+               pipeline_.bytes() >= pipeline_.working_bytes();
+    }
     /// Whether this node has no seat and its engine has not reported a gap. Then no other node
     /// waits for it, so it can leave the newest blocks until they have certificates.
     [[nodiscard]] bool is_trailing() const { return !is_needed_ && !context_.is_member(); }

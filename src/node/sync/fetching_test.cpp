@@ -241,6 +241,19 @@ TEST_F(FetchingBlocks, With512BlocksToExecuteTheNextRequestWaitsForHalfOfThem) {
     EXPECT_EQ(sent(), "BlocksRequest 513 to 2");
 }
 
+TEST_F(FetchingBlocks, LargeBlocksFillThePipelineByTheirBytes) {
+    start();
+    context_->config.pipeline_bytes_max = 200'000;
+    for (int block = 0; block < 3; ++block) peer_->add({peer_->call(1, account(9), Bytes(20'000))});
+    need(9);
+    EXPECT_EQ(receive(2, peer_->reply(1, 2)), "BlocksRequest 3 to 2");
+    EXPECT_EQ(receive(2, peer_->reply(3, 3)), "");
+    while (wire_.items.empty()) ASSERT_TRUE(machine_->lanes.run_any());
+    EXPECT_EQ(head(), 2U);
+    run_lanes();
+    EXPECT_EQ(pipeline_->bytes(), 0U);
+}
+
 TEST_F(FetchingBlocks, ABlockThatLeftOutTransactionsWaitsUntilItsRulesAreKnown) {
     start();
     peer_->add();
@@ -643,6 +656,18 @@ TEST_F(FetchingSnapshot, TheBlocksAboveItAreFetchedNext) {
     EXPECT_EQ(imports_ended_, 1U);
     EXPECT_EQ(counters().snapshots_synced, 1U);
     EXPECT_EQ(caught_up_, 0U);
+}
+
+TEST_F(FetchingSnapshot, ItReplacesBlocksThatWereNotDecodedYet) {
+    context_->config.pipeline_bytes_max = 4;
+    for (uint64_t height = 2; height <= 5; ++height)
+        pipeline_->deliver({.position = Height(height), .payload = make_buffer(Bytes(1))});
+    EXPECT_EQ(pipeline_->bytes(), 4 * pipeline_->decoded_bytes());
+    grow_to(4);
+    pipeline_->on_jumped();
+    run_lanes();
+    EXPECT_EQ(head(), 5U);
+    EXPECT_EQ(pipeline_->bytes() + pipeline_->decoded_bytes(), 0U);
 }
 
 TEST_F(FetchingSnapshot, OneOfTheTargetEndsTheFetch) {

@@ -29,6 +29,7 @@ struct Machine final : Events {
         config.blocks_kept = blocks_kept;
         config.block_bytes_kept = block_bytes_kept;
         config.catch_up_blocks_max = catch_up_blocks_max;
+        config.pipeline_bytes_max = pipeline_bytes_max;
         config.old_states = old_states;
         config.newest_rules = newest_rules;
         config.report_key = report_key;
@@ -92,6 +93,7 @@ struct Machine final : Events {
     ObserverConfig observer;
     uint64_t block_bytes_kept = 0;
     uint64_t catch_up_blocks_max = 0;
+    size_t pipeline_bytes_max = Config{}.pipeline_bytes_max;
     bool old_states = false;
     std::optional<journal::Journal> journal;
     std::unique_ptr<Node> node;

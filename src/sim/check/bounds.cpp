@@ -23,10 +23,11 @@ struct QueueLimit {
     std::string_view name;
     uint64_t max;
 };
-constexpr std::array queue_limits{QueueLimit{"journal", 8192}, QueueLimit{"pipeline", 2048},
-                                  QueueLimit{"recovering", 65'536}, QueueLimit{"uncertified", 4096},
-                                  QueueLimit{"reads", 8192}};
+constexpr std::array queue_limits{QueueLimit{"journal", 8192}, QueueLimit{"recovering", 65'536},
+                                  QueueLimit{"uncertified", 4096}, QueueLimit{"reads", 8192}};
 constexpr uint64_t other_queues_max = 65'536;
+/// A node stops taking blocks at its limit, but the last message may have brought several.
+constexpr uint64_t pipeline_slack_bytes = session::message_bytes_max;
 
 uint64_t limit_of(std::string_view queue) {
     const auto* place = std::ranges::find(queue_limits, queue, &QueueLimit::name);
@@ -86,6 +87,10 @@ void Bounds::look() {
         const node::NodeStatus status = view.node->status();
         for (const auto& [name, depth] : status.queues)
             expect(id, fmt::format("queue {}", name), depth, limit_of(name));
+        expect(id, "bytes in the pipeline", view.node->pipeline().bytes(),
+               node::Config{}.pipeline_bytes_max + pipeline_slack_bytes);
+        expect(id, "bytes that wait for the engine", view.node->engine_inbox().bytes(),
+               node::EngineInbox::bytes_max);
         expect(id, "pending transactions", status.pending_transactions, pool_transactions_max);
         expect(id, "pending bytes", status.pending_bytes, pool_bytes_max);
     }
