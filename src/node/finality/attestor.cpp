@@ -440,8 +440,10 @@ void Attestor::repeat_own() {
     next_repeat_ =
         context_.now() +
         (context_.genesis.traits().members_vote ? repeat_interval : repeat_interval_by_post);
+    // Certificates of blocks above the head would be dropped, and only fill a slow line.
+    const auto executed = std::distance(slots_.begin(), slots_.upper_bound(context_.head.number));
     // A repeated attestation also requests the certificate, but one that waits cannot be sent.
-    if (slots_.size() > portion(repeats_max, 8) ||
+    if (static_cast<uint64_t>(executed) > portion(repeats_max, 8) ||
         (waits_for_backup() && certified_ < head_at_repeat_))
         request_certificates();
     size_t repeated = 0;

@@ -319,6 +319,18 @@ TEST_F(AttestorAlone, WithMoreOpenBlocksThanItRepeatsItRequestsCertificatesInTur
     EXPECT_TRUE(next.ends_with("Retry 8 to 2 3 4")) << next;
 }
 
+TEST_F(AttestorAlone, NoCertificatesAreRequestedForBlocksThatAreNotExecuted) {
+    start();
+    execute_to(1);
+    portion_factor = 1;
+    Attestations ahead;
+    for (uint64_t height = 2; height <= 20; ++height)
+        ahead.attestations.push_back(own_->attestation(2, height, other_hash));
+    attestor_->on_attestations(NodeId(2), ahead);
+    ASSERT_EQ(attestor_->pending(), 20U);
+    EXPECT_FALSE(sent_after(500ms).contains("CertificatesRequest"));
+}
+
 TEST_F(AttestorAlone, CertificatesAreServedInPortionsUpToTheFirstGap) {
     start();
     execute_to(8);
