@@ -56,6 +56,10 @@ spec:
             - {name: peers, containerPort: 8546}
           resources:
             requests: {cpu: "1", memory: 2Gi}
+          # Services keep sending requests for a moment after a pod begins to end.
+          lifecycle:
+            preStop:
+              exec: {command: [sleep, "5"]}
           # After a power failure, a node first executes what was left open.
           startupProbe:
             httpGet: {path: /live, port: api}

@@ -115,6 +115,10 @@ spec:
             - {name: peers, containerPort: 8546}
           resources:
             requests: {cpu: "1", memory: 2Gi}
+          # Services keep sending requests for a moment after a pod begins to end.
+          lifecycle:
+            preStop:
+              exec: {command: [sleep, "5"]}
           startupProbe:
             httpGet: {path: /live, port: api}
             periodSeconds: 2

@@ -110,8 +110,9 @@ std::string_view name_of(Level level) {
 
 std::string_view name_of(Finding finding) {
     constexpr auto names = std::to_array<std::string_view>(
-        {"halted", "starting", "behind", "standstill", "overloaded", "outsider", "weakened",
-         "not_voting", "clock", "disk", "member_disk", "noted", "well", "observing", "ready"});
+        {"halted", "stopping", "starting", "behind", "standstill", "overloaded", "outsider",
+         "weakened", "not_voting", "clock", "disk", "member_disk", "noted", "well", "observing",
+         "ready"});
     static_assert(names.size() == static_cast<size_t>(Finding::ready) + 1);
     return names[static_cast<size_t>(finding)];
 }

@@ -152,6 +152,7 @@ Verdict verdict_of(const Overview& overview, const node::NodeStatus& status, con
             return standstill(overview, status, texts);
         case Finding::ready:
         case Finding::halted:
+        case Finding::stopping:
         case Finding::starting:
         case Finding::outsider:
         case Finding::overloaded:

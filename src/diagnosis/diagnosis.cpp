@@ -31,6 +31,9 @@ constexpr auto rows = std::to_array<ProblemRow>({
      "keep its data: it may contain payments that the other nodes discarded. After the operators "
      "have approved a plan for its blocks, and applied it here, the other nodes restart without "
      "their own blocks"},
+    {stopping, "node.stopping", Finding::stopping, warning, Remedy::wait,
+     "this node was asked to stop, and finishes its requests",
+     "send clients to other nodes, and wait some seconds until it has ended"},
     {starting, "node.starting", Finding::starting, warning, Remedy::wait,
      "this node has just started, and does not know the state of the ledger yet",
      "wait some seconds"},

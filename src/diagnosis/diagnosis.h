@@ -9,7 +9,8 @@ namespace holdfast::diagnosis {
 
 /// What a problem means for the node as a whole. The most urgent comes first.
 enum class Finding : uint8_t {
-    halted,  ///< this node has stopped by itself
+    halted,    ///< this node has stopped by itself
+    stopping,  ///< its operator stops it
     starting,
     behind,
     standstill,  ///< the members decide nothing

@@ -29,6 +29,7 @@ class Gateway {
     Gateway& operator=(const Gateway&) = delete;
 
     [[nodiscard]] uint16_t port() const { return server_->port(); }
+    [[nodiscard]] api::Server& server() { return *server_; }
 
   private:
     Gateway(const Upstreams& places, const Hash32& own_ledger, uint64_t timeout_ms);

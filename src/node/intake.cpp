@@ -464,4 +464,17 @@ std::optional<Instant> Intake::deadline() const {
     return send_at_ ? std::min(*send_at_, own_.front().due) : own_.front().due;
 }
 
+std::vector<Hash32> Intake::offer_own() {
+    std::vector<TransactionPtr> all;
+    std::vector<Hash32> ready;
+    for (const LocalTransaction& own : own_) {
+        const TransactionPtr one = pool_.find(own.hash);
+        if (!one) continue;
+        all.push_back(one);
+        if (one->transaction.nonce < pool_.next_nonce(one->sender)) ready.push_back(own.hash);
+    }
+    offer(all, Attempt::repeated);
+    return ready;
+}
+
 }  // namespace holdfast::node

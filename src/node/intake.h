@@ -41,6 +41,9 @@ class Intake {
     void on_tick();
     [[nodiscard]] std::optional<Instant> deadline() const;
 
+    /// Sends all of them now, because this node will stop. Returns those that can be executed.
+    std::vector<Hash32> offer_own();
+
     void on_executed(const ledger::Executed& executed);
     /// The transactions of these blocks wait again, and this node sends them too.
     void on_rolled_back(const ledger::RolledBack& taken);

@@ -398,7 +398,20 @@ Status Node::transfer_leadership(NodeId to) {
 }
 
 void Node::hand_over() {
+    is_stopping_ = true;
     host_.step(consensus::Admin{.action = consensus::AdminAction::hand_over, .target = {}});
+}
+
+bool Node::is_handing_over() const {
+    return !context_.stopped() && host_.status().is_handing_over;
+}
+
+Duration Node::hand_over_timeout() const {
+    return finality_->election_timeout();
+}
+
+std::vector<Hash32> Node::offer_own_transactions() {
+    return context_.stopped() ? std::vector<Hash32>{} : intake_.offer_own();
 }
 
 void Node::stop(const Error& reason) {
@@ -514,6 +527,12 @@ NodeStatus Node::status() const {
     finality_->describe(status);
     status.queues.emplace_back("reads", reads_.waiting());
     readiness_.describe(status);
+    if (is_stopping_ && !context_.stopped()) {
+        status.phase = Phase::stopping;
+        status.is_ready = false;
+        status.problem = "stopping";
+        status.problems.push_back({.kind = ProblemKind::stopping});
+    }
     if (const auto& conflict = missed_recovery_.conflict()) status.problems.push_back(*conflict);
     for (MissingMember& member : status.missing)
         member.known_rules = known_rules_.last_announced_by(member.id);

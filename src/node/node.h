@@ -70,8 +70,16 @@ class Node final : private EngineClient {
     Status pay(PaidCall call) { return payer_.pay(std::move(call)); }
     /// Errors: errc::stopped, errc::no_work.
     Status set_mining(bool on);
-    /// The node will stop soon. It gives its turns away, but it keeps voting and executing.
+    /// The node will stop soon. It gives its turns away, and is no longer ready, but it keeps
+    /// voting and executing.
     void hand_over();
+    /// The other members would still wait for this node if it stopped now.
+    [[nodiscard]] bool is_handing_over() const;
+    /// After this time, the other members continue without this node anyway.
+    [[nodiscard]] Duration hand_over_timeout() const;
+    /// Sends its clients' pending transactions to the members again, since no other pool may have
+    /// them. Returns those that can be executed.
+    std::vector<Hash32> offer_own_transactions();
     /// For a reason outside, such as a second node with the same key.
     void stop(const Error& reason);
 
@@ -104,6 +112,7 @@ class Node final : private EngineClient {
 
     Context context_;
     bool is_gathering_ = false;  ///< in `together`
+    bool is_stopping_ = false;   ///< after `hand_over`
     bool is_newborn_ = false;    ///< its journal is its first
     std::unique_ptr<ledger::Ledger> ledger_;
     Payloads payloads_;

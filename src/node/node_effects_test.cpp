@@ -71,6 +71,27 @@ TEST_F(NodeEffects, PassesATransferOfLeadershipToTheEngine) {
     EXPECT_EQ(admin.target, NodeId(3));
 }
 
+TEST_F(NodeEffects, HandsOverBeforeItStopsAndIsNoLongerReady) {
+    node().hand_over();
+    EXPECT_EQ(inputs<consensus::Admin>().at(0).action, consensus::AdminAction::hand_over);
+    const NodeStatus status = node().status();
+    EXPECT_FALSE(status.is_ready);
+    EXPECT_EQ(status.phase, Phase::stopping);
+    EXPECT_EQ(status.problems.back().kind, ProblemKind::stopping);
+    EXPECT_TRUE(node().submit(make_transaction(1, 0, account(9), 1))) << "of a request in flight";
+}
+
+TEST_F(NodeEffects, OffersItsClientsTransactionsBeforeItStops) {
+    const TransactionPtr next = make_transaction(1, 0, account(9), 1);
+    ASSERT_TRUE(node().submit(next));
+    ASSERT_TRUE(node().submit(make_transaction(1, 5, account(9), 1)));
+    wire_.items.clear();
+    EXPECT_EQ(node().offer_own_transactions(), std::vector{next->hash}) << "not behind a gap";
+    ASSERT_EQ(wire_.items.size(), 2U) << "one for each other member";
+    for (const auto& item : wire_.items)
+        EXPECT_EQ(std::get<Transactions>(decode_message(*item.bytes).value()).raw.size(), 2U);
+}
+
 TEST_F(NodeEffects, ChecksTheFormAndTheSignaturesOfAPayload) {
     const TransactionPtr paid = make_transaction(1, 0, account(9), 1);
     const Bytes garbage{1, 2, 3};

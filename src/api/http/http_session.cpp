@@ -217,7 +217,7 @@ namespace {
 
 constexpr size_t usual_request_bytes = 4096;
 
-class HttpSession : public std::enable_shared_from_this<HttpSession> {
+class HttpSession final : public PendingRequests, public std::enable_shared_from_this<HttpSession> {
   public:
     HttpSession(std::shared_ptr<Service> service, asio::ip::tcp::socket socket, Trust trust,
                 bool is_refused)
@@ -228,14 +228,23 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
           is_refused_(is_refused) {
         // With an empty buffer, the first read would get only a few hundred bytes.
         buffer_.reserve(usual_request_bytes);
+        service_->drain().on_connected(service_->now());
+        set_response_due(service_->drain().has_begun());  // its request is about to come
     }
-    ~HttpSession() {
+    ~HttpSession() override {
+        end_request();
+        set_response_due(false);
         if (!handed_over_) --service_->metrics().connections_open;
     }
     HttpSession(const HttpSession&) = delete;
     HttpSession& operator=(const HttpSession&) = delete;
 
     void start();
+    // For a request to a route.
+    void expire(const Error& why) override {
+        dispatch_rest(rest_error(503, why.code.name, why.detail));
+    }
+    void abandon() override {}
 
   private:
     void greet();
@@ -263,13 +272,15 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
     void send(HttpResponse response);
     void on_sent(beast::error_code error);
     void linger();
-    void await_rest_deadline();
+    [[nodiscard]] bool is_too_late() const;
+    void end_request();
+    void set_response_due(bool is_due);
     void wait_at_most(std::chrono::milliseconds time_limit);
     void stop_waiting();
 
     std::shared_ptr<Service> service_;
     ClientStream stream_;
-    asio::steady_timer timer_;  ///< for a request, then for its response
+    asio::steady_timer timer_;  ///< for a request
     beast::flat_buffer buffer_{http_header_bytes_max + 64 * 1024};
     std::optional<http::request_parser<http::string_body>> parser_;
     HttpRequest request_;
@@ -280,10 +291,13 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
     size_t lingering_reads_ = 0;
     uint64_t sequence_ = 0;  ///< of the present request: late responses have an older one
     uint64_t waits_ = 0;     ///< tells the present wait from one that has just ended
+    std::optional<Service::ActiveExchanges::iterator> place_;  ///< while a route works
     Trust trust_;
     ClientProof proof_;  ///< the client's certificate
     bool is_refused_;
-    bool is_late_ = false;  ///< the client took too long for its request
+    bool is_late_ = false;     ///< the client took too long for its request
+    bool is_counted_ = false;  ///< Drain has accepted the present request
+    bool is_response_due_ = false;
     bool responded_ = false;
     bool close_ = false;
     bool handed_over_ = false;
@@ -359,6 +373,7 @@ void HttpSession::stop_waiting() {
 void HttpSession::on_head(beast::error_code error) {
     if (error == http::error::bad_method && skip_empty_lines()) return read_head();
     if (error) return refuse_read(error);
+    set_response_due(true);
     const RequestHead& head = parser_->get();
     // A node must not be restarted only because other clients use all connections.
     const bool is_liveness_check = is_get(head) && target_of(head).path == "/live";
@@ -459,8 +474,26 @@ void HttpSession::on_body(beast::error_code error) {
     request_ = parser_->release();
     ++service_->metrics().http_requests;
     close_ = is_refused_ || !request_.keep_alive();
+    is_counted_ = service_->drain().begin_request();
     if (auto refusal = rules().refuse_caller(request_)) return dispatch_rest(std::move(*refusal));
     route();
+}
+
+// The gateway finishes its own clients' requests through this server.
+bool HttpSession::is_too_late() const {
+    return !is_counted_ && !service_->readers().is_own(pass_in(request_));
+}
+
+void HttpSession::end_request() {
+    if (std::exchange(is_counted_, false)) service_->drain().end_request(service_->now());
+}
+
+void HttpSession::set_response_due(bool is_due) {
+    if (std::exchange(is_response_due_, is_due) == is_due) return;
+    if (is_due)
+        ++service_->responses_due();
+    else
+        --service_->responses_due();
 }
 
 void HttpSession::route() {
@@ -482,7 +515,8 @@ void HttpSession::route() {
                                 const auto self = weak.lock();
                                 return self == nullptr || self->stream_.has_ended();
                             },
-                        .is_web3py = is_from_web3py(request_)};
+                        .is_web3py = is_from_web3py(request_),
+                        .is_too_late = is_too_late()};
     // The response comes on the loop's thread, perhaps long after the client has disconnected.
     serve_rpc(*service_, request_.body(), caller, [self = shared_from_this()](std::string text) {
         self->dispatch_rpc(std::move(text));
@@ -503,10 +537,14 @@ void HttpSession::route_rest(Consistency consistency) {
     request.caller = {.trust = trust_,
                       .consistency = consistency,
                       .subscriber = nullptr,
-                      .refusal = refuse_reader(*service_, request_, trust_, proof_)};
-    // The timer keeps this session alive. The reply does not: the backend may keep it after the
+                      .refusal = refuse_reader(*service_, request_, trust_, proof_),
+                      .is_too_late = is_too_late()};
+    // The service keeps this session alive. The reply does not: the backend may keep it after the
     // loop has ended, and a socket must not exist longer than the loop.
-    await_rest_deadline();
+    const Duration timeout = std::chrono::milliseconds(service_->config().request_timeout_ms);
+    auto& live = service_->live();
+    place_ =
+        live.insert(live.end(), {service_->now() + timeout + expiry_grace, shared_from_this()});
     serve_rest(
         *service_, std::move(request),
         [service = service_, weak = weak_from_this(), sequence = sequence_](RestResponse response) {
@@ -518,20 +556,11 @@ void HttpSession::route_rest(Consistency consistency) {
         });
 }
 
-void HttpSession::await_rest_deadline() {
-    timer_.expires_after(std::chrono::milliseconds(service_->config().request_timeout_ms) +
-                         expiry_grace);
-    timer_.async_wait([self = shared_from_this(), sequence = sequence_](beast::error_code error) {
-        if (error || sequence != self->sequence_) return;
-        self->dispatch_rest(
-            rest_error(503, errc::timeout.name, "no answer within the time allowed"));
-    });
-}
-
 void HttpSession::upgrade(Consistency consistency) {
     const std::string_view path = target_of(request_).path;
     if (path != "/" && path != "/ws")
         return dispatch_rest(rest_error(404, "api.no_such_route", "WebSocket is at / and at /ws"));
+    if (!is_counted_) return dispatch_rest(rest_unavailable(too_late_error()));
     handed_over_ = true;
     start_websocket_session(service_, std::move(stream_), std::move(request_), trust_,
                             std::move(proof_), consistency);
@@ -603,6 +632,7 @@ HttpResponse HttpSession::make_response(unsigned status, std::string_view conten
     response.set("Vary", "Origin");
     response.set("Holdfast-Head-Age-Ms", std::to_string(service_->head_age_ms()));
     response.set("Holdfast-Instance", to_hex0x(service_->backend().instance().view()));
+    if (service_->drain().has_begun()) close_ = true;
     // HTTP/1.0 closes the connection by default. [RFC 9112 §9.3]
     if (close_)
         response.set("Connection", "close");
@@ -624,6 +654,7 @@ void HttpSession::send(HttpResponse response) {
     if (responded_) return;
     responded_ = true;
     stop_waiting();
+    if (const auto place = std::exchange(place_, std::nullopt)) service_->live().erase(*place);
     response_.emplace(std::move(response));
     stream_.expires_after(send_timeout);
     asio::async_write(
@@ -633,6 +664,8 @@ void HttpSession::send(HttpResponse response) {
 
 void HttpSession::on_sent(beast::error_code error) {
     response_.reset();
+    end_request();
+    set_response_due(false);
     if (error) return;
     if (!close_) return read();
     stream_.end_sending();

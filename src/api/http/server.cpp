@@ -135,9 +135,23 @@ class Listener : public std::enable_shared_from_this<Listener> {
             });
     }
 
+    /// The system would reset the connections that it has accepted for this listener.
+    void close() {
+        constexpr size_t waiting_max = 4096;
+        boost::system::error_code error;
+        static_cast<void>(acceptor_.non_blocking(true, error));
+        std::vector<tcp::socket> waiting;
+        while (!error && waiting.size() < waiting_max)
+            if (tcp::socket socket = acceptor_.accept(error); !error)
+                waiting.push_back(std::move(socket));
+        static_cast<void>(acceptor_.close(error));
+        for (tcp::socket& socket : waiting) take(std::move(socket));
+    }
+
   private:
     void on_accept(boost::system::error_code error, tcp::socket socket) {
-        Metrics& metrics = service_->metrics();
+        if (!error) take(std::move(socket));
+        if (!acceptor_.is_open()) return;
         if (error) {
             // Probably no free file descriptors: retrying at once would use a whole core.
             retry_.expires_after(std::chrono::milliseconds(100));
@@ -146,6 +160,11 @@ class Listener : public std::enable_shared_from_this<Listener> {
             });
             return;
         }
+        accept();
+    }
+
+    void take(tcp::socket socket) {
+        Metrics& metrics = service_->metrics();
         boost::system::error_code ignored;
         static_cast<void>(socket.set_option(tcp::no_delay(true), ignored));
         const size_t open = metrics.connections_open;
@@ -161,7 +180,6 @@ class Listener : public std::enable_shared_from_this<Listener> {
             if (open < limit + refused_connections_max)
                 hand_over(std::move(socket), refuse_connection);
         }
-        accept();
     }
 
     /// To each loop in turn.
@@ -209,15 +227,21 @@ class RealServer final : public Server {
             each.tick();
             each.loop->start();
         }
+        is_running_ = true;
         return {};
     }
 
     [[nodiscard]] uint16_t port() const override { return port_; }
     [[nodiscard]] uint16_t operator_port() const override { return operator_port_; }
 
+    void drain() override { service_->drain().begin(); }
+    [[nodiscard]] bool is_drained() const override {
+        return service_->drain().is_done(service_->now());
+    }
+
     void stop() override {
         if (loops_.empty()) return;
-        drain_websockets();
+        if (is_running_) finish_connections();
         for (const ClientLoop& each : loops_) each.loop->stop();
         workers_->stop();
         // Sockets, timers and pending work use a loop's context, so they are destroyed before it.
@@ -253,13 +277,26 @@ class RealServer final : public Server {
         return open->port;
     }
 
-    /// Without a close frame, a client takes the end for a broken network. [RFC 6455 §7.4.1]
-    void drain_websockets() {
-        constexpr Duration timeout = 500ms, pause = 5ms;
-        for (const ClientLoop& each : loops_)
-            each.loop->post([service = each.service] { service->close_websockets(); });
-        for (Duration waited{}; waited < timeout && service_->metrics().websockets_open > 0;
-             waited += pause)
+    /// Without a response, or a WebSocket's close frame [RFC 6455 §7.4.1], a client takes the end
+    /// for a broken network.
+    void finish_connections() {
+        constexpr Duration timeout = 500ms, pause = 1ms;
+        drain();
+        // In this order, each loop gets its last connections before it finishes.
+        loops_.front().loop->post([this] {
+            for (const auto& listener : listeners_) listener->close();
+            for (const ClientLoop& each : loops_)
+                each.loop->post([this, service = each.service] {
+                    service->finish();
+                    ++loops_finished_;
+                });
+        });
+        const auto is_done = [this] {
+            return loops_finished_ == loops_.size() && service_->responses_due() == 0 &&
+                   service_->metrics().websockets_open == 0;
+        };
+        for (const Instant until = service_->now() + timeout;
+             !is_done() && service_->now() < until;)
             std::this_thread::sleep_for(pause);
     }
 
@@ -269,6 +306,8 @@ class RealServer final : public Server {
     std::vector<std::shared_ptr<Listener>> listeners_;
     uint16_t port_ = 0;
     uint16_t operator_port_ = 0;
+    bool is_running_ = false;
+    std::atomic<size_t> loops_finished_ = 0;
 };
 
 }  // namespace

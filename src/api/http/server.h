@@ -20,7 +20,13 @@ class Server {
                                                  Logger logger);
     [[nodiscard]] virtual uint16_t port() const = 0;
     [[nodiscard]] virtual uint16_t operator_port() const = 0;
-    /// After it returns, the server does not use the backend.
+    /// From now on, it answers new requests with node.stopped, except those for its condition. It
+    /// finishes the others.
+    virtual void drain() = 0;
+    /// After `drain`: no client is waiting, or about to send a request.
+    [[nodiscard]] virtual bool is_drained() const = 0;
+    /// Answers the requests that are left with node.stopped, and closes all connections. After it
+    /// returns, the server does not use the backend.
     virtual void stop() = 0;
 };
 

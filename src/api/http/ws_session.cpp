@@ -67,7 +67,8 @@ class WebsocketSession : public Subscriber, public std::enable_shared_from_this<
         if (!end_if_no_reader()) send(std::move(message));
     }
     void go_away() override {
-        if (!closing_) close(websocket::close_code::going_away, "the node is stopping");
+        is_leaving_ = true;
+        leave_if_done();
     }
     void end_at_gap(std::string_view why) override {
         if (!closing_) close(websocket::close_code::try_again_later, why);
@@ -82,6 +83,7 @@ class WebsocketSession : public Subscriber, public std::enable_shared_from_this<
     void write_ready();
     void on_written(beast::error_code error);
     void close(websocket::close_code code, std::string_view why);
+    void leave_if_done();
     void gone();
     void await_ping_timer();
     void on_ping_timer();
@@ -104,6 +106,7 @@ class WebsocketSession : public Subscriber, public std::enable_shared_from_this<
     bool reading_ = false;
     bool writing_ = false;
     bool pinging_ = false;
+    bool is_leaving_ = false;  ///< the server ends
     bool closing_ = false;
 };
 
@@ -111,7 +114,7 @@ class WebsocketSession : public Subscriber, public std::enable_shared_from_this<
 // NOLINTBEGIN(misc-no-recursion)
 void WebsocketSession::read() {
     // Not reading slows down clients that send, or cause, more than the server or they can handle.
-    if (closing_ || reading_ || in_flight_ >= websocket_in_flight_max ||
+    if (closing_ || is_leaving_ || reading_ || in_flight_ >= websocket_in_flight_max ||
         in_flight_bytes_ >= service_->config().request_bytes_max ||
         queue_bytes_ > websocket_queue_bytes_max / 2)
         return;
@@ -128,6 +131,7 @@ void WebsocketSession::on_message(beast::error_code error) {
     ++in_flight_;
     const auto data = buffer_.data();
     in_flight_bytes_ += data.size();
+    const bool is_counted = service_->drain().begin_request();
     const Caller caller{.trust = trust_,
                         .consistency = consistency_,
                         .subscriber = std::static_pointer_cast<Subscriber>(shared_from_this()),
@@ -137,14 +141,17 @@ void WebsocketSession::on_message(beast::error_code error) {
                                 const auto self = weak.lock();
                                 return self == nullptr || self->closing_;
                             },
-                        .is_web3py = is_from_web3py(request_)};
+                        .is_web3py = is_from_web3py(request_),
+                        .is_too_late = !is_counted};
     serve_rpc(*service_, {static_cast<const char*>(data.data()), data.size()}, caller,
-              [self = shared_from_this(), bytes = data.size()](std::string text) {
+              [self = shared_from_this(), bytes = data.size(), is_counted](std::string text) {
+                  if (is_counted) self->service_->drain().end_request(self->service_->now());
                   --self->in_flight_;
                   self->in_flight_bytes_ -= bytes;
                   if (!text.empty())
                       self->send(std::make_shared<const std::string>(std::move(text)));
                   self->read();
+                  self->leave_if_done();
               });
     buffer_.consume(buffer_.size());
     // Only now: a response may be ready at once, and the next read must not start into a buffer
@@ -200,6 +207,12 @@ void WebsocketSession::on_written(beast::error_code error) {
     if (closing_) return;
     write();
     read();
+    leave_if_done();
+}
+
+void WebsocketSession::leave_if_done() {
+    if (is_leaving_ && !closing_ && !writing_ && in_flight_ == 0)
+        close(websocket::close_code::going_away, "the node is stopping");
 }
 
 // The close frame cannot overtake a half-written message to a client that does not read. So it gets

@@ -234,7 +234,8 @@ void LogsCall::on_read() {
     if (const Status sure = call_.check_current(); !sure)
         return call_.reply(rpc_fail(sure.error()));
     const auto& has_gone = call_.caller().has_gone;
-    if (service_.now() >= request_.wait_until || (has_gone && has_gone())) return reply("[]");
+    const bool is_due = service_.now() >= request_.wait_until || service_.drain().has_begun();
+    if (is_due || (has_gone && has_gone())) return reply("[]");
     wait(found_->finalized);
 }
 

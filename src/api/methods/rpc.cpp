@@ -212,6 +212,9 @@ void Exchange::read_request(const json::value& value, Slot& slot) {
         found != nullptr && found->trust == Trust::operators && caller_.trust != Trust::operators;
     if (found == nullptr || hidden) {
         slot.response = error_response(slot.id, unknown_method(name, found));
+    } else if (caller_.is_too_late && name != "holdfast_status") {
+        slot.response =
+            error_response(slot.id, as_shown_to(caller_, name, to_rpc_error(too_late_error())));
     } else if (found->trust == Trust::readers && caller_.refusal) {
         slot.response =
             error_response(slot.id, as_shown_to(caller_, name, to_rpc_error(*caller_.refusal)));
@@ -352,10 +355,12 @@ void Exchange::abandon() {
     caller_.subscriber.reset();
 }
 
-void Exchange::expire() {
+void Exchange::expire(const Error& why) {
     for (size_t i = 0; i < count_; ++i) {
         if (slots_[i].method != nullptr) {
-            respond(i, rpc_fail(Error{errc::timeout, "no answer within the time allowed"}));
+            // Commands take any other error of this method for proof that nothing was sent.
+            const bool is_sending = slots_[i].method->name == "eth_sendRawTransaction";
+            respond(i, rpc_fail(Error{is_sending ? errc::timeout : why.code, why.detail}));
         } else if (!slots_[i].responded.exchange(true)) {
             count_down();
         }

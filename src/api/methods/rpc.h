@@ -32,6 +32,8 @@ struct Caller {
     std::function<bool()> has_gone = {};
     /// web3.py takes every error of a call that has `data` for a revert.
     bool is_web3py = false;
+    /// The server is stopping, and only reports its status.
+    bool is_too_late = false;
 };
 
 Retries retries_for(const Service& service, const Caller& caller);
@@ -140,7 +142,7 @@ class Exchange final : public PendingRequests, public std::enable_shared_from_th
 
     /// On the loop's thread: parses and runs the requests. Calls `done` at the end.
     void start(std::string_view body);
-    void expire() override;
+    void expire(const Error& why) override;
     void abandon() override;
 
   private:

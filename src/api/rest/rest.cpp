@@ -13,6 +13,10 @@ RestResponse rest_error(unsigned status, std::string_view code, std::string_view
     return {.status = status, .body = out.end_object().end_object().take()};
 }
 
+RestResponse rest_unavailable(const Error& why) {
+    return rest_error(503, why.code.name, message_of(why));
+}
+
 namespace {
 
 /// Null unless `path` matches; otherwise the route's argument.
@@ -33,8 +37,7 @@ void run_route(Service& service, const RestRoute& route, RestRequest request, st
     service.backend().linearizable([weak = service.weak_from_this(), &route,
                                     request = std::move(request), argument = std::move(argument),
                                     reply = std::move(reply)](const Result<Height>& point) {
-        if (!point)
-            return reply(rest_error(503, point.error().code.name, message_of(point.error())));
+        if (!point) return reply(rest_unavailable(point.error()));
         const auto self = weak.lock();
         if (self == nullptr) return;
         self->dispatch([weak, &route, request, argument, reply] {
@@ -58,6 +61,9 @@ void serve_rest(Service& service, RestRequest request, RestReply reply) {
         if (route.trust == Trust::operators && request.caller.trust != Trust::operators)
             return reply(rest_error(403, "api.operator_only",
                                     "served on the operator's listener (listen.operator)"));
+        // A stopping server still shows its condition, which is all that needs no pass to read.
+        if (request.caller.is_too_late && (route.trust != Trust::anyone || request.method != "GET"))
+            return reply(rest_unavailable(too_late_error()));
         if (route.method == request.method && route.trust == Trust::readers &&
             request.caller.refusal)
             return reply(request.path.starts_with("/console") && request.wants_page

@@ -29,6 +29,9 @@ struct RestResponse {
     std::string policy;  ///< of pages: Content-Security-Policy
 };
 
+/// With status 503.
+RestResponse rest_unavailable(const Error& why);
+
 using RestReply = std::function<void(RestResponse)>;
 
 /// Answers on any thread. Call on the loop's thread.

@@ -110,7 +110,7 @@ class Subscriber {
     /// this never calls back into the hub.
     virtual void push(std::shared_ptr<const std::string> message) = 0;
 
-    /// The server stops.
+    /// The server stops: ends the connection once its responses are sent.
     virtual void go_away() {}
     /// Notices are missing: ends the connection, again without calling back.
     virtual void end_at_gap(std::string_view /*why*/) {}

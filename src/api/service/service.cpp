@@ -138,7 +138,7 @@ void Service::tick() {
     receipts_.tick(now_is);
     filters().tick(now_is);
     blocks().tick();
-    log_waiters_.tick(now_is);
+    log_waiters_.tick(drain().has_begun() ? Instant::max() : now_is);
     if (now_is >= next_gap_look_) look_for_gap();
     brief_left_ = std::min(brief_left_ + brief_reads_max, brief_reads_max);
     while (!delayed_.empty() && delayed_.begin()->first <= now_is) {
@@ -149,19 +149,25 @@ void Service::tick() {
     while (!live_.empty() && live_.front().first <= now_is) {
         // This ends the exchange, which removes itself from the list.
         const auto exchange = live_.front().second;
-        exchange->expire();
+        exchange->expire({errc::timeout, "no answer within the time allowed"});
         // If it is still there, a worker is just finishing its last response, and will remove it.
         if (!live_.empty() && live_.front().second == exchange) break;
     }
 }
 
 void Service::add_websocket(std::weak_ptr<Subscriber> one) {
+    if (const auto late = has_finished_ ? one.lock() : nullptr) return late->go_away();
     if (websockets_.size() > 2 * static_cast<size_t>(metrics().websockets_open))
         std::erase_if(websockets_, [](const auto& other) { return other.expired(); });
     websockets_.push_back(std::move(one));
 }
 
-void Service::close_websockets() {
+void Service::finish() {
+    has_finished_ = true;
+    deliver_replies();
+    // A copy, since each removes itself from the list.
+    for (const auto& [deadline, exchange] : ActiveExchanges(live_))
+        exchange->expire(unfinished_error());
     for (const auto& weak : std::exchange(websockets_, {}))
         if (const auto one = weak.lock()) one->go_away();
 }

@@ -11,6 +11,7 @@
 #include "api/service/backend.h"
 #include "api/service/block_cache.h"
 #include "api/service/counters.h"
+#include "api/service/drain.h"
 #include "api/service/hub.h"
 #include "api/service/loop.h"
 #include "api/service/old_blocks.h"
@@ -44,14 +45,17 @@ struct SharedState {
     Quota receipt_waiters{receipt_waiters_max};
     Quota log_waiters{log_waiters_max};
     Hub::Totals subscribed;
+    Drain drain;
+    /// HTTP connections with a request whose response is not completely sent.
+    std::atomic<size_t> responses_due = 0;
 };
 
 /// Requests in flight, which the service ends at their deadline or when it stops.
 class PendingRequests {
   public:
     virtual ~PendingRequests() = default;
-    /// Ends all unfinished requests with errc::timeout.
-    virtual void expire() = 0;
+    /// Ends all unfinished requests with this error.
+    virtual void expire(const Error& why) = 0;
     /// The loop has stopped, and its clients are disconnected: releases the session.
     virtual void abandon() = 0;
 };
@@ -76,6 +80,9 @@ class Service : public std::enable_shared_from_this<Service> {
     void start();
     /// Handles all deadlines. Call it on the loop every tick_interval.
     void tick();
+    /// The server ends: answers all pending requests with an error, and closes the WebSockets. Call
+    /// it on the loop's thread.
+    void finish();
     /// The loop has stopped: drops all pending requests, or they and this service would keep each
     /// other alive.
     void abandon();
@@ -110,6 +117,8 @@ class Service : public std::enable_shared_from_this<Service> {
     [[nodiscard]] Backend& backend() const { return backend_; }
     [[nodiscard]] BlockCache& blocks() { return shared_->blocks; }
     [[nodiscard]] const RolledBackBlocks& rolled_back() const { return shared_->rolled_back; }
+    [[nodiscard]] Drain& drain() { return shared_->drain; }
+    [[nodiscard]] std::atomic<size_t>& responses_due() { return shared_->responses_due; }
     [[nodiscard]] Filters& filters() { return shared_->filters; }
     [[nodiscard]] Quota& awaited_receipts() { return shared_->receipt_waiters; }
     [[nodiscard]] const Hub::Totals& subscribed() const { return shared_->subscribed; }
@@ -134,9 +143,8 @@ class Service : public std::enable_shared_from_this<Service> {
     /// Reports a transaction to the clients of all loops that follow the pool. On any thread.
     void announce_pending(const Hash32& hash);
 
-    /// For each WebSocket once it is open. Like the next, only on the loop's thread.
+    /// For each WebSocket once it is open. Only on the loop's thread.
     void add_websocket(std::weak_ptr<Subscriber> one);
-    void close_websockets();
 
     /// Exchanges in flight, oldest first. Only on the loop's thread.
     using ActiveExchanges = std::list<std::pair<Instant, std::shared_ptr<PendingRequests>>>;
@@ -174,6 +182,7 @@ class Service : public std::enable_shared_from_this<Service> {
     std::multimap<Instant, std::function<void()>> delayed_;
     Duration brief_left_ = brief_reads_max;
     bool will_look_at_sync_ = false;
+    bool has_finished_ = false;
 };
 
 inline constexpr size_t delayed_max = 65'536;

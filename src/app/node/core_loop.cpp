@@ -147,6 +147,14 @@ bool CoreLoop::post(Source source, std::function<void()> event, EventPriority wo
     return true;
 }
 
+void CoreLoop::enqueue(std::function<void()> event) {
+    const MutexLock lock(mutex_);
+    if (stopping_) return;
+    waiting_[static_cast<size_t>(Source::inner)].fetch_add(1, std::memory_order_relaxed);
+    events_.push_back({.source = Source::inner, .run = std::move(event)});
+    wake_.notify_all();
+}
+
 void CoreLoop::run(env::Lane lane, std::function<void()> work, std::function<void()> done) {
     switch (lane) {
         case env::Lane::journal:

@@ -106,6 +106,8 @@ class CoreLoop final : public env::Lanes {
     /// has ended: then the event is dropped and counted.
     bool post(Source source, std::function<void()> event,
               EventPriority worth = EventPriority::usual);
+    /// Like `post` for Source::inner, but the caller never handles events itself.
+    void enqueue(std::function<void()> event);
     void run(env::Lane lane, std::function<void()> work, std::function<void()> done) override;
     Workers& workers() override { return workers_; }
 

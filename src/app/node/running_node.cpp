@@ -417,6 +417,24 @@ void RunningNode::report_load() {
         logger_.info("app", "no longer overloaded: this node accepts everything again");
 }
 
+void RunningNode::begin_stop() {
+    if (planned_stop_) return;
+    server_->drain();
+    if (gateway_) gateway_->server().drain();
+    node_->hand_over();
+    planned_stop_.emplace(
+        clock_.now(), node_->hand_over_timeout(),
+        PlannedStop::Hooks{
+            .is_handing_over = [this] { return node_->is_handing_over(); },
+            .has_requests =
+                [this] {
+                    return !server_->is_drained() || (gateway_ && !gateway_->server().is_drained());
+                },
+            .is_cut_off = [this] { return !adapter_->check_current(); },
+            .offer_transactions = [this] { return node_->offer_own_transactions(); },
+            .is_pending = [this](const Hash32& hash) { return node_->pool().contains(hash); }});
+}
+
 void RunningNode::stop_for(Error reason) {
     core_->post(Source::inner, [this, reason = std::move(reason)] {
         if (reason_) return;
@@ -571,6 +589,7 @@ std::optional<Error> RunningNode::run() {
                          report_load();
                          keep_store_notes();
                          if (!reason_) monitor_->on_tick();
+                         if (planned_stop_ && planned_stop_->may_end(clock_.now())) core_->stop();
                      },
                  .on_idle =
                      [this] {
@@ -579,8 +598,10 @@ std::optional<Error> RunningNode::run() {
                      },
                  .deadline =
                      [this, &unjournaled] {
-                         return std::min({node_->deadline().value_or(Instant::max()),
-                                          monitor_->deadline(), unjournaled.deadline()});
+                         return std::min(
+                             {node_->deadline().value_or(Instant::max()), monitor_->deadline(),
+                              unjournaled.deadline(),
+                              planned_stop_ ? planned_stop_->deadline() : Instant::max()});
                      },
                  .flush = [this] { network_->flush(); }});
     watch.reset();

@@ -15,6 +15,7 @@
 #include "app/node/core_loop.h"
 #include "app/node/miner.h"
 #include "app/node/node_adapter.h"
+#include "app/node/planned_stop.h"
 #include "app/node/space_watch.h"
 #include "app/node/system_limits.h"
 #include "base/log.h"
@@ -58,8 +59,10 @@ class RunningNode {
     /// Runs the core loop on the calling thread until `stop`. Then closes everything in order, and
     /// flushes the store. Returns the reason if the node stopped by itself, not by the caller.
     std::optional<Error> run();
-    /// Thread-safe.
-    void stop() { core_->stop(); }
+    /// Thread-safe, and never waits. The node first hands over its turns and finishes its requests.
+    void stop() {
+        core_->enqueue([this] { begin_stop(); });
+    }
 
     /// Set after `run` if the node must start again, and first apply a recovery of its ledger if
     /// there is one.
@@ -88,6 +91,7 @@ class RunningNode {
     static void keep_clients_out(Config& config, const Logger& logger);
     Status open_private_network(std::function<void(NodeId, Buffer)> received);
 
+    void begin_stop();
     /// Thread-safe: ends the node, and `run` returns the reason.
     void stop_for(Error reason);
     /// Disk space that must stay free: for what the node has in memory, and for the next start.
@@ -120,6 +124,7 @@ class RunningNode {
     SystemClock clock_;
     std::optional<Error> reason_;
     std::optional<PendingRestart> turn_;
+    std::optional<PlannedStop> planned_stop_;
     NodeId self_;               ///< the id that the node itself uses
     bool is_restored_ = false;  ///< started from a backup: app/node/restored.h
     /// A private ledger has lost blocks. Until it restarts, the node gets no key to sign others.

@@ -60,19 +60,24 @@ void Finality::announce_parameters() {
     context_.ports.events.on_parameters(context_.genesis);
 }
 
+Duration Finality::election_timeout() const {
+    const chain::Genesis& genesis = context_.genesis;
+    const std::chrono::milliseconds configured(genesis.engine == chain::EngineKind::bft
+                                                   ? 2 * genesis.bft.delta_ms
+                                                   : genesis.parameters.election_timeout_ms);
+    return timeout_for(configured, context_.connectivity.round_trip);
+}
+
 void Finality::tune_engine() {
     using std::chrono::milliseconds;
     const chain::Parameters& parameters = context_.genesis.parameters;
     const milliseconds delta(context_.genesis.bft.delta_ms);
-    const Duration configured = context_.genesis.engine == chain::EngineKind::bft
-                                    ? 2 * delta
-                                    : milliseconds(parameters.election_timeout_ms);
-    parts_.host.step(consensus::TimingChanged{
-        .election_timeout = timeout_for(configured, context_.connectivity.round_trip),
-        .heartbeat = milliseconds(parameters.heartbeat_ms),
-        .delta = delta,
-        .empty_interval = milliseconds(parameters.empty_interval_ms),
-        .payload_bytes_max = parameters.payload_bytes_max});
+    parts_.host.step(
+        consensus::TimingChanged{.election_timeout = election_timeout(),
+                                 .heartbeat = milliseconds(parameters.heartbeat_ms),
+                                 .delta = delta,
+                                 .empty_interval = milliseconds(parameters.empty_interval_ms),
+                                 .payload_bytes_max = parameters.payload_bytes_max});
 }
 
 void Finality::change_members(const chain::MemberSet& members) {

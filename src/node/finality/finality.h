@@ -69,6 +69,8 @@ class Finality {
     void announce_parameters();
     /// Notifies the engine alone, with time-outs that fit the network.
     void tune_engine();
+    /// With `bft`, the time that members wait for a leader's proposal.
+    [[nodiscard]] Duration election_timeout() const;
 
     /// So much waits for execution that the node proposes nothing for now.
     [[nodiscard]] virtual bool is_busy() const = 0;

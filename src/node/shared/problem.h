@@ -18,6 +18,7 @@ enum class ProblemKind : uint8_t {
     unknown_rules,
     two_ledgers,
     // This node acknowledges no transactions.
+    stopping,
     starting,
     catching_up,
     blocks_unavailable,

@@ -244,6 +244,13 @@ TEST_F(LogsAfter, WaitsForTheFirstLog) {
     EXPECT_EQ(summary(*response), "2 up to 0x2");
 }
 
+TEST_F(LogsAfter, DoesNotDelayAServerThatStops) {
+    const Response response = wait(9000);
+    service->drain().begin();
+    advance(tick_interval);
+    EXPECT_EQ(summary(*response), "0 up to 0x0");
+}
+
 TEST_F(LogsAfter, SeesABlockThatCameJustBeforeTheWait) {
     const Response response = send("holdfast_logsAfter", {filter, cursor, 1000});
     loop->step();
