@@ -41,6 +41,19 @@ groups:
             It adds nothing to a quorum, so stop no other member. `holdfast status` gives the cause.
             Run `holdfast doctor` on its machine, and do what it prints.
 
+      - alert: HoldfastMemberSlow
+        expr: >-
+          max by (job, ledger, member) (holdfast_member_slow) == 1
+          unless max by (job, ledger, member) (holdfast_member_not_voting) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Member {{ $labels.member }} of ledger {{ $labels.ledger }} is slow.
+          description: >-
+            If another member fails, the ledger may have to wait for this one. Run
+            `holdfast status` at that member and at another one. It names the slow part: the disk,
+            the execution of blocks, or the network.
+
       # With proof of work, a node reports "no quorum" when blocks are long overdue.
       - alert: HoldfastNoMining
         expr: >-

@@ -350,6 +350,20 @@ TEST_F(Console, NamesMembersThatDoNotVoteAndDoesNotCountThem) {
     EXPECT_FALSE(page().contains("repair the network"));
 }
 
+TEST_F(Console, NamesSlowMembersAndAHangingDisk) {
+    members(4);
+    status.slow = {{.id = NodeId(3), .part = consensus::SlowPart::execution}};
+    EXPECT_EQ(title(), "Member 3 is slow.");
+    EXPECT_TRUE(page().contains("It executes blocks too slowly."));
+    EXPECT_TRUE(page().contains("slow execution"));
+    EXPECT_TRUE(overview().away.empty());
+    status.slow.insert(status.slow.begin(), {.id = status.self, .part = consensus::SlowPart::disk});
+    EXPECT_EQ(title(), "Members 1 and 3 are slow.");
+    status.problems = {{.kind = ProblemKind::journal_hangs}};
+    EXPECT_EQ(title(), "The disk of this node hangs.");
+    EXPECT_EQ(overview().may_lose, 0);
+}
+
 TEST_F(Console, BelievesOnlyLastingAndFreshReportsOfNoVote) {
     using enum node::Participation;
     Contact contact{.id = NodeId(2)};

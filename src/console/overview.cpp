@@ -23,7 +23,8 @@ MemberView member_view(const chain::Member& member, const node::NodeStatus& stat
         .id = member.id, .endpoint = member.endpoint, .is_here = member.id == status.self};
     for (const Problem& one : problems) {
         const Finding finding = diagnosis::finding_of(one);
-        if (one.member != member.id || finding == Finding::member_disk) continue;
+        if (one.member != member.id || finding == Finding::member_disk || finding == Finding::slow)
+            continue;
         (finding == Finding::not_voting ? view.non_voter : view.absence) = one;
     }
     for (const auto& [id, rules] : status.peers_know)
@@ -99,7 +100,8 @@ Finding finding_of(node::Availability availability) {
 
 Level level_of(Finding finding) {
     if (finding >= Finding::well) return Level::well;
-    const bool is_stopped = finding == Finding::standstill || finding == Finding::halted;
+    const bool is_stopped =
+        finding == Finding::standstill || finding == Finding::halted || finding == Finding::hanging;
     return is_stopped ? Level::stopped : Level::attention;
 }
 
@@ -110,9 +112,9 @@ std::string_view name_of(Level level) {
 
 std::string_view name_of(Finding finding) {
     constexpr auto names = std::to_array<std::string_view>(
-        {"halted", "stopping", "starting", "behind", "standstill", "overloaded", "outsider",
-         "weakened", "not_voting", "clock", "disk", "member_disk", "noted", "well", "observing",
-         "ready"});
+        {"halted", "stopping", "hanging", "starting", "behind", "standstill", "overloaded",
+         "outsider", "weakened", "not_voting", "clock", "disk", "member_disk", "slow", "noted",
+         "well", "observing", "ready"});
     static_assert(names.size() == static_cast<size_t>(Finding::ready) + 1);
     return names[static_cast<size_t>(finding)];
 }
@@ -157,6 +159,7 @@ Overview overview_of(const node::NodeStatus& status, chain::EngineKind engine,
     for (const node::NonVoter& one : status.not_voting) gone.insert(one.id);
     const bool can_vote = status.state == node::NodeState::running &&
                           status.phase != node::Phase::starting &&
+                          !diagnosis::has(all.problems, ProblemKind::journal_hangs) &&
                           node::participation_of(status) == node::Participation::votes;
     if (!can_vote) gone.insert(status.self);
     all.may_lose = more_losses(status.members, engine, gone);

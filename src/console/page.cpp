@@ -257,7 +257,8 @@ class Page {
         };
         if (member.is_unreached()) return {Level::well, translate("not.reached")};
         if (member.absence) return since("away.since", *member.absence);
-        if (member.is_here && overview_.finding == Finding::halted)
+        if (member.is_here &&
+            (overview_.finding == Finding::halted || overview_.finding == Finding::hanging))
             return state(Level::stopped, translate("here.down"));
         if (!member.is_here && (!overview_.is_watching || overview_.finding == Finding::halted))
             return {Level::well,
@@ -266,7 +267,8 @@ class Page {
             return since("not_voting.since", *member.non_voter);
         for (const Problem& one : overview_.problems)
             if (one.member == (member.is_here ? NodeId{} : member.id) &&
-                diagnosis::row_of(one.kind).finding == Finding::disk)
+                (diagnosis::row_of(one.kind).finding == Finding::disk ||
+                 diagnosis::finding_of(one) == Finding::slow))
                 return state(Level::attention, translate(diagnosis::row_of(one.kind).name));
         if (member.machine_report && member.machine_report->is_catching_up)
             return state(Level::attention, translate("catching.up"));

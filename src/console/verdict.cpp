@@ -127,6 +127,17 @@ Verdict member_disk(const Overview& it, const Texts& texts) {
         texts.translate("text.member_disk")};
 }
 
+Verdict slow(const Overview& it, NodeId self, const Texts& texts) {
+    std::vector<NodeId> ids;
+    for (const Problem& one : it.problems)
+        if (diagnosis::finding_of(one) == Finding::slow)
+            ids.push_back(one.member == NodeId{} ? self : one.member);
+    return {
+        texts.translate("label.slow"),
+        texts.translate(ids.size() == 1 ? "title.slow.one" : "title.slow.many", {texts.list(ids)}),
+        texts.translate("text.slow")};
+}
+
 Verdict clock(const node::NodeStatus& status, const Texts& texts) {
     const int64_t ahead = status.clock_ahead_ms;
     const auto seconds = static_cast<uint64_t>(std::abs(ahead)) / 1000;
@@ -153,6 +164,7 @@ Verdict verdict_of(const Overview& overview, const node::NodeStatus& status, con
         case Finding::ready:
         case Finding::halted:
         case Finding::stopping:
+        case Finding::hanging:
         case Finding::starting:
         case Finding::outsider:
         case Finding::overloaded:
@@ -165,6 +177,8 @@ Verdict verdict_of(const Overview& overview, const node::NodeStatus& status, con
             return own_disk(overview, *status.space, texts);
         case Finding::member_disk:
             return member_disk(overview, texts);
+        case Finding::slow:
+            return slow(overview, status.self, texts);
         case Finding::noted:
             return {texts.translate("label.noted"), texts.translate("title.noted"), ""};
     }

@@ -34,6 +34,10 @@ constexpr auto rows = std::to_array<ProblemRow>({
     {stopping, "node.stopping", Finding::stopping, warning, Remedy::wait,
      "this node was asked to stop, and finishes its requests",
      "send clients to other nodes, and wait some seconds until it has ended"},
+    {journal_hangs, "node.journal_hangs", Finding::hanging, bad, Remedy::provide,
+     "the disk of this node does not complete the writes of its journal, so the node cannot vote",
+     "send clients to other nodes, and check the disk and the kernel's log. The node continues by "
+     "itself when the disk does"},
     {starting, "node.starting", Finding::starting, warning, Remedy::wait,
      "this node has just started, and does not know the state of the ledger yet",
      "wait some seconds"},
@@ -140,6 +144,18 @@ constexpr auto rows = std::to_array<ProblemRow>({
     {archive_held_up, "archive.held_up", Finding::well, warning, Remedy::follow_up,
      "this node keeps more blocks than configured, until a member has its pieces of them",
      "bring back that member, or wait until it has fetched its pieces"},
+    {slow_unknown, "slow.unknown", Finding::slow, warning, Remedy::provide,
+     "it answers too late, and the reason is not known",
+     "check the disk, the processors and the network of its machine. Its own status may name the "
+     "slow part"},
+    {slow_disk, "slow.disk", Finding::slow, warning, Remedy::provide, "its disk is slow, or hangs",
+     "check the disk of its journal, and stop other programs that write to that disk"},
+    {slow_execution, "slow.execution", Finding::slow, warning, Remedy::provide,
+     "it executes blocks too slowly",
+     "give it more processors or a faster disk, or send its clients to other nodes"},
+    {slow_link, "slow.link", Finding::slow, warning, Remedy::provide,
+     "its network loses or delays messages",
+     "check the network between it and each other member, in both directions"},
     {member_unreached, "member.unreached", Finding::starting, warning, Remedy::wait,
      "this node has just started, and has not reached it yet", "wait some seconds"},
     {member_away, "member.unknown", Finding::weakened, warning, Remedy::try_start,
@@ -262,6 +278,7 @@ Action action_for(const Problem& problem, const Installation& there) {
 std::string subject_of(const Problem& problem) {
     if (problem.member != NodeId{}) return fmt::format("member {}", problem.member);
     if (problem.kind == overloaded) return "load";
+    if (finding_of(problem) == Finding::slow) return "this node";
     if (finding_of(problem) == Finding::disk) return "room";
     const std::string_view name = row_of(problem.kind).name;
     return std::string(name.substr(0, name.find('.')));

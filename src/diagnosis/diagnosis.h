@@ -11,6 +11,7 @@ namespace holdfast::diagnosis {
 enum class Finding : uint8_t {
     halted,    ///< this node has stopped by itself
     stopping,  ///< its operator stops it
+    hanging,   ///< its disk hangs
     starting,
     behind,
     standstill,  ///< the members decide nothing
@@ -21,6 +22,7 @@ enum class Finding : uint8_t {
     clock,        ///< this machine's clock differs from those of the members
     disk,         ///< the disk is full soon
     member_disk,  ///< that of another member
+    slow,         ///< members vote, but too late
     noted,        ///< anything else that the node reports
     well,
     // No problem has these two.

@@ -5,6 +5,7 @@
 
 #include <gtest/gtest.h>
 
+#include "node/shared/slowness.h"
 #include "session/session.h"
 
 namespace holdfast::diagnosis {
@@ -171,6 +172,68 @@ TEST_F(Diagnose, LetsEveryMemberRecoverIfTooManyJournalsAreLost) {
     EXPECT_EQ(diagnose(problems(), {.config = "c", .user = "holdfast", .pid = 7}).at(0).command,
               "kill 7 && tail --pid=7 -f /dev/null && holdfast recover --config c");
     EXPECT_EQ(diagnose(problems()).at(0).command, "holdfast doctor --config '/a b/node1/c.toml'");
+}
+
+class DiagnoseSlowness : public Diagnose {
+  protected:
+    /// The node reports the same for so many seconds.
+    void pass(int seconds, const std::vector<consensus::SlowMember>& slow, Duration wait = {}) {
+        for (int second = 0; second < seconds; ++second) {
+            status.agreement.slow = slow;
+            status.journal_wait = wait;
+            status.phase = node::Phase::serving;
+            status.is_ready = true;
+            status.slow.clear();
+            status.problems.clear();
+            watch_.describe(now_ += 1s, status);
+        }
+    }
+
+  private:
+    node::SlownessWatch watch_;
+    Instant now_;
+};
+
+TEST_F(DiagnoseSlowness, NamesTheMemberAndItsPartOnlyIfItStaysSlow) {
+    using enum consensus::SlowPart;
+    pass(5, {{NodeId(2), execution}});
+    pass(1, {});
+    EXPECT_EQ(kinds(), Kinds{});
+    EXPECT_EQ(status.phase, node::Phase::serving);
+    pass(1, {{NodeId(2), unknown}});
+    EXPECT_EQ(kinds(), Kinds{ProblemKind::slow_execution});
+    EXPECT_EQ(diagnose(problems()).at(0).subject, "member 2");
+    EXPECT_EQ(status.phase, node::Phase::degraded);
+    EXPECT_TRUE(status.is_ready);
+    pass(4, {});
+    EXPECT_EQ(kinds(), Kinds{});
+    pass(1, {{NodeId(2), link}});
+    EXPECT_EQ(kinds(), Kinds{}) << "the count begins again";
+}
+
+TEST_F(DiagnoseSlowness, AMemberThatIsAwayOrCatchesUpIsNotSlowToo) {
+    status.missing = {{.id = NodeId(2)}};
+    status.not_voting = {{.id = NodeId(3), .cause = node::Participation::catching_up}};
+    pass(9, {{NodeId(2)}, {NodeId(3)}});
+    for (const Problem& one : problems()) EXPECT_NE(finding_of(one), Finding::slow);
+    status.missing.clear();
+    pass(1, {{NodeId(2)}});
+    EXPECT_EQ(kinds(), Kinds{ProblemKind::member_catching_up});
+}
+
+TEST_F(DiagnoseSlowness, ANodeFindsItsOwnSlowOrHangingDisk) {
+    pass(9, {}, 999ms);
+    EXPECT_EQ(kinds(), Kinds{});
+    pass(6, {}, 1s);
+    EXPECT_EQ(kinds(), Kinds{ProblemKind::slow_disk});
+    EXPECT_EQ(problems().at(0).member, NodeId{});
+    pass(1, {}, 5s);
+    EXPECT_EQ(kinds(), Kinds{ProblemKind::journal_hangs});
+    EXPECT_FALSE(status.is_ready);
+    lose_quorum("timed out");
+    status.problems.push_back({.kind = ProblemKind::journal_hangs});
+    EXPECT_EQ(kinds().at(0), ProblemKind::journal_hangs);
+    EXPECT_FALSE(offers("recover")) << "the other members may be well";
 }
 
 TEST_F(Diagnose, NamesABackupThatFailsOrLagsForTwoMinutes) {

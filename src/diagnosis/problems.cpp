@@ -85,6 +85,7 @@ class Finder {
         if (all_.empty() && general && !node::is_blank(status_)) add(*general, status_.problem);
         for (const node::MissingMember& member : status_.missing) add_absence(member);
         for (const node::NonVoter& member : status_.not_voting) add_non_voter(member);
+        for (const node::Straggler& member : status_.slow) add_straggler(member);
         look_at_quorum();
         look_at_machine();
         look_at_disks();
@@ -151,6 +152,21 @@ class Finder {
                                                    : ProblemKind::member_abstains,
              .details = "connected, but has not voted since " + utc_text(member.since_ms),
              .member = member.id,
+             .since_ms = member.since_ms});
+    }
+
+    void add_straggler(const node::Straggler& member) {
+        using enum ProblemKind;
+        constexpr std::array kinds{slow_unknown, slow_disk, slow_execution, slow_link};
+        static_assert(kinds.size() == static_cast<size_t>(consensus::SlowPart::link) + 1);
+        const bool is_own = member.id == status_.self;
+        // Another problem already says more.
+        if ((is_own && has(all_, journal_hangs)) ||
+            std::ranges::count(status_.not_voting, member.id, &node::NonVoter::id) != 0)
+            return;
+        add({.kind = kinds[static_cast<size_t>(member.part)],
+             .details = "since " + utc_text(member.since_ms),
+             .member = is_own ? NodeId{} : member.id,
              .since_ms = member.since_ms});
     }
 

@@ -113,7 +113,13 @@ void EngineHost::persist(Persist effect) {
     CHECK(effect.record && effect.record->size() <= journal::record_bytes_max,
           "engine: a journal record is missing or too large");
     persisted_ = effect.token;
+    if (waiting_.empty()) waiting_since_ = clock_.now();
     waiting_.push_back(std::move(effect));
+}
+
+Duration EngineHost::journal_wait() const {
+    if (in_flight_ > 0) return clock_.now() - in_flight_since_;
+    return waiting_.empty() ? Duration{} : clock_.now() - waiting_since_;
 }
 
 void EngineHost::write_group() {
@@ -121,6 +127,7 @@ void EngineHost::write_group() {
     auto group = std::make_shared<std::vector<Persist>>(std::move(waiting_));
     waiting_.clear();
     in_flight_ = group->size();
+    in_flight_since_ = waiting_since_;
     auto journal_bytes = std::make_shared<uint64_t>(0);
     lanes_.run(
         env::Lane::journal,
@@ -128,7 +135,8 @@ void EngineHost::write_group() {
             journal_.append_group(*group);
             *journal_bytes = journal_.size_bytes();
         },
-        [this, group, journal_bytes] {
+        [this, group, journal_bytes, began = clock_.now()] {
+            sync_times_.add(clock_.now() - began);
             records_ += group->size();
             ++syncs_;
             journal_bytes_ = *journal_bytes;

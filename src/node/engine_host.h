@@ -12,6 +12,7 @@
 #include "env/clock.h"
 #include "env/lanes.h"
 #include "journal/journal.h"
+#include "node/shared/status.h"
 
 namespace holdfast::node {
 
@@ -57,6 +58,9 @@ class EngineHost {
     [[nodiscard]] uint64_t journal_syncs() const { return syncs_; }
     [[nodiscard]] uint64_t journal_records() const { return records_; }
     [[nodiscard]] uint64_t journal_bytes() const { return journal_bytes_; }
+    [[nodiscard]] const SyncTimes& sync_times() const { return sync_times_; }
+    /// The age of the oldest record that is not synced. Zero: there is none.
+    [[nodiscard]] Duration journal_wait() const;
     /// Some of its effects on the ledger are not carried out yet.
     [[nodiscard]] bool holds_orders() const { return held_ordered_ > 0; }
     [[nodiscard]] size_t persists_waiting() const { return waiting_.size() + in_flight_; }
@@ -104,6 +108,7 @@ class EngineHost {
     std::vector<consensus::Persist> waiting_;  ///< not yet handed to the journal's lane
     size_t in_flight_ = 0;                     ///< records of the group being written
     consensus::Token persisted_;               ///< highest token seen
+    Instant waiting_since_, in_flight_since_;  ///< of the first record of each
     consensus::Token durable_;
     std::deque<DeferredEffect> held_;      ///< by ascending token: effects behind a Persist
     size_t held_ordered_ = 0;              ///< how many of them are Deliver, Final or Revert
@@ -112,6 +117,7 @@ class EngineHost {
     Height delivered_;
     Height final_;
     uint64_t syncs_ = 0, records_ = 0, journal_bytes_ = 0;
+    SyncTimes sync_times_;
 };
 
 }  // namespace holdfast::node

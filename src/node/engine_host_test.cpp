@@ -97,6 +97,24 @@ TEST_F(EngineHostTest, WhatStandsBehindAPersistWaitsForTheDisk) {
     EXPECT_EQ(take(), (Seen{"send 2", "durable 1"}));
 }
 
+TEST_F(EngineHostTest, MeasuresHowLongRecordsWaitForTheDisk) {
+    script({{persist(1)}, {persist(2)}, {persist(3)}});
+    for (int records = 0; records < 3; ++records) {
+        tick();
+        clock_.advance(10ms);
+    }
+    EXPECT_EQ(host_.journal_wait(), 30ms);
+    lanes_.run_one(env::Lane::journal);
+    EXPECT_EQ(host_.journal_wait(), 20ms);
+    clock_.advance(1min);
+    lanes_.run_one(env::Lane::journal);
+    EXPECT_EQ(host_.journal_wait(), 0ms);
+    const SyncTimes& times = host_.sync_times();
+    EXPECT_EQ(times.sum_us, 60'030'000U);
+    EXPECT_EQ(times.counts.at(7), 1U) << "up to " << SyncTimes::bounds_us.at(7);
+    EXPECT_EQ(times.counts.back(), 1U);
+}
+
 TEST_F(EngineHostTest, WhatStandsBeforeAPersistGoesAtOnce) {
     script({{send(2), persist(1)}});
     tick();

@@ -508,6 +508,8 @@ NodeStatus Node::status() const {
     status.ready_transactions = intake_.pool().ready();
     status.pending_bytes = intake_.pool().size_bytes();
     status.journal_bytes = host_.journal_bytes();
+    status.journal_wait = host_.journal_wait();
+    status.sync_times = host_.sync_times();
     status.round_trip = context_.connectivity.round_trip;
     status.members = context_.members;
     status.observers = context_.outsiders.observers;

@@ -211,6 +211,7 @@ void write_node_details(JsonOut& out, Service& service, const node::NodeStatus& 
     out.key("ready").number(status.ready_transactions);
     out.key("bytes").number(status.pending_bytes).end_object();
     out.key("journalBytes").number(status.journal_bytes);
+    out.key("journalWaitMs").number(static_cast<uint64_t>(status.journal_wait / 1ms));
     out.key("members").number(uint64_t{status.members.members.size()});
     out.key("membersEpoch").number(status.members.epoch);
     write_observers(out.key("observers"), observers_of(service, status));

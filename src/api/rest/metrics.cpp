@@ -72,6 +72,22 @@ std::string label(std::string_view name, std::string_view value) {
     return fmt::format("{}=\"{}\"", name, escaped);
 }
 
+/// `counts`: of each bucket alone, and last of what is above all.
+void render_histogram(Text& text, std::string_view name, std::string_view help,
+                      std::span<const uint64_t> bounds_us, const auto& counts, uint64_t sum_us) {
+    text.metric(name, "histogram", help);
+    uint64_t total = 0;
+    for (size_t i = 0; i < counts.size(); ++i) {
+        total += counts[i];
+        const std::string bound = i < bounds_us.size()
+                                      ? fmt::format("{}", static_cast<double>(bounds_us[i]) / 1e6)
+                                      : "+Inf";
+        text.line(fmt::format("holdfast_{}_bucket{{le=\"{}\"}} {}", name, bound, total));
+    }
+    text.line(fmt::format("holdfast_{}_sum {}", name, static_cast<double>(sum_us) / 1e6));
+    text.line(fmt::format("holdfast_{}_count {}", name, total));
+}
+
 /// What even a blank status has.
 void render_condition(Text& text, const StatusView& view, std::string_view version) {
     text.metric("build_info", "gauge", "1, with the version of the program")
@@ -123,6 +139,15 @@ void render_contact(Text& text, const node::NodeStatus& status) {
         text.value(label("member", std::to_string(member.id.value)),
                    static_cast<uint64_t>(
                        std::ranges::count(status.not_voting, member.id, &node::NonVoter::id)));
+    text.metric("member_slow", "gauge", "1 while this part of this member is slow");
+    using enum consensus::SlowPart;
+    for (const chain::Member& member : status.members.members) {
+        const auto slow = std::ranges::find(status.slow, member.id, &node::Straggler::id);
+        for (const auto part : {unknown, disk, execution, link})
+            text.value(label("member", std::to_string(member.id.value)) + "," +
+                           label("part", node::to_string(part)),
+                       slow != status.slow.end() && slow->part == part ? 1 : 0);
+    }
     text.gauge("clock_apart_ms", "difference between this clock and the other members'",
                static_cast<uint64_t>(std::abs(status.clock_ahead_ms)));
     text.gauge("round_trip_ms", "to the nearest members that make a quorum; time-outs follow it",
@@ -182,6 +207,11 @@ void render_node(Text& text, const node::NodeStatus& status) {
                status.ready_transactions);
     text.gauge("pending_bytes", "bytes of transactions in the pool", status.pending_bytes);
     text.gauge("journal_bytes", "size of the journal", status.journal_bytes);
+    text.gauge("journal_wait_seconds", "age of the oldest record that is not synced; 0 if none",
+               std::optional(status.journal_wait));
+    render_histogram(text, "journal_sync_seconds", "time to write and sync one group of records",
+                     node::SyncTimes::bounds_us, status.sync_times.counts,
+                     status.sync_times.sum_us);
     text.metric("queue_depth", "gauge", "entries waiting in each queue of the node");
     for (const auto& [name, depth] : status.queues) text.value(label("queue", name), depth);
     text.metric("core_dropped_total", "counter", "what the node had no room for");
@@ -298,23 +328,6 @@ void render_oidc(Text& text, const TokenAuth::KeyState& keys) {
                keys.has_failed ? 1 : 0);
 }
 
-/// `counts`: of each bucket alone, and last of what is above all.
-void render_histogram(Text& text, std::string_view name, std::string_view help,
-                      std::span<const std::atomic<uint64_t>> counts, uint64_t sum_us) {
-    text.metric(name, "histogram", help);
-    uint64_t total = 0;
-    for (size_t i = 0; i < counts.size(); ++i) {
-        total += counts[i];
-        const std::string bound =
-            i < latency_buckets_us.size()
-                ? fmt::format("{}", static_cast<double>(latency_buckets_us[i]) / 1e6)
-                : "+Inf";
-        text.line(fmt::format("holdfast_{}_bucket{{le=\"{}\"}} {}", name, bound, total));
-    }
-    text.line(fmt::format("holdfast_{}_sum {}", name, static_cast<double>(sum_us) / 1e6));
-    text.line(fmt::format("holdfast_{}_count {}", name, total));
-}
-
 void render_server(Text& text, Service& service) {
     const Metrics& counts = service.metrics();
     text.counter("http_requests_total", "HTTP requests", counts.http_requests);
@@ -355,11 +368,12 @@ void render_server(Text& text, Service& service) {
     }
 
     render_histogram(text, "rpc_duration_seconds", "from the body's arrival to the answer",
-                     counts.latency(), counts.latency_sum_us());
+                     latency_buckets_us, counts.latency(), counts.latency_sum_us());
     if (const auto& telemetry = service.config().telemetry)
         render_histogram(text, "acknowledged_seconds",
                          "from a transaction's admission at this node to its receipt",
-                         telemetry->receipts().buckets(), telemetry->receipts().sum_us());
+                         latency_buckets_us, telemetry->receipts().buckets(),
+                         telemetry->receipts().sum_us());
 }
 
 }  // namespace

@@ -231,6 +231,7 @@ void NodeAdapter::fetch_range(Height height, std::function<void(Result<Buffer>)>
 node::NodeStatus NodeAdapter::status_now() {
     on_tick();  // so that /health and the refusals agree
     node::NodeStatus status = node_->status();
+    slowness_.describe(clock_.now(), status);
     status.work = work_status(status);
     {
         const MutexLock lock(space_mutex_);

@@ -13,6 +13,7 @@
 #include "app/node/miner.h"
 #include "base/mutex.h"
 #include "node/node.h"
+#include "node/shared/slowness.h"
 
 namespace holdfast::app {
 
@@ -148,6 +149,7 @@ class NodeAdapter final : public api::Backend, public node::Events {
         uint64_t hashes = 0;
         uint64_t per_second = 0;
     } pace_;
+    node::SlownessWatch slowness_;         ///< on the core thread
     std::optional<Instant> pool_read_at_;  ///< only of a large pool; on the core thread
 };
 

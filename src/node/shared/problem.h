@@ -19,6 +19,7 @@ enum class ProblemKind : uint8_t {
     two_ledgers,
     // This node acknowledges no transactions.
     stopping,
+    journal_hangs,
     starting,
     catching_up,
     blocks_unavailable,
@@ -52,6 +53,11 @@ enum class ProblemKind : uint8_t {
     archive_unreadable,
     archive_at_risk,
     archive_held_up,
+    // This node or another member is slow, in the order of consensus::SlowPart.
+    slow_unknown,
+    slow_disk,
+    slow_execution,
+    slow_link,
     // A member is not in contact with this node.
     member_unreached,
     member_away,

@@ -1,7 +1,22 @@
 // The names are those of the API.
 #include "node/shared/status.h"
 
+#include <algorithm>
+
 namespace holdfast::node {
+
+void SyncTimes::add(Duration took) {
+    const auto us = static_cast<uint64_t>(std::max<int64_t>(took / 1us, 0));
+    ++counts[static_cast<size_t>(std::ranges::lower_bound(bounds_us, us) - bounds_us.begin())];
+    sum_us += us;
+}
+
+std::string_view to_string(consensus::SlowPart part) {
+    constexpr auto names =
+        std::to_array<std::string_view>({"unknown", "disk", "execution", "link"});
+    static_assert(names.size() == static_cast<size_t>(consensus::SlowPart::link) + 1);
+    return names[static_cast<size_t>(part)];
+}
 
 std::string_view to_string(Phase phase) {
     switch (phase) {

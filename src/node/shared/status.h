@@ -1,6 +1,7 @@
 // What a node reports about itself: one plain value, for the API, the metrics and the checkers.
 #pragma once
 
+#include <array>
 #include <string>
 #include <vector>
 
@@ -18,6 +19,18 @@ struct Counters {
     uint64_t messages_received = 0, messages_refused = 0, blocks_synced = 0, snapshots_synced = 0;
     uint64_t conflicting_attestations = 0;
     uint64_t blocks_rolled_back = 0, hashes_tried = 0;
+};
+
+/// How long the journal's syncs have taken.
+struct SyncTimes {
+    static constexpr auto bounds_us =
+        std::to_array<uint64_t>({250, 500, 1000, 2500, 5000, 10'000, 25'000, 50'000, 100'000,
+                                 250'000, 500'000, 1'000'000, 2'500'000, 10'000'000});
+    /// For each upper bound alone, and last for what is above all.
+    std::array<uint64_t, bounds_us.size() + 1> counts{};
+    uint64_t sum_us = 0;
+
+    void add(Duration took);
 };
 
 enum class NodeState : uint8_t {
@@ -93,6 +106,15 @@ struct NonVoter {
     WallMillis since_ms = 0;
 };
 
+std::string_view to_string(consensus::SlowPart part);
+
+/// A member that is in contact, and has been slow for some seconds. It may be this node.
+struct Straggler {
+    NodeId id;
+    consensus::SlowPart part = consensus::SlowPart::unknown;
+    WallMillis since_ms = 0;
+};
+
 /// Old blocks in pieces, as far as this node knows.
 struct ArchiveStatus {
     uint64_t ranges = 0;
@@ -134,6 +156,8 @@ struct NodeStatus {
     std::vector<MissingMember> missing;
     /// None of them is missing. The program around the node adds them, from machine reports.
     std::vector<NonVoter> not_voting;
+    /// The program around the node adds them: node/shared/slowness.h.
+    std::vector<Straggler> slow;
     bool can_sign = true;
     consensus::EngineStatus agreement;
     Height head;
@@ -149,6 +173,8 @@ struct NodeStatus {
     uint64_t ready_transactions = 0;  ///< of them: no nonce before them is missing
     uint64_t pending_bytes = 0;
     uint64_t journal_bytes = 0;
+    Duration journal_wait{};  ///< the age of the oldest record that is not synced; zero: none
+    SyncTimes sync_times;
     bool is_member = true;
     bool is_observer = false;
     NodeId follows;  ///< where an observer gets its blocks; null id: nowhere

@@ -22,6 +22,7 @@ import { lacks_cjose, start_oidc_node } from "../lib/oidc_node.mjs";
 import { Prometheus, address_of, dashboards, filled, queries } from "../lib/prometheus.mjs";
 import { operator_key } from "../lib/recovery.mjs";
 import { is_missing, program_of } from "../lib/released.mjs";
+import { cannot_slow_journal, slow_journal } from "../lib/slow_journal.mjs";
 import { fill, mount_small } from "../lib/small_disk.mjs";
 import { pause, until } from "../lib/wait.mjs";
 import { clock_file, wrong_clock } from "../lib/wrong_clock.mjs";
@@ -287,6 +288,14 @@ describe(`alerts about duties with ${engine}`, { concurrency: 3, ...of_members }
         await until("the ledger to stop", async () => !(await cluster.node(1).status()).quorum);
         const prometheus = await Prometheus.start(t, [cluster.node(1)]);
         await prometheus.expect({ HoldfastNoQuorum: null, HoldfastMemberNotVoting: [null, null] });
+    });
+
+    it("a member's disk is slow", { skip: cannot_slow_journal }, async (t) => {
+        const { last, prometheus } = await watched(t);
+        const repair = slow_journal(t, last, 1_200);
+        await prometheus.expect({ HoldfastMemberSlow: null });
+        await repair();
+        await prometheus.to_be_silent();
     });
 
     it("an observer is not admitted", async (t) => {

@@ -20,6 +20,9 @@ node::NodeStatus status_with_secret(node::NodeStatus status, uint64_t secret) {
     status.phase = secret == 1 ? node::Phase::serving : node::Phase::degraded;
     status.missing.assign(secret, {.id = NodeId(secret), .endpoint = text, .since_ms = secret});
     status.not_voting.assign(secret, {.id = NodeId(3)});
+    status.slow.assign(secret, {.id = NodeId(secret)});
+    status.journal_wait = std::chrono::seconds(secret);
+    status.sync_times.add(status.journal_wait);
     status.members.members.assign(secret, led::make_member(secret));
     status.observers.assign(secret, led::make_member(9));
     status.follows = NodeId(secret);
