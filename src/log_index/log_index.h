@@ -16,6 +16,9 @@
 
 namespace holdfast::log_index {
 
+/// The memory that one entry takes while a file is built.
+inline constexpr size_t build_entry_bytes = 32;
+
 struct Limits {
     uint64_t blocks_at_once = 1024;
     size_t entries_max = 1 << 21;  ///< of a file or a step, but for those of its last block

@@ -56,7 +56,8 @@ uint64_t usable_memory_bytes(const std::filesystem::path& root) {
     if (pages > 0 && page_bytes > 0)
         least = static_cast<uint64_t>(pages) * static_cast<uint64_t>(page_bytes);
     for (const auto& group : control_groups(root, "memory"))
-        for (const char* name : {"memory.max", "memory.limit_in_bytes"})
+        // Above memory.high, the kernel slows a process down until it hardly runs.
+        for (const char* name : {"memory.max", "memory.high", "memory.limit_in_bytes"})
             if (uint64_t bytes = 0; std::ifstream(group / name) >> bytes)
                 least = std::min(least, bytes);
     return least;

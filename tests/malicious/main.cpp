@@ -39,18 +39,19 @@ class WrongViewEngine final : public consensus::Engine {
 };
 
 Result<node::EngineFactory> wrong_view_engine(const chain::Genesis& genesis, NodeId self,
-                                              const app::NodeKeys& keys) {
-    auto honest = TRY(app::engine_factory(genesis, self, keys));
+                                              const app::NodeKeys& keys,
+                                              size_t retained_bytes_max) {
+    auto honest = TRY(app::engine_factory(genesis, self, keys, retained_bytes_max));
     return [honest = std::move(honest)](const node::RestoreArguments& arguments) {
         return std::make_unique<WrongViewEngine>(honest(arguments));
     };
 }
 
 Result<node::EngineFactory> lying_engine(const chain::Genesis& genesis, NodeId self,
-                                         const app::NodeKeys& keys) {
+                                         const app::NodeKeys& keys, size_t retained_bytes_max) {
     if (genesis.engine != chain::EngineKind::bft)
         return fail(app::errc::engine_missing, "only the engine bft is lied about");
-    auto honest = app::engine_factory(genesis, self, keys);
+    auto honest = app::engine_factory(genesis, self, keys, retained_bytes_max);
     if (!honest) return honest;
     return [honest = std::move(*honest), self, voting_key = keys.voting,
             hash = bft::config_for(genesis).genesis](const node::RestoreArguments& arguments) {

@@ -43,7 +43,7 @@ void OlderBlocks::add(const BlockPtr& block) {
     places_[height] = blocks_.begin();
     transactions_ += weight_of(*block);
     while (blocks_.size() > older_blocks_max ||
-           (blocks_.size() > 1 && transactions_ > older_transactions_max))
+           (blocks_.size() > 1 && transactions_ > transactions_max_))
         forget(std::prev(blocks_.end()));
 }
 
@@ -112,7 +112,7 @@ void BlockCache::index_block(BlockPtr block) {
     recent_transactions_ += weight_of(*block);
     recent_.push_back(std::move(block));
     while (recent_.size() > recent_blocks_max ||
-           (recent_.size() > 1 && recent_transactions_ > recent_transactions_max))
+           (recent_.size() > 1 && recent_transactions_ > recent_transactions_max_))
         forget_oldest();
 }
 

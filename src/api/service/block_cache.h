@@ -10,6 +10,7 @@
 
 #include <boost/unordered/unordered_flat_map.hpp>
 
+#include "api/service/server_config.h"
 #include "api/wire/eth_values.h"
 #include "base/mutex.h"
 #include "ledger/ledger.h"
@@ -17,15 +18,17 @@
 namespace holdfast::api {
 
 inline constexpr size_t recent_blocks_max = 1024;
-inline constexpr size_t recent_transactions_max = 131'072;
 inline constexpr size_t older_blocks_max = 4'096;
-inline constexpr size_t older_transactions_max = 16'384;
+/// The most memory that a small transaction takes with its receipt. A large one counts as several.
+inline constexpr size_t cached_transaction_bytes = 2048;
 /// So many may wait to be indexed, and as many to be freed.
 inline constexpr size_t queued_blocks_max = 32;
 
 /// Older blocks that were requested recently.
 class OlderBlocks {
   public:
+    explicit OlderBlocks(size_t transactions_max) : transactions_max_(transactions_max) {}
+
     /// Null: it is not cached.
     BlockPtr find(Height height);
     void add(const BlockPtr& block);
@@ -37,7 +40,7 @@ class OlderBlocks {
 
     LruList blocks_;  ///< most recently used first
     std::unordered_map<Height, LruList::iterator> places_;
-    size_t transactions_ = 0;
+    size_t transactions_ = 0, transactions_max_;
 };
 
 /// The newest blocks with their receipts, and a few older ones, so that frequent requests need not
@@ -45,6 +48,12 @@ class OlderBlocks {
 /// Thread-safe.
 class BlockCache {
   public:
+    /// Older blocks get a ninth of `bytes_max`. Each of the two parts has space for at least one
+    /// block, however large it is.
+    explicit BlockCache(size_t bytes_max = ServerConfig{}.block_cache_bytes)
+        : recent_transactions_max_(bytes_max / cached_transaction_bytes / 9 * 8),
+          older_(recent_transactions_max_ / 8) {}
+
     /// Only queues the block, since the caller is the node's core. The next other call indexes it.
     void add(BlockPtr block);
     /// This block and all after it were rolled back.
@@ -69,6 +78,7 @@ class BlockCache {
     void forget_oldest() REQUIRES(mutex_);
     void forget_newest() REQUIRES(mutex_);
 
+    const size_t recent_transactions_max_;
     Mutex queue_mutex_;  ///< taken after `mutex_`
     std::vector<BlockPtr> queued_ GUARDED_BY(queue_mutex_);
     Mutex mutex_;

@@ -32,8 +32,9 @@ struct ServerConfig {
     size_t connections_max = 4096;
     size_t request_bytes_max = 2 * 1024 * 1024;
     size_t batch_max = 1000;
-    size_t subscriptions_max = 64;  ///< subscriptions and filters of one connection
-    size_t filters_max = 4096;      ///< over HTTP, all clients together
+    size_t subscriptions_max = 64;                 ///< subscriptions and filters of one connection
+    size_t filters_max = 4096;                     ///< over HTTP, all clients together
+    size_t block_cache_bytes = size_t{288} << 20;  ///< for blocks and their receipts
     uint64_t request_timeout_ms = 30'000;
     uint64_t receive_timeout_ms = 30'000;  ///< for the body of a request to arrive
     /// Between pings of a WebSocket: half of what strict proxies allow a silent connection.

@@ -32,7 +32,10 @@ inline constexpr size_t receipt_waiters_max = 65'536;
 /// All that the loops of one server share. Each member is thread-safe, or constant once they run.
 struct SharedState {
     SharedState(ServerConfig settings, std::shared_ptr<SenderRecovery> recovery)
-        : config(std::move(settings)), senders(std::move(recovery)), filters(config.filters_max) {}
+        : config(std::move(settings)),
+          senders(std::move(recovery)),
+          blocks(config.block_cache_bytes),
+          filters(config.filters_max) {}
 
     ServerConfig config;
     std::vector<std::weak_ptr<Service>> services;  ///< one for each loop

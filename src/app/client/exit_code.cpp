@@ -459,6 +459,7 @@ constexpr std::array exits{
     Exit{"address.checksum", ExitCode::usage},
     Exit{"key.no_access", ExitCode::bad_config},
     Exit{"machine.files", ExitCode::bad_config},
+    Exit{"machine.memory", ExitCode::bad_config},
     Exit{"machine.no_space", ExitCode::machine_failed},
     Exit{"machine.threads", ExitCode::machine_failed},
 };

@@ -98,9 +98,11 @@ Status check_id_of_miner(NodeId self, const NodeKeys& keys) {
 }  // namespace
 
 Result<node::EngineFactory> engine_factory(const chain::Genesis& genesis, NodeId self,
-                                           const NodeKeys& keys) {
+                                           const NodeKeys& keys, size_t retained_bytes_max) {
     node::EngineOptions options{
         .self = self, .voting_key = keys.voting, .other_voting_keys = keys.other_voting};
+    // `bft` keeps no more than the smallest share anyway.
+    if (genesis.engine != chain::EngineKind::bft) options.retained_bytes_max = retained_bytes_max;
     return [genesis, options](const node::RestoreArguments& arguments) mutable {
         options.seed = random_number();
         return node::restore_engine(genesis, options, arguments);
@@ -448,7 +450,7 @@ Status RunningNode::open_node(const EngineMaker& maker) {
     const NodeId self(config_.id);
     auto engine = is_restored_ && genesis_.traits().members_vote
                       ? node::reader_engine()
-                      : TRY(maker(genesis_, self, keys_));
+                      : TRY(maker(genesis_, self, keys_, shares_.memory.payload_bytes));
     const chain::Member* member = genesis_.members.find(self);
     const auto report_key = TRY(read_report_key(config_, genesis_.traits().has_operators, logger_));
     const Address fallback = member == nullptr ? Address{} : member->operator_account;
@@ -495,7 +497,10 @@ Status RunningNode::open_node(const EngineMaker& maker) {
 
 Status RunningNode::open_api() {
     auto settings = TRY(api_settings(config_));
-    log_locator_.emplace(config_.path(config_.data) / log_index_name);
+    settings.block_cache_bytes = shares_.memory.block_cache_bytes;
+    log_locator_.emplace(config_.path(config_.data) / log_index_name,
+                         log_index::Limits{.entries_max = shares_.memory.log_index_bytes /
+                                                          log_index::build_entry_bytes});
     log_follower_.emplace(*log_locator_, [this] { return adapter_->reader(); }, logger_);
     settings.log_locator = &*log_locator_;
     settings.sources = &sources_.emplace(config_.path(config_.data) / contract_sources_name);

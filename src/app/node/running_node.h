@@ -36,12 +36,13 @@ inline constexpr Errc engine_missing{"config.engine_missing"};
 inline constexpr Errc node_duplicate{"node.duplicate"};
 }  // namespace errc
 
-/// Genesis determines the engine. Errors: errc::engine_missing.
+/// Genesis determines the engine. `retained_bytes_max`: for payloads that slow members may need.
+/// Errors: errc::engine_missing.
 Result<node::EngineFactory> engine_factory(const chain::Genesis& genesis, NodeId self,
-                                           const NodeKeys& keys);
+                                           const NodeKeys& keys, size_t retained_bytes_max);
 /// Replaces `engine_factory` in a program that tests how other members tolerate a bad engine.
-using EngineMaker = std::function<Result<node::EngineFactory>(const chain::Genesis& genesis,
-                                                              NodeId self, const NodeKeys& keys)>;
+using EngineMaker = std::function<Result<node::EngineFactory>(
+    const chain::Genesis& genesis, NodeId self, const NodeKeys& keys, size_t retained_bytes_max)>;
 
 struct RestoredNode;
 class BackupService;

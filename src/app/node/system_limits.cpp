@@ -37,10 +37,6 @@ constexpr uint64_t peer_threads_max = 4;
 /// A large trie is split by its first nibble, so more would find little work.
 constexpr uint64_t hash_cores_max = 16;
 
-// Memory that no setting covers: code, queues, blocks in flight.
-constexpr uint64_t own_memory_bytes = 64 << 20;
-constexpr uint64_t cache_bytes_min = 8 << 20;  ///< of the store, and the same for the state
-
 uint64_t raise_open_files() {
     rlimit limit{};
     if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return UINT64_MAX;
@@ -91,10 +87,6 @@ uint64_t fixed_threads(const Config& config) {
     // One for bases and two for tails. With a folder, each has another one for its calls.
     const uint64_t backup = config.backup.to.empty() ? 0 : 6;
     return own_threads - own_api_workers + api::worker_count() + gateway + backup;
-}
-
-std::string mebibytes(uint64_t bytes) {
-    return fmt::format("{} MiB", bytes >> 20);
 }
 
 /// Returns a note if it had to lower something.
@@ -148,22 +140,6 @@ Result<std::string> fit_threads(uint64_t threads, Config& config, ResourceBudget
                        threads, config.threads.verify);
 }
 
-std::string fit_memory(uint64_t memory, Config& config) {
-    const uint64_t others =
-        own_memory_bytes + 2 * config.store.write_buffer_bytes + config.mempool.bytes_max;
-    uint64_t& store = config.store.cache_bytes;
-    uint64_t& state = config.store.state_cache_bytes;
-    const uint64_t wanted = store + state;
-    if (others + wanted <= memory) return {};
-    const uint64_t left = memory > others ? memory - others : 0;
-    store = std::min(store, std::max(left / 2, cache_bytes_min));
-    state = std::min(state, std::max(left - std::min(left, store), cache_bytes_min));
-    return fmt::format(
-        "the machine has {} of memory, and the settings may use {}: the store's cache has {}, and "
-        "that of the state {}",
-        mebibytes(memory), mebibytes(others + wanted), mebibytes(store), mebibytes(state));
-}
-
 }  // namespace
 
 SystemLimits probe_system_limits(uint64_t threads_wanted) {
@@ -185,7 +161,8 @@ Result<ResourceBudget> fit_to_machine(const SystemLimits& machine, size_t peers,
     ResourceBudget shares;
     auto threads = TRY(fit_threads(machine.threads, config, shares));
     auto files = TRY(fit_files(machine.open_files, peers, config, shares));
-    for (const std::string& note : {files, threads, fit_memory(machine.memory_bytes, config)})
+    auto memory = TRY(fit_memory(machine.memory_bytes, config, shares.memory));
+    for (const std::string& note : {files, threads, memory})
         if (!note.empty()) shares.note += (shares.note.empty() ? "" : "; ") + note;
     return shares;
 }

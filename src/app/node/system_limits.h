@@ -3,6 +3,7 @@
 #pragma once
 
 #include "app/config/config.h"
+#include "app/node/memory_budget.h"
 
 namespace holdfast::app {
 
@@ -27,7 +28,8 @@ struct ResourceBudget {
     uint64_t handshake_files = 64;  ///< for peers that have not yet proven who they are
     uint64_t hash_threads = 0;      ///< that help a lane with a split job
     uint64_t store_threads = 2;     ///< that flush and merge tables
-    std::string note;               ///< for the log: what is less than configured; or empty
+    MemoryShares memory;
+    std::string note;  ///< for the log: what is less than configured; or empty
 };
 /// Threads of a node with this configuration.
 uint64_t threads_of(const Config& config);

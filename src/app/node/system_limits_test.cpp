@@ -100,8 +100,7 @@ TEST(SystemLimits, TheCacheGivesWayToWhatMustFit) {
     Config config;
     const auto shares = fit_to_machine({.memory_bytes = 224 << 20}, 4, config);
     ASSERT_TRUE(shares);
-    EXPECT_EQ(config.store.cache_bytes, 16U << 20);
-    EXPECT_EQ(config.store.state_cache_bytes, 16U << 20);
+    EXPECT_LE(memory_bytes_of(config, shares->memory), 224U << 20);
     EXPECT_NE(shares->note.find("224 MiB"), std::string::npos) << shares->note;
 }
 
@@ -118,6 +117,8 @@ TEST(SystemLimits, MemoryIsWhatTheTightestGroupLeaves) {
     write_text(today / "sys/fs/cgroup/a/b/memory.max", "max\n");
     write_text(today / "sys/fs/cgroup/a/memory.max", "1000000\n");
     EXPECT_EQ(stages::usable_memory_bytes(today / ""), 1'000'000U);
+    write_text(today / "sys/fs/cgroup/a/b/memory.high", "900000\n");
+    EXPECT_EQ(stages::usable_memory_bytes(today / ""), 900'000U);
     write_text(older / "proc/self/cgroup", "9:name=systemd:/x\n4:memory:/a\n0::/\n");
     write_text(older / "sys/fs/cgroup/memory/a/memory.limit_in_bytes", "2000000\n");
     write_text(older / "sys/fs/cgroup/memory/memory.limit_in_bytes", "9223372036854771712\n");

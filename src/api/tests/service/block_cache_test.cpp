@@ -6,6 +6,8 @@
 namespace holdfast::api {
 namespace {
 
+constexpr size_t older_transactions_max = 16'384;
+
 BlockPtr block_of(uint64_t height, size_t transactions, size_t raw_bytes = 0) {
     const auto transaction = std::make_shared<chain::RecoveredTransaction>();
     transaction->raw.resize(raw_bytes);
@@ -16,7 +18,7 @@ BlockPtr block_of(uint64_t height, size_t transactions, size_t raw_bytes = 0) {
 }
 
 TEST(OlderBlocks, ThoseThatNoClientRequestsGoFirst) {
-    OlderBlocks blocks;
+    OlderBlocks blocks(older_transactions_max);
     constexpr size_t third = older_transactions_max / 3;
     for (uint64_t height = 1; height <= 3; ++height) blocks.add(block_of(height, third));
     EXPECT_NE(blocks.find(Height(1)), nullptr);
@@ -29,7 +31,7 @@ TEST(OlderBlocks, ThoseThatNoClientRequestsGoFirst) {
 }
 
 TEST(OlderBlocks, SmallOnesAreCountedToo) {
-    OlderBlocks blocks;
+    OlderBlocks blocks(older_transactions_max);
     for (uint64_t height = 1; height <= older_blocks_max + 1; ++height)
         for (int times = 0; times < 2; ++times) blocks.add(block_of(height, 0));
     EXPECT_EQ(blocks.find(Height(1)), nullptr);
@@ -40,8 +42,8 @@ TEST(OlderBlocks, SmallOnesAreCountedToo) {
 }
 
 TEST(BlockCache, KeepsFewerLargeTransactionsAndFreesThemLater) {
-    BlockCache blocks;
-    constexpr size_t count = recent_transactions_max / 200, raw_bytes = 64 * 1024;
+    BlockCache blocks(18 << 20);
+    constexpr size_t count = 40, raw_bytes = 64 * 1024;
     blocks.add(block_of(1, count, raw_bytes));
     const std::weak_ptr first = blocks.recent(Height(1));
     blocks.add(block_of(2, count, raw_bytes));
