@@ -64,8 +64,9 @@ void Loop::post(std::function<void()> task) {
 void Loop::send(NodeId to, env::Priority priority, Buffer message) {
     const MutexLock lock(inbox_mutex_);
     const size_t cost = message->size() + session::message_cost_bytes;
-    // One large block for all observers must leave space for votes.
-    const size_t limit = priority == env::Priority::bulk ? inbox_bytes_max / 2 : inbox_bytes_max;
+    // One large block for all observers, or a burst of gossip, must leave space for votes.
+    const size_t limit =
+        priority == env::Priority::consensus ? inbox_bytes_max : inbox_bytes_max / 2;
     if (inbox_bytes_ + cost > limit) {
         ++inbox_dropped_[to];
         return;

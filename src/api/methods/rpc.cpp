@@ -74,6 +74,15 @@ size_t counter_index(const Method* method) {
                              : static_cast<size_t>(method - methods().data());
 }
 
+/// The status, and what wallets poll while they wait for a receipt.
+bool is_served_while_stopping(std::string_view method) {
+    constexpr std::array<std::string_view, 7> served{
+        "holdfast_status",          "holdfast_transactionByName", "eth_blockNumber",
+        "eth_getBlockByNumber",     "eth_getTransactionByHash",   "eth_getTransactionCount",
+        "eth_getTransactionReceipt"};
+    return std::ranges::find(served, method) != served.end();
+}
+
 }  // namespace
 
 std::string rpc_error_body(int code, std::string_view message) {
@@ -212,7 +221,7 @@ void Exchange::read_request(const json::value& value, Slot& slot) {
         found != nullptr && found->trust == Trust::operators && caller_.trust != Trust::operators;
     if (found == nullptr || hidden) {
         slot.response = error_response(slot.id, unknown_method(name, found));
-    } else if (caller_.is_too_late && name != "holdfast_status") {
+    } else if (caller_.is_too_late && !is_served_while_stopping(name)) {
         slot.response =
             error_response(slot.id, as_shown_to(caller_, name, to_rpc_error(too_late_error())));
     } else if (found->trust == Trust::readers && caller_.refusal) {
@@ -358,8 +367,8 @@ void Exchange::abandon() {
 void Exchange::expire(const Error& why) {
     for (size_t i = 0; i < count_; ++i) {
         if (slots_[i].method != nullptr) {
-            // Commands take any other error of this method for proof that nothing was sent.
-            const bool is_sending = slots_[i].method->name == "eth_sendRawTransaction";
+            // Commands take any other error of these methods for proof that nothing was sent.
+            const bool is_sending = slots_[i].method->name.starts_with("eth_send");
             respond(i, rpc_fail(Error{is_sending ? errc::timeout : why.code, why.detail}));
         } else if (!slots_[i].responded.exchange(true)) {
             count_down();

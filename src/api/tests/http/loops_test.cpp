@@ -95,7 +95,7 @@ TEST_F(SeveralLoops, all_close_their_websockets_when_the_server_stops) {
     }
     const std::jthread stopping([this] { server->stop(); });
     for (WebSocket& client : clients) {
-        EXPECT_TRUE(error_of(client.receive_json()).contains("node.stopped"));
+        EXPECT_TRUE(error_of(client.receive_json()).contains("node.timeout"));
         EXPECT_EQ(client.receive(), "");
         EXPECT_EQ(client.close_code, 1001);
     }

@@ -65,7 +65,8 @@ TEST_F(StoppingServer, RefusesNewRequestsButShowsItsCondition) {
     };
     EXPECT_TRUE(error("eth_sendRawTransaction", param(payment(1))).contains("node.stopped"));
     EXPECT_TRUE(http->ended());
-    EXPECT_TRUE(error_of(open.rpc("eth_blockNumber", "[]")).contains("node.stopped"));
+    EXPECT_TRUE(error_of(open.rpc("eth_gasPrice", "[]")).contains("node.stopped"));
+    EXPECT_EQ(open.rpc("eth_blockNumber", "[]").at("result"), "0x0");
     EXPECT_EQ(WebSocket(server->port()).upgraded.status, 503);
     EXPECT_EQ(request("GET", "/v1/chain").status, 503);
     EXPECT_EQ(
@@ -80,9 +81,9 @@ TEST_F(StoppingServer, RefusesNewRequestsButShowsItsCondition) {
 TEST_F(StoppingServer, KeepsServingItsOwnGateway) {
     start({.own_token = "secret"});
     server->drain();
-    const ReceivedResponse response = http->request("POST", "/", call_text("eth_blockNumber", "[]"),
+    const ReceivedResponse response = http->request("POST", "/", call_text("eth_gasPrice", "[]"),
                                                     "Authorization: Bearer secret\r\n");
-    EXPECT_EQ(json::parse(response.body).at("result"), "0x0");
+    EXPECT_TRUE(json::parse(response.body).as_object().contains("result"));
 }
 
 TEST_F(StoppingServer, RespondsToTheRestBeforeItCloses) {
@@ -90,7 +91,7 @@ TEST_F(StoppingServer, RespondsToTheRestBeforeItCloses) {
     const uint16_t port = server->port();
     std::jthread stopping([this] { server->stop(); });
     const std::string unfinished = error_of(json::parse(http->read_response().body));
-    EXPECT_TRUE(unfinished.contains("node.stopped") && unfinished.contains("may still be executed"))
+    EXPECT_TRUE(unfinished.contains("node.timeout") && unfinished.contains("may still be executed"))
         << unfinished;
     const ReceivedResponse response = rest->read_response();
     EXPECT_EQ(response.status, 503);
