@@ -84,7 +84,8 @@ SkipReason Core::own_problem() const {
     if (!config_.skips_slow_leaders) return SkipReason::none;
     if (pace_.is_disk_slow()) return SkipReason::disk;
     if (execution_lags_) return SkipReason::execution;
-    const bool is_behind = undelivered_since_ && now_ >= *undelivered_since_ + stall_min();
+    // Not sooner: a dishonest leader can withhold a proposal, and fetching it takes a while.
+    const bool is_behind = undelivered_since_ && now_ >= *undelivered_since_ + view_timeout();
     return is_behind ? SkipReason::catching_up : SkipReason::none;
 }
 
@@ -113,7 +114,7 @@ std::optional<Instant> Core::skip_request_at() const {
     if (leader() != config_.self) return std::nullopt;
     Instant at = disk_hangs_at().value_or(Instant::max());
     if (undelivered_since_ && config_.skips_slow_leaders)
-        at = std::min(at, *undelivered_since_ + stall_min());
+        at = std::min(at, *undelivered_since_ + view_timeout());
     return at > now_ && at != Instant::max() ? std::optional(at) : std::nullopt;
 }
 
