@@ -45,6 +45,7 @@ void Sync::on_blocks(NodeId from, BlocksReply& reply) {
     if (active() && search_.is_late_reply(from, reply, next)) return;
     if (blocks_.is_repeated(reply)) return;
     const bool has_deleted = reply.lowest > next;
+    if (!has_deleted && !reply.blocks.empty()) source_.on_blocks();
     if (!has_deleted) source_.on_useful_reply();
     if (source_.wanted() == SyncGoal::news && !learn_news(from, reply)) return;
     is_by_choice_ = !has_deleted;

@@ -72,6 +72,10 @@ class SyncSource {
     [[nodiscard]] std::optional<Instant> deadline() const { return next_request_at_; }
 
     void on_useful_reply();
+    /// Call it first. Blocks that come quickly show that this node's own line is not slow.
+    void on_blocks() {
+        if (request_) watch_.on_reply(*request_);
+    }
     void on_block() { rounds_ = 0; }
 
   private:
