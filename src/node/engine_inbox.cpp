@@ -2,6 +2,8 @@
 // before the engine, where it also bounds the engine's log and the journal.
 #include "node/engine_inbox.h"
 
+#include <algorithm>
+
 namespace holdfast::node {
 namespace {
 
@@ -26,6 +28,14 @@ void EngineInbox::on_message(consensus::Received message) {
     if (bytes_ + inbox_cost(message) > bytes_max) return;
     bytes_ += inbox_cost(message);
     waiting_.push_back(std::move(message));
+}
+
+void EngineInbox::on_neighbours() {
+    std::erase_if(waiting_, [this](const consensus::Received& message) {
+        const bool is_gone = !std::ranges::binary_search(context_.neighbours, message.from);
+        if (is_gone) bytes_ -= inbox_cost(message);
+        return is_gone;
+    });
 }
 
 void EngineInbox::release() {

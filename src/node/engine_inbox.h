@@ -21,6 +21,9 @@ class EngineInbox {
     void on_message(consensus::Received message);
     /// Passes messages to the engine while the pipeline has room. Call it after each block.
     void release();
+    /// Drops the messages of peers whose connection has closed. Otherwise a dead leader would seem
+    /// alive for as long as its messages wait.
+    void on_neighbours();
     [[nodiscard]] size_t bytes() const { return bytes_; }
 
   private:

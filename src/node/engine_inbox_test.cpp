@@ -67,6 +67,16 @@ TEST_P(SlowExecution, OfOneMemberFillsNeitherItsMemoryNorItsJournal) {
     EXPECT_EQ(machine(slow_id_).node->engine_inbox().bytes(), 0U);
 }
 
+TEST_P(SlowExecution, KeepsNoMessagesOfPeersThatAreGone) {
+    stall(slow_id_);
+    pay(30);
+    Node& slow = *machine(slow_id_).node;
+    ASSERT_GT(slow.engine_inbox().bytes(), 0U);
+    slow.on_neighbours({});
+    EXPECT_EQ(slow.engine_inbox().bytes(), 0U);
+    expect_all_paid();
+}
+
 TEST_P(SlowExecution, KeepsOnlySoManyMessages) {
     stall(slow_id_);
     pay(30);

@@ -428,6 +428,7 @@ void Node::on_neighbours(std::vector<NodeId> reachable) {
     std::ranges::sort(reachable);
     context_.neighbours = reachable;
     readiness_.on_neighbours(std::move(reachable));
+    engine_inbox_.on_neighbours();
     finality_->on_neighbours();
     short_proposals_.on_neighbours();
 }
