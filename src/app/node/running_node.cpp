@@ -474,6 +474,7 @@ Status RunningNode::open_node(const EngineMaker& maker) {
         .blocks_kept = config_.store.blocks_kept,
         .block_bytes_kept = config_.store.block_bytes_kept,
         .catch_up_blocks_max = config_.store.catch_up_blocks_max,
+        .pipeline_bytes_max = shares_.memory.payload_bytes,
         .old_states = config_.store.old_states,
         .state_cache_bytes = config_.store.state_cache_bytes,
         .backup_before_signing = config_.backup.before_signing,
