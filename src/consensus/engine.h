@@ -110,7 +110,7 @@ struct Sealed {
     RequestId request_id;
     uint64_t nonce = 0;
 };
-/// All nodes that this node can reach now. Engines with closed membership ignore it.
+/// All nodes that this node can reach now. With closed membership, it is only a hint.
 struct Neighbours {
     std::vector<NodeId> reachable;
 };

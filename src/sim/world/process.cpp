@@ -207,8 +207,7 @@ Logger Process::logger() {
 
 void Process::idle() {
     if (!node_) return;
-    const bool has_elections = context_.plan.engine == "raft" || context_.plan.engine == "paxos";
-    if (has_elections || context_.plan.is_pow() || !context_.observers.empty()) report_neighbours();
+    if (!context_.plan.is_private_ledger() || !context_.observers.empty()) report_neighbours();
     node_->on_idle();
     look_at_leader();
 }
