@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "app/client/refusals.h"
 #include "app/links/asset_text.h"
 #include "app/links/link_transfer.h"
 #include "crypto/typed_address.h"
@@ -266,14 +267,23 @@ Status TokenLedger::install() {
     return {};
 }
 
-Status TokenLedger::approve(const token_link::Order& order) {
+Status TokenLedger::approve(const token_link::Order& order,
+                            const std::function<Result<bool>()>& is_used) {
     constexpr int approvals_max = 2;  // some tokens first need one of zero
     for (int i = 0; i < approvals_max; ++i) {
         const Bytes call = TRY(next_approval(order));
-        if (call.empty()) break;
-        const auto is_done = [&]() -> Result<bool> { return TRY(next_approval(order)) != call; };
-        TRY(take_step("approved the token link",
-                      {.to = token_link::approval_contract(order), .data = call}, is_done));
+        if (call.empty() || TRY(is_used())) break;
+        const auto is_done = [&]() -> Result<bool> {
+            return TRY(next_approval(order)) != call ? true : is_used();
+        };
+        Step step{.to = token_link::approval_contract(order), .data = call};
+        // Once the nonce is fixed, another run's approval either shows here, or is used after this
+        // one. Otherwise this one could come last, and leave an allowance behind.
+        step.adjust = [&](const chain::Transaction&) -> Status {
+            if (!TRY(is_done())) return {};
+            return fail(errc::transfer_unfinished, "another run has changed the allowance");
+        };
+        TRY(take_step("approved the token link", std::move(step), is_done));
     }
     return {};
 }
@@ -288,7 +298,7 @@ Status TokenLedger::send(const token_link::Order& order, uint64_t within_s, Acti
     };
     TRY(install());
     // If another run has sent the order meanwhile, too few tokens may be left to approve.
-    if (const Status approved = approve(order); !approved)
+    if (const Status approved = approve(order, is_done); !approved)
         return is_done().value_or(false) ? Status() : approved;
     const uint64_t deadline = TRY(deadline_after(node(), within_s));
     return take_step("sent", order_step(order, deadline), is_done, naming);
@@ -353,8 +363,9 @@ Status TokenLedger::provide(const token_link::Token& token, const U256& amount,
                     "be another asset");
     TRY(check_owned(order));
     TRY(install());
-    TRY(approve(order));
     const auto is_done = [&]() -> Result<bool> { return TRY(read_balance()) >= amount; };
+    const auto is_used = [&]() -> Result<bool> { return TRY(is_done()) ? true : is_overtaken(); };
+    TRY(approve(order, is_used));
     Step step = deposit_step(amount);
     step.data = token_link::encode_deposit(local, token.is_unique, order.value);
     // Only a name refuses a second deposit. Without one, all transactions before it must be known.

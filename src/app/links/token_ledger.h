@@ -72,7 +72,8 @@ class TokenLedger {
     CallResult<Bytes> simulate(const Address& from, const ContractSend& call);
     Result<Bytes> view(const Bytes& call);
     Result<Bytes> next_approval(const token_link::Order& order);
-    Status approve(const token_link::Order& order);
+    /// `is_used`: whether the step that needs the allowance is done, perhaps by another run.
+    Status approve(const token_link::Order& order, const std::function<Result<bool>()>& is_used);
     /// Another run may take the same step. So a failure is ignored if `is_done` afterwards.
     Status take_step(std::string_view text, Step step,
                      const std::function<Result<bool>()>& is_done = {}, Action* naming = nullptr);
