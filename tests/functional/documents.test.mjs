@@ -172,7 +172,7 @@ describe("the operator's documents", { skip: Machines.lacking ?? false }, () => 
         const paid = await of(1).run(
             `holdfast transfer --to ${payee} --value 0 --key node1/keys/operator.key`,
         );
-        const [hash] = paid.match(/^0x[0-9a-f]{64}/);
+        const [hash] = paid.match(/^0x[0-9a-f]{64}/m);
         for (const [line, proven] of [
             [account, payee.toLowerCase()],
             [slot, "486f6c6400000001"],

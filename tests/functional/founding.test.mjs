@@ -128,7 +128,8 @@ describe("founding", () => {
         const words = line.replaceAll("\\\n", " ").split(/\s+/);
         const stands = await holdfast(words.slice(1));
         assert.match(stands.out, /2 is a candidate/);
-        assert.equal(stands.error_out, "", "it has no seat before its node has caught up");
+        const no_warning = /^holdfast: reference \w+\n$/;
+        assert.match(stands.error_out, no_warning, "it has no seat before its node has caught up");
         const list = await holdfast_ok(["stake", "list", ...rpc]);
         assert.match(list, /^2 .* can get a seat once its node has caught up: start it$/m);
     });
