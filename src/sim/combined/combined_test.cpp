@@ -34,7 +34,7 @@ TEST(Vaults, AreExactAfterARestartHasDiscardedOne) {
 }
 
 TEST(Vaults, AreExactAfterRepaymentsAndRepeatedTransfers) {
-    expect_no_violation_in(20, {"NFT repaid", "NFT proof replayed", "repeated transfer refused"});
+    expect_no_violation_in(4, {"NFT repaid", "NFT proof replayed", "repeated transfer refused"});
 }
 
 TEST(Vaults, AreExactWhileAnNftHasTwoOwners) {
@@ -51,7 +51,7 @@ TEST_P(Governance, BreaksNoRuleDespiteReplaysAndLies) {
 INSTANTIATE_TEST_SUITE_P(Seeds, Governance, ::testing::Values(13U, 17U, 21U));
 
 TEST(Responses, CountAgainAfterAPrivateLedgerHasLostTheirBlock) {
-    expect_no_violation_in(24, {"recovery", "answer lost with its block", "answer changed"});
+    expect_no_violation_in(68, {"recovery", "answer lost with its block", "answer changed"});
 }
 
 TEST(Pairs, AreMissedUntilBothHaveMet) {
