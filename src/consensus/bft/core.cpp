@@ -107,6 +107,11 @@ void Core::on_received(NodeId from, const Buffer& bytes) {
     idle_leaders_.erase(from);
     silent_.erase(from);
     laggards_.on_message(from, now_);
+    early_.keep(from, *body, epoch_);
+    handle(from, *body);
+}
+
+void Core::handle(NodeId from, const Body& body) {
     std::visit(Overload{
                    [&](const Propose& m) { on_propose(from, m); },
                    [&](const Vote& m) { on_vote(from, m.signed_statement); },
@@ -123,7 +128,7 @@ void Core::on_received(NodeId from, const Buffer& bytes) {
                    [&](const CheckpointHint& m) { on_placed(m); },
                    [&](const SkipRequest& m) { on_skip_request(from, m); },
                },
-               *body);
+               body);
 }
 
 // Own statements count only now: before, a crash could have erased them.
@@ -243,6 +248,9 @@ Record Core::full_record() const {
     for (const auto& [view, slot] : slots_)
         for (const auto* one : {&slot.notarized, &slot.skipped, &slot.finalized})
             if (*one) record.certificates.push_back(**one);
+    // After a power cut, the ledger can be in an earlier epoch than the journal.
+    std::ranges::copy(restored_.candidates, std::back_inserter(record.candidates));
+    std::ranges::copy(restored_.certificates, std::back_inserter(record.certificates));
     return record;
 }
 

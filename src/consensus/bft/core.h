@@ -36,6 +36,7 @@ class Core final : public consensus::Engine {
     void on_tick();
     void on_received(NodeId from, const Buffer& bytes);
     void on_durable(consensus::Token token);
+    void handle(NodeId from, const Body& body);
     void progress();
     void send(NodeId to, const Body& body);
     void send_to_others(const Body& body, std::vector<consensus::Send>& out,
@@ -100,6 +101,7 @@ class Core final : public consensus::Engine {
     void on_propose(NodeId from, const Propose& propose);
     void on_waiting(NodeId from, const LeaderIdle& waiting);
     [[nodiscard]] std::optional<ProposalSlot> opening() const;
+    [[nodiscard]] View newest_notarized() const;
     [[nodiscard]] Hash32 digest_at(View view) const;
     [[nodiscard]] std::vector<Certificate> justification(View parent) const;
 
@@ -160,6 +162,8 @@ class Core final : public consensus::Engine {
     void on_rejoin_request(NodeId from, const RejoinRequest& request);
     void on_rejoin_reply(NodeId from, const RejoinReply& response);
     void request_rejoin();
+    [[nodiscard]] bool can_report() const;
+    [[nodiscard]] bool may_epoch_be_over() const;
     [[nodiscard]] EpochView seen() const;
     [[nodiscard]] const Certificate* seen_certificate() const;
 
@@ -199,6 +203,7 @@ class Core final : public consensus::Engine {
     LedgerAnchor ledger_place_;
     Candidates candidates_;
     RestoredState restored_;  ///< of later epochs
+    EarlyMessages early_;
     // questions to the host
     void verify(PendingCheck requested, std::vector<consensus::VerifyItem> items);
     [[nodiscard]] consensus::VerifyItem item(NodeId signer, const SignedStatement& one) const;

@@ -154,8 +154,10 @@ void Core::on_members(const consensus::MembersChanged& change) {
     if (!chain::is_boundary(change.boundary, config_.epoch_blocks) ||
         change.boundary != delivered_ || !is_closed())
         return;
+    const auto early = early_.take();
     start_epoch(epoch_after(change.boundary), change.members, change.boundary);
     announce();
+    for (const auto& [from, body] : early) handle(from, body);
 }
 
 void Core::start_epoch(uint64_t number, const consensus::Members& members, Height root) {
@@ -173,6 +175,7 @@ void Core::start_epoch(uint64_t number, const consensus::Members& members, Heigh
     unsynced_.clear();
     std::erase_if(idle_leaders_, [this](NodeId id) { return epoch_.voter(id) == nullptr; });
     laggards_.keep_voters(epoch_);
+    early_ = {};
     accused_.clear();
     catch_up_throttles_.clear();
     final_view_ = delivered_view_ = checkpoint_view_ = 0;

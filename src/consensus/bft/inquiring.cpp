@@ -49,9 +49,15 @@ const Certificate* Core::seen_certificate() const {
     return current_ - 1 == final_view_ && final_certificate_ ? &*final_certificate_ : nullptr;
 }
 
-// After closing its epoch, a member is silent: it does not know what was signed in the next.
+// After closing its epoch, a member does not know what was signed in the next. And after a power
+// cut, its ledger may not have reached the epoch of its last votes: what it has seen then hides
+// blocks that it helped to make final.
+bool Core::can_report() const {
+    return may_participate() && !is_closed() && safety_.highest().epoch <= epoch_.number;
+}
+
 void Core::on_inquiry(NodeId from, const Inquiry& inquiry) {
-    if (!may_participate() || is_closed() || is_mute()) return;
+    if (!can_report() || is_mute()) return;
     InquiryReply response{.number = inquiry.number,
                           .seen = seen(),
                           .highest_signed = safety_.highest(),
@@ -111,7 +117,7 @@ void Core::on_read(consensus::ReadId id) {
 
 void Core::serve_reads() {
     if (round_ && !round_->reads.empty()) {
-        consensus::Weight weight = may_participate() ? epoch_.voter(config_.self)->weight : 0;
+        consensus::Weight weight = can_report() ? epoch_.voter(config_.self)->weight : 0;
         EpochView target = seen();
         for (const auto& [from, response] : round_->responses) {
             if (response.seen > seen() || epoch_.voter(from) == nullptr) continue;
@@ -157,6 +163,13 @@ void Core::expire_reads() {
 
 // ---------------------------------------------------------------------------------------- amnesia
 
+// The epoch's last block may be notarized. Without its candidate, each view counts as a block.
+bool Core::may_epoch_be_over() const {
+    const View view = newest_notarized();
+    const Height highest = delivered_ + (view - delivered_view_);
+    return epoch_after(height_of(view, digest_at(view)).value_or(highest)) > epoch_.number;
+}
+
 // To sign in a view, a node must have left the one before, where more than two thirds of the weight
 // signed. So if others of that weight report how far they have signed, this node was at most one
 // view ahead. It may also have skipped the next one early, or proposed in it: it skips it now, and
@@ -166,6 +179,9 @@ void Core::expire_reads() {
 // Up to there, it must not contradict itself. It skips the views in which nothing was notarized,
 // since it cannot have finalized anything there: so they end even if another member stops now. In
 // the others, it is silent.
+//
+// If the epoch may be over, this node may have been the only one to sign in the next, before a
+// power cut put all ledgers back. So it waits until the others have ended the epoch.
 void Core::remember() {
     if (!forgetful_ || !round_ || epoch_.voter(config_.self) == nullptr) return;
     consensus::Weight weight = 0;
@@ -183,7 +199,7 @@ void Core::remember() {
         highest = std::max(highest, response.highest_signed);
         is_all_reported = is_all_reported && round_->rejoin_replies.contains(from);
     }
-    if (!consensus::more_than_two_thirds(weight, epoch_.whole)) return;
+    if (!consensus::more_than_two_thirds(weight, epoch_.whole) || may_epoch_be_over()) return;
     if (!is_all_reported && round_->attempts < inquiry_attempts_max) return;
     HF_SOMETIMES("bft.remembered");
     const View last = (highest.epoch == epoch_.number ? highest.view : 0) + 1;

@@ -26,9 +26,7 @@ std::optional<ProposalSlot> Core::opening() const {
                !is_turn_given_up(view);
     };
     if (is_open(current_)) {
-        // The parent is the highest notarized view with only skipped views above it.
-        View parent = current_ - 1;
-        while (parent > final_view_ && !slot(parent)->notarized) --parent;
+        const View parent = newest_notarized();
         return ProposalSlot{.view = current_, .parent_view = parent, .parent = digest_at(parent)};
     }
     const SignedStatement* vote = safety_.find(place(current_), StatementKind::notarize);
@@ -38,6 +36,13 @@ std::optional<ProposalSlot> Core::opening() const {
     if (!has_voted || !dares || !is_open(current_ + 1)) return std::nullopt;
     return ProposalSlot{
         .view = current_ + 1, .parent_view = current_, .parent = vote->statement.digest};
+}
+
+// Below the current view. Only skipped views lie between.
+View Core::newest_notarized() const {
+    View view = current_ - 1;
+    while (view > final_view_ && !slot(view)->notarized) --view;
+    return view;
 }
 
 // A view has one proposal, so an early one cannot be replaced if its parent was not notarized.

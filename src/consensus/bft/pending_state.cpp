@@ -1,4 +1,4 @@
-// The voters of an epoch, and the proposals that a member holds.
+// The voters of an epoch, early messages of the next, and the proposals that a member holds.
 #include "consensus/bft/pending_state.h"
 
 #include "base/check.h"
@@ -42,6 +42,25 @@ bool Epoch::is_unanimous() const {
            std::ranges::none_of(members.voters, [this](const consensus::Voter& one) {
                return consensus::more_than_two_thirds(whole - one.weight, whole);
            });
+}
+
+void EarlyMessages::keep(NodeId from, const Body& body, const Epoch& present) {
+    // Enough for the votes of two views.
+    constexpr ptrdiff_t votes_max = 4;
+    const auto* propose = std::get_if<Propose>(&body);
+    const auto* vote = std::get_if<Vote>(&body);
+    if (propose == nullptr && vote == nullptr) return;
+    const EpochView place = propose != nullptr ? propose->candidate.proposal.place
+                                               : place_of(vote->signed_statement.statement);
+    if (place.epoch != present.number + 1 || place.view > 2 || present.voter(from) == nullptr)
+        return;
+    // So at most two proposals take memory.
+    if (propose != nullptr && chain::leader_of(present.turns, place.epoch, place.view) != from)
+        return;
+    const auto kept = std::ranges::count_if(messages_, [&](const auto& one) {
+        return one.first == from && one.second.index() == body.index();
+    });
+    if (kept < (propose != nullptr ? 1 : votes_max)) messages_.emplace_back(from, body);
 }
 
 // Two maps, so that searches of the open candidates do not meet the delivered ones.

@@ -3,6 +3,7 @@
 
 #include <deque>
 #include <map>
+#include <utility>
 
 #include "chain/genesis/schedule.h"
 #include "consensus/bft/bft.h"
@@ -128,6 +129,21 @@ struct PendingRead {
 struct UnsyncedVote {
     consensus::Token token;
     SignedStatement signed_statement;
+};
+
+/// The first proposals and votes of the next epoch, from voters that have entered it a moment
+/// sooner. If they were dropped, its first view could last until a time-out.
+class EarlyMessages {
+  public:
+    using List = std::vector<std::pair<NodeId, Body>>;
+
+    /// Ignores all other messages, and those over the sender's limit.
+    void keep(NodeId from, const Body& body, const Epoch& present);
+    /// In the order of their arrival.
+    List take() { return std::exchange(messages_, {}); }
+
+  private:
+    List messages_;
 };
 
 /// The proposals that a member holds: the open ones, which every step looks through, and the

@@ -36,7 +36,7 @@ std::optional<Hash32> notarized_by_all(const std::map<NodeId, RejoinReply>& repo
 }  // namespace
 
 void Core::on_rejoin_request(NodeId from, const RejoinRequest& request) {
-    if (!may_participate() || is_closed() || epoch_.voter(from) == nullptr) return;
+    if (!can_report() || epoch_.voter(from) == nullptr) return;
     // Where a quorum does not need all, a node that lost its own journal may not know what it has
     // notarized in views where its gate is closed.
     const bool is_unanimous = epoch_.is_unanimous();

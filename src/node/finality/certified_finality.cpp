@@ -120,9 +120,6 @@ void CertifiedFinality::on_executed(PipelineItem& item) {
     context_.counters.transactions_executed += executed.block.transactions.size();
     if (executed.next_genesis) take_parameters(height.next(), *executed.next_genesis);
     move_head(executed.block.header, executed.block.hash);
-    // At the end of an epoch, the engine waits for the next voters, whether they change or not.
-    if (executed.members_changed || context_.genesis.is_boundary(height))
-        members_ahead_ = {.boundary = height, .members = engine_members(executed.members)};
     if (executed.members_changed) {
         change_members(executed.members);
         log_if_outside();
@@ -138,6 +135,12 @@ void CertifiedFinality::on_executed(PipelineItem& item) {
     }
     change_rules(height.next(), executed.next_rules);
     if (executed.next_genesis) announce_parameters();
+    // At the end of an epoch, the engine waits for the next voters, whether they change or not.
+    if (executed.members_changed || context_.genesis.is_boundary(height)) {
+        members_ahead_ = {.boundary = height, .members = engine_members(executed.members)};
+        are_members_same_ = !executed.members_changed;
+        announce_members();
+    }
     parts_.reads.on_executed(context_.head.number);
     sync_.on_executed();
     if (feed_) feed_->request();
@@ -153,23 +156,36 @@ void CertifiedFinality::log_if_outside() const {
             "node", "this node is no member: it follows for as long as its peers let it in");
 }
 
-// The engine continues without the members that leave, and the certificate allows that. No node may
-// need these members for it again, so it is flushed first.
 void CertifiedFinality::on_certified() {
     parts_.certified(attestor_.certified());
-    if (members_ahead_ && attestor_.has_certificate(members_ahead_->boundary)) {
-        consensus::MembersChanged change = std::move(*members_ahead_);
-        members_ahead_.reset();
-        // If the engine has not reached the boundary itself, it learns by which block the ledger
-        // did.
-        if (parts_.host.delivered() < change.boundary)
-            on_caught_up();
-        else
-            context_.once_flushed([this, change = std::move(change)]() mutable {
-                parts_.host.step(std::move(change));
-            });
-    }
+    announce_members();
     parts_.proposer.poke();
+}
+
+// The engine continues without the members that leave, and the certificate allows that. No node may
+// need these members for it again, so it is flushed first.
+//
+// If the members stay the same, the engine need not wait for the flush: after a power cut, their
+// journals have the blocks, and they certify them again. It waits only for the flush of the epoch
+// before, which limits that work.
+void CertifiedFinality::announce_members() {
+    if (!members_ahead_ || !attestor_.has_certificate(members_ahead_->boundary)) return;
+    // If the engine has not reached the boundary itself, it learns by which block the ledger did.
+    if (parts_.host.delivered() < members_ahead_->boundary) {
+        members_ahead_.reset();
+        return on_caught_up();
+    }
+    if (are_members_same_ && is_flushing_epoch_) return;
+    consensus::MembersChanged change = *std::exchange(members_ahead_, std::nullopt);
+    if (!are_members_same_)
+        return context_.once_flushed(
+            [this, change = std::move(change)]() mutable { parts_.host.step(std::move(change)); });
+    is_flushing_epoch_ = true;
+    context_.once_flushed([this] {
+        is_flushing_epoch_ = false;
+        announce_members();
+    });
+    parts_.host.step(std::move(change));
 }
 
 void CertifiedFinality::on_jumped(const chain::Header& header, const chain::MemberSet& members) {

@@ -36,6 +36,7 @@ class CertifiedFinality final : public Finality {
     }
     [[nodiscard]] Height keep_from(Height wanted) const override;
     void on_certified();
+    void announce_members();
     void on_jumped(const chain::Header& header, const chain::MemberSet& members);
     void on_caught_up();
     [[nodiscard]] Height head_for_engine() const;
@@ -47,8 +48,11 @@ class CertifiedFinality final : public Finality {
     Attestor attestor_;
     Sync sync_;
     std::optional<Feed> feed_;  ///< of an observer
-    /// A change of membership. The engine learns of it when its block is certified.
+    /// The members after a change, or after an epoch. The engine learns of them when their block
+    /// is certified.
     std::optional<consensus::MembersChanged> members_ahead_;
+    bool are_members_same_ = false;   ///< as those before that block
+    bool is_flushing_epoch_ = false;  ///< the blocks of an epoch that the engine has left
 
     struct LastAttestation {
         Height height;

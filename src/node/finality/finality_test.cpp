@@ -163,6 +163,37 @@ TEST_F(FinalityByCertificates, AnEngineThatRestartsBelowTheEndOfAnEpochLearnsOfI
     EXPECT_TRUE(got<consensus::MembersChanged>().empty());
 }
 
+TEST_F(FinalityByCertificates, AnEpochWithTheSameMembersWaitsOnlyForTheFlushOfTheEpochBefore) {
+    genesis_.bft.epoch_blocks = 4;
+    start(EngineKind::bft);
+    machine_->lanes.stalled = env::Lane::bulk;
+    const auto epochs_after = [this](uint64_t height) {
+        execute_to(height);
+        receive(2, peer_->certificate(height));
+        run_lanes();
+        return got<consensus::MembersChanged>().size();
+    };
+    EXPECT_EQ(epochs_after(4), 1U);
+    EXPECT_EQ(epochs_after(8), 1U);
+    machine_->lanes.stalled.reset();
+    run_lanes();
+    ASSERT_EQ(got<consensus::MembersChanged>().size(), 2U);
+    EXPECT_EQ(got<consensus::MembersChanged>()[1].boundary, Height(8));
+}
+
+TEST_F(FinalityByCertificates, TheEngineLearnsOfOtherMembersOnceTheirBlockIsFlushed) {
+    start();
+    peer_->add_removal_of(4);
+    execute_to(1);
+    machine_->lanes.stalled = env::Lane::bulk;
+    receive(2, peer_->certificate(1));
+    run_lanes();
+    EXPECT_TRUE(got<consensus::MembersChanged>().empty());
+    machine_->lanes.stalled.reset();
+    run_lanes();
+    EXPECT_EQ(got<consensus::MembersChanged>().size(), 1U);
+}
+
 TEST_F(FinalityByCertificates, TheEngineLearnsOfFetchedBlocksOnceTheyAreFlushed) {
     start();
     peer_->add_removal_of(4);
