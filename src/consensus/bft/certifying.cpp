@@ -9,6 +9,9 @@ namespace {
 /// Limit of certificates that wait for the next record.
 constexpr size_t unwritten_max = 1024;
 
+/// A certificate with no more signatures costs less than a request for it would.
+constexpr size_t small_certificate_signatures = 3;
+
 /// How long a certificate may wait for this node's next vote: README.md.
 Duration forward_delay(Duration delta) {
     return std::min<Duration>(delta / 16, 10ms);
@@ -98,8 +101,9 @@ void Core::on_certificate(NodeId from, const Certificate& certificate) {
     if (!is_wanted(certificate.statement) || !epoch_.has_quorum(certificate)) return;
     if (const auto at = certifying_.find(certificate.statement); at != certifying_.end()) {
         // An honest member forwards no bad one, so one from each is enough.
-        if (std::ranges::find(at->second, from, &CertificateCheck::from) == at->second.end())
-            at->second.push_back({certificate, from});
+        std::vector<CertificateCheck>& waiting = at->second.certificates;
+        if (std::ranges::find(waiting, from, &CertificateCheck::from) == waiting.end())
+            waiting.push_back({certificate, from});
         return;
     }
     if (verifying_.size() >= verifying_max) return;
@@ -119,6 +123,28 @@ void Core::on_certificate(NodeId from, const Certificate& certificate) {
     verify(CertificateCheck{certificate, from}, std::move(items));
 }
 
+// Each holder is asked, since a dishonest one might not answer.
+void Core::on_notice(NodeId from, const Statement& statement) {
+    if (epoch_.voter(from) == nullptr) return;
+    notice_readers_.insert(from);
+    if (!is_wanted(statement)) return;
+    if (const auto at = certifying_.find(statement); at != certifying_.end())
+        at->second.holders.insert(from);
+    else
+        send(from, CertificateRequest{statement});
+}
+
+// If the view is delivered by now, a later final certificate ends it as well.
+void Core::on_certificate_request(NodeId from, const Statement& statement) {
+    const Slot* here = statement.epoch == epoch_.number ? slot(statement.view) : nullptr;
+    if (here != nullptr && here->of_kind(statement.kind))
+        return send(from, Certified{*here->of_kind(statement.kind)});
+    const auto& final = statement.epoch == epoch_.number ? final_certificate_ : closing_;
+    if (final && final->statement.epoch == statement.epoch &&
+        final->statement.view >= statement.view)
+        send(from, Certified{*final});
+}
+
 void Core::accept(const Certificate& certificate, NodeId from) {
     const Statement& statement = certificate.statement;
     if (!is_wanted(statement)) return;
@@ -129,13 +155,29 @@ void Core::accept(const Certificate& certificate, NodeId from) {
         record_.needs_certificates = true;
     // A node without a vote has no other reason to write.
     if (record_.certificates.size() >= unwritten_max) record_.needs_certificates = true;
-    // Once, to all that may not have it: not to those that sent it while it was checked.
-    std::set<NodeId> holders{from};
-    if (const auto at = certifying_.find(statement); at != certifying_.end())
-        for (const CertificateCheck& one : at->second) holders.insert(one.from);
-    if (statement.view > final_view_ && !is_mute())
-        send_to_others(Certified{certificate}, sends_, holders, forward_delay(config_.delta));
+    if (statement.view > final_view_ && !is_mute()) forward(certificate, {from});
     adopt(certificate);
+}
+
+// Once, to all that may not have it: not to those that named it while it was checked. Most make
+// their own from the same votes, so a notice is enough. But the next leader must not lose time, and
+// older programs drop notices.
+void Core::forward(const Certificate& certificate, std::set<NodeId> holders) {
+    const Statement& statement = certificate.statement;
+    if (const auto at = certifying_.find(statement); at != certifying_.end()) {
+        for (const CertificateCheck& one : at->second.certificates) holders.insert(one.from);
+        holders.insert(at->second.holders.begin(), at->second.holders.end());
+    }
+    const Duration delay_max = forward_delay(config_.delta);
+    if (certificate.signatures.size() <= small_certificate_signatures)
+        return send_to_others(Certified{certificate}, sends_, holders, delay_max);
+    std::set<NodeId> notified = notice_readers_;
+    if (statement.kind != StatementKind::finalize)
+        notified.erase(epoch_.leader_of(statement.view + 1));
+    notified.insert(holders.begin(), holders.end());
+    send_to_others(Certified{certificate}, sends_, notified, delay_max);
+    // Also to all others: it shows them that this node reads notices.
+    send_to_others(CertificateNotice{statement}, sends_, {}, delay_max);
 }
 
 // The certificate is good, and in the journal.
@@ -206,7 +248,10 @@ void Core::resume_certifying(const Statement& statement) {
     const auto spare = certifying_.extract(statement);
     certify(statement);
     if (spare.empty()) return;
-    for (const CertificateCheck& one : spare.mapped()) on_certificate(one.from, one.certificate);
+    for (const CertificateCheck& one : spare.mapped().certificates)
+        on_certificate(one.from, one.certificate);
+    if (!is_wanted(statement)) return;
+    for (const NodeId holder : spare.mapped().holders) send(holder, CertificateRequest{statement});
 }
 
 void Core::on_verified(const consensus::Verified& verified) {

@@ -127,6 +127,8 @@ void Core::handle(NodeId from, const Body& body) {
                    [&](const RejoinReply& m) { on_rejoin_reply(from, m); },
                    [&](const CheckpointHint& m) { on_placed(m); },
                    [&](const SkipRequest& m) { on_skip_request(from, m); },
+                   [&](const CertificateNotice& m) { on_notice(from, m.statement); },
+                   [&](const CertificateRequest& m) { on_certificate_request(from, m.statement); },
                },
                body);
 }

@@ -108,12 +108,15 @@ class Core final : public consensus::Engine {
     // certifying.cpp: votes into certificates, R7, evidence
     void on_vote(NodeId from, const SignedStatement& signed_statement);
     void on_certificate(NodeId from, const Certificate& certificate);
+    void on_notice(NodeId from, const Statement& statement);
+    void on_certificate_request(NodeId from, const Statement& statement);
     void on_verified(const consensus::Verified& verified);
     void on_votes_verified(const VoteCheck& check, const std::vector<bool>& valid);
     void on_certificate_verified(const CertificateCheck& check, bool is_good);
     void resume_certifying(const Statement& statement);
     void certify(const Statement& statement);
     void accept(const Certificate& certificate, NodeId from);
+    void forward(const Certificate& certificate, std::set<NodeId> holders);
     void adopt(const Certificate& certificate);
     void add_statement(NodeId signer, const SignedStatement& statement, SignatureState trust);
     void suspect(NodeId signer, const SignedStatement& one, const SignedStatement& other);
@@ -185,6 +188,7 @@ class Core final : public consensus::Engine {
     std::set<NodeId> idle_leaders_;       ///< missed their turn, and silent since
     uint64_t cautious_turns_ = 0;         ///< own turns until it proposes early again
     std::set<NodeId> silent_;             ///< no node hears them, from the host
+    std::set<NodeId> notice_readers_;     ///< have sent a CertificateNotice, so they know it
     // slow members
     Laggards laggards_;
     Pace pace_;
@@ -208,8 +212,8 @@ class Core final : public consensus::Engine {
     void verify(PendingCheck requested, std::vector<consensus::VerifyItem> items);
     [[nodiscard]] consensus::VerifyItem item(NodeId signer, const SignedStatement& one) const;
     std::map<consensus::RequestId, PendingCheck> verifying_;
-    /// Statements with a quorum of signatures that are being checked; certificates that came since.
-    std::map<Statement, std::vector<CertificateCheck>> certifying_;
+    /// Statements with a quorum of signatures that are being checked.
+    std::map<Statement, OtherSources> certifying_;
     std::map<consensus::RequestId, Hash32> checking_;
     consensus::RequestId last_request_id_;
     std::optional<PayloadRequest> payload_request_;

@@ -174,6 +174,7 @@ void Core::start_epoch(uint64_t number, const consensus::Members& members, Heigh
     certifying_.clear();
     unsynced_.clear();
     std::erase_if(idle_leaders_, [this](NodeId id) { return epoch_.voter(id) == nullptr; });
+    notice_readers_.clear();
     laggards_.keep_voters(epoch_);
     early_ = {};
     accused_.clear();

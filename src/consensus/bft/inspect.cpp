@@ -95,6 +95,8 @@ std::string describe_message(ByteView bytes) {
                     "withdrawn", "stopping", "catching up", "disk", "execution"};
                 return fmt::format("SkipRequest {}", reasons.at(static_cast<size_t>(m.reason)));
             },
+            [](const CertificateNotice& m) { return "Notice " + describe(m.statement); },
+            [](const CertificateRequest& m) { return "Request " + describe(m.statement); },
         },
         *body);
 }
@@ -223,6 +225,7 @@ void Core::digest(consensus::Digest& digest) const {
     for (View view = current_ + 1; view <= digest.view_max; ++view)
         out(idle_leaders_.contains(epoch_.leader_of(view)));
     out.list(silent_, SIZE_MAX);
+    out.list(notice_readers_, SIZE_MAX);
     out.list(safety_.all(), SIZE_MAX, [&](const auto& entry) {
         for (const StatementKind kind : all_kinds) {
             const SignedStatement* signed_statement = entry.second.find(kind);

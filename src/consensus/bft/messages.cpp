@@ -67,6 +67,14 @@ void fields(auto& codec, Like<RejoinReply> auto& it) {
 void fields(auto& codec, Like<CheckpointHint> auto& it) {
     codec(it.checkpoint);
 }
+void fields(auto& codec, Like<CertificateNotice> auto& it) {
+    codec(it.statement);
+    codec.expect([&] { return is_vote(it.statement); });
+}
+void fields(auto& codec, Like<CertificateRequest> auto& it) {
+    codec(it.statement);
+    codec.expect([&] { return is_vote(it.statement); });
+}
 static void fields(ByteWriter& out, const SkipRequest& it) {
     out.u8(static_cast<uint8_t>(it.reason));
 }

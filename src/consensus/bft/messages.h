@@ -87,10 +87,18 @@ struct SkipRequest {
     SkipReason reason = SkipReason::none;
 };
 
+/// The sender has the certificate of this statement, and sends it on request.
+struct CertificateNotice {
+    Statement statement;
+};
+struct CertificateRequest {
+    Statement statement;
+};
+
 /// New kinds come last: an older program drops what it does not know.
-using Body =
-    std::variant<Propose, Vote, Certified, LeaderIdle, ProgressReport, Fetch, Fetched, SyncHint,
-                 Inquiry, InquiryReply, RejoinRequest, RejoinReply, CheckpointHint, SkipRequest>;
+using Body = std::variant<Propose, Vote, Certified, LeaderIdle, ProgressReport, Fetch, Fetched,
+                          SyncHint, Inquiry, InquiryReply, RejoinRequest, RejoinReply,
+                          CheckpointHint, SkipRequest, CertificateNotice, CertificateRequest>;
 
 Buffer encode(const Body& body);
 /// Errors: codec_errc.

@@ -3,6 +3,7 @@
 
 #include <deque>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "chain/genesis/schedule.h"
@@ -83,6 +84,11 @@ struct VoteCheck {
 struct CertificateCheck {
     Certificate certificate;
     NodeId from;
+};
+/// What has arrived for a statement while its signatures are checked.
+struct OtherSources {
+    std::vector<CertificateCheck> certificates;
+    std::set<NodeId> holders;  ///< they have sent a notice
 };
 struct ProposalCheck {
     Hash32 digest;

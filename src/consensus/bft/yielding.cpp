@@ -58,8 +58,11 @@ void Core::on_skip_request(NodeId from, const SkipRequest& request) {
 void Core::on_neighbours(const consensus::Neighbours& neighbours) {
     const std::set<NodeId> before =
         std::exchange(connected_, {neighbours.reachable.begin(), neighbours.reachable.end()});
-    for (const NodeId id : before)
-        if (!connected_.contains(id) && epoch_.voter(id) != nullptr) laggards_.on_missed_turn(id);
+    for (const NodeId id : before) {
+        if (connected_.contains(id)) continue;
+        if (epoch_.voter(id) != nullptr) laggards_.on_missed_turn(id);
+        notice_readers_.erase(id);  // it may return with an older program
+    }
 }
 
 // ----------------------------------------------------------------------------------- this member
