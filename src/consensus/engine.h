@@ -97,9 +97,10 @@ enum class AdminAction : uint8_t {
     transfer_leadership,
     start_mining,
     stop_mining,
-    hand_over,        ///< the node will stop soon: it gives its turns away, and still votes
-    execution_lags,   ///< the host cannot answer NeedPayload for now
-    execution_ready,  ///< it can again
+    hand_over,         ///< the node will stop soon: it gives its turns away, and still votes
+    execution_lags,    ///< the host cannot answer NeedPayload for now
+    execution_ready,   ///< it can again
+    proposal_overdue,  ///< the leader `target` has had time to propose a waiting transaction
 };
 struct Admin {
     AdminAction action = AdminAction::transfer_leadership;

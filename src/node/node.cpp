@@ -108,6 +108,8 @@ Node::Node(Config config, const Ports& ports, std::unique_ptr<ledger::Ledger> le
       peers_(context_, context_.outsiders, [this] { return host_.counted(); }),
       known_rules_(context_),
       latencies_(context_, context_.connectivity, [this] { finality_->tune_engine(); }),
+      leader_watch_(context_, host_, intake_, pipeline_,
+                    [this](NodeId id) { return latencies_.round_trip_to(id); }),
       missed_recovery_(context_, {.can_vote =
                                       [this] {
                                           return context_.is_member() &&
@@ -444,6 +446,7 @@ Status Node::set_mining(bool on) {
 
 // A leader that has used its turn would only keep transactions from the next one.
 void Node::on_idle() {
+    leader_watch_.look();
     intake_.flush(context_.genesis.traits().leaders_take_turns
                       ? proposer_.has_request()
                       : host_.leader() == context_.config.self);
@@ -456,6 +459,7 @@ void Node::on_tick() {
     host_.on_tick();
     context_.signing->on_tick();
     proposer_.poke();
+    leader_watch_.look();
     intake_.on_tick();
     finality_->on_tick();
     peers_.on_tick();
@@ -475,13 +479,13 @@ void Node::on_tick() {
 
 std::optional<Instant> Node::deadline() const {
     if (context_.stopped()) return std::nullopt;
-    return earliest_of({host_.deadline(), context_.signing->deadline(), proposer_.deadline(),
-                        intake_.deadline(), finality_->deadline(), sync_server_.deadline(),
-                        reads_.deadline(), reporter_.deadline(), known_rules_.deadline(),
-                        latencies_.deadline(), stale_copy_detector_.deadline(),
-                        readiness_.deadline(), fault_reports_.deadline(), arrivals_.deadline(),
-                        archive_.deadline(), observer_reads_.deadline(),
-                        observer_service_.deadline(), short_proposals_.deadline()});
+    return earliest_of(
+        {host_.deadline(), context_.signing->deadline(), proposer_.deadline(), intake_.deadline(),
+         finality_->deadline(), sync_server_.deadline(), reads_.deadline(), reporter_.deadline(),
+         known_rules_.deadline(), latencies_.deadline(), stale_copy_detector_.deadline(),
+         readiness_.deadline(), fault_reports_.deadline(), arrivals_.deadline(),
+         archive_.deadline(), observer_reads_.deadline(), observer_service_.deadline(),
+         short_proposals_.deadline(), leader_watch_.deadline()});
 }
 
 NodeState Node::state() const {

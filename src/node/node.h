@@ -11,6 +11,7 @@
 #include "node/archive/archive.h"
 #include "node/engine_inbox.h"
 #include "node/finality/finality.h"
+#include "node/leader_watch.h"
 #include "node/members/arrivals.h"
 #include "node/members/fault_reports.h"
 #include "node/members/known_rules.h"
@@ -132,6 +133,7 @@ class Node final : private EngineClient {
     Peers peers_;
     KnownRules known_rules_;
     LatencyTracker latencies_;
+    LeaderWatch leader_watch_;
     MissedRecovery missed_recovery_;
     Readiness readiness_;
     FaultReports fault_reports_;

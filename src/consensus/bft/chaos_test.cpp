@@ -127,6 +127,10 @@ class Chaos : public consensus::Storm {
             cluster_.feed(id, consensus::Admin{lags ? consensus::AdminAction::execution_lags
                                                     : consensus::AdminAction::execution_ready,
                                                {}});
+        } else if (roll < 9640) {
+            if (machine.engine)
+                cluster_.feed(id, consensus::Admin{consensus::AdminAction::proposal_overdue,
+                                                   machine.engine->leader()});
         } else if (roll < 9700) {
             cluster_.flush(id);
         } else if (roll < 9750) {

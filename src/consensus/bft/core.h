@@ -89,6 +89,7 @@ class Core final : public consensus::Engine {
     /// Its leader, which may be this node, asks to be skipped and has not proposed.
     [[nodiscard]] bool is_turn_given_up(View view) const;
     [[nodiscard]] bool is_leader_late() const;
+    void on_proposal_overdue(NodeId leader);
     [[nodiscard]] bool is_handing_over() const;
     [[nodiscard]] std::vector<consensus::SlowMember> slow_members() const;
 
@@ -194,7 +195,8 @@ class Core final : public consensus::Engine {
     Pace pace_;
     std::set<NodeId> connected_;                         ///< from the host
     bool is_stopping_ = false, execution_lags_ = false;  ///< from the host
-    std::optional<Instant> undelivered_since_;     ///< something is final that it cannot deliver
+    std::optional<Instant> undelivered_since_;  ///< something is final that it cannot deliver
+    std::optional<Instant> overdue_at_;  ///< the proposal of the current view is late by then
     SkipReason requested_for_ = SkipReason::none;  ///< in its last request to be skipped
     Instant request_again_at_;
     // finality

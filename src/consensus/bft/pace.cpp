@@ -15,6 +15,7 @@ constexpr int64_t slow_sync_views = 4;
 /// So many syncs in a row change the verdict: every disk has a slow one now and then.
 constexpr unsigned contrary_syncs_max = 4;
 constexpr size_t timed_writes_max = 256;
+constexpr int64_t averaged_views = 8, long_view_factor = 4;
 
 }  // namespace
 
@@ -25,6 +26,16 @@ void Pace::on_notarized(Duration took) {
     std::array<Duration, view_times_max> sorted{};
     std::ranges::partial_sort_copy(view_times_, sorted);
     slow_sync_ = slow_sync_views * sorted.at(view_times_.size() / 2);
+}
+
+// Skipped views count too. So if leaders need longer than they get, the wait grows.
+void Pace::on_view_ended(Duration lasted) {
+    const Duration usual = usual_view_.value_or(lasted);
+    usual_view_ = usual + (lasted - usual) / averaged_views;
+}
+
+std::optional<Duration> Pace::long_view() const {
+    return usual_view_.transform([](Duration usual) { return long_view_factor * usual; });
 }
 
 void Pace::on_persist(consensus::Token token, Instant now) {

@@ -35,6 +35,7 @@ bool Core::advance_view() {
     if (const Slot* left = slot(before); left != nullptr && left->notarized && proposal_at_ &&
                                          epoch_.leader_of(before) != config_.self)
         pace_.on_notarized(now_ - *proposal_at_);
+    pace_.on_view_ended(now_ - entered_at_);
     // After a lost journal, a member skips views far ahead. Such a skip leaves only from the view
     // before on, like any other: the next recovery could not know of it, and might contradict it.
     for (View view = std::max(before + 2, current_); view <= current_ + 1; ++view) {
@@ -49,6 +50,7 @@ void Core::enter_view() {
     entered_at_ = leader_last_seen_ = now_;
     laggards_.on_view(place(current_), now_);
     proposal_at_.reset();
+    overdue_at_.reset();
     announcements_ = 0;
     announce_at_ = now_ + grown_timeout(4);
     if (const Slot* here = slot(current_); here != nullptr && !here->proposed.empty())
@@ -242,7 +244,8 @@ std::optional<Instant> Core::skip_at() const {
     if (proposal_at_) return *proposal_at_ + timeout;
     if (idle_leaders_.contains(leader) || is_leader_late() || is_turn_given_up(current_))
         return entered_at_;
-    return std::min(leader_last_seen_, entered_at_ + config_.empty_interval) + timeout;
+    const Instant idle_until = std::min(leader_last_seen_, entered_at_ + config_.empty_interval);
+    return std::min(idle_until + timeout, overdue_at_.value_or(Instant::max()));
 }
 
 void Core::skip_if_due() {

@@ -1,6 +1,7 @@
-// R11: the ledger does not wait for a member that is slow or stops. That member asks to be skipped,
-// and the others also skip a member that has not kept up since it missed a turn. Both only decide
-// when a member votes skip, so safety does not depend on them.
+// R11: the ledger does not wait for a member that is slow or stops. That member asks to be skipped.
+// The others also skip a member that has not kept up since it missed a turn, or that lets a
+// transaction wait. All this only decides when a member votes skip, so safety does not depend on
+// it.
 #include "consensus/bft/core.h"
 
 namespace holdfast::bft {
@@ -50,6 +51,16 @@ bool Core::is_leader_late() const {
            laggards_.is_late(epoch_.leader_of(current_), epoch_, now_);
 }
 
+// If a notarized block is not delivered yet, the waiting transactions may be in it. The leader
+// would then be right to propose nothing.
+void Core::on_proposal_overdue(NodeId leader) {
+    const auto long_view = pace_.long_view();
+    if (!config_.skips_slow_leaders || !has_recent_finality() || !long_view ||
+        leader != epoch_.leader_of(current_) || newest_notarized() != delivered_view_)
+        return;
+    overdue_at_ = entered_at_ + std::max(*long_view, stall_min());
+}
+
 void Core::on_skip_request(NodeId from, const SkipRequest& request) {
     if (epoch_.voter(from) != nullptr) laggards_.on_request(from, request.reason, now_);
 }
@@ -71,6 +82,7 @@ void Core::on_admin(const consensus::Admin& admin) {
     if (admin.action == consensus::AdminAction::hand_over) is_stopping_ = true;
     if (admin.action == consensus::AdminAction::execution_lags) execution_lags_ = true;
     if (admin.action == consensus::AdminAction::execution_ready) execution_lags_ = false;
+    if (admin.action == consensus::AdminAction::proposal_overdue) on_proposal_overdue(admin.target);
 }
 
 // With stakes, only a disk that takes longer than the time-out for one sync: a record may also wait

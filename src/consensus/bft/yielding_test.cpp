@@ -61,6 +61,13 @@ class TimedLedger {
         return outcome;
     }
     void notify(NodeId id, AdminAction action) { cluster_.feed(id, consensus::Admin{action, {}}); }
+    /// As hosts do when a transaction has waited for a while.
+    void report_leaders_as_overdue() {
+        for (auto& [id, machine] : cluster_.machines())
+            if (machine.engine)
+                cluster_.feed(
+                    id, consensus::Admin{AdminAction::proposal_overdue, machine.engine->leader()});
+    }
     void request(NodeId from, NodeId to) {
         cluster_.feed(to, consensus::Received{from, encode(SkipRequest{SkipReason::disk})});
     }
@@ -198,6 +205,39 @@ TEST(SlowMember, AStopAtAnyMomentCostsNoTimeOut) {
             EXPECT_LT(ledger.run(1500ms).gap_max, 60ms) << "after the request has expired";
         }
     }
+}
+
+/// The longest wait in one second in which member 4 reports that it is idle, and transactions wait.
+Duration wait_for_idle_fourth(bool has_stakes) {
+    TimedLedger ledger({.has_stakes = has_stakes});
+    ledger.run(300ms);
+    ledger.without_payloads = {fourth_member};
+    Duration longest{}, waited{};
+    for (int step = 0; step < 100; ++step) {
+        waited = ledger.run(10ms).blocks > 0 ? Duration{} : waited + 10ms;
+        longest = std::max(longest, waited);
+        ledger.report_leaders_as_overdue();
+    }
+    return longest;
+}
+
+TEST(SlowMember, ALeaderThatLetsATransactionWaitLosesItsTurnEarlyButNotWithStakes) {
+    EXPECT_LE(wait_for_idle_fourth(false), 200ms);
+    EXPECT_GE(wait_for_idle_fourth(true), 900ms);
+}
+
+TEST(SlowMember, NoLeaderIsOverdueWithinTheUsualTimeOfAView) {
+    TimedLedger ledger({});
+    ledger.delay_of = [](const Packet&) { return 120ms; };
+    ledger.run(2s);
+    const uint64_t view = ledger.status(first_member).view;
+    size_t blocks = 0;
+    for (int step = 0; step < 300; ++step) {
+        blocks += ledger.run(10ms).blocks;
+        ledger.report_leaders_as_overdue();
+    }
+    EXPECT_GE(blocks, 10U);
+    EXPECT_LE(ledger.status(first_member).view - view, blocks + 1);
 }
 
 TEST(SlowMember, NoTurnIsSkippedIfAllDisksAreSlow) {

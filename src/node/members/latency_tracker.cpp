@@ -23,6 +23,11 @@ std::optional<Instant> LatencyTracker::deadline() const {
     return context_.meets_members() ? std::optional(next_) : std::nullopt;
 }
 
+Duration LatencyTracker::round_trip_to(NodeId member) const {
+    const auto peer = peers_.find(member);
+    return peer == peers_.end() ? Duration{} : peer->second.round_trip;
+}
+
 void LatencyTracker::on_tick() {
     const Instant now = context_.now();
     if (now < next_ || !context_.meets_members()) return;
@@ -72,9 +77,7 @@ std::optional<Duration> LatencyTracker::to_a_quorum() const {
     std::vector<std::pair<Duration, uint64_t>> weights;
     for (const chain::Member& member : context_.members.members) {
         if (context_.is_unreachable(member.id)) continue;
-        const auto peer = peers_.find(member.id);
-        weights.emplace_back(peer == peers_.end() ? Duration{} : peer->second.round_trip,
-                             member.weight);
+        weights.emplace_back(round_trip_to(member.id), member.weight);
     }
     std::ranges::sort(weights);
     const uint64_t total = context_.members.total_weight();

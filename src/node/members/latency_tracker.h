@@ -26,6 +26,8 @@ class LatencyTracker {
     void on_echo(NodeId from, const Echo& echo);
     void on_tick();
     [[nodiscard]] std::optional<Instant> deadline() const;
+    /// Of the last measurement; 0 without one.
+    [[nodiscard]] Duration round_trip_to(NodeId member) const;
 
   private:
     struct Peer {
