@@ -320,7 +320,7 @@ consensus::EngineStatus Core::status() const {
     status.note = status.must_rejoin ? consensus::promises_lost_note : note_;
     if (!status.note.empty() || !is_voter || is_closed()) return status;
     if (ledger_place_.is_lost)
-        status.note = "a peer sent the newest block with a forged mark: asking the others for it";
+        status.note = "the newest block has no usable checkpoint: asking the other members for it";
     for (View view = safety_.closed().view; view >= current_ && status.note.empty(); --view)
         if (safety_.is_silent(place(view)))
             status.note = fmt::format(

@@ -24,6 +24,9 @@ constexpr std::string_view indexed_from_key = "indexed_from", indexed_for_key = 
 /// Of the bodies in one step: some 30,000 payments, or as many empty blocks.
 constexpr size_t step_bytes = 4 << 20, step_bytes_least = 4 << 10;
 constexpr size_t block_cost_bytes = 128;
+/// The checkpoints below this height are replaced.
+constexpr std::string_view replaced_key = "checkpoints_replaced";
+constexpr size_t replaced_in_step_max = 4096;
 
 }  // namespace
 
@@ -75,6 +78,27 @@ Height pruning_step(const env::StateView& store, Height keep_from) {
         return height < step;
     });
     return step;
+}
+
+bool replace_checkpoints(env::StateStore& store, Height keep_from, ByteView shorter) {
+    const Height from(meta_number(store, replaced_key).value_or(0));
+    if (keep_from <= from) return false;
+    const Bytes first = keys::block_part(BlockPart::checkpoint, from);
+    env::Batch batch;
+    Height reached = keep_from;
+    size_t read = 0;
+    store.scan(Column::blocks, first, [&](ByteView key, ByteView checkpoint) {
+        if (key.front() != first.front()) return false;
+        const Height height(keys::read_big_endian(key.subspan(1)));
+        if (++read > portion(replaced_in_step_max, 4)) reached = std::min(reached, height);
+        if (height >= reached) return false;
+        if (!checkpoint.empty() && !equal(checkpoint, shorter))
+            batch.push_back({Column::blocks, to_bytes(key), to_bytes(shorter)});
+        return true;
+    });
+    put_meta(batch, replaced_key, encode_number(reached.value));
+    store.write(std::move(batch));
+    return reached < keep_from;
 }
 
 void set_lowest_block(const env::StateView& store, Height lowest, env::Batch& batch) {

@@ -24,6 +24,11 @@ Height indexed_from(const env::StateView& store);
 /// How far to prune at once, on the way to `keep_from`: a fraction of a second of work.
 Height pruning_step(const env::StateView& store, Height keep_from);
 
+/// Overwrites the checkpoints below `keep_from` with `shorter`, a limited number in each call.
+/// Returns whether more are left. An empty checkpoint stays, because it begins an epoch. Only for
+/// the thread that also erases blocks.
+bool replace_checkpoints(env::StateStore& store, Height keep_from, ByteView shorter);
+
 /// Adds the record that the store now begins at `lowest`. `batch` has the blocks from there on.
 void set_lowest_block(const env::StateView& store, Height lowest, env::Batch& batch);
 

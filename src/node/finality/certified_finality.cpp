@@ -4,6 +4,7 @@
 #include "base/check.h"
 #include "base/overload.h"
 #include "base/sometimes.h"
+#include "ledger/history/pruning.h"
 #include "ledger/rules/rules_vote.h"
 #include "node/members/observing.h"
 #include "node/shared/deadlines.h"
@@ -19,6 +20,8 @@ constexpr size_t pipeline_busy_depth = 16;
 constexpr size_t pipeline_busy_depth_if_slow = 2;
 /// A member of a private ledger that has attested so recently may still be at the newest blocks.
 constexpr Duration attestation_lag_max = 5s;
+/// Below the newest certified block.
+constexpr uint64_t checkpoint_epochs_kept = 2;
 
 }  // namespace
 
@@ -146,8 +149,28 @@ void CertifiedFinality::on_executed(PipelineItem& item) {
     if (feed_) feed_->request();
     carry_out_forgets();
     prune();
+    if (context_.genesis.is_boundary(height)) shorten_checkpoints();
     parts_.proposer.on_executed(*item.payload);
     parts_.proposer.poke();
+}
+
+// With `bft`, a checkpoint has a certificate of its own, which is nearly half of an empty block.
+// Only an engine that continues from that block needs it, and can also do without. Proofs, links
+// and snapshots use the certificate of attestations. A block without any checkpoint is not served.
+void CertifiedFinality::shorten_checkpoints() {
+    const uint64_t kept = checkpoint_epochs_kept * context_.genesis.bft.epoch_blocks;
+    const Height certified = attestor_.certified();
+    if (certified.value <= kept || std::exchange(is_shortening_, true)) return;
+    const auto has_more = std::make_shared<bool>(false);
+    context_.ports.lanes.run(
+        env::Lane::execute,
+        [&store = context_.ports.store, keep_from = certified - kept, has_more] {
+            *has_more = ledger::replace_checkpoints(store, keep_from, unchecked_checkpoint());
+        },
+        [this, has_more] {
+            is_shortening_ = false;
+            if (*has_more && !context_.stopped()) shorten_checkpoints();
+        });
 }
 
 void CertifiedFinality::log_if_outside() const {

@@ -37,6 +37,7 @@ class CertifiedFinality final : public Finality {
     [[nodiscard]] Height keep_from(Height wanted) const override;
     void on_certified();
     void announce_members();
+    void shorten_checkpoints();
     void on_jumped(const chain::Header& header, const chain::MemberSet& members);
     void on_caught_up();
     [[nodiscard]] Height head_for_engine() const;
@@ -53,6 +54,7 @@ class CertifiedFinality final : public Finality {
     std::optional<consensus::MembersChanged> members_ahead_;
     bool are_members_same_ = false;   ///< as those before that block
     bool is_flushing_epoch_ = false;  ///< the blocks of an epoch that the engine has left
+    bool is_shortening_ = false;      ///< a step is on the execution lane
 
     struct LastAttestation {
         Height height;

@@ -181,6 +181,22 @@ TEST_F(FinalityByCertificates, AnEpochWithTheSameMembersWaitsOnlyForTheFlushOfTh
     EXPECT_EQ(got<consensus::MembersChanged>()[1].boundary, Height(8));
 }
 
+TEST_F(FinalityByCertificates, CheckpointsAreReplacedTwoEpochsBelowTheNewestCertifiedBlock) {
+    genesis_.bft.epoch_blocks = 4;
+    start(EngineKind::bft);
+    const auto checkpoint = [this](uint64_t height) {
+        return ledger::LedgerView(machine_->store.snapshot()).checkpoint(Height(height));
+    };
+    execute_to(16);
+    EXPECT_EQ(checkpoint(1), TestLedger::checkpoint(1)) << "no block is certified";
+    for (uint64_t height = 1; height <= 13; ++height) receive(2, peer_->certificate(height));
+    execute_to(20);
+    EXPECT_EQ(checkpoint(0), Bytes{});
+    EXPECT_EQ(checkpoint(1), unchecked_checkpoint());
+    EXPECT_EQ(checkpoint(4), unchecked_checkpoint());
+    EXPECT_EQ(checkpoint(5), TestLedger::checkpoint(5));
+}
+
 TEST_F(FinalityByCertificates, TheEngineLearnsOfOtherMembersOnceTheirBlockIsFlushed) {
     start();
     peer_->add_removal_of(4);

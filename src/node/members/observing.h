@@ -7,7 +7,8 @@
 namespace holdfast::node {
 
 /// Replaces the checkpoint of each block that came from an observer. No certificate covers
-/// checkpoints, so an observer could forge them. No engine can decode this value.
+/// checkpoints, so an observer could forge them. With `bft`, it also replaces those of old blocks.
+/// No engine can decode this value.
 inline Bytes unchecked_checkpoint() {
     return {0};
 }
