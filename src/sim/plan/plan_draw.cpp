@@ -7,6 +7,8 @@
 #include <algorithm>
 #include <array>
 
+#include <fmt/format.h>
+
 #include "base/sometimes.h"
 #include "chain/genesis/genesis.h"
 #include "sim/plan/draw.h"
@@ -14,8 +16,9 @@
 namespace holdfast::sim {
 namespace {
 
-constexpr uint64_t nodes_max = 16;
+constexpr uint64_t nodes_max = 40;
 constexpr uint64_t load_max = 1000;
+constexpr uint64_t small_pool_load = 50;  ///< the calls a second that a small pool is drawn for
 constexpr uint64_t second_us = 1'000'000;
 
 /// A run has a class of faults, or has it not.
@@ -400,7 +403,7 @@ Result<Plan> draw_plan(const PlanOptions& options) {
     if (options.weight_max == 0 || options.weight_max > uint64_t{1'000'000})
         return fail(errc::bad_options, "weights are 1 to 1000000");
     if (options.nodes == 0 || options.nodes > nodes_max)
-        return fail(errc::bad_options, "nodes must be 1 to 16");
+        return fail(errc::bad_options, fmt::format("nodes must be 1 to {}", nodes_max));
     if (options.load_per_second == 0 || options.load_per_second > load_max)
         return fail(errc::bad_options, "load must be 1 to 1000 a second");
     if (options.duration < Duration(1s) || options.duration > Duration(24h))
@@ -441,6 +444,8 @@ Result<Plan> draw_plan(const PlanOptions& options) {
     const AllowedFaults allowed{has(network), mask[crash], has(disk),
                                 mask[damage], has(clock),  mask[membership]};
     draw_habits(plan, allowed);
+    // A pool that is too small for the load would look like a ledger that has stalled.
+    plan.pool_transactions *= std::max<uint64_t>(1, options.load_per_second / small_pool_load);
     draw_ambushes(plan, allowed);
     return plan;
 }

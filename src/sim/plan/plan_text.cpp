@@ -126,7 +126,7 @@ constexpr std::array settings{
     Setting{"seed", &Plan::seed, Unit::count, 0, UINT64_MAX},
     Setting{"rules", &Plan::rules, Unit::count, 1, chain::newest_rules.number},
     Setting{"old", &Plan::old, Unit::nodes, 0, UINT64_MAX},
-    Setting{"nodes", &Plan::nodes, Unit::count, 1, 16},
+    Setting{"nodes", &Plan::nodes, Unit::count, 1, 40},
     Setting{"spares", &Plan::spares, Unit::count, 0, 16},
     Setting{"accounts", &Plan::accounts, Unit::count, 1, 64},
     Setting{"segment-bytes", &Plan::segment_bytes, Unit::count, 1'000, uint64_t{1} << 32},

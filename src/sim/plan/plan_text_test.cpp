@@ -257,7 +257,7 @@ TEST(PlanText, NamesLineAndWordOfWhatIsWrong) {
     const std::pair<std::string_view, std::string_view> cases[] = {
         {"nodes 3\nspeed 4\n", "line 2: 'speed'"},
         {"nodes 0\n", "line 1: '0'"},
-        {"nodes 17\n", "line 1: '17'"},
+        {"nodes 41\n", "line 1: '41'"},
         {"nodes 3 4\n", "line 1: '4'"},
         {"nodes\n", "line 1: 'nodes'"},
         {"nodes 3\nnodes 5\n", "line 2: 'nodes'"},

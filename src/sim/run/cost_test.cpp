@@ -1,5 +1,5 @@
-// The cost of agreement for whole nodes, in verified signatures: what their engines need without
-// faults (bench/parts/agreement_bench.cpp), plus a block's certificate.
+// The cost of agreement for whole nodes, in bytes and in verified signatures: what their engines
+// need without faults (bench/parts/agreement_bench.cpp), plus a block's certificate.
 #include <gtest/gtest.h>
 
 #include "node/node.h"
@@ -10,9 +10,9 @@ namespace {
 
 constexpr Duration cost_from = 2s, cost_until = 8s;
 
-/// Blocks, and signatures checked for them: sums over all nodes.
+/// Blocks, and the signatures checked and bytes sent for them: sums over all nodes.
 struct Cost {
-    uint64_t blocks = 0, checked = 0;
+    uint64_t blocks = 0, checked = 0, sent = 0;
 };
 
 class Accountant final : public Checker {
@@ -24,12 +24,17 @@ class Accountant final : public Checker {
         if (!before_ && stage_.now() >= cost_from) before_ = so_far();
         if (!before_ || cost_.blocks > 0 || stage_.now() < cost_until) return;
         const Cost now = so_far();
-        cost_ = {.blocks = now.blocks - before_->blocks, .checked = now.checked - before_->checked};
+        cost_ = {.blocks = now.blocks - before_->blocks,
+                 .checked = now.checked - before_->checked,
+                 .sent = now.sent - before_->sent};
+    }
+    void on_send(NodeId /*from*/, NodeId /*to*/, ByteView message) override {
+        sent_ += message.size();
     }
 
   private:
     [[nodiscard]] Cost so_far() const {
-        Cost sum;
+        Cost sum{.sent = sent_};
         for (const NodeId id : stage_.nodes()) {
             const node::NodeStatus status = stage_.view(id).node->status();
             sum.blocks += status.head.value;
@@ -40,10 +45,11 @@ class Accountant final : public Checker {
     const RunView& stage_;
     Cost& cost_;
     std::optional<Cost> before_;
+    uint64_t sent_ = 0;
 };
 
 /// On links that are faster than the check of a quorum's votes, as in one data center.
-double checked_for_a_block(uint64_t nodes, uint64_t calls) {
+Cost cost_among(uint64_t nodes, uint64_t calls) {
     Plan plan{.engine = "bft", .nodes = nodes, .duration = cost_until + 1s, .streams = false};
     plan.delay_us = 100;
     for (uint64_t i = 0; i < calls; ++i)
@@ -57,6 +63,11 @@ double checked_for_a_block(uint64_t nodes, uint64_t calls) {
                                      }});
     EXPECT_EQ(outcome.verdict, Verdict::held);
     EXPECT_GE(cost.blocks, nodes * 5);
+    return cost;
+}
+
+double checked_for_a_block(uint64_t nodes, uint64_t calls) {
+    const Cost cost = cost_among(nodes, calls);
     return static_cast<double>(cost.checked) / static_cast<double>(cost.blocks);
 }
 
@@ -70,6 +81,15 @@ TEST(Cost, OfABlockIsThreeQuorumsOfSignatures) {
         for (const uint64_t calls : {0U, 100U})
             EXPECT_LE(checked_for_a_block(nodes, calls), most) << nodes << " nodes, " << calls;
     }
+}
+
+// With whole certificates, a message would grow with the members too.
+TEST(Cost, InBytesForEachPeerHardlyGrowsUpToFortyMembers) {
+    const auto sent_to_each_peer = [](uint64_t nodes) {
+        const Cost cost = cost_among(nodes, 0);
+        return cost.sent / cost.blocks / (nodes - 1);
+    };
+    EXPECT_LE(sent_to_each_peer(40), sent_to_each_peer(4) * 3 / 2);
 }
 
 }  // namespace

@@ -20,6 +20,19 @@ Plan drawn(uint64_t seed) {
     return plan.value_or(Plan{});
 }
 
+TEST(PlanDraw, ASmallPoolGrowsWithTheLoad) {
+    uint64_t small_pools = 0;
+    for (uint64_t seed = 1; seed <= 40; ++seed) {
+        const auto pool_at = [seed](uint64_t load) {
+            return draw_plan({.seed = seed, .duration = 1s, .load_per_second = load})
+                ->pool_transactions;
+        };
+        EXPECT_EQ(pool_at(300), 6 * pool_at(10));
+        if (pool_at(10) > 0) ++small_pools;
+    }
+    EXPECT_GT(small_pools, 0U);
+}
+
 /// A socket that only records when messages arrive.
 class Listener final : public Socket {
   public:
