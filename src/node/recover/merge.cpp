@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "chain/members/epochs.h"
 #include "chain/transactions/transaction.h"
 #include "consensus/quorum.h"
 #include "crypto/hash.h"
@@ -58,6 +59,17 @@ consensus::Base base_at(const ResumePoint& point, const ledger::LedgerView& read
             .checkpoint = point.checkpoint,
             .members = engine_members(reader.members(point.height).value_or(chain::MemberSet{})),
             .origin = engine_origin(reader, point.height)};
+}
+
+/// With `bft`, each epoch is read from its own base. After a power cut, a journal can reach into
+/// the epoch after that of its store, which then has the same members.
+std::vector<consensus::Base> bases_of_journal(const ResumePoint& store_at,
+                                              const ledger::LedgerView& history,
+                                              const chain::Genesis& genesis) {
+    const consensus::Base base = base_at(store_at, history);
+    if (genesis.engine != chain::EngineKind::bft) return {base};
+    const Height boundary = chain::last_of_epoch_after(base.applied, genesis.bft.epoch_blocks);
+    return {base, {.applied = boundary, .checkpoint = {}, .members = base.members}};
 }
 
 std::vector<JournalRecords> journals_of(std::span<const SurvivingCopy> copies) {
@@ -324,16 +336,17 @@ std::vector<Hash32> dropped_transactions(const env::StateView& history, const en
             if (kept.block_hash(block.header.number) != chain::header_hash(block.header))
                 std::ranges::for_each(block.transactions, look_at);
         if (!copy.resume || copy.resume->height > kept.head()) continue;
-        const consensus::Base base = base_at(*copy.resume, kept);
-        const auto proposed = salvage(base, copy.journals, GapPolicy::accept);
-        for (size_t i = 0; proposed && i < proposed->size(); ++i) {
-            // Proposals below the executed blocks were decided, or were replaced by those blocks.
-            const Height height = base.applied + i + 1;
-            if (height <= ledger::reader_at_head(store).head()) continue;
-            if (height <= kept.head() && agrees({&(*proposed)[i], 1}, height.previous(), kept))
-                continue;
-            if (const auto payload = chain::decode_payload(*(*proposed)[i].payload))
-                std::ranges::for_each(payload->transactions, look_at);
+        for (const consensus::Base& base : bases_of_journal(*copy.resume, kept, genesis)) {
+            const auto proposed = salvage(base, copy.journals, GapPolicy::accept);
+            for (size_t i = 0; proposed && i < proposed->size(); ++i) {
+                // Proposals below the executed blocks were decided, or were replaced by them.
+                const Height height = base.applied + i + 1;
+                if (height <= ledger::reader_at_head(store).head()) continue;
+                if (height <= kept.head() && agrees({&(*proposed)[i], 1}, height.previous(), kept))
+                    continue;
+                if (const auto payload = chain::decode_payload(*(*proposed)[i].payload))
+                    std::ranges::for_each(payload->transactions, look_at);
+            }
         }
     }
     return dropped;

@@ -113,6 +113,29 @@ TEST_F(MergedHistory, LetsNoBlockMoveTheTimeIntoTheFuture) {
     EXPECT_TRUE(merged_.gap.contains("block 3 whose time is in the future")) << merged_.gap;
 }
 
+// A power cut has put the store back, and the rest of its epoch is in no copy.
+TEST_F(MergedHistory, NamesTheDroppedTransactionsOfTheEpochAfterThatOfTheStore) {
+    const TransactionPtr payment = make_transaction(1, 0, account(9), 1);
+    bft::Candidate first;
+    first.payload = make_buffer(
+        chain::encode_payload(chain::Payload{.time_ms = start_ms, .transactions = {payment}}));
+    first.proposal = {.place = {.epoch = 1, .view = 1},
+                      .parent_view = 0,
+                      .parent = bft::root_digest(instance(), 1),
+                      .height = Height(genesis_.bft.epoch_blocks + 1),
+                      .payload_hash = crypto::sha256(*first.payload)};
+    first.digest = first.proposal.digest();
+    const NodeId proposer = bft::Epoch(1, engine_members(genesis_.members)).leader_of(1);
+    first.signature = sign(proposer, chain::StatementKind::propose, first.proposal).signature;
+    bft::Record record;
+    record.keep(first);
+    const std::vector copies{copy_of(1, own_, {{{consensus::Token(1), bft::encode(record)}}})};
+    EXPECT_EQ(merge(copies), "a");
+    EXPECT_NE(merged_.gap, "");
+    EXPECT_EQ(dropped_transactions(*merged_.store, *own_, genesis_, copies),
+              std::vector{payment->hash});
+}
+
 // Then this machine's clock is wrong.
 TEST_F(MergedHistory, KeepsAFinalBlockWhateverItsTime) {
     EXPECT_EQ(merge({copy_of(1, own_, {journal_with("af", true)})}), "af");

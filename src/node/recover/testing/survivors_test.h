@@ -25,8 +25,10 @@ class SurvivorsTest : public ::testing::Test {
     }
     [[nodiscard]] chain::SignedStatement sign(NodeId member, chain::StatementKind kind,
                                               const bft::Proposal& proposal) const {
-        const chain::Statement statement{
-            .kind = kind, .epoch = 0, .view = proposal.place.view, .digest = proposal.digest()};
+        const chain::Statement statement{.kind = kind,
+                                         .epoch = proposal.place.epoch,
+                                         .view = proposal.place.view,
+                                         .digest = proposal.digest()};
         const crypto::NodeKey key(node_seed(member.value, 1));
         return {statement, key.sign(chain::statement_bytes(instance(), statement))};
     }
