@@ -177,6 +177,12 @@ void Core::start_epoch(uint64_t number, const consensus::Members& members, Heigh
     notice_readers_.clear();
     laggards_.keep_voters(epoch_);
     early_ = {};
+    // Replies about the epoch before do not show in which views of this one it may skip.
+    if (forgetful_ && round_) {
+        round_->rejoin_replies.clear();
+        round_->attempts = 0;
+        round_->repeat_at = now_;
+    }
     accused_.clear();
     catch_up_throttles_.clear();
     final_view_ = delivered_view_ = checkpoint_view_ = 0;

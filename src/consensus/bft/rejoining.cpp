@@ -57,13 +57,16 @@ void Core::on_rejoin_request(NodeId from, const RejoinRequest& request) {
         response.floor = place(std::prev(keep)->first);
         response.notarized.erase(response.notarized.begin(), keep);
     }
-    if (is_unanimous)
+    if (is_unanimous) {
         for (auto& [view, slot] : slots_) slot.forget(from);
+        early_ = {};
+    }
     send(from, response);
 }
 
 void Core::on_rejoin_reply(NodeId from, const RejoinReply& response) {
     if (!round_ || round_->number != response.number || epoch_.voter(from) == nullptr) return;
+    if (response.floor.epoch < epoch_.number) return;  // its sender is asked again
     round_->rejoin_replies.insert_or_assign(from, response);
     changed_ = true;
 }

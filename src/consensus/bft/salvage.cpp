@@ -304,7 +304,7 @@ Result<std::vector<consensus::Ordered>> salvage(const Config& config, const cons
     if (!branch)
         return fail(consensus::errc::salvage_gap, "validators have voted for later blocks");
     while (const Candidate* next = choice.next_after(*branch)) branch->push_back(next);
-    // A validator that voted in the next epoch had this one whole.
+    // A validator that voted in the next epoch had executed all of this one.
     const bool is_whole = !branch->empty() && chain::epoch_after(branch->back()->proposal.height,
                                                                  config.epoch_blocks) > epoch;
     if (found.has_later_epoch() && gap == consensus::GapPolicy::refuse && !is_whole)

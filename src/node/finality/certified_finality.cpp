@@ -23,6 +23,16 @@ constexpr Duration attestation_lag_max = 5s;
 /// Below the newest certified block.
 constexpr uint64_t checkpoint_epochs_kept = 2;
 
+/// Whether a quorum needs every member. After a lost journal, such a member cannot wait for the end
+/// of an epoch: consensus/bft/README.md.
+bool need_each_other(const chain::MemberSet& set, chain::QuorumRule rule) {
+    const uint64_t total = set.total_weight();
+    return set.members.size() > 1 &&
+           std::ranges::none_of(set.members, [&](const chain::Member& one) {
+               return chain::is_quorum(total - one.weight, total, rule);
+           });
+}
+
 }  // namespace
 
 CertifiedFinality::CertifiedFinality(Parts parts)
@@ -141,7 +151,8 @@ void CertifiedFinality::on_executed(PipelineItem& item) {
     // At the end of an epoch, the engine waits for the next voters, whether they change or not.
     if (executed.members_changed || context_.genesis.is_boundary(height)) {
         members_ahead_ = {.boundary = height, .members = engine_members(executed.members)};
-        are_members_same_ = !executed.members_changed;
+        may_flush_later_ = !executed.members_changed &&
+                           !need_each_other(executed.members, context_.genesis.quorum_rule());
         announce_members();
     }
     parts_.reads.on_executed(context_.head.number);
@@ -198,9 +209,9 @@ void CertifiedFinality::announce_members() {
         members_ahead_.reset();
         return on_caught_up();
     }
-    if (are_members_same_ && is_flushing_epoch_) return;
+    if (may_flush_later_ && is_flushing_epoch_) return;
     consensus::MembersChanged change = *std::exchange(members_ahead_, std::nullopt);
-    if (!are_members_same_)
+    if (!may_flush_later_)
         return context_.once_flushed(
             [this, change = std::move(change)]() mutable { parts_.host.step(std::move(change)); });
     is_flushing_epoch_ = true;

@@ -52,7 +52,7 @@ class CertifiedFinality final : public Finality {
     /// The members after a change, or after an epoch. The engine learns of them when their block
     /// is certified.
     std::optional<consensus::MembersChanged> members_ahead_;
-    bool are_members_same_ = false;   ///< as those before that block
+    bool may_flush_later_ = false;    ///< than the engine learns of them
     bool is_flushing_epoch_ = false;  ///< the blocks of an epoch that the engine has left
     bool is_shortening_ = false;      ///< a step is on the execution lane
 

@@ -181,6 +181,20 @@ TEST_F(FinalityByCertificates, AnEpochWithTheSameMembersWaitsOnlyForTheFlushOfTh
     EXPECT_EQ(got<consensus::MembersChanged>()[1].boundary, Height(8));
 }
 
+TEST_F(FinalityByCertificates, MembersThatNeedEachOtherFlushAtTheEndOfEachEpoch) {
+    genesis_.bft.epoch_blocks = 4;
+    genesis_.members.members.pop_back();
+    start(EngineKind::bft);
+    machine_->lanes.stalled = env::Lane::bulk;
+    execute_to(4);
+    receive(2, peer_->certificate(4));
+    run_lanes();
+    EXPECT_TRUE(got<consensus::MembersChanged>().empty());
+    machine_->lanes.stalled.reset();
+    run_lanes();
+    EXPECT_EQ(got<consensus::MembersChanged>().size(), 1U);
+}
+
 TEST_F(FinalityByCertificates, CheckpointsAreReplacedTwoEpochsBelowTheNewestCertifiedBlock) {
     genesis_.bft.epoch_blocks = 4;
     start(EngineKind::bft);
