@@ -215,7 +215,8 @@ void Load::Impl::on_refusal(Client& client, std::string_view message) {
 void Load::Impl::on_tick() {
     const Clock::time_point now = Clock::now();
     if (now >= measure_until) return finish();
-    if (options.kill_pid > 0 && !killed &&
+    // The timer also runs while the nonces are fetched, which is before the measured time.
+    if (running && options.kill_pid > 0 && !killed &&
         seconds_between(measure_from, now) >= options.kill_at_s) {
         killed = true;
         kill(options.kill_pid, SIGKILL);

@@ -1,13 +1,14 @@
 // The two systems to measure: new clusters of three nodes each, on loopback, with default settings.
 // load(options) returns the figures of the load program, and can kill the leader with kill -9.
+import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
 import { mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
-import { Cluster } from "../tests/functional/lib/cluster.mjs";
+import { Cluster, is_bft } from "../tests/functional/lib/cluster.mjs";
 import { http_exchange } from "../tests/functional/lib/rpc.mjs";
 import { free_port_block } from "../tests/functional/lib/ports.mjs";
-import { until } from "../tests/functional/lib/wait.mjs";
+import { pause, until } from "../tests/functional/lib/wait.mjs";
 
 const tools = process.env.BENCH_TOOLS;
 const etcdload = fileURLToPath(new URL("etcdload/etcdload.bin", import.meta.url));
@@ -44,6 +45,30 @@ export async function with_cpu(pids, load) {
     const start = samples.findLast(({ at_s }) => at_s <= end.at_s - figures.seconds) ?? samples[0];
     const used = end.used.reduce((sum, one, node) => sum + Math.max(one - start.used[node], 0), 0);
     return { ...figures, node_cpu_s: used, wall_s: end.at_s - samples[0].at_s };
+}
+
+/**
+ * Runs `load`, and calls `read` ten times a second meanwhile. Returns the load's figures, and the
+ * `samples` of all calls that succeeded, each with its `value` and its Unix time `at_ms`.
+ */
+export async function with_samples(read, load) {
+    const samples = [];
+    const state = { is_over: false };
+    const watch = async () => {
+        for (; !state.is_over; await pause(100))
+            await read().then((value) => samples.push({ value, at_ms: Date.now() }), () => {});
+    };
+    const [figures] = await Promise.all([load().finally(() => (state.is_over = true)), watch()]);
+    return { figures, samples };
+}
+
+/** Runs a `load` that kills a node. Throws unless it killed the leader in its measured time. */
+async function with_kill(kill_at, is_leader, load) {
+    const { figures, samples } = await with_samples(is_leader, load);
+    const { killed_at_s, seconds } = figures;
+    assert.ok(killed_at_s >= kill_at && killed_at_s < seconds, "no kill in the measured time");
+    assert.ok(samples.at(-1)?.value, "the killed node was no longer the leader");
+    return figures;
 }
 
 export class Holdfast {
@@ -142,17 +167,21 @@ export class Holdfast {
         if (token) args.push("--token", token);
         if (is_named) args.push("--named");
         if (kill_at) args.push("--kill-at", kill_at, "--kill-pid", leader.pid);
-        const before = kill_at ? null : await this.counters();
         const pids = this.cluster.nodes.map((node) => node.pid);
-        const figures = await with_cpu(pids, () =>
-            run(path.join(tools, "holdfast_load"), args.map(String)),
-        );
+        const measure = () =>
+            with_cpu(pids, () => run(path.join(tools, "holdfast_load"), args.map(String)));
         if (kill_at) {
+            // With bft, the members lead in turns.
+            const is_leader = async () =>
+                is_bft || (await leader.status()).agreement.role === "leader";
+            const figures = await with_kill(kill_at, is_leader, measure);
             await leader.exit;
             await leader.start();
             await this.cluster.wait_leader();
             return figures;
         }
+        const before = await this.counters();
+        const figures = await measure();
         const after = await this.counters();
         const counted = Object.fromEntries(
             Object.keys(after).map((name) => [name, after[name] - before[name]]),
@@ -208,17 +237,18 @@ export class Etcd {
             { stdio: ["ignore", log, log] },
         );
     }
+    async status(index) {
+        const request = { path: "/v3/maintenance/status", body: "{}", timeout: 1_000 };
+        return JSON.parse((await http_exchange(this.port + index, request)).body);
+    }
+    async is_leader(index) {
+        const { leader, header } = await this.status(index);
+        return Boolean(leader) && leader === header.member_id;
+    }
     leader() {
         return until("a leader of etcd", async () => {
-            for (let index = 0; index < 3; index++) {
-                const answer = await http_exchange(this.port + index, {
-                    path: "/v3/maintenance/status",
-                    body: "{}",
-                    timeout: 1_000,
-                }).catch(() => null);
-                const status = answer && JSON.parse(answer.body);
-                if (status?.leader && status.leader === status.header.member_id) return { index };
-            }
+            for (let index = 0; index < 3; index++)
+                if (await this.is_leader(index).catch(() => false)) return { index };
             return null;
         });
     }
@@ -240,18 +270,11 @@ export class Etcd {
         if (timeout) args.push("-timeout", `${timeout}s`);
         if (kill_at) args.push("-kill-at", kill_at, "-kill-pid", this.processes[index].pid);
         const pids = this.processes.map((each) => each.pid);
-        const figures = await with_cpu(pids, () => run(etcdload, args.map(String)));
-        if (kill_at) {
-            this.spawn(index, "existing");
-            await until("etcd to be whole", async () => {
-                const answer = await http_exchange(this.port + index, {
-                    path: "/v3/maintenance/status",
-                    body: "{}",
-                    timeout: 1_000,
-                }).catch(() => null);
-                return answer?.status === 200 && Number(JSON.parse(answer.body).leader ?? 0) !== 0;
-            });
-        }
+        const measure = () => with_cpu(pids, () => run(etcdload, args.map(String)));
+        if (!kill_at) return measure();
+        const figures = await with_kill(kill_at, () => this.is_leader(index), measure);
+        this.spawn(index, "existing");
+        await until("etcd to be whole", async () => Number((await this.status(index)).leader));
         return figures;
     }
     async stop() {
