@@ -6,6 +6,7 @@
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "chain/transactions/transaction.h"
 #include "client.h"
@@ -55,6 +56,13 @@ void print(const LoadOptions& options, LoadResult result, double signing_s) {
         result.broken_connections, result.ran_out, result.killed_at_s, signing_s, refusal);
 }
 
+/// The Unix time at which the measured time will begin, if the load starts now.
+void print_start(const LoadOptions& options) {
+    const std::chrono::duration<double> now = std::chrono::system_clock::now().time_since_epoch();
+    fmt::print("{:.3f}\n", (now.count() + options.warm_s) * 1000);
+    std::fflush(stdout);
+}
+
 Endpoint parse_endpoint(const std::string& text) {
     const size_t colon = text.rfind(':');
     if (colon == std::string::npos) throw std::runtime_error("not host:port: " + text);
@@ -68,7 +76,8 @@ Address parse_token(const std::string& text) {
 }
 
 /// Without a recording, and with `plan.each` at 0, each transfer is signed when it is due.
-void run_load(const LoadOptions& options, const TransferPlan& plan, const std::string& recording) {
+void run_load(const LoadOptions& options, const TransferPlan& plan, const std::string& recording,
+              bool has_timeline) {
     const std::vector<Sender> senders = make_senders(options.clients);
     Load load(options, senders);
     const std::vector<uint64_t> nonces = load.next_nonces(20);
@@ -83,7 +92,10 @@ void run_load(const LoadOptions& options, const TransferPlan& plan, const std::s
         if (plan.each > 0) return {};
         return sign_transfer(senders[sender], sender, nonces[sender] + number, plan);
     };
-    print(options, load.run(next), signing_s);
+    if (has_timeline) print_start(options);
+    const LoadResult result = load.run(next);
+    if (has_timeline) fmt::print("[{:.4f}]\n", fmt::join(result.acknowledged_at_s, ","));
+    print(options, result, signing_s);
 }
 
 void print_accounts(size_t senders, size_t recipients, bool as_slots) {
@@ -127,6 +139,10 @@ int parse_and_run(int argc, char** argv) {
         ->check(CLI::Range(size_t{1}, recipients_max));
     run->add_option("--kill-at", options.kill_at_s, "seconds after measuring began");
     run->add_option("--kill-pid", options.kill_pid, "process to kill -9 then");
+    bool has_timeline = false;
+    run->add_flag("--timeline", has_timeline,
+                  "first prints the Unix time in ms at which measuring begins, and at the end "
+                  "the seconds from then to each receipt");
     CLI::App* accounts = app.add_subcommand("accounts", "the senders' addresses, one a line");
     accounts->add_option("--count", count);
     accounts->add_option("--recipients", recipients, "then so many of whom they may pay")
@@ -141,7 +157,7 @@ int parse_and_run(int argc, char** argv) {
     for (const std::string& text : endpoints) options.endpoints.push_back(parse_endpoint(text));
     if (!token.empty()) plan.token = parse_token(token);
     plan.each = (transfers_max + options.clients - 1) / options.clients;
-    run_load(options, plan, recording);
+    run_load(options, plan, recording, has_timeline);
     return 0;
 }
 

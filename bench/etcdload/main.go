@@ -34,6 +34,8 @@ type options struct {
 	timeout        time.Duration
 	killAt         float64
 	killPid        int
+	resend         time.Duration
+	timeline       bool
 }
 
 type record struct {
@@ -54,6 +56,8 @@ func parse() options {
 	flag.DurationVar(&o.timeout, "timeout", 2*time.Second, "of one request")
 	flag.Float64Var(&o.killAt, "kill-at", 0, "seconds after measuring began")
 	flag.IntVar(&o.killPid, "kill-pid", 0, "process to kill -9 then")
+	flag.DurationVar(&o.resend, "resend", 0, "repeats a pending put at this interval")
+	flag.BoolVar(&o.timeline, "timeline", false, "as --timeline of holdfast_load")
 	flag.Parse()
 	if o.clients < 1 || o.clients > clientsMax || o.seconds > secondsMax {
 		fmt.Fprintln(os.Stderr, "etcdload: an argument is out of range")
@@ -82,10 +86,36 @@ func connect(o options) []*clientv3.Client {
 
 func account(random *rand.Rand) string { return fmt.Sprintf("account%08d", random.Intn(keys)) }
 
+// etcd loses a put that it has forwarded to a failed leader, and does not report that. A client
+// that only waited would measure its own time-out. So this one repeats the put, and cancels no
+// attempt before one of them ends.
+func putRepeatedly(ctx context.Context, client *clientv3.Client, o options, key, value string) error {
+	first := make(chan error, 1)
+	ticker := time.NewTicker(o.resend)
+	defer ticker.Stop()
+	for {
+		go func() {
+			_, err := client.Put(ctx, key, value)
+			select {
+			case first <- err:
+			default:
+			}
+		}()
+		select {
+		case err := <-first:
+			return err
+		case <-ticker.C:
+		}
+	}
+}
+
 func operate(client *clientv3.Client, o options, random *rand.Rand, value string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), o.timeout)
 	defer cancel()
 	from := account(random)
+	if o.mode == "put" && o.resend > 0 {
+		return putRepeatedly(ctx, client, o, from, value)
+	}
 	if o.mode == "put" {
 		_, err := client.Put(ctx, from, value)
 		return err
@@ -104,6 +134,9 @@ func run(o options) ([]record, float64, string) {
 	records := make([]record, o.clients)
 	measureFrom := time.Now().Add(time.Duration(o.warm * 1e9))
 	measureUntil := measureFrom.Add(time.Duration(o.seconds * 1e9))
+	if o.timeline {
+		fmt.Printf("%.3f\n", float64(measureFrom.UnixMicro())/1000)
+	}
 	value := strings.Repeat("v", o.valueBytes)
 	var refusal atomic.Value
 	refusal.Store("")
@@ -169,6 +202,13 @@ func main() {
 	}
 	sort.Slice(latency, func(i, j int) bool { return latency[i] < latency[j] })
 	sort.Slice(at, func(i, j int) bool { return at[i] < at[j] })
+	if o.timeline {
+		seconds := make([]float64, len(at))
+		for index, each := range at {
+			seconds[index] = each.Seconds()
+		}
+		_ = json.NewEncoder(os.Stdout).Encode(seconds)
+	}
 	silence, previous := time.Duration(0), time.Duration(0)
 	for _, each := range append(at, time.Duration(o.seconds*1e9)) {
 		if each-previous > silence {
