@@ -15,6 +15,14 @@ target_link_libraries(holdfast_requests PRIVATE CLI11::CLI11 Boost::headers Thre
 add_executable(holdfast_distance distance.cpp)
 target_compile_options(holdfast_distance PRIVATE ${HOLDFAST_WARNINGS})
 
+add_executable(holdfast_slow_syncs slow_syncs.cpp)
+target_compile_options(holdfast_slow_syncs PRIVATE ${HOLDFAST_WARNINGS})
+
+add_library(holdfast_slow_execution MODULE slow_execution.cpp)
+target_compile_options(holdfast_slow_execution PRIVATE ${HOLDFAST_WARNINGS})
+target_link_libraries(holdfast_slow_execution PRIVATE ${CMAKE_DL_LIBS})
+set_target_properties(holdfast_slow_execution PROPERTIES PREFIX "")
+
 add_executable(holdfast_limits limits.cpp)
 target_compile_options(holdfast_limits PRIVATE ${HOLDFAST_WARNINGS})
 target_link_libraries(holdfast_limits PRIVATE holdfast_crypto Threads::Threads)
