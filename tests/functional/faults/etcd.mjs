@@ -47,18 +47,27 @@ class EtcdNode {
         const log = openSync(path.join(this.folder, "log"), "a");
         const [command, ...words] = [...this.under, ...this.words, "--data-dir", this.data];
         this.child = spawn_owned(command, words, { stdio: ["ignore", log, log] });
+        this.exit = new Promise((resolve) =>
+            this.child.once("close", (code, signal) => resolve({ code, signal })),
+        );
         const status = await until(`node ${this.id} to answer`, () =>
             this.ask("/v3/maintenance/status", {}),
         );
         this.member = BigInt(status.header.member_id);
     }
-    async kill() {
-        if (!this.child) return;
-        const ended = new Promise((resolve) => this.child.once("close", resolve));
-        signal_group(this.child, "SIGKILL");
-        await ended;
+    async end(signal) {
+        if (!this.child) return { code: null, signal: null };
+        signal_group(this.child, signal);
+        const exit = await this.exit;
         this.child = null;
         this.is_paused = false;
+        return exit;
+    }
+    kill() {
+        return this.end("SIGKILL");
+    }
+    stop() {
+        return this.end("SIGTERM");
     }
     pause() {
         this.is_paused = true;
