@@ -11,7 +11,7 @@ import { free_port_block } from "../tests/functional/lib/ports.mjs";
 import { pause, until } from "../tests/functional/lib/wait.mjs";
 
 const tools = process.env.BENCH_TOOLS;
-const etcdload = fileURLToPath(new URL("etcdload/etcdload.bin", import.meta.url));
+export const etcdload = fileURLToPath(new URL("etcdload/etcdload.bin", import.meta.url));
 const senders = 1024;
 export const ticks_per_second = 100;
 
@@ -24,6 +24,15 @@ export function run(command, args, within = 300_000) {
 }
 export const measure_limits = async (folder) =>
     JSON.parse(await run(path.join(tools, "holdfast_limits"), [folder]));
+
+/** The accounts of so many senders of the load program, with their balances in ether. */
+export async function sender_alloc(count) {
+    const list = await run(path.join(tools, "holdfast_load"), ["accounts", "--count", count]);
+    return list
+        .trim()
+        .split("\n")
+        .map((address) => [address, 1_000_000_000_000]);
+}
 
 /** Processor seconds that a process has used. */
 export function cpu_of(pid) {
@@ -84,11 +93,7 @@ export class Holdfast {
     async start(folder, change = null) {
         rmSync(folder, { recursive: true, force: true });
         mkdirSync(folder, { recursive: true });
-        const list = await run(path.join(tools, "holdfast_load"), ["accounts", "--count", senders]);
-        const alloc = list
-            .trim()
-            .split("\n")
-            .map((address) => [address, 1_000_000_000_000]);
+        const alloc = await sender_alloc(senders);
         const start = this.accounts === 0 && change === null;
         const { nodes, program } = this;
         this.cluster = await Cluster.create(null, { nodes, program, alloc, folder, start });
