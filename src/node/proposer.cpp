@@ -102,8 +102,8 @@ Instant Proposer::gathering_end(size_t under_way) const {
 
 // If all members are equally busy, none lags: a leader that waits then slows the ledger down to
 // what they can execute. A node lags only if others have executed much of what waits here.
-void Proposer::report_lag(bool is_busy) {
-    if (!is_busy && !behind_since_) return;
+bool Proposer::is_far_behind(bool is_busy) {
+    if (!is_busy && !behind_since_) return false;
     const Instant now = context_.now();
     if (is_busy) busy_at_ = now;
     const uint64_t blocks_min =
@@ -112,7 +112,24 @@ void Proposer::report_lag(bool is_busy) {
         behind_since_.reset();
     else if (!behind_since_)
         behind_since_ = now;
-    const bool lags = behind_since_ && busy_at_ >= *behind_since_ + lag_reported_after;
+    return behind_since_ && busy_at_ >= *behind_since_ + lag_reported_after;
+}
+
+// A leader that waits for its own execution before each payload never falls far behind. Instead,
+// the others have nothing to execute for most of the time.
+bool Proposer::keeps_others_idle() {
+    const Instant now = context_.now();
+    const Duration passed = now - std::exchange(looked_at_, now);
+    others_idle_ = std::clamp(others_idle_ + (are_others_idle_ ? passed : -passed), Duration{},
+                              2 * lag_reported_after);
+    are_others_idle_ = payload_request_ && pipeline_.depth() > 0 &&
+                       hooks_.others_at() >= context_.head.number + pipeline_.depth();
+    return others_idle_ >= lag_reported_after || (has_reported_lag_ && others_idle_ > Duration{});
+}
+
+void Proposer::report_lag(bool is_busy) {
+    const bool is_behind = is_far_behind(is_busy);
+    const bool lags = keeps_others_idle() || is_behind;
     if (lags == std::exchange(has_reported_lag_, lags)) return;
     host_.step(consensus::Admin{.action = lags ? consensus::AdminAction::execution_lags
                                                : consensus::AdminAction::execution_ready,

@@ -42,6 +42,8 @@ class Proposer {
     [[nodiscard]] const std::string& holding() const { return holding_; }
 
   private:
+    [[nodiscard]] bool is_far_behind(bool is_busy);
+    [[nodiscard]] bool keeps_others_idle();
     void report_lag(bool is_busy);
     /// When the request is answered, even with an empty payload.
     [[nodiscard]] Instant due() const;
@@ -68,6 +70,10 @@ class Proposer {
     std::string holding_;
     std::optional<Instant> behind_since_;  ///< busy with blocks that other members have executed
     Instant busy_at_;                      ///< the last time
+    /// How much longer the others have waited for this leader's execution than they have not.
+    Duration others_idle_{};
+    bool are_others_idle_ = false;
+    Instant looked_at_;  ///< at that
     bool has_reported_lag_ = false;
 };
 

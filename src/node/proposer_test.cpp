@@ -168,6 +168,29 @@ TEST_F(ProposerTest, IsReadyAgainASecondAfterItWasBusy) {
     EXPECT_EQ(lags_, (std::vector{true, false}));
 }
 
+TEST_F(ProposerTest, ReportsLagIfTheOthersMostlyWaitForThisLeadersExecution) {
+    hold_ = "it stays the leader";
+    request();
+    pipeline_.deliver({Height(1), payload_of({}), {}, {}});
+    const auto others_wait = [this](bool do_they, Duration time) {
+        others_at_ = context_.head.number + (do_they ? 1 : 0);
+        pass(0s);
+        pass(time);
+    };
+    for (int block = 0; block < 10; ++block) {
+        others_wait(true, 200ms);
+        others_wait(false, 200ms);
+    }
+    EXPECT_EQ(lags_, std::vector<bool>{});
+    for (int block = 0; block < 10; ++block) {
+        others_wait(true, 200ms);
+        others_wait(false, 30ms);
+    }
+    EXPECT_EQ(lags_, std::vector{true});
+    others_wait(false, 500ms);
+    EXPECT_EQ(lags_, (std::vector{true, false}));
+}
+
 TEST_F(ProposerTest, ReportsNoLagWhileTheOthersAreAsBusyOrOnTheirWordAlone) {
     others_at_ = context_.head.number + 100;
     pass(1s);
