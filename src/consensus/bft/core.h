@@ -144,6 +144,7 @@ class Core final : public consensus::Engine {
     void help(NodeId peer, const ProgressReport& progress_report);
     [[nodiscard]] bool is_durable(const SignedStatement& signed_statement) const;
     void want(const Hash32& digest, NodeId hint);
+    void want_for_own_turn(const Hash32& digest);
     void fetch_notarized();
     void fetch_again();
     [[nodiscard]] size_t candidates_missing() const;
@@ -152,6 +153,7 @@ class Core final : public consensus::Engine {
     void on_fetch(NodeId from, const Fetch& fetch);
     void on_fetched(NodeId from, const Fetched& fetched);
     void catch_up(Height upto, NodeId source);
+    [[nodiscard]] NodeId some_voter_for(const Hash32& digest);
     [[nodiscard]] NodeId some_peer();
 
     // inquiring.cpp, rejoining.cpp: reads, and what a lost journal may have signed

@@ -97,7 +97,14 @@ bool Core::is_missing(const Hash32& digest) const {
 void Core::want(const Hash32& digest, NodeId hint) {
     if (digest.is_zero() || fetching_.contains(digest) || fetching_.size() >= fetching_max) return;
     fetching_[digest] = {.repeat_at = now_ + config_.delta, .tries = 1};
-    send(hint != NodeId{} && hint != config_.self ? hint : some_peer(), Fetch{digest});
+    send(hint != NodeId{} && hint != config_.self ? hint : some_voter_for(digest), Fetch{digest});
+}
+
+// A leader cannot wait for a candidate that may still be in flight, as `fetch_notarized` does.
+void Core::want_for_own_turn(const Hash32& digest) {
+    if (const auto at = fetching_.find(digest); at != fetching_.end() && at->second.tries == 0)
+        fetching_.erase(at);
+    want(digest, NodeId{});
 }
 
 // No peer sends it: get it from a ledger.
@@ -132,6 +139,20 @@ size_t Core::candidates_missing() const {
         const auto& notarized = entry.second.notarized;
         return notarized && candidates_.find(notarized->statement.digest) == nullptr;
     }));
+}
+
+// Not its leader: that member's proposal did not arrive, so its answer might not either.
+NodeId Core::some_voter_for(const Hash32& digest) {
+    std::vector<NodeId> voters;
+    for (const auto& [view, slot] : slots_) {
+        const auto& certificate = slot.notarized ? slot.notarized : slot.finalized;
+        if (!certificate || certificate->statement.digest != digest) continue;
+        for (const auto& [signer, signature] : certificate->signatures)
+            if (signer != config_.self && signer != epoch_.leader_of(view) &&
+                !idle_leaders_.contains(signer))
+                voters.push_back(signer);
+    }
+    return voters.empty() ? some_peer() : voters[random_.below(voters.size())];
 }
 
 // A peer that was not heard since it missed a turn would probably not answer.

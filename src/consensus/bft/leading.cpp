@@ -70,14 +70,14 @@ void Core::lead() {
         return broadcast(LeaderIdle{place(current_)});
     }
     const auto height = height_of(open->parent_view, open->parent);
-    if (!height) return want(open->parent, NodeId{});
+    if (!height) return want_for_own_turn(open->parent);
 
     // What is proposed but not delivered, newest first.
     std::vector<Buffer> ancestors;
     Hash32 digest = open->parent;
     while (digest != delivered_digest_) {
         const CandidateEntry* known = candidates_.find(digest);
-        if (known == nullptr) return want(digest, NodeId{});
+        if (known == nullptr) return want_for_own_turn(digest);
         const Candidate& candidate = known->candidate;
         if (candidate.proposal.place.view <= delivered_view_) return;  // of another history
         if (!candidate.proposal.is_filler()) ancestors.push_back(candidate.payload);
