@@ -7,7 +7,7 @@ import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { lacking as lacks_etcd } from "../tests/functional/faults/etcd.mjs";
 import { lacking, run_in_namespaces } from "../tests/functional/faults/run_cell.mjs";
-import { measure_epochs, measure_system_calls } from "./faults_healthy.mjs";
+import { measure_epochs, measure_members, measure_system_calls } from "./faults_healthy.mjs";
 import { can_have, is_etcd, runs, systems } from "./faults_plan.mjs";
 import { report } from "./faults_report.mjs";
 import { folder, here, quick, whole } from "./figures.mjs";
@@ -21,7 +21,7 @@ const only = process.env.BENCH_ONLY?.split(",").filter(Boolean) ?? [];
 const system_names = Object.keys(systems).filter(
     (name) => !quick || name !== "paxos" || only.includes(name),
 );
-const row_names = [...Object.keys(runs), "epochs", "system-calls"];
+const row_names = [...Object.keys(runs), "epochs", "system-calls", "members"];
 
 /** @param {string} reason */
 function refuse(reason) {
@@ -106,6 +106,7 @@ const results = {
     turns: measured,
     epochs: await if_chosen("epochs", measure_epochs),
     system_calls: await if_chosen("system-calls", measure_system_calls),
+    members: await if_chosen("members", measure_members),
 };
 
 const version = has_etcd && /\d\S+/.exec(execFileSync("etcd", ["--version"], { encoding: "utf8" }));

@@ -1,15 +1,17 @@
 // @ts-check
 // The rows of `bench/run --faults` that need no fault: what the ends of epochs add to the slowest
-// latencies, and the system calls for one payment. Both use four members with bft.
+// latencies, the system calls for one payment, and what members send for a block. All use bft.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import path from "node:path";
 import { text } from "node:stream/consumers";
 import { spawn_owned } from "../tests/functional/lib/children.mjs";
+import { until } from "../tests/functional/lib/wait.mjs";
 import { folder, in_turns, quick } from "./figures.mjs";
-import { Holdfast, with_samples } from "./systems.mjs";
+import { bytes_sent, Holdfast, with_samples } from "./systems.mjs";
 
 const members = 4;
+const many_members = 22;
 const senders = 1024;
 const epoch_turns = Number(process.env.BENCH_REPETITIONS ?? (quick ? 1 : 5));
 const [turn_seconds_min, turn_seconds_max] = [quick ? 4 : 8, 30];
@@ -118,3 +120,31 @@ export async function measure_system_calls() {
         await system.stop();
     }
 }
+
+/** The average of all members of an idle ledger, over one turn of each. @param {number} count */
+async function bytes_for_a_block(count) {
+    /** @type {any} */
+    const system = new Holdfast(count);
+    try {
+        await system.start(path.join(folder, "faults-members"));
+        const { nodes } = system.cluster;
+        /** @param {number} height */
+        const sent_at = async (height) => {
+            const has_block = async () => (await nodes[0].height()) >= height;
+            await until(`block ${height}`, has_block, { every: 100, within: 120_000 });
+            return (await bytes_sent(nodes)).reduce((sum, one) => sum + one);
+        };
+        const [first, blocks] = [(await nodes[0].height()) + 3, Math.max(count, 12)];
+        const before = await sent_at(first);
+        const bytes = ((await sent_at(first + blocks)) - before) / blocks / count;
+        console.log(`members: each of ${count} sends ${Math.round(bytes)} bytes for a block`);
+        return { count, bytes };
+    } finally {
+        await system.stop();
+    }
+}
+
+export const measure_members = async () => ({
+    few: await bytes_for_a_block(members),
+    many: await bytes_for_a_block(many_members),
+});

@@ -11,10 +11,12 @@ import { command, facts, machine, middle, quick, ratio_of, table, whole } from "
  * @property {{ system: string, run: string, turn: Turn }[]} turns
  * @property {Awaited<ReturnType<typeof import("./faults_healthy.mjs").measure_epochs>>} [epochs]
  * @property {number} [system_calls]
+ * @property {Record<"few" | "many", { count: number, bytes: number }>} [members]
  */
 
 const tail_ratio_max = 1.3;
 const system_calls_max = 200;
+const bytes_ratio_max = 7;
 const methods = [
     ["killed", "`SIGKILL`", "the process has ended by that signal"],
     ["restarted", "the killed node starts again", "the node responds"],
@@ -121,7 +123,7 @@ be delayed alone without a change of the program.
 }
 
 /** @param {Results} results */
-function healthy_section({ epochs, system_calls }) {
+function healthy_section({ epochs, system_calls, members }) {
     const [rows, notes] = /** @type {[string[][], string[]]} */ ([[], []]);
     if (epochs) {
         const { per_second, seconds, with_ms, without_ms } = epochs;
@@ -145,6 +147,19 @@ default epochs, and ${without_text} ms if no epoch ends. The ratio is the median
             `${system_calls_max}: ${verdict(system_calls <= system_calls_max)}`,
         ]);
         notes.push("`perf` counts the system calls while one client pays, one payment at a time.");
+    }
+    if (members) {
+        const { few, many } = members;
+        const ratio = many.bytes / few.bytes;
+        rows.push([
+            `bytes that each of ${many.count} members sends for a block, to one of ${few.count}`,
+            ratio.toFixed(1),
+            `${bytes_ratio_max}: ${verdict(ratio <= bytes_ratio_max)}`,
+        ]);
+        notes.push(`\
+On an idle ledger, each of ${few.count} members sends ${whole(few.bytes)} bytes for a block,
+and each of ${many.count} sends ${whole(many.bytes)}. That includes TLS, but not the headers of
+TCP and IP.`);
     }
     if (rows.length === 0) return "";
     const figures = table(["`bft`, four members", "measured", "at most"], rows);

@@ -71,6 +71,19 @@ export async function with_samples(read, load) {
     return { figures, samples };
 }
 
+/**
+ * What each node has sent on its open connections, except to clients.
+ * @param {{pid?: number, rpc_port: number}[]} nodes
+ */
+export async function bytes_sent(nodes) {
+    const sockets = String(await run("ss", ["-tinpOH"])).split("\n");
+    return nodes.map(({ pid, rpc_port }) =>
+        sockets
+            .filter((line) => line.includes(`pid=${pid},`) && !line.includes(`.1:${rpc_port} `))
+            .reduce((sum, line) => sum + Number(/bytes_acked:(\d+)/.exec(line)?.[1] ?? 0), 0),
+    );
+}
+
 /** Runs a `load` that kills a node. Throws unless it killed the leader in its measured time. */
 async function with_kill(kill_at, is_leader, load) {
     const { figures, samples } = await with_samples(is_leader, load);

@@ -6,25 +6,12 @@ import path from "node:path";
 import { until } from "../tests/functional/lib/wait.mjs";
 import { before_fact, command, facts, here, programs, table, whole } from "./figures.mjs";
 import { found, senders, under_load } from "./holders.mjs";
-import { run } from "./systems.mjs";
+import { bytes_sent } from "./systems.mjs";
 
 // More members on one machine are so slow that they repeat their gossip.
 const members = 8;
 const computed_members = 21;
 const link_bytes_per_second = 1e9 / 8;
-
-/**
- * What each node has sent on its open connections, except to clients.
- * @param {{pid?: number, rpc_port: number}[]} nodes
- */
-async function bytes_sent(nodes) {
-    const sockets = String(await run("ss", ["-tinpOH"])).split("\n");
-    return nodes.map(({ pid, rpc_port }) =>
-        sockets
-            .filter((line) => line.includes(`pid=${pid},`) && !line.includes(`.1:${rpc_port} `))
-            .reduce((sum, line) => sum + Number(/bytes_acked:(\d+)/.exec(line)?.[1] ?? 0), 0),
-    );
-}
 
 /** @param {string} program */
 async function measure(program) {
