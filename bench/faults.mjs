@@ -8,13 +8,12 @@ import path from "node:path";
 import { lacking as lacks_etcd } from "../tests/functional/faults/etcd.mjs";
 import { lacking, run_in_namespaces } from "../tests/functional/faults/run_cell.mjs";
 import { measure_epochs, measure_members, measure_system_calls } from "./faults_healthy.mjs";
-import { can_have, is_etcd, runs, systems } from "./faults_plan.mjs";
+import { can_have, is_etcd, leader_replaced, runs, systems } from "./faults_plan.mjs";
 import { report } from "./faults_report.mjs";
 import { folder, here, quick, whole } from "./figures.mjs";
 import { etcdload } from "./systems.mjs";
 
 const turns = Number(process.env.BENCH_REPETITIONS ?? 1);
-/** A busy machine can replace a leader before its fault begins. */
 const attempts_max = 2;
 const only = process.env.BENCH_ONLY?.split(",").filter(Boolean) ?? [];
 /** paxos shares its handling of faults with raft, so a quick run has it only on request. */
@@ -38,7 +37,7 @@ function chosen(names) {
 /** @type {string[]} */
 const failures = [];
 /**
- * Returns undefined if all attempts fail, so that the other rows are still measured.
+ * Returns undefined if it fails, so that the other rows are still measured.
  * @template T
  * @param {string} name @param {() => Promise<T>} measure
  */
@@ -48,8 +47,10 @@ async function attempt(name, measure) {
             return await measure();
         } catch (error) {
             const failure = `${name}: ${error instanceof Error ? error.message : error}`;
-            console.error(`attempt ${count} of ${attempts_max} failed: ${failure}`);
-            if (count === attempts_max) failures.push(failure);
+            console.error(`attempt ${count} failed: ${failure}`);
+            if (count < attempts_max && failure.endsWith(leader_replaced)) continue;
+            failures.push(failure);
+            return;
         }
     }
 }

@@ -28,7 +28,7 @@ const hung_ms = 600_000;
 const tool = (/** @type {string} */ name) => path.join(process.env.BENCH_TOOLS ?? "", name);
 
 /** The state in /proc: "T" if a signal has stopped the process. @param {any} node */
-export function state_of(node) {
+function state_of(node) {
     const file = `/proc/${node.child?.pid}/stat`;
     return existsSync(file) ? readFileSync(file, "utf8").split(") ")[1][0] : "ended";
 }

@@ -7,6 +7,8 @@ export const phase_ms = 1000 * Number(process.env.BENCH_SECONDS ?? (quick ? 1.5 
 export const warm_ms = quick ? 300 : 1000;
 /** Of a slow sync, and of a slow job of execution. */
 export const delay_ms = 100;
+/** The only failure of a run that is no fault of the system: a busy machine can cause it. */
+export const leader_replaced = "the node for the fault does not lead";
 export const etcd_resend_ms = 50;
 /** Shorter gaps depend more on the machine's scheduler than on the system. */
 export const gap_ms_min = 50;

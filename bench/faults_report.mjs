@@ -26,8 +26,8 @@ const methods = [
     ["hung disk", "no `fsync` or `fdatasync` returns", "a sync was held"],
     [
         "slow execution",
-        `each job of the thread that executes blocks takes ${delay_ms} ms longer`,
-        "jobs were delayed",
+        `the thread that executes blocks pauses for ${delay_ms} ms, at least twice in each job`,
+        "the thread has paused",
     ],
     [
         "broken link",
@@ -73,16 +73,17 @@ function rows_of(phase, all) {
         const target = (/** @type {string} */ bound, /** @type {boolean} */ is_met) =>
             is_etcd(it.system) ? "" : `${bound}: ${verdict(is_met)}`;
         const best_ms = counted_ms(Math.min(...etcd_ms));
+        const is_shorter = it.gap_ms <= best_ms && !it.is_gap_open;
         return [
             phase.label,
             `\`${it.system}\``,
             `${whole(it.healthy_gap_ms)} ms, ${whole(it.healthy_per_second)}/s`,
             `${it.is_gap_open ? "over " : ""}${whole(it.gap_ms)}`,
             it.gap.toFixed(2),
-            target(`${Number(it.gap_max.toFixed(1))}`, it.gap <= it.gap_max),
+            target(`${Number(it.gap_max.toFixed(1))}`, it.gap <= it.gap_max && !it.is_gap_open),
             it.rate.toFixed(2),
             target(`${phase.rate_min}`, it.rate >= phase.rate_min),
-            etcd_ms.length > 0 ? target(`${whole(best_ms)} ms`, it.gap_ms <= best_ms) : "",
+            etcd_ms.length > 0 ? target(`${whole(best_ms)} ms`, is_shorter) : "",
         ];
     });
 }
@@ -103,9 +104,14 @@ three has it. ${clients} clients use the other members, and each waits for its r
 starts a new cluster, and measures a healthy phase before the fault.
 
 The *gap* is the longest time without any receipt. "Over" marks a gap that lasted until the end of
-its phase. The healthy gap counts as at least ${gap_ms_min} ms. With \`raft\` and \`paxos\`, a hung
-process or disk may cost one election time-out more, which the target includes. The last column
-compares Holdfast's gap with the shorter one of etcd, which has the same minimum.
+its phase, and so misses its target. The healthy gap counts as at least ${gap_ms_min} ms. With
+\`raft\` and \`paxos\`, a hung process or disk may cost one election time-out more, which the target
+includes. The last column compares Holdfast's gap with the shorter one of etcd, which also counts as
+at least ${gap_ms_min} ms.
+
+A gap is taken over all clients together. With \`raft\` and \`paxos\`, the clients of the member
+behind a broken link wait much longer. In the runs with a hung disk or slow syncs, each sync of each
+node passes through a helper process, which also slows the healthy phase.
 
 ${table([...heads, "rate / healthy", "at least", "gap of etcd"], rows)}
 
@@ -129,7 +135,7 @@ function healthy_section({ epochs, system_calls, members }) {
         const { per_second, seconds, with_ms, without_ms } = epochs;
         const ratio = middle(with_ms.map((each, turn) => each / without_ms[turn]));
         rows.push([
-            "p99.9 at half load, to a ledger without epochs",
+            "p99.9 at half load, compared with a ledger without epochs",
             ratio_of(with_ms, without_ms),
             `${tail_ratio_max}: ${verdict(ratio <= tail_ratio_max)}`,
         ]);
@@ -152,7 +158,7 @@ default epochs, and ${without_text} ms if no epoch ends. The ratio is the median
         const { few, many } = members;
         const ratio = many.bytes / few.bytes;
         rows.push([
-            `bytes that each of ${many.count} members sends for a block, to one of ${few.count}`,
+            `bytes sent for a block by each of ${many.count} members, compared with ${few.count}`,
             ratio.toFixed(1),
             `${bytes_ratio_max}: ${verdict(ratio <= bytes_ratio_max)}`,
         ]);

@@ -13,6 +13,7 @@ import { few, in_touch_with_all, is_bft } from "../tests/functional/lib/cluster.
 import { pause, within } from "../tests/functional/lib/wait.mjs";
 import { faults, is_running } from "./faults_inject.mjs";
 import { clients, etcd_resend_ms, is_etcd, phase_ms, runs, systems } from "./faults_plan.mjs";
+import { leader_replaced } from "./faults_plan.mjs";
 import { gap_ms_min, warm_ms } from "./faults_plan.mjs";
 import { etcdload, sender_alloc } from "./systems.mjs";
 
@@ -112,7 +113,7 @@ async function measure(system, network) {
     /** @type {Span[]} */
     const spans = [{ label: "healthy", from_ms: load.from_ms }];
     await pause(load.from_ms + phase_ms - Date.now());
-    assert.ok(await leads(system, victim), "the node for the fault does not lead");
+    assert.ok(await leads(system, victim), leader_replaced);
     for (const label of labels) spans.push(await suffer({ victim, others, network, ping }, label));
     const is_measured = spans.every(({ from_ms }) => from_ms + phase_ms <= load.from_ms + load_ms);
     assert.ok(is_measured, "the load ended before the last phase did");
