@@ -29,12 +29,11 @@ void expect_no_violation_in(uint64_t seed, std::initializer_list<const char*> si
 }
 
 TEST(Vaults, AreExactAfterARestartHasDiscardedOne) {
-    expect_no_violation_in(100,
-                           {"vault lost with its deposits", "NFT proof replayed", "money wrapped"});
+    expect_no_violation_in(9, {"vault lost with its deposits", "NFT proof replayed", "NFT repaid"});
 }
 
-TEST(Vaults, AreExactAfterRepaymentsAndRepeatedTransfers) {
-    expect_no_violation_in(4, {"NFT repaid", "NFT proof replayed", "repeated transfer refused"});
+TEST(Vaults, AreExactAfterRepeatedTransfers) {
+    expect_no_violation_in(4, {"money wrapped", "NFT proof replayed", "repeated transfer refused"});
 }
 
 TEST(Vaults, AreExactWhileAnNftHasTwoOwners) {
