@@ -334,8 +334,9 @@ describe(`alerts about duties with ${engine}`, { concurrency: 3, ...of_members }
         refuse(() => true);
         await node.start({ env });
         await (await watch(t, cluster)).expect({ HoldfastBackupBehind: node });
-        // Each check looks for the end of the tail, up to numbers that no upload has.
-        refuse(({ url }) => /\/tail\/\w+\/\d{5}/.test(url));
+        // The node reads the list of the base's parts once to continue, and again for each check.
+        let reads = 0;
+        refuse(({ url }) => url.includes("/backups/") && ++reads > 1);
         await until("a known lag", async () => (await node.status()).backup.lagMs >= 0);
         await (await watch(t, cluster)).expect({ HoldfastBackupUpkeepFails: node });
     });
