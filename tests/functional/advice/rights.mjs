@@ -88,7 +88,7 @@ export const rights = {
     "the account's quota is used up": {
         before: async (world) => {
             const { administrator, stranger, person } = world;
-            const limit = `holdfast rights limit --gas 30000 --account ${stranger.address}`;
+            const limit = `holdfast rights limit --gas 50000 --account ${stranger.address}`;
             await person.does(`${limit} --key ${administrator.key}`);
             await person.does(payment(world));
         },
@@ -97,7 +97,7 @@ export const rights = {
             ACCOUNT: payee.address,
             AMOUNT: "1gwei",
             FILE: stranger.key,
-            GAS: 30_000,
+            GAS: 50_000,
         }),
         again: null, // it was done with the stamp
     },
