@@ -13,6 +13,13 @@ import { until, within } from "./lib/wait.mjs";
 const payment = (cluster, index, nonce) =>
     sign_transfer(sender(index), cluster.chain_id, nonce, { to: recipient(0) });
 
+/** A request can cross the closing of an idle connection. The node must then not have taken it. */
+async function was_dropped(error, raw, other) {
+    if (/ECONNREFUSED|response: 503/.test(error.message)) return false;
+    const known = other.rpc.call("eth_getTransactionByHash", [keccak256(raw)]);
+    return (await known.catch(() => null)) !== null;
+}
+
 /** Pays again and again at one node, and changes to the next one when that refuses. */
 class Client {
     constructor(cluster, index) {
@@ -44,11 +51,12 @@ class Client {
             this.paid_at = node;
             return receipt;
         } catch (error) {
+            const next = this.cluster.nodes[node.id % this.cluster.nodes.length];
             if (error instanceof RpcError) this.refused += error.names("node.stopped") ? 1 : 0;
-            else if (!/ECONNREFUSED|response: 503/.test(error.message))
+            else if (await was_dropped(error, raw, next))
                 this.lost.push(`node ${node.id}: ${error.message}`);
-            const { nodes } = this.cluster;
-            if (this.node === node) this.node = nodes[node.id % nodes.length];
+            this.connected_to = null;
+            if (this.node === node) this.node = next;
             return null;
         }
     }
