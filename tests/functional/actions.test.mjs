@@ -115,6 +115,7 @@ it("a reference hides no answer that a proposal has not taken", { skip }, async 
     assert.match(await shell(`${send} file`, 7), /action\.conflict/);
     assert.match(await shell(`${send} withdrawal`), /withdrawn/);
 
+    if (is_dpos) return; // stakes choose its members
     // Both have the same keys, so only one can become a member.
     const member_5 = `add-member ${newcomer(5, payee, 1)}`;
     const slow = await propose(member_5.replace("--id 5", "--id 6"), "slow");

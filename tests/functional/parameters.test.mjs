@@ -78,7 +78,8 @@ it("wrong values are refused before operators sign them", { skip }, async (t) =>
     assert.match(await refusal("baseFeeFixed=maybe"), /use true or false/);
     assert.match(await refusal("elasticity=2", "elasticity=3"), /elasticity is given twice/);
     const effect = "at 10 million gas a second, a full block takes 6 s (before: 3 s)\n";
-    assert.equal(await refusal("GASLIMIT=0x3938700", "--from", "9999999"), effect);
+    const printed = await refusal("GASLIMIT=0x3938700", "--from", "9999999");
+    assert.equal(printed.replace(/holdfast: reference \w+\n/, ""), effect);
 });
 
 it("with proof of work, nothing can change", { skip: !is_pow && "it needs pow" }, async (t) => {
