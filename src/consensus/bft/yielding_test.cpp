@@ -228,16 +228,18 @@ TEST(SlowMember, ALeaderThatLetsATransactionWaitLosesItsTurnEarlyButNotWithStake
 
 TEST(SlowMember, NoLeaderIsOverdueWithinTheUsualTimeOfAView) {
     TimedLedger ledger({});
-    ledger.delay_of = [](const Packet&) { return 120ms; };
-    ledger.run(2s);
-    const uint64_t view = ledger.status(first_member).view;
-    size_t blocks = 0;
-    for (int step = 0; step < 300; ++step) {
-        blocks += ledger.run(10ms).blocks;
-        ledger.report_leaders_as_overdue();
+    // Each leader needs 150 ms for its payload.
+    for (int turn = 0; turn < 20; ++turn) {
+        ledger.without_payloads = {first_member, NodeId(2), NodeId(3), fourth_member};
+        ledger.run(50ms);
+        const uint64_t view = ledger.status(first_member).view;
+        if (turn >= 8) ledger.report_leaders_as_overdue();
+        ledger.run(100ms);
+        EXPECT_EQ(ledger.status(first_member).view, view) << turn;
+        ledger.without_payloads.clear();
+        ledger.run(1ms);
     }
-    EXPECT_GE(blocks, 10U);
-    EXPECT_LE(ledger.status(first_member).view - view, blocks + 1);
+    EXPECT_EQ(ledger.status(first_member).view, 20U);
 }
 
 TEST(SlowMember, NoTurnIsSkippedIfAllDisksAreSlow) {
