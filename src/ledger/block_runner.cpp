@@ -41,6 +41,15 @@ std::vector<Address> touched_by(const std::vector<TransactionPtr>& transactions,
     return touched;
 }
 
+std::vector<Hash32> slots_of_names(const std::vector<TransactionPtr>& transactions,
+                                   chain::RuleSet rules) {
+    std::vector<SendersName> names;
+    for (const TransactionPtr& transaction : transactions)
+        if (const auto named = named_call(transaction->transaction, rules))
+            names.push_back({transaction->sender, named->name});
+    return name_slots(names);
+}
+
 std::vector<chain::AccountFunds> changed_in(const JournaledState& state) {
     std::vector<chain::AccountFunds> changed;
     changed.reserve(state.accounts().size());
@@ -173,6 +182,7 @@ bool BlockRunner::run_block(const OrderedPayload& payload, BlockRun& run) {
     Executed& executed = run.executed;
     const chain::Header& header = executed.block.header;
     state.expect(touched_by(payload.transactions, rules.set));
+    state.expect(names_address(), slots_of_names(payload.transactions, rules.set));
     if (run.is_ahead())
         begin_native_contracts(state, header.number, rules, rules_->recoveries);
     else

@@ -3,12 +3,21 @@
 
 #include <algorithm>
 
+#include "crypto/batch.h"
 #include "crypto/hash.h"
 
 namespace holdfast::ledger {
 namespace {
 
 constexpr size_t block_number_bytes = Hash32::size_bytes - chain::ContentHash::size_bytes;
+
+using SlotInput = std::array<uint8_t, Address::size_bytes + Hash32::size_bytes>;
+
+SlotInput slot_input_of(const SendersName& one) {
+    SlotInput both{};
+    std::ranges::copy(one.name.bytes, std::ranges::copy(one.sender.bytes, both.begin()).out);
+    return both;
+}
 
 class NamesContract {
   public:
@@ -45,9 +54,15 @@ Address names_address() {
 }
 
 Hash32 name_slot(const Address& sender, const Hash32& name) {
-    std::array<uint8_t, Address::size_bytes + Hash32::size_bytes> both{};
-    std::ranges::copy(name.bytes, std::ranges::copy(sender.bytes, both.begin()).out);
-    return crypto::keccak256(both);
+    return crypto::keccak256(slot_input_of({sender, name}));
+}
+
+std::vector<Hash32> name_slots(std::span<const SendersName> names) {
+    std::vector<SlotInput> inputs(names.size());
+    std::ranges::transform(names, inputs.begin(), slot_input_of);
+    std::vector<Hash32> slots(names.size());
+    crypto::keccak256_each(std::vector<ByteView>(inputs.begin(), inputs.end()), slots);
+    return slots;
 }
 
 U256 slot_value_of(const NameUse& use) {

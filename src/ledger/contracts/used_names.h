@@ -11,6 +11,12 @@ Address names_address();
 
 /// The Keccak-256 hash of the sender's 20 bytes and the name's 32.
 Hash32 name_slot(const Address& sender, const Hash32& name);
+struct SendersName {
+    Address sender;
+    Hash32 name;
+};
+/// The same for many names, which is faster than one by one.
+std::vector<Hash32> name_slots(std::span<const SendersName> names);
 
 /// The transaction that succeeded with a name. Its slot has these two fields, in this order.
 struct NameUse {

@@ -1,8 +1,11 @@
 // What a full cache keeps, and what it drops.
 #include "ledger/state/aging_cache.h"
 
+#include <map>
+
 #include <gtest/gtest.h>
 
+#include "base/random.h"
 #include "ledger/state/value_cache.h"
 
 namespace holdfast::ledger {
@@ -39,6 +42,35 @@ TEST(AgingCache, DropsNothingUntilItIsStored) {
     cache.set_heights(Height(4), Height(5));
     for (uint64_t key = 400; key < 600; ++key) cache.put(key, key);
     EXPECT_EQ(count_cached(cache, 400), 0U);
+}
+
+TEST(AgingCache, NeverReturnsAnOutdatedValueOrDropsAnUnstoredOne) {
+    Random random(1);
+    NumberCache cache(300 * 3 * sizeof(uint64_t), {});
+    struct Written {
+        uint64_t value, block;
+    };
+    std::map<uint64_t, Written> model;
+    for (uint64_t step = 0; step < 100'000; ++step) {
+        const uint64_t block = 4 + step / 50, key = random.below(1000);
+        cache.set_heights(Height(block - 4), Height(block));
+        cache.prefetch(key);
+        const uint64_t* found = cache.find(key);
+        const auto known = model.find(key);
+        if (found != nullptr) {
+            ASSERT_TRUE(known != model.end() && *found == known->second.value) << step;
+        } else {
+            ASSERT_TRUE(known == model.end() || known->second.block <= block - 4) << step;
+        }
+        if (random.below(4) == 0) {
+            cache.erase(key);
+            model.erase(key);
+        } else {
+            cache.put(key, step);
+            model[key] = {step, block};
+        }
+    }
+    EXPECT_TRUE(cache.was_full());
 }
 
 TEST(ValueCache, SpreadsTheSameSlotOfManyContracts) {

@@ -16,6 +16,9 @@ class StateSource {
     /// These come before `account` and `slot`: see env::StateView.
     virtual void prepare_account(const Address& /*account*/) {}
     virtual void prepare_slot(const Address& /*account*/, const Hash32& /*slot*/) {}
+    /// Optimization: this account or slot will be read soon, among many others.
+    virtual void expect(const Hash32& /*key*/) {}
+    virtual void expect(const Hash32& /*account_key*/, const Hash32& /*slot_key*/) {}
     /// chain::new_account() if there is none.
     virtual chain::Account account(const Hash32& key) = 0;
     virtual U256 slot(const Hash32& account_key, const Hash32& slot_key) = 0;

@@ -32,10 +32,26 @@ void JournaledState::expect(const std::vector<Address>& accounts) {
         if (!accounts_.contains(address)) addresses.push_back(address.view());
     std::vector<Hash32> keys(addresses.size());
     crypto::keccak256_each(addresses, keys);
+    for (const Hash32& key : keys) source_.expect(key);
     for (size_t i = 0; i < keys.size(); ++i) {
         const Address address = Address::from(addresses[i]).value();
         if (!accounts_.contains(address)) add(address, keys[i]);
     }
+}
+
+void JournaledState::expect(const Address& address, std::span<const Hash32> keys) {
+    if (keys.empty()) return;
+    std::vector<ByteView> views;
+    views.reserve(keys.size());
+    for (const Hash32& key : keys) views.push_back(key.view());
+    std::vector<Hash32> hashed(keys.size());
+    crypto::keccak256_each(views, hashed);
+    const Hash32& account_key = entry(address).key;
+    for (const Hash32& one : hashed) source_.expect(account_key, one);
+    Slots& slots = slots_of(address);
+    slots.reserve(slots.size() + keys.size());
+    for (size_t i = 0; i < keys.size(); ++i)
+        if (!slots.contains(keys[i])) add(address, slots, keys[i], hashed[i]);
 }
 
 JournaledState::AccountEntry& JournaledState::writable(const Address& address) {
@@ -44,18 +60,24 @@ JournaledState::AccountEntry& JournaledState::writable(const Address& address) {
     return found;
 }
 
+JournaledState::Slots& JournaledState::slots_of(const Address& address) {
+    if (Slots* found = slots_.writable(address)) return *found;
+    return slots_.add(address, Slots(slots_.hasher()));
+}
+
+JournaledState::SlotEntry& JournaledState::add(const Address& address, Slots& slots,
+                                               const Hash32& key, const Hash32& hashed) {
+    source_.prepare_slot(address, key);
+    const U256 value = source_.slot(entry(address).key, hashed);
+    return slots.add(key, {.hashed_key = hashed, .before = value, .original = {}, .now = value});
+}
+
 JournaledState::SlotEntry& JournaledState::slot_entry(const Address& address, const Hash32& key) {
     if (last_.slot != nullptr && last_.key == key && last_.address == address) return *last_.slot;
-    Slots* slots = slots_.writable(address);
-    if (slots == nullptr) slots = &slots_.add(address, Slots(slots_.hasher()));
-    SlotEntry* found = slots->writable(key);
-    if (found == nullptr) {
-        source_.prepare_slot(address, key);
-        const Hash32 hashed = crypto::keccak256_of_recent(key.view());
-        const U256 value = source_.slot(entry(address).key, hashed);
-        const SlotEntry fresh{.hashed_key = hashed, .before = value, .original = {}, .now = value};
-        found = &slots->add(key, fresh);
-    }
+    Slots& slots = slots_of(address);
+    SlotEntry* found = slots.writable(key);
+    if (found == nullptr)
+        found = &add(address, slots, key, crypto::keccak256_of_recent(key.view()));
     last_ = {address, key, found};
     return *found;
 }

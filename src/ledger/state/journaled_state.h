@@ -35,6 +35,8 @@ class JournaledState final : public Host {
     JournaledState(StateSource& source, const BlockContext& block, uint64_t seed = 0);
     /// Loads these accounts together, which takes less time.
     void expect(const std::vector<Address>& accounts);
+    /// The same for slots of one account.
+    void expect(const Address& address, std::span<const Hash32> keys);
 
     [[nodiscard]] const BlockContext& block() const override { return block_; }
     Hash32 read_prev_randao() override;
@@ -106,7 +108,9 @@ class JournaledState final : public Host {
     AccountEntry& entry(const Address& address);
     AccountEntry& add(const Address& address, const Hash32& key);
     AccountEntry& writable(const Address& address);
+    Slots& slots_of(const Address& address);
     SlotEntry& slot_entry(const Address& address, const Hash32& key);
+    SlotEntry& add(const Address& address, Slots& slots, const Hash32& key, const Hash32& hashed);
 
     StateSource& source_;
     BlockContext block_;

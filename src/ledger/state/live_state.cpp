@@ -24,6 +24,17 @@ U256 slot_from(const std::optional<Bytes>& stored) {
     return *value;
 }
 
+/// Calls `visit(account, key)` and `visit(value, account_key, slot_key)`.
+void each_change_in(const JournaledState& state, const auto& visit) {
+    for (const auto& [address, account] : state.accounts())  // Any order: it is for a cache.
+        if (account.now != account.before) visit(account.now, account.key);
+    for (const auto& [address, slots] : state.slots()) {  // Any order: as above.
+        const Hash32& account_key = state.accounts().at(address).key;
+        for (const auto& [key, slot] : slots)  // Any order: as above.
+            if (slot.now != slot.before) visit(slot.now, account_key, slot.hashed_key);
+    }
+}
+
 }  // namespace
 
 chain::Account account_from(const std::optional<Bytes>& stored) {
@@ -66,13 +77,17 @@ void LiveState::begin(const env::StateView& store, Height stored, Height next) {
 
 void LiveState::apply(const JournaledState& state) {
     if (!state.new_code().empty()) unstored_code_[state.block().number] = state.new_code();
-    for (const auto& [address, account] : state.accounts())  // Any order: it is a cache.
-        if (account.now != account.before) values_->put(account.key, account.now);
-    for (const auto& [address, slots] : state.slots()) {  // Any order: as above.
-        const Hash32& account_key = state.accounts().at(address).key;
-        for (const auto& [key, slot] : slots)  // Any order: as above.
-            if (slot.now != slot.before) values_->put(account_key, slot.hashed_key, slot.now);
-    }
+    each_change_in(state, [this](const auto& /*value*/, const auto&... keys) { expect(keys...); });
+    each_change_in(
+        state, [this](const auto& value, const auto&... keys) { values_->put(keys..., value); });
+}
+
+void LiveState::expect(const Hash32& key) {
+    values_->prefetch(key);
+}
+
+void LiveState::expect(const Hash32& account_key, const Hash32& slot_key) {
+    values_->prefetch(account_key, slot_key);
 }
 
 void LiveState::set_storage_root(const Hash32& account_key, const Hash32& root) {

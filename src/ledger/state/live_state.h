@@ -30,6 +30,8 @@ class LiveState final : public StateSource {
     void prepare_slot(const Address& account, const Hash32& slot) override {
         store_->prepare_slot(account, slot);
     }
+    void expect(const Hash32& key) override;
+    void expect(const Hash32& account_key, const Hash32& slot_key) override;
     chain::Account account(const Hash32& key) override;
     U256 slot(const Hash32& account_key, const Hash32& slot_key) override;
     Bytes code(const Hash32& code_hash) override;

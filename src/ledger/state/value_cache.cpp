@@ -21,12 +21,26 @@ void ValueCache::set_heights(Height stored, Height newest) {
     wide_slots_.set_heights(stored, newest);
     wide_accounts_.set_heights(stored, newest);
     contracts_.set_heights(stored, newest);
+    last_contract_.reset();
 }
 
 ValueCache::Place ValueCache::place_of(const Hash32& account_key, const Hash32& slot_key) {
-    if (const uint64_t* known = contracts_.find(account_key)) return {slot_key, *known};
-    contracts_.put(account_key, ++contracts_numbered_);
-    return {slot_key, contracts_numbered_};
+    if (!last_contract_ || last_contract_->key != account_key) {
+        const uint64_t* known = contracts_.find(account_key);
+        last_contract_ = {account_key, known != nullptr ? *known : ++contracts_numbered_};
+        if (known == nullptr) contracts_.put(account_key, contracts_numbered_);
+    }
+    return {slot_key, last_contract_->contract};
+}
+
+void ValueCache::prefetch(const Hash32& account_key) {
+    narrow_.prefetch({account_key});
+}
+
+void ValueCache::prefetch(const Hash32& account_key, const Hash32& slot_key) {
+    const Place place = place_of(account_key, slot_key);
+    narrow_.prefetch(place);
+    wide_slots_.prefetch(place);
 }
 
 std::optional<chain::Account> ValueCache::find(const Hash32& account_key) {

@@ -19,6 +19,9 @@ class ValueCache {
 
     /// See AgingCache.
     void set_heights(Height stored, Height newest);
+    /// Optimization: call these for many keys before they are used, so that the waits overlap.
+    void prefetch(const Hash32& account_key);
+    void prefetch(const Hash32& account_key, const Hash32& slot_key);
     std::optional<chain::Account> find(const Hash32& account_key);
     std::optional<U256> find(const Hash32& account_key, const Hash32& slot_key);
     void put(const Hash32& account_key, const chain::Account& account);
@@ -49,6 +52,9 @@ class ValueCache {
     /// No number is given twice. So the slots of a dropped contract are not found again.
     AgingCache<Hash32, uint64_t, SeededHasher> contracts_;
     uint64_t contracts_numbered_ = 0;
+    /// The last contract that this block has used, with its number. Most slots follow one of the
+    /// same contract.
+    std::optional<Place> last_contract_;
 };
 
 }  // namespace holdfast::ledger
