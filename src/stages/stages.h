@@ -32,7 +32,7 @@ using Time = std::chrono::nanoseconds;
 void begin_thread(const char* name, Stage stage);
 
 /// While it exists, this thread's time counts for `stage`, except that of jobs inside it.
-/// It can cost two system calls: make one for a batch, not for a transaction.
+/// A long one costs two system calls: make one for a batch, not for a transaction.
 class Job {
   public:
     explicit Job(Stage stage);
@@ -46,7 +46,8 @@ class Job {
     static void add_awaited(Time longest_part);
 
   private:
-    Stage outer_stage_;
+    Stage outer_stage_ = Stage::other;
+    bool is_inner_ = false;  ///< another job has made this one
     Time outer_length_{};
 };
 

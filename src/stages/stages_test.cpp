@@ -77,6 +77,23 @@ TEST_F(Stages, AThreadWithoutJobsCountsWhileItRunsAndAfterwards) {
     EXPECT_EQ(used(Stage::net).threads, 0U);
 }
 
+TEST_F(Stages, ShortJobsCountNoMoreThanTheirThreadHasUsed) {
+    Time all{};
+    std::thread([&] {
+        begin_thread("net", Stage::net);
+        for (int round = 0; round < 100; ++round) {
+            const Job job(Stage::core);
+            std::this_thread::sleep_for(100us);
+        }
+        compute_for(2ms);
+        all = thread_time();
+    }).join();
+    const Time counted = used(Stage::core).time + used(Stage::net).time;
+    EXPECT_GE(counted, all);
+    EXPECT_LT(counted, all + 1ms) << "the jobs have slept for 10 ms";
+    EXPECT_EQ(used(Stage::core).jobs, 100U);
+}
+
 TEST_F(Stages, TheRestOfTheProcessCountsAsOther) {
     std::thread([] { compute_for(3ms); }).join();
     EXPECT_GE(used(Stage::other).time, 2ms);
