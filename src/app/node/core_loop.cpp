@@ -72,7 +72,7 @@ void LaneThreads::run(std::function<void()> work, std::function<void()> done) {
         depth_.fetch_add(1, std::memory_order_relaxed);
     }
     // After the lock, or the thread that wakes would at once have to wait for it.
-    wake_.notify_one();
+    wake_.post();
 }
 
 void LaneThreads::work(const char* name, Stage stage) {
@@ -81,11 +81,10 @@ void LaneThreads::work(const char* name, Stage stage) {
     if (urgency_ == Urgency::can_wait)
         ::setpriority(PRIO_PROCESS, 0, background_niceness);  // on Linux: of this thread
     for (;;) {
+        wake_.wait();
         Job job;
         {
-            UniqueLock lock(mutex_);
-            wake_.wait(lock.native(),
-                       [this]() REQUIRES(mutex_) { return stopping_ || !jobs_.empty(); });
+            const MutexLock lock(mutex_);
             if (jobs_.empty()) return;
             job = std::move(jobs_.front());
             jobs_.pop_front();
@@ -99,13 +98,8 @@ void LaneThreads::work(const char* name, Stage stage) {
 }
 
 void LaneThreads::stop() {
-    {
-        const MutexLock lock(mutex_);
-        stopping_ = true;
-        wake_.notify_all();
-    }
-    for (std::thread& thread : threads_)
-        if (thread.joinable()) thread.join();
+    for (size_t thread = 0; thread < threads_.size(); ++thread) wake_.post();
+    for (std::thread& thread : std::exchange(threads_, {})) thread.join();
 }
 
 // ------------------------------------------------------------------------------------- core
@@ -142,7 +136,7 @@ bool CoreLoop::post(Source source, std::function<void()> event, EventPriority wo
     if (stopping_ || (asleep_until_ && due < *asleep_until_)) {
         asleep_until_.reset();
         lock.unlock();
-        wake_.notify_one();
+        wake_.post();
     }
     return true;
 }
@@ -152,7 +146,7 @@ void CoreLoop::enqueue(std::function<void()> event) {
     if (stopping_) return;
     waiting_[static_cast<size_t>(Source::inner)].fetch_add(1, std::memory_order_relaxed);
     events_.push_back({.source = Source::inner, .run = std::move(event)});
-    wake_.notify_all();
+    wake_.post();
 }
 
 void CoreLoop::run(env::Lane lane, std::function<void()> work, std::function<void()> done) {
@@ -215,10 +209,12 @@ void CoreLoop::wait(UniqueLock& lock) {
         const Instant until = handling_ ? never : deadline_.value_or(never);
         if (!handling_ && (!events_.empty() || until <= clock_.now())) return;
         asleep_until_ = until;
+        lock.unlock(mutex_);
         if (until == never)
-            wake_.wait(lock.native());
+            wake_.wait();
         else
-            wake_.wait_for(lock.native(), until - clock_.now());
+            wake_.wait_for(until - clock_.now());
+        lock.lock(mutex_);
         asleep_until_.reset();
     }
 }
@@ -237,7 +233,7 @@ void CoreLoop::loop(const LoopCallbacks& driven) {
 void CoreLoop::stop() {
     const MutexLock lock(mutex_);
     stopping_ = true;
-    wake_.notify_all();
+    wake_.post();
 }
 
 void CoreLoop::stop_lanes() {

@@ -7,7 +7,6 @@
 
 #include <array>
 #include <atomic>
-#include <condition_variable>
 #include <deque>
 #include <memory>
 #include <optional>
@@ -15,6 +14,7 @@
 #include <vector>
 
 #include "app/node/device_lane.h"
+#include "app/node/semaphore.h"
 #include "base/mutex.h"
 #include "env/clock.h"
 #include "env/lanes.h"
@@ -73,11 +73,10 @@ class LaneThreads {
 
     Post post_;
     Urgency urgency_;
+    Semaphore wake_;  ///< counts the jobs, and at the end one more for each thread
     Mutex mutex_;
-    std::condition_variable wake_;
     std::deque<Job> jobs_ GUARDED_BY(mutex_);
     std::atomic<size_t> depth_ = 0;
-    bool stopping_ GUARDED_BY(mutex_) = false;
     std::vector<std::thread> threads_;
 };
 
@@ -142,7 +141,7 @@ class CoreLoop final : public env::Lanes {
     const env::Clock& clock_;
     std::array<size_t, source_count> limits_;
     Mutex mutex_;
-    std::condition_variable wake_;  ///< of the loop's thread
+    Semaphore wake_;  ///< of the loop's thread
     std::vector<Event> events_ GUARDED_BY(mutex_);
     std::vector<Event> batch_;  ///< being handled; owned by the thread that set `handling_`
     const LoopCallbacks* driven_ GUARDED_BY(mutex_) = nullptr;  ///< while the loop runs
