@@ -77,6 +77,47 @@ TEST_F(Behind, HasAHundredCandidatesWithinNoTime) {
     EXPECT_TRUE(cluster.problems().empty());
 }
 
+TEST_F(Behind, StopsRepeatingItsRequestsUntilALedgerHasAnswered) {
+    advance_others(3);
+    Machine& machine = cluster.machine(behind);
+    size_t requests = 0;
+    // The candidates are still on a slow line.
+    const auto deliver = [&] {
+        while (!cluster.packets().empty()) {
+            const auto body = decode(*cluster.packets().front().bytes);
+            if (body && std::holds_alternative<Fetch>(*body)) ++requests;
+            if (body && std::holds_alternative<Fetched>(*body))
+                cluster.packets().pop_front();
+            else
+                cluster.deliver_packet(0);
+        }
+    };
+    const auto wait_until = [&](Instant end) {
+        for (; cluster.now() < end; deliver()) cluster.ring(behind);
+    };
+    const Instant start = cluster.now();
+    wait_until(start + 25s);
+    EXPECT_TRUE(machine.catch_up);
+    EXPECT_EQ(requests, 7U);
+    wait_until(start + 55s);
+    EXPECT_EQ(requests, 8U) << "perhaps no ledger has the block";
+    const Buffer report = encode(ProgressReport{.floor = {}, .current = 99, .final = {}});
+    for (const size_t expected : {8U, 9U}) {
+        cluster.feed(behind, consensus::Received{NodeId(2), report});
+        cluster.feed(behind, consensus::Tick{});
+        deliver();
+        EXPECT_EQ(requests, expected) << "only a second report shows a standstill";
+    }
+    cluster.copy_blocks(NodeId(1), behind);
+    advance_others(4);
+    for (int rings = 0; machine.chain.size() < 4 && rings < rings_max; ++rings) {
+        cluster.ring(behind);
+        deliver_all(false);
+    }
+    EXPECT_EQ(machine.chain.size(), 4U) << "it fetches again";
+    EXPECT_TRUE(cluster.problems().empty());
+}
+
 /// The node behind has taken the others' blocks from a dishonest peer, which forged the checkpoint
 /// of the newest.
 class ForgedCheckpoint : public Behind {

@@ -267,7 +267,8 @@ void Core::flush_timer(consensus::Effects& out) {
         sooner(payload_request_->waiting_sent_at + config_.delta);
     if (round_) sooner(round_->repeat_at);
     if (!reads_next_.empty() || !reads_pending_.empty()) sooner(reads_expire_at_);
-    for (const auto& [digest, fetching] : fetching_) sooner(fetching.repeat_at);
+    for (const auto& [digest, fetching] : fetching_)
+        sooner(std::max(fetching.repeat_at, fetching_paused_until_));
     for (const auto& [digest, known] : candidates_.open())
         if (known.validity == Validity::later) sooner(known.retry_at);
     if (armed_at_ && *armed_at_ <= next) return;

@@ -145,11 +145,11 @@ class Core final : public consensus::Engine {
     [[nodiscard]] bool is_durable(const SignedStatement& signed_statement) const;
     void want(const Hash32& digest, NodeId hint);
     void want_for_own_turn(const Hash32& digest);
+    void want_final(const Hash32& digest, Height upto);
     void fetch_notarized();
     void fetch_again();
     [[nodiscard]] size_t candidates_missing() const;
     [[nodiscard]] bool is_missing(const Hash32& digest) const;
-    [[nodiscard]] bool is_in_vain(const Hash32& digest) const;
     void on_fetch(NodeId from, const Fetch& fetch);
     void on_fetched(NodeId from, const Fetched& fetched);
     void catch_up(Height upto, NodeId source);
@@ -225,7 +225,9 @@ class Core final : public consensus::Engine {
     std::set<std::pair<NodeId, EpochView>> accused_;
     Instant announce_at_, reads_expire_at_;
     std::map<NodeId, CatchUpThrottle> catch_up_throttles_;
+    std::map<NodeId, EpochView> reported_views_;  ///< in the last progress report of each voter
     std::map<Hash32, PendingFetch> fetching_;
+    Instant fetching_paused_until_;  ///< unless the node has caught up before
     std::optional<Instant> catch_up_again_at_, armed_at_;
     std::optional<Round> round_;
     std::vector<consensus::ReadId> reads_next_;  ///< wait for the next round

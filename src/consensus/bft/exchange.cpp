@@ -11,6 +11,8 @@ constexpr size_t fetching_max = 64;
 constexpr uint64_t fetch_tries_max = 6;
 constexpr uint64_t announce_growth_max = 4;
 constexpr Duration catch_up_again = 1s;
+/// In `delta`: 30 s by default. Then each candidate is requested once, in case no ledger has it.
+constexpr uint64_t fetch_pause_deltas = 200;
 
 }  // namespace
 
@@ -30,6 +32,11 @@ void Core::on_progress_report(NodeId from, const ProgressReport& progress_report
     if (progress_report.floor.epoch > epoch_.number && !is_closed())
         catch_up(progress_report.final, from);
     if (epoch_.voter(from) == nullptr && !is_behind) return;
+    // An idle ledger causes one report in a view. After another, it may be waiting for this node,
+    // and this node for a candidate that no ledger has.
+    const EpochView reported{progress_report.floor.epoch, progress_report.current};
+    if (epoch_.voter(from) != nullptr && std::exchange(reported_views_[from], reported) == reported)
+        fetching_paused_until_ = std::min(fetching_paused_until_, now_);
     // Rarely, however often it asks; but again if it has reached this epoch since.
     const bool is_here = progress_report.floor.epoch >= epoch_.number;
     CatchUpThrottle& helped = catch_up_throttles_[from];
@@ -96,6 +103,10 @@ bool Core::is_missing(const Hash32& digest) const {
 
 void Core::want(const Hash32& digest, NodeId hint) {
     if (digest.is_zero() || fetching_.contains(digest) || fetching_.size() >= fetching_max) return;
+    if (now_ < fetching_paused_until_) {
+        fetching_[digest] = {.repeat_at = now_, .tries = fetch_tries_max};
+        return;
+    }
     fetching_[digest] = {.repeat_at = now_ + config_.delta, .tries = 1};
     send(hint != NodeId{} && hint != config_.self ? hint : some_voter_for(digest), Fetch{digest});
 }
@@ -107,10 +118,15 @@ void Core::want_for_own_turn(const Hash32& digest) {
     want(digest, NodeId{});
 }
 
-// No peer sends it: get it from a ledger.
-bool Core::is_in_vain(const Hash32& digest) const {
+// If no peer has sent it after several tries, the block comes from a ledger instead. The replies
+// may only be waiting on a slow line, which more requests would fill with copies. So they pause.
+void Core::want_final(const Hash32& digest, Height upto) {
+    want(digest, NodeId{});
     const auto at = fetching_.find(digest);
-    return at != fetching_.end() && at->second.tries > fetch_tries_max;
+    if (at == fetching_.end() || at->second.tries <= fetch_tries_max) return;
+    catch_up(upto, NodeId{});
+    if (upto > delivered_ && now_ >= fetching_paused_until_ && now_ < at->second.repeat_at)
+        fetching_paused_until_ = now_ + config_.delta * fetch_pause_deltas;
 }
 
 // A member that returns without its disk helps to keep what may be final only once it has the
@@ -127,7 +143,7 @@ void Core::fetch_notarized() {
 void Core::fetch_again() {
     std::erase_if(fetching_, [this](const auto& entry) { return !is_missing(entry.first); });
     for (auto& [digest, fetching] : fetching_) {
-        if (now_ < fetching.repeat_at) continue;
+        if (now_ < std::max(fetching.repeat_at, fetching_paused_until_)) continue;
         ++fetching.tries;
         fetching.repeat_at = now_ + config_.delta * std::min<uint64_t>(fetching.tries, 8);
         send(some_peer(), Fetch{digest});

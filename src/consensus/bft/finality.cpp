@@ -42,11 +42,10 @@ std::optional<std::vector<const CandidateEntry*>> Core::path_to_final() {
         const CandidateEntry* known = candidates_.find(digest);
         if (known == nullptr) {
             if (!path.empty() && follows(path.back()->candidate.proposal, ledger_)) return path;
-            want(digest, NodeId{});
             const Height newest =
                 path.empty() ? delivered_.next() : path.front()->candidate.proposal.height;
-            if (is_in_vain(digest) || newest.value > delivered_.value + fetched_blocks_max)
-                catch_up(newest, NodeId{});
+            want_final(digest, newest);
+            if (newest.value > delivered_.value + fetched_blocks_max) catch_up(newest, NodeId{});
             return std::nullopt;
         }
         const Proposal& proposal = known->candidate.proposal;
@@ -90,9 +89,7 @@ void Core::deliver() {
         // candidate. What is in the ledger needs none.
         if (is_missing(known->candidate.digest)) {
             if (known->candidate.proposal.height <= ledger_) continue;
-            want(known->candidate.digest, NodeId{});
-            if (is_in_vain(known->candidate.digest))
-                catch_up(known->candidate.proposal.height, NodeId{});
+            want_final(known->candidate.digest, known->candidate.proposal.height);
             break;
         }
         mark_delivered(*known);
@@ -169,6 +166,8 @@ void Core::start_epoch(uint64_t number, const consensus::Members& members, Heigh
     slots_.clear();
     candidates_.open().clear();
     fetching_.clear();
+    fetching_paused_until_ = {};
+    reported_views_.clear();
     checking_.clear();
     verifying_.clear();
     certifying_.clear();
@@ -237,6 +236,7 @@ void Core::restore_epoch() {
 // knows the place of that block in the sequence of views.
 void Core::on_synced(const consensus::Synced& synced) {
     catch_up_again_at_.reset();
+    if (now_ < std::exchange(fetching_paused_until_, {})) fetching_.clear();
     if (synced.position >= ledger_) {
         ledger_ = synced.position;
         ledger_origin_ = synced.origin;
