@@ -284,7 +284,7 @@ struct JournalRecord {
 inline constexpr std::string_view promises_lost_note =
     "promises in this journal are lost: stop the node and run `holdfast init --rejoin --discard`";
 
-enum class SlowPart : uint8_t { unknown, disk, execution, link };
+enum class SlowPart : uint8_t { unknown, disk, execution };
 /// A member that is heard, but makes too little progress. It may be this node. Of another one, it
 /// is a guess or that member's own word.
 struct SlowMember {

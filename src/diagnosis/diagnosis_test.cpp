@@ -207,7 +207,7 @@ TEST_F(DiagnoseSlowness, NamesTheMemberAndItsPartOnlyIfItStaysSlow) {
     EXPECT_TRUE(status.is_ready);
     pass(4, {});
     EXPECT_EQ(kinds(), Kinds{});
-    pass(1, {{NodeId(2), link}});
+    pass(1, {{NodeId(2), execution}});
     EXPECT_EQ(kinds(), Kinds{}) << "the count begins again";
 }
 

@@ -157,8 +157,8 @@ class Finder {
 
     void add_straggler(const node::Straggler& member) {
         using enum ProblemKind;
-        constexpr std::array kinds{slow_unknown, slow_disk, slow_execution, slow_link};
-        static_assert(kinds.size() == static_cast<size_t>(consensus::SlowPart::link) + 1);
+        constexpr std::array kinds{slow_unknown, slow_disk, slow_execution};
+        static_assert(kinds.size() == static_cast<size_t>(consensus::SlowPart::execution) + 1);
         const bool is_own = member.id == status_.self;
         // Another problem already says more.
         if ((is_own && has(all_, journal_hangs)) ||

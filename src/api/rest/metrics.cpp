@@ -143,7 +143,7 @@ void render_contact(Text& text, const node::NodeStatus& status) {
     using enum consensus::SlowPart;
     for (const chain::Member& member : status.members.members) {
         const auto slow = std::ranges::find(status.slow, member.id, &node::Straggler::id);
-        for (const auto part : {unknown, disk, execution, link})
+        for (const auto part : {unknown, disk, execution})
             text.value(label("member", std::to_string(member.id.value)) + "," +
                            label("part", node::to_string(part)),
                        slow != status.slow.end() && slow->part == part ? 1 : 0);

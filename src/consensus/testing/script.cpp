@@ -442,7 +442,7 @@ void Run::on_links(const Words& words) {
 
 // slow 1: prints the members that node 1 takes for slow, and whether it is handing over
 void Run::on_slow(const Words& words) {
-    static constexpr std::array<std::string_view, 4> parts{"unknown", "disk", "execution", "link"};
+    static constexpr std::array<std::string_view, 3> parts{"unknown", "disk", "execution"};
     const auto& engine = cluster_->machine(node(words.at(1))).engine;
     const EngineStatus status = engine ? engine->status() : EngineStatus{};
     std::string text;

@@ -57,7 +57,6 @@ enum class ProblemKind : uint8_t {
     slow_unknown,
     slow_disk,
     slow_execution,
-    slow_link,
     // A member is not in contact with this node.
     member_unreached,
     member_away,

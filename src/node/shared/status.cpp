@@ -12,9 +12,8 @@ void SyncTimes::add(Duration took) {
 }
 
 std::string_view to_string(consensus::SlowPart part) {
-    constexpr auto names =
-        std::to_array<std::string_view>({"unknown", "disk", "execution", "link"});
-    static_assert(names.size() == static_cast<size_t>(consensus::SlowPart::link) + 1);
+    constexpr auto names = std::to_array<std::string_view>({"unknown", "disk", "execution"});
+    static_assert(names.size() == static_cast<size_t>(consensus::SlowPart::execution) + 1);
     return names[static_cast<size_t>(part)];
 }
 
