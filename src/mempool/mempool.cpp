@@ -56,6 +56,16 @@ Mempool::Selection Mempool::select(std::span<const Hash32> excluded, size_t byte
     return selection;
 }
 
+TransactionPtr Mempool::best(const U256& base_fee) const {
+    impl_->set_base_fee(base_fee);
+    TransactionPtr first;
+    impl_->walk({}, [&](const Entry& entry) {
+        first = entry.transaction;
+        return Impl::Step::stop;
+    });
+    return first;
+}
+
 bool Mempool::has_ready(std::span<const Hash32> excluded) const {
     bool found = false;
     impl_->walk(excluded, [&](const Entry&) {

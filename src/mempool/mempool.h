@@ -75,6 +75,8 @@ class Mempool {
     /// follow. The result depends only on the order of calls.
     [[nodiscard]] Selection select(std::span<const Hash32> excluded, size_t bytes_max,
                                    uint64_t gas_max, const U256& base_fee) const;
+    /// The first that `select` would return without limits; null if there is none.
+    [[nodiscard]] TransactionPtr best(const U256& base_fee) const;
     /// Whether `select` would return anything besides `excluded`. Cheap.
     [[nodiscard]] bool has_ready(std::span<const Hash32> excluded) const;
 

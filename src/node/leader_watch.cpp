@@ -1,8 +1,6 @@
 // The wait restarts with each leader and each block. It counts only if nothing is left to execute.
 #include "node/leader_watch.h"
 
-#include "chain/block.h"
-
 namespace holdfast::node {
 namespace {
 
@@ -37,12 +35,9 @@ void LeaderWatch::look() {
 
 // A dishonest member could send a transaction to all but the leader, to have its turn skipped.
 bool LeaderWatch::offer_to_leader() const {
-    const auto selection = intake_.pool().select({}, 2 * chain::transaction_bytes_max,
-                                                 chain::usable_gas(context_.genesis.gas_limit),
-                                                 context_.next_base_fee);
-    if (selection.transactions.empty()) return false;
-    context_.send(leader_, env::Priority::gossip,
-                  Transactions{.raw = {selection.transactions.front()->raw}});
+    const TransactionPtr best = intake_.pool().best(context_.next_base_fee);
+    if (!best) return false;
+    context_.send(leader_, env::Priority::gossip, Transactions{.raw = {best->raw}});
     return true;
 }
 
