@@ -9,6 +9,14 @@ Weight total_weight(const Members& members) {
     return whole;
 }
 
+bool is_unanimous(const Members& members) {
+    const Weight whole = total_weight(members);
+    const auto is_dispensable = [whole](const Voter& voter) {
+        return more_than_two_thirds(whole - voter.weight, whole);
+    };
+    return members.voters.size() > 1 && std::ranges::none_of(members.voters, is_dispensable);
+}
+
 void VoteTally::record(size_t seat, bool granted) {
     CHECK(seat < responses_.size(), "a vote for a seat that does not exist");
     if (responses_[seat] != Response::none) return;

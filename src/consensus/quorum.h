@@ -46,6 +46,8 @@ Weight total_weight(const Members& members);
 constexpr bool more_than_two_thirds(Weight part, Weight whole) {
     return part * 3 > whole * 2;
 }
+/// There are several voters, and no such part can do without any of them.
+bool is_unanimous(const Members& members);
 /// At least one voter among them is honest: dishonest voters weigh less than a third.
 constexpr bool includes_honest_voter(Weight part, Weight whole) {
     return part > 0 && part * 3 >= whole;

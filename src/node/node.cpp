@@ -90,7 +90,7 @@ Node::Node(Config config, const Ports& ports, std::unique_ptr<ledger::Ledger> le
       engine_inbox_(context_, host_, pipeline_),
       proposer_(
           context_, payloads_, host_, intake_, pipeline_,
-          {.busy = [this] { return finality_->is_busy(); },
+          {.busy = [this](size_t done_elsewhere) { return finality_->is_busy(done_elsewhere); },
            .hold = [this] { return finality_->hold(); },
            .proposed = [this](auto& it) { short_proposals_.on_proposed(it.bytes, it.hashes); },
            .others_at = [this] { return readiness_.members_at(); }}),

@@ -1,6 +1,8 @@
 // Building payloads out of the pool.
 #include "node/proposer.h"
 
+#include <ranges>
+
 #include <fmt/format.h>
 
 #include "base/check.h"
@@ -26,6 +28,8 @@ constexpr Duration lag_reported_after = 250ms;
 constexpr Duration lag_ends_after = 1s;
 /// Members finish a block at slightly different times, so one block is no lag.
 constexpr uint64_t lag_blocks_min = 2;
+/// A leader that is further behind waits, even for blocks that others have executed.
+constexpr uint64_t done_elsewhere_max = 256;
 
 /// No other node posts the transactions of a private ledger's node, so these would wait forever.
 void drop_unpostable(mempool::Mempool& pool, size_t payload_bytes_max) {
@@ -102,34 +106,22 @@ Instant Proposer::gathering_end(size_t under_way) const {
 
 // If all members are equally busy, none lags: a leader that waits then slows the ledger down to
 // what they can execute. A node lags only if others have executed much of what waits here.
-bool Proposer::is_far_behind(bool is_busy) {
+bool Proposer::is_far_behind(Height others_at) {
+    const bool is_busy = hooks_.busy(0);
     if (!is_busy && !behind_since_) return false;
     const Instant now = context_.now();
     if (is_busy) busy_at_ = now;
     const uint64_t blocks_min =
         std::max<uint64_t>(lag_blocks_min, has_reported_lag_ ? 0 : pipeline_.depth() / 2);
-    if (hooks_.others_at() < context_.head.number + blocks_min || now >= busy_at_ + lag_ends_after)
+    if (others_at < context_.head.number + blocks_min || now >= busy_at_ + lag_ends_after)
         behind_since_.reset();
     else if (!behind_since_)
         behind_since_ = now;
     return behind_since_ && busy_at_ >= *behind_since_ + lag_reported_after;
 }
 
-// A leader that waits for its own execution before each payload never falls far behind. Instead,
-// the others have nothing to execute for most of the time.
-bool Proposer::keeps_others_idle() {
-    const Instant now = context_.now();
-    const Duration passed = now - std::exchange(looked_at_, now);
-    others_idle_ = std::clamp(others_idle_ + (are_others_idle_ ? passed : -passed), Duration{},
-                              2 * lag_reported_after);
-    are_others_idle_ = payload_request_ && pipeline_.depth() > 0 &&
-                       hooks_.others_at() >= context_.head.number + pipeline_.depth();
-    return others_idle_ >= lag_reported_after || (has_reported_lag_ && others_idle_ > Duration{});
-}
-
-void Proposer::report_lag(bool is_busy) {
-    const bool is_behind = is_far_behind(is_busy);
-    const bool lags = keeps_others_idle() || is_behind;
+void Proposer::report_lag(Height others_at) {
+    const bool lags = is_far_behind(others_at);
     if (lags == std::exchange(has_reported_lag_, lags)) return;
     host_.step(consensus::Admin{.action = lags ? consensus::AdminAction::execution_lags
                                                : consensus::AdminAction::execution_ready,
@@ -137,9 +129,15 @@ void Proposer::report_lag(bool is_busy) {
 }
 
 void Proposer::poke() {
-    if (!context_.stopped()) report_lag(hooks_.busy());
+    const Height head = context_.head.number, others_at = hooks_.others_at();
+    done_elsewhere_ = std::min<uint64_t>(
+        {std::max(others_at, head) - head, pipeline_.depth(), done_elsewhere_max});
+    // The transactions of fetched blocks are still in the pool, and nothing would exclude them.
+    if (done_elsewhere_ > 0 && pipeline_.unexecuted().size() < pipeline_.depth())
+        done_elsewhere_ = 0;
+    if (!context_.stopped()) report_lag(others_at);
     gathering_until_.reset();
-    if (!payload_request_ || context_.stopped() || hooks_.busy()) return;
+    if (!payload_request_ || context_.stopped() || hooks_.busy(done_elsewhere_)) return;
     std::string why = hooks_.hold();
     if (why != holding_) {
         if (!why.empty())
@@ -153,13 +151,12 @@ void Proposer::poke() {
     // Other leaders' payloads have transactions that were never gossiped, and so are not pooled.
     const mempool::Mempool& pool = intake_.pool();
     size_t under_way = 0, fresh = pool.ready();
-    for (const auto& payload : payloads) {
+    for (const auto& payload : payloads) fresh -= std::min(fresh, payload->pooled);
+    for (const auto& payload : payloads | std::views::drop(done_elsewhere_))
         under_way += payload->hashes.size();
-        fresh -= std::min(fresh, payload->pooled);
-    }
     const bool is_due = context_.now() >= due();
     if (!is_due && !is_worth_it(fresh, under_way)) {
-        if (fresh == 0 || pipeline_.depth() > 0) return;
+        if (fresh == 0 || pipeline_.depth() > done_elsewhere_) return;
         const Instant until = gathering_end(under_way);
         if (context_.now() < until) {
             gathering_until_ = until;
@@ -178,7 +175,7 @@ void Proposer::poke() {
 }
 
 std::optional<Instant> Proposer::deadline() const {
-    if (!payload_request_ || !holding_.empty() || hooks_.busy()) return std::nullopt;
+    if (!payload_request_ || !holding_.empty() || hooks_.busy(done_elsewhere_)) return std::nullopt;
     return std::min(due(), gathering_until_.value_or(Instant::max()));
 }
 

@@ -17,7 +17,7 @@ class Proposer {
   public:
     struct Hooks {
         /// Finality::is_busy.
-        std::function<bool()> busy;
+        std::function<bool(size_t done_elsewhere)> busy;
         /// Finality::hold.
         std::function<std::string()> hold;
         /// Before the engine gets a new payload.
@@ -33,7 +33,7 @@ class Proposer {
     void on_cancel(consensus::RequestId request_id);
     /// This payload is no longer in flight.
     void on_executed(const KnownPayload& payload);
-    /// Something changed: a transaction arrived, a block was executed, time passed.
+    /// Something changed: a transaction arrived, a member executed a block, time passed.
     void poke();
     /// None while `busy`: the part that ends it calls `poke`.
     [[nodiscard]] std::optional<Instant> deadline() const;
@@ -42,9 +42,8 @@ class Proposer {
     [[nodiscard]] const std::string& holding() const { return holding_; }
 
   private:
-    [[nodiscard]] bool is_far_behind(bool is_busy);
-    [[nodiscard]] bool keeps_others_idle();
-    void report_lag(bool is_busy);
+    [[nodiscard]] bool is_far_behind(Height others_at);
+    void report_lag(Height others_at);
     /// When the request is answered, even with an empty payload.
     [[nodiscard]] Instant due() const;
     [[nodiscard]] std::vector<std::shared_ptr<KnownPayload>> on_their_way();
@@ -70,10 +69,9 @@ class Proposer {
     std::string holding_;
     std::optional<Instant> behind_since_;  ///< busy with blocks that other members have executed
     Instant busy_at_;                      ///< the last time
-    /// How much longer the others have waited for this leader's execution than they have not.
-    Duration others_idle_{};
-    bool are_others_idle_ = false;
-    Instant looked_at_;  ///< at that
+    /// The first blocks of the pipeline that other members have executed. No payload waits for
+    /// those, or the whole ledger would be as slow as its leader.
+    size_t done_elsewhere_ = 0;
     bool has_reported_lag_ = false;
 };
 

@@ -56,7 +56,7 @@ class ProposerTest : public PoolPartTest, private EngineClient {
         host_,
         intake_,
         pipeline_,
-        {.busy = [this] { return is_busy_; },
+        {.busy = [this](size_t done) { return is_busy_ || pipeline_.depth() >= 16 + done; },
          .hold = [this] { return hold_; },
          .proposed = [this](const KnownPayload& it) { counts_.push_back(it.hashes.size()); },
          .others_at = [this] { return others_at_; }}};
@@ -168,27 +168,30 @@ TEST_F(ProposerTest, IsReadyAgainASecondAfterItWasBusy) {
     EXPECT_EQ(lags_, (std::vector{true, false}));
 }
 
-TEST_F(ProposerTest, ReportsLagIfTheOthersMostlyWaitForThisLeadersExecution) {
-    hold_ = "it stays the leader";
+TEST_F(ProposerTest, DoesNotWaitForBlocksThatOthersHaveExecuted) {
+    pipeline_.deliver({Height(1), payload_of(add(2)), {}, {}});
     request();
-    pipeline_.deliver({Height(1), payload_of({}), {}, {}});
-    const auto others_wait = [this](bool do_they, Duration time) {
-        others_at_ = context_.head.number + (do_they ? 1 : 0);
-        pass(0s);
-        pass(time);
-    };
-    for (int block = 0; block < 10; ++block) {
-        others_wait(true, 200ms);
-        others_wait(false, 200ms);
+    add(1);
+    pass(100ms);
+    EXPECT_EQ(proposed(), Numbers{});
+    others_at_ = Height(1);
+    pass(0s);
+    EXPECT_EQ(proposed(), Numbers{1}) << "without the two of the waiting block";
+}
+
+TEST_F(ProposerTest, ProposesWhileItLagsButNotBeyondALimit) {
+    others_at_ = Height(1000);
+    for (uint64_t height = 1; height <= 300; ++height) {
+        const size_t before = ready_.size();
+        request();
+        add(1);
+        if (ready_.size() == before) break;
+        pipeline_.deliver({Height(height), ready_.back().payload, {}, {}});
+        pass(10ms);
     }
-    EXPECT_EQ(lags_, std::vector<bool>{});
-    for (int block = 0; block < 10; ++block) {
-        others_wait(true, 200ms);
-        others_wait(false, 30ms);
-    }
+    EXPECT_EQ(proposed(), Numbers(256 + 2, 1))
+        << "then the next waits for as many as are in flight";
     EXPECT_EQ(lags_, std::vector{true});
-    others_wait(false, 500ms);
-    EXPECT_EQ(lags_, (std::vector{true, false}));
 }
 
 TEST_F(ProposerTest, ReportsNoLagWhileTheOthersAreAsBusyOrOnTheirWordAlone) {

@@ -37,13 +37,6 @@ bool Epoch::can_replace_journal_of(NodeId id) const {
            consensus::more_than_two_thirds(whole - one->weight, whole);
 }
 
-bool Epoch::is_unanimous() const {
-    return members.voters.size() > 1 &&
-           std::ranges::none_of(members.voters, [this](const consensus::Voter& one) {
-               return consensus::more_than_two_thirds(whole - one.weight, whole);
-           });
-}
-
 void EarlyMessages::keep(NodeId from, const Body& body, const Epoch& present) {
     // Enough for the votes of two views.
     constexpr ptrdiff_t votes_max = 4;

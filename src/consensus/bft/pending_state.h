@@ -31,7 +31,7 @@ struct Epoch {
     /// Counts the signers, but does not check their signatures.
     [[nodiscard]] bool has_quorum(const Certificate& certificate) const;
     /// There are other voters, and a quorum needs all of them: so none may be dishonest.
-    [[nodiscard]] bool is_unanimous() const;
+    [[nodiscard]] bool is_unanimous() const { return consensus::is_unanimous(members); }
     /// No proposal can have been notarized that voters of this weight have not voted for: every
     /// quorum has an honest one of them, whichever members are dishonest.
     [[nodiscard]] bool can_exclude(consensus::Weight part) const;

@@ -23,16 +23,6 @@ constexpr Duration attestation_lag_max = 5s;
 /// Below the newest certified block.
 constexpr uint64_t checkpoint_epochs_kept = 2;
 
-/// Whether a quorum needs every member. After a lost journal, such a member cannot wait for the end
-/// of an epoch: consensus/bft/README.md.
-bool need_each_other(const chain::MemberSet& set, chain::QuorumRule rule) {
-    const uint64_t total = set.total_weight();
-    return set.members.size() > 1 &&
-           std::ranges::none_of(set.members, [&](const chain::Member& one) {
-               return chain::is_quorum(total - one.weight, total, rule);
-           });
-}
-
 }  // namespace
 
 CertifiedFinality::CertifiedFinality(Parts parts)
@@ -93,7 +83,11 @@ void CertifiedFinality::on_message(NodeId from, Message& message) {
                            .received_at = context_.now()};
     std::visit(
         Overload{
-            [&](Attestations& it) { attestor_.on_attestations(from, it); },
+            [&](Attestations& it) {
+                attestor_.on_attestations(from, it);
+                // The next payload may wait for a block that this member has now executed.
+                if (parts_.pipeline.depth() > 0) parts_.proposer.poke();
+            },
             [&](AttestationRetry& it) { attestor_.on_attestation_retry(from, it.attestation); },
             [&](chain::Certificate& it) { attestor_.on_certificate(it); },
             [&](CertificatesRequest& it) { attestor_.on_certificates_request(from, it); },
@@ -151,8 +145,10 @@ void CertifiedFinality::on_executed(PipelineItem& item) {
     // At the end of an epoch, the engine waits for the next voters, whether they change or not.
     if (executed.members_changed || context_.genesis.is_boundary(height)) {
         members_ahead_ = {.boundary = height, .members = engine_members(executed.members)};
-        may_flush_later_ = !executed.members_changed &&
-                           !need_each_other(executed.members, context_.genesis.quorum_rule());
+        // A member that every quorum needs cannot wait for the end of an epoch after it has lost
+        // its journal: consensus/bft/README.md.
+        may_flush_later_ =
+            !executed.members_changed && !consensus::is_unanimous(members_ahead_->members);
         announce_members();
     }
     parts_.reads.on_executed(context_.head.number);
@@ -283,11 +279,11 @@ Height CertifiedFinality::keep_from(Height wanted) const {
     return std::min(wanted, attestor_.certified());
 }
 
-bool CertifiedFinality::is_busy() const {
+bool CertifiedFinality::is_busy(size_t done_elsewhere) const {
     const Pipeline& pipeline = parts_.pipeline;
     if (pipeline.bytes() >= 2 * pipeline.working_bytes()) return true;
-    return pipeline.depth() >=
-           (pipeline.is_slow() ? pipeline_busy_depth_if_slow : pipeline_busy_depth);
+    return pipeline.depth() >= done_elsewhere + (pipeline.is_slow() ? pipeline_busy_depth_if_slow
+                                                                    : pipeline_busy_depth);
 }
 
 // Otherwise blocks without certificates would pile up. But where members do not need each other,

@@ -20,7 +20,7 @@ class CertifiedFinality final : public Finality {
     void on_backed_up(const BackupReach& reach) override { attestor_.on_backed_up(reach); }
     void on_catch_up(const consensus::CatchUp& wanted) override { sync_.on_catch_up(wanted); }
     void on_executed(PipelineItem& item) override;
-    [[nodiscard]] bool is_busy() const override;
+    [[nodiscard]] bool is_busy(size_t done_elsewhere) const override;
     [[nodiscard]] std::string hold() const override;
     void on_tick() override;
     [[nodiscard]] std::optional<Instant> deadline() const override;

@@ -73,7 +73,8 @@ class Finality {
     [[nodiscard]] Duration election_timeout() const;
 
     /// So much waits for execution that the node proposes nothing for now.
-    [[nodiscard]] virtual bool is_busy() const = 0;
+    /// `done_elsewhere`: so many of the waiting blocks do not count.
+    [[nodiscard]] virtual bool is_busy(size_t done_elsewhere) const = 0;
     /// Why the node must not propose; empty if it may.
     [[nodiscard]] virtual std::string hold() const { return {}; }
     /// Errors: errc::no_work.

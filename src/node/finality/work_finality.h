@@ -21,7 +21,7 @@ class WorkFinality final : public Finality {
     void on_cancel(consensus::RequestId request_id) override;
     bool may_check(const consensus::Check& effect) override;
     void on_executed(PipelineItem& item) override;
-    [[nodiscard]] bool is_busy() const override { return !is_level(); }
+    [[nodiscard]] bool is_busy(size_t /*done_elsewhere*/) const override { return !is_level(); }
     Status set_mining(bool on) override;
     void on_tick() override { work_sync_.on_tick(); }
     [[nodiscard]] std::optional<Instant> deadline() const override { return work_sync_.deadline(); }
