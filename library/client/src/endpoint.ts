@@ -9,6 +9,15 @@ const responseBytesMax = 256 << 20;
 export const methodUnknown = -32601;
 export const paramsInvalid = -32602;
 const requestInvalid = -32600;
+/** Any other status than these and 200 is temporary. A proxy sends 401 or 407 for its password. */
+const severityByStatus: Partial<Record<number, Severity>> = {
+    401: "denied",
+    403: "unusable",
+    404: "unusable",
+    405: "unusable",
+    407: "denied",
+    413: "unusable",
+};
 
 export type Pass = string | (() => string | Promise<string>);
 export type Call = [method: string, ...params: unknown[]];
@@ -42,6 +51,16 @@ function refusalOf(error: Record<string, unknown>): Refusal {
     const data = [error.holdfast, error.data].find(isObject) ?? error;
     const name = typeof data.code === "string" ? data.code : "member.error";
     return { number: Number(error.code), name, message: String(error.message), data };
+}
+
+/** Undefined: the refusal is not about the client's credentials. */
+function credentialSeverity({ name }: Refusal, method = ""): Severity | undefined {
+    if (name === "token.no_keys") return "temporary"; // the node cannot check any token now
+    // Sending needs no pass, so there the missing role is one of the sender.
+    if (name === "transaction.role_missing")
+        return method.startsWith("eth_sendRawTransaction") ? undefined : "denied";
+    const isDenied = /^(token\..+|api\.(pass_needed|certificate_refused))$/.test(name);
+    return isDenied ? "denied" : undefined;
 }
 
 async function textOf(response: Response): Promise<string> {
@@ -84,8 +103,8 @@ export class Endpoint {
 
     refused({ number, name, message }: Refusal, severity?: Severity): MemberError {
         if (number === methodUnknown) return this.error("member.unsupported", message, "unusable");
-        if (name === "node.reads_only") return this.error(name, message, "unusable");
-        return this.error(name, message, name === "api.pass_needed" ? "negative" : severity);
+        const isUnusable = name === "node.reads_only" || name === "api.https_needed";
+        return this.error(name, message, isUnusable ? "unusable" : severity);
     }
 
     resultOf({ result, refusal }: Answer): unknown {
@@ -93,7 +112,10 @@ export class Endpoint {
         return result;
     }
 
-    /** One answer for each call, in as few requests as the node accepts. */
+    /**
+     * One answer for each call, in as few requests as the node accepts. It throws if the node
+     * refuses the credentials, so that no caller takes a refused read for "there is none".
+     */
     async send(calls: Call[], sending: Sending): Promise<Answer[]> {
         const texts = calls.map(([method, ...params], id) =>
             JSON.stringify({ jsonrpc: "2.0", id, method, params }),
@@ -110,8 +132,8 @@ export class Endpoint {
                 this.#callsMax = batch.length >> 1;
                 continue;
             }
-            const severity = [401, 403, 404, 405, 413].includes(status) ? "unusable" : "temporary";
-            if (refusal) throw this.refused(refusal, severity);
+            const severity = severityByStatus[status];
+            if (refusal) throw this.refused(refusal, credentialSeverity(refusal) ?? severity);
             if (status !== 200) throw this.error("member.error", `HTTP ${status}`, severity);
             const items = Array.isArray(json) ? json.filter(isObject) : [];
             const byId = new Map(items.map((item) => [Number(item.id), item]));
@@ -121,6 +143,10 @@ export class Endpoint {
                 else if (result !== undefined) answers.push({ result, instance });
                 else throw this.malformed("the answer");
             }
+        }
+        for (const [index, { refusal }] of answers.entries()) {
+            const severity = refusal && credentialSeverity(refusal, calls[index][0]);
+            if (severity) throw this.refused(refusal, severity);
         }
         return answers;
     }

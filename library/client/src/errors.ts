@@ -29,8 +29,9 @@ export class HoldfastError extends Error {
  * - `temporary`: never.
  * - `unusable`: when no member is left that could answer.
  * - `negative`: also when the others have been silent for `patienceMs`.
+ * - `denied`: like `negative`, but a function that gives the pass may first renew it.
  */
-export type Severity = "temporary" | "unusable" | "negative";
+export type Severity = "temporary" | "unusable" | "negative" | "denied";
 
 /** One member failed. Another may succeed. */
 export class MemberError extends HoldfastError {

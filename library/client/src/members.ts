@@ -72,6 +72,7 @@ export class Members {
     async ask<T>(signal: AbortSignal, work: (session: Session) => Promise<T>): Promise<T> {
         await abortable([signal], () => this.#survey());
         let negativeSince: number | undefined;
+        let wasDenied = false;
         for (let retryMs = retryMsMin; ; retryMs = Math.min(2 * retryMs, retryMsMax)) {
             const errors: MemberError[] = [];
             const first = this.#current;
@@ -87,7 +88,12 @@ export class Members {
                     this.#report(this.#all[index], error);
                 }
             }
-            const negative = errors.find(({ severity }) => severity === "negative");
+            const denied = errors.find(({ severity }) => severity === "denied");
+            // A token can expire in flight, and the application can renew it after `onProblem`.
+            const mayRenew = denied && !wasDenied && typeof this.settings.pass === "function";
+            wasDenied = denied !== undefined;
+            if (mayRenew) continue;
+            const negative = errors.find(({ severity }) => severity === "negative") ?? denied;
             if (errors.every((one) => one.severity !== "temporary")) throw negative ?? errors[0];
             const now = performance.now();
             negativeSince = negative && (negativeSince ?? now);

@@ -8,6 +8,7 @@ import { fees, hex, open_database } from "./paying.mjs";
 
 const { connect, sqliteStore } = await client_library();
 export const genesisHash = hex(0xabc, 32);
+const for_anyone = /^(holdfast_(genesisHash|status)|eth_(chainId|sendRawTransaction(Sync)?))$/;
 
 /** What a method throws to answer with a named error. */
 export const refusal = (name, code = -32000, more = {}) => ({
@@ -70,6 +71,8 @@ class MockMember {
     is_cut_off = false;
     /** May answer in its place. It gets the response, and the answers of the executed calls. */
     reply = (response, answers) => response.end(JSON.stringify(answers));
+    /** Gets the pass and the method of each read. It may return the name of a refusal. */
+    refuse_reader = () => {};
     requests = [];
 
     async start(t, ledger) {
@@ -92,6 +95,9 @@ class MockMember {
         if (calls.length > this.batch_max) return this.reply(response, { error: { code: -32600 } });
         for (const { id, method, params } of calls) {
             try {
+                const pass = headers.authorization?.replace("Bearer ", "");
+                const refused = !for_anyone.test(method) && this.refuse_reader(pass, method);
+                if (refused) throw refusal(refused);
                 if (!this[method]) throw { code: -32601, message: `there is no ${method}` };
                 if (this.is_cut_off && headers["holdfast-consistency"] === "linearizable")
                     throw refusal("node.no_leader");
