@@ -160,3 +160,16 @@ it("a sender without its role gets payment.refused", async (t) => {
     const expected = { code: "payment.refused", reason: "transaction.role_missing" };
     await assert.rejects(client.pay("a", payment(1)), expected);
 });
+
+it("the application's fetch may lack web streams, and may fail or hang", async (t) => {
+    const faults = [() => assert.fail("no route"), () => new Promise(() => {})];
+    async function own_fetch(url, request) {
+        assert.equal(this, undefined); // as browsers demand
+        await faults.pop()?.();
+        const response = await fetch(url, request);
+        return { status: response.status, headers: response.headers, text: () => response.text() };
+    }
+    const { client, problems } = await world_of(t, { fetch: own_fetch, timeoutMs: 1000 });
+    assert.equal(await outcome(client.pay("a", payment(1))), "paid");
+    assert.deepEqual([faults, problems[0]], [[], "member.silent"]);
+});

@@ -328,6 +328,7 @@ it("names bad arguments before it asks a member", async (t) => {
         await assert.rejects(client.pay("a", { ...payment(1), [name]: 1 }), { code }, name);
     for (const name of ["urls", "genesisHash", "store", "firstNonces", "timeoutMs", "patienceMs"])
         assert.throws(() => another({ [name]: ["x"] }), { code }, name);
+    assert.throws(() => another({ fetch: "x" }), { code });
     assert.throws(() => connect({ urls: [], genesisHash }), { code });
     assert.equal(await outcome(another({ store: undefined }).wait("a")), code);
     assert.equal(await outcome(client.prove({})), code);

@@ -67,7 +67,7 @@ async function in_page({ from, to, data, ...options }) {
         byNonces: async (_, first, last) => rows.slice(first, last + 1),
         nextNonce: async () => rows.length,
     };
-    const ledger = connect({ ...options, store });
+    const ledger = connect({ ...options, store, fetch });
     const signal = AbortSignal.timeout(60_000);
     await ledger.pay("a", { from, to, data, sign: globalThis.sign, signal });
     for await (const { logs } of ledger.events({}, null, { signal })) {
@@ -104,10 +104,10 @@ describe("the packed holdfast-client", () => {
     });
 
     it("runs the code of its README twice, and pays once", async () => {
-        for (const name of ["viem", "ethers", "libsql", "pg", "@types"])
+        for (const name of ["viem", "ethers", "libsql", "pg", "undici", "@types"])
             fs.symlinkSync(`${modules}/${name}`, `${project}/node_modules/${name}`);
         const manual = fs.readFileSync(`${project}/node_modules/holdfast-client/README.md`, "utf8");
-        const [pay, with_store, follow, prove] = manual.match(/(?<=```ts\n)[^`]*/g);
+        const [pay, with_store, follow, prove, own_fetch] = manual.match(/(?<=```ts\n)[^`]*/g);
         const { to } = payment(1);
         // A store needs an account of its own.
         const second_payer = (code) => `const other = privateKeyToAccount("${key_of(2)}");
@@ -129,7 +129,12 @@ describe("the packed holdfast-client", () => {
                     from: wallet.address, to,
                     sign: (nonce, content) => wallet.signTransaction({ ...content, nonce }) });
             ${pay}${second_payer(with_store)}${prove}${follow}`);
-        await compile("--skipLibCheck", "--types", "node", "main.ts");
+        // It is only compiled: client_access.test.mjs has a node that wants a certificate.
+        write("own_fetch.ts", `import { connect } from "holdfast-client";
+            const { urls, genesisHash } = ${JSON.stringify(options)};
+            connect({ urls, genesisHash, fetch: globalThis.fetch });
+            ${own_fetch}`);
+        await compile("--skipLibCheck", "--types", "node", "main.ts", "own_fetch.ts");
         for (const turn of ["first", "second"])
             assert.equal(await done("node", "main.js"), "true 5n\n", turn);
         assert.equal(await cluster.node(1).rpc.call("eth_getBalance", [to, "latest"]), "0xa");

@@ -22,6 +22,24 @@ const severityByStatus: Partial<Record<number, Severity>> = {
 export type Pass = string | (() => string | Promise<string>);
 export type Call = [method: string, ...params: unknown[]];
 
+export interface FetchRequest {
+    method: "POST";
+    headers: Record<string, string>;
+    body: string;
+    signal: AbortSignal;
+    redirect: "error";
+}
+
+/** What the client needs of a `Response`. Libraries have their own types for that. */
+export interface FetchResponse {
+    status: number;
+    headers: { get(name: string): string | null };
+    body?: unknown;
+    text(): Promise<string>;
+}
+
+export type Fetch = (url: string, request: FetchRequest) => Promise<FetchResponse>;
+
 export interface Refusal {
     /** JSON-RPC's code. */
     number: number;
@@ -63,13 +81,24 @@ function credentialSeverity({ name }: Refusal, method = ""): Severity | undefine
     return isDenied ? "denied" : undefined;
 }
 
-async function textOf(response: Response): Promise<string> {
-    const reader = response.body?.getReader();
+/** undici reports a refused tunnel as a failure of the network. Only its text has the status. */
+const wantsProxyPassword = (message: string) => message.startsWith("Proxy response (407)");
+
+/** `fetch` wraps the cause of a failure in one or two errors that say nothing. */
+function causeOf(error: unknown, depthMax = 2): unknown {
+    const cause = error instanceof Error && depthMax > 0 ? error.cause : undefined;
+    return cause ? causeOf(cause, depthMax - 1) : error;
+}
+
+async function textOf(response: FetchResponse): Promise<string> {
+    const body = response.body as Partial<ReadableStream<Uint8Array>> | null | undefined;
+    const reader = body?.getReader?.();
+    if (!reader) return response.text(); // as with node-fetch, which has streams of another kind
     const decoder = new TextDecoder();
     let text = "";
     for (;;) {
-        const piece = await reader?.read();
-        if (!piece || piece.done) return text;
+        const piece = await reader.read();
+        if (piece.done) return text;
         // Decoding is much faster if no character can be unfinished.
         text += decoder.decode(piece.value, { stream: (piece.value.at(-1) ?? 0x80) >= 0x80 });
         if (text.length > responseBytesMax) throw new Error("the answer is too large");
@@ -81,16 +110,19 @@ export class Endpoint {
     readonly name: string;
     readonly #url: string;
     readonly #timeoutMs: number;
+    readonly #fetch: Fetch | undefined;
     #callsMax = callsMax;
 
-    constructor(url: string, timeoutMs: number) {
+    constructor(url: string, timeoutMs: number, ownFetch: Fetch | undefined) {
         const parts = URL.canParse(url) ? new URL(url) : undefined;
         const isHttp = parts && /^https?:$/.test(parts.protocol);
         needArgument(isHttp, "each of urls must begin with http:// or https://");
-        needArgument(!parts.username && !parts.password, "urls must not have a user or password");
+        const advice = "urls must not have a user or password: send them with the option fetch";
+        needArgument(!parts.username && !parts.password, advice);
         this.name = parts.origin + parts.pathname;
         this.#url = url;
         this.#timeoutMs = timeoutMs;
+        this.#fetch = ownFetch;
     }
 
     error(code: string, message: string, severity: Severity = "temporary"): MemberError {
@@ -158,7 +190,9 @@ export class Endpoint {
             if (sending.isLinearizable) headers["Holdfast-Consistency"] = "linearizable";
             if (pass !== undefined) headers.Authorization = await this.#bearer(pass, signal);
             const request = { method: "POST", headers, body, signal, redirect: "error" } as const;
-            const response = await fetch(this.#url, request);
+            // Browsers refuse to run their fetch as the method of another object.
+            const post: Fetch = this.#fetch ?? fetch;
+            const response = await post(this.#url, request);
             const instance = response.headers.get("Holdfast-Instance");
             return { status: response.status, instance, text: await textOf(response) };
         };
@@ -166,7 +200,9 @@ export class Endpoint {
         const { text, ...head } = await scoped([sending.signal], limited).catch((error) => {
             sending.signal.throwIfAborted();
             if (error instanceof MemberError) throw error;
-            throw this.error("member.silent", messageOf(error?.cause ?? error));
+            const message = messageOf(causeOf(error));
+            if (wantsProxyPassword(message)) throw this.error("member.error", "HTTP 407", "denied");
+            throw this.error("member.silent", message);
         });
         try {
             return { ...head, json: (await parse(text)) as unknown };

@@ -1,5 +1,5 @@
 // The package's interface. README.md says what it promises.
-import type { Pass } from "./endpoint.js";
+import type { Fetch, Pass } from "./endpoint.js";
 import { HoldfastError, needArgument } from "./errors.js";
 import { type Cursor, type Filter, type Step, events } from "./events.js";
 import { Members } from "./members.js";
@@ -14,13 +14,14 @@ import { type Abortable, type Hex, type Receipt, isBytes, isCount, lowerCase } f
 export { checkProof } from "./proofs.js";
 export { postgresStore, sqliteStore } from "./sql_stores.js";
 export { HoldfastError };
+export type { FetchRequest, FetchResponse } from "./endpoint.js";
 export type { Proven, ProvenAccount, ProvenReceipt, ProvenSlot } from "./proofs.js";
 export type { Sign } from "./signing.js";
 export type { PostgresPool, SqliteDatabase, StoreOptions } from "./sql_stores.js";
 export type { Row } from "./store.js";
 export type { Log } from "./values.js";
 export type { Abortable, Cursor, Filter, Hex, Pass, Payment, Receipt, Signing, Step, Store };
-export type { Cancellation, Content, LookUp, Outcome, Subject };
+export type { Cancellation, Content, Fetch, LookUp, Outcome, Subject };
 
 const urlsMax = 256;
 const timeoutMsMax = 3_600_000;
@@ -33,6 +34,8 @@ export interface Options {
     store?: Store | undefined;
     /** For a ledger that demands the role `reader`. A function is called for each request. */
     pass?: Pass | undefined;
+    /** Makes every request in place of the global `fetch`: for a client certificate or a proxy. */
+    fetch?: Fetch | undefined;
     /** By address: the next nonce of an account that has sent transactions without this store. */
     firstNonces?: Readonly<Record<string, number>> | undefined;
     /** How long a member may take to answer. By default 5,000. */
@@ -67,12 +70,13 @@ export interface Ledger {
 /** Checks the options. Members and store are first used by the first call. */
 export function connect(options: Options): Ledger {
     needArgument(Array.isArray(options?.urls), "urls must be a list");
-    const { urls, store, pass, onProblem, timeoutMs = 5000, patienceMs = 10_000 } = options;
+    const { urls, store, pass, fetch, onProblem, timeoutMs = 5000, patienceMs = 10_000 } = options;
     needArgument(urls.length > 0 && urls.length <= urlsMax, `name 1 to ${urlsMax} urls`);
     needArgument(isBytes(options.genesisHash, 32), "genesisHash must be 32 bytes in hex");
     const isTimeout = isCount(timeoutMs) && timeoutMs > 0 && timeoutMs <= timeoutMsMax;
     needArgument(isTimeout, `timeoutMs must be 1 to ${timeoutMsMax}`);
     needArgument(patienceMs >= 0, "patienceMs must be 0 or more");
+    needArgument(fetch === undefined || typeof fetch === "function", "fetch must be a function");
     const firstNonces = new Map<Hex, number>();
     for (const [address, nonce] of Object.entries(options.firstNonces ?? {})) {
         needArgument(isBytes(address, 20) && isCount(nonce), "firstNonces is {address: number}");
@@ -80,7 +84,7 @@ export function connect(options: Options): Ledger {
     }
     const genesisHash = lowerCase(options.genesisHash);
     const closing = new AbortController();
-    const settings = { urls, genesisHash, pass, timeoutMs, patienceMs, onProblem };
+    const settings = { urls, genesisHash, pass, fetch, timeoutMs, patienceMs, onProblem };
     const members = new Members({ ...settings, closed: closing.signal });
     const all = store && new Payments(members, new CheckedStore(store, genesisHash), firstNonces);
     const payments = () => {

@@ -1,6 +1,7 @@
 // Chooses the member to ask, and moves on when it fails. It uses no member of another ledger, and
 // none that has missed a recovery or a restart that another member knows.
-import { type Answer, type Call, Endpoint, type Pass, type Sending } from "./endpoint.js";
+import type { Answer, Call, Fetch, Pass, Sending } from "./endpoint.js";
+import { Endpoint } from "./endpoint.js";
 import { type HoldfastError, MemberError } from "./errors.js";
 import { type Hex, isBytes, isObject, isQuantity } from "./values.js";
 import { abortable, pause, within } from "./waiting.js";
@@ -24,6 +25,7 @@ export interface Settings {
     urls: readonly string[];
     genesisHash: Hex;
     pass: Pass | undefined;
+    fetch: Fetch | undefined;
     timeoutMs: number;
     patienceMs: number;
     onProblem: ((error: HoldfastError) => void) | undefined;
@@ -62,7 +64,7 @@ export class Members {
     constructor(settings: Settings) {
         this.settings = settings;
         this.#all = settings.urls.map((url) => ({
-            endpoint: new Endpoint(url, settings.timeoutMs),
+            endpoint: new Endpoint(url, settings.timeoutMs, settings.fetch),
             identity: undefined,
             avoidedUntil: 0,
         }));
