@@ -1,10 +1,12 @@
 #!/usr/bin/env node
 // `npx holdfast`: runs the program with these arguments, this terminal and these signals.
+// `holdfast dev` also ends with the processes that started it. Other commands keep running.
 // @ts-check
 "use strict";
 const { spawn } = require("node:child_process");
 const { isatty } = require("node:tty");
 const { npm_program } = require("../hardhat/npm_program");
+const { when_orphaned } = require("./parents.cjs");
 
 /** @param {string} problem */
 function fail(problem) {
@@ -27,13 +29,47 @@ function explain_absence() {
     );
 }
 
-/** @param {string} program */
-function run(program) {
-    const child = spawn(program, process.argv.slice(2), { stdio: "inherit" });
+const stop_signals = /** @type {const} */ (["SIGINT", "SIGTERM", "SIGHUP"]);
+
+/**
+ * @param {string} program
+ * @param {string[]} args
+ */
+function start_command(program, args) {
+    const child = spawn(program, args, { stdio: "inherit" });
     // A terminal sends Ctrl-C to the program too, and a second signal would end a node at once.
     const has_terminal = [0, 1, 2].some((stream) => isatty(stream));
-    for (const signal of /** @type {const} */ (["SIGINT", "SIGTERM", "SIGHUP"]))
+    for (const signal of stop_signals)
         process.on(signal, () => (signal === "SIGINT" && has_terminal) || child.kill(signal));
+    return child;
+}
+
+/**
+ * The network stops in order when its input ends, and Linux ends that input if the launcher is
+ * killed. The network reads no keys, and the terminal's signals still reach it.
+ * @param {string} program
+ * @param {string[]} options
+ */
+function start_dev(program, options) {
+    const with_input = "--stop-with-input";
+    const others = options.filter((option) => option !== with_input);
+    const child = spawn(program, ["dev", with_input, ...others], {
+        stdio: ["pipe", "inherit", "inherit"],
+    });
+    const stop = () => child.stdin.destroy();
+    for (const signal of stop_signals) process.on(signal, stop);
+    if (options.includes(with_input)) process.stdin.on("end", stop).on("error", stop).resume();
+    when_orphaned(stop);
+    return child;
+}
+
+/**
+ * @param {string} program
+ * @param {string[]} args
+ */
+function run(program, args) {
+    const child =
+        args[0] === "dev" ? start_dev(program, args.slice(1)) : start_command(program, args);
     child.on("error", (error) => fail(`${program} cannot be started: ${error.message}`));
     child.on("exit", (code, signal) => {
         if (signal === null) process.exit(code ?? 1);
@@ -44,4 +80,4 @@ function run(program) {
 
 const program = npm_program();
 if (program === undefined) fail(explain_absence());
-else run(program);
+else run(program, process.argv.slice(2));

@@ -10,7 +10,8 @@ set(documents "${stage}/installed/share/doc/holdfast")
 
 file(GLOB plugin "${HOLDFAST_SOURCE}/packaging/hardhat/*.js")
 file(COPY ${plugin} DESTINATION "${main}/hardhat")
-file(COPY "${CMAKE_CURRENT_LIST_DIR}/launcher.cjs" DESTINATION "${main}/npm")
+file(GLOB launcher "${CMAKE_CURRENT_LIST_DIR}/*.cjs")
+file(COPY ${launcher} DESTINATION "${main}/npm")
 file(COPY "${documents}/README.md" "${documents}/LICENSE" DESTINATION "${main}")
 file(COPY "${stage}/installed/bin" "${documents}/licences" "${documents}/holdfast.cdx.json"
      DESTINATION "${platform}")
