@@ -4,6 +4,6 @@
 const { createRequire } = require("node:module");
 
 /** Hardhat itself insists on being found from the working folder; scripts may run elsewhere. */
-const places = [process.cwd(), require.main?.path ?? "."];
+const places = [process.cwd(), require.main?.path ?? ".", __dirname];
 
 module.exports = createRequire(require.resolve("hardhat/package.json", { paths: places }));

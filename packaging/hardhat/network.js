@@ -1,9 +1,10 @@
 // @ts-check
-// Puts `holdfast dev` in the place of a network that Hardhat has chosen.
+// Puts `holdfast dev` in the place of a network that Hardhat 2 has chosen.
 "use strict";
 const from_hardhat = require("./hardhat");
 const { start } = require("./program");
 const { Provider } = require("./provider");
+const { set_mining } = require("./rpc");
 const { add_solidity_lines } = require("./solidity_lines");
 
 /** @type {typeof import("hardhat/internal/context")} */
@@ -19,16 +20,6 @@ const { LazyInitializationProviderAdapter } = from_hardhat(
     "hardhat/internal/core/providers/lazy-initialization",
 );
 
-/**
- * @param {import("hardhat/types").EIP1193Provider} provider
- * @param {import("hardhat/types").HardhatNetworkMiningConfig} mining
- */
-async function set_mining(provider, { auto, interval }) {
-    if (!auto) await provider.request({ method: "evm_setAutomine", params: [false] });
-    if (interval !== 0)
-        await provider.request({ method: "evm_setIntervalMining", params: [interval] });
-}
-
 /** @param {import("hardhat/types").HardhatRuntimeEnvironment} hre */
 function connect(hre) {
     const { config, network, userConfig } = hre;
@@ -39,9 +30,11 @@ function connect(hre) {
     network.name = url === undefined ? "hardhat" : "localhost";
     network.provider = new LazyInitializationProviderAdapter(async () => {
         const { providerExtenders } = HardhatContext.getHardhatContext();
+        const direct = new Provider(url ?? (await start(choice, own, "hardhat")).url);
+        if (url === undefined)
+            await set_mining((method, params) => direct.request({ method, params }), own.mining);
         /** @type {import("hardhat/types").EIP1193Provider} */
-        let provider = new Provider(url ?? (await start(choice, own)));
-        if (url === undefined) await set_mining(provider, own.mining);
+        let provider = direct;
         for (const extend of providerExtenders)
             provider = await extend(provider, config, network.name);
         // Without a URL, Hardhat does not ask for fees: the server fills them in.

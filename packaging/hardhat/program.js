@@ -1,22 +1,45 @@
 // @ts-check
-// Starts `holdfast dev` for one run of Hardhat. It stops when its input ends, also after a crash.
+// Starts `holdfast dev` for Hardhat 2 or 3. It stops when its input ends, also after a crash.
 "use strict";
 const { spawn } = require("node:child_process");
 const { existsSync } = require("node:fs");
 const path = require("node:path");
-const from_hardhat = require("./hardhat");
 const { npm_program } = require("./npm_program");
 
-/** @type {typeof import("hardhat/plugins")} */
-const { HardhatPluginError } = from_hardhat("hardhat/plugins");
-
 /**
- * @typedef {import("hardhat/types").HardhatNetworkConfig} Settings
  * @typedef {{ program?: string, options?: string[] }} Choice `holdfast` in the configuration
+ *
+ * @typedef {object} DerivedAccounts
+ * @property {string | bigint} accountsBalance
+ * @property {number} count
+ * @property {number} initialIndex
+ * @property {string} mnemonic
+ * @property {string} passphrase
+ * @property {string} path
+ *
+ * @typedef {object} Forking
+ * @property {boolean} enabled
+ * @property {string} url
+ * @property {number | bigint} [blockNumber]
+ * @property {Record<string, string>} [httpHeaders]
+ *
+ * @typedef {object} Settings those of Hardhat's own network that `holdfast dev` has options for
+ * @property {DerivedAccounts | unknown[]} accounts
+ * @property {boolean} [allowUnlimitedContractSize]
+ * @property {number | bigint} blockGasLimit
+ * @property {number} chainId
+ * @property {Forking} [forking]
+ *
+ * @typedef {{ url: string, stop: () => Promise<void> }} Started
  */
 
 /** @param {string} problem */
-const failure = (problem) => new HardhatPluginError("holdfast", problem);
+function failure(problem) {
+    // Loaded only here: Hardhat 3 is an ES module, which cannot be required while it loads plugins.
+    /** @type {typeof import("hardhat/plugins")} */
+    const { HardhatPluginError } = require("./hardhat")("hardhat/plugins");
+    return new HardhatPluginError("holdfast", problem);
+}
 
 /** The program of npm, or the one that this folder was installed with, or the one in PATH. */
 function usual_program() {
@@ -24,8 +47,11 @@ function usual_program() {
     return npm_program() ?? (existsSync(installed) ? installed : "holdfast");
 }
 
-/** @param {Settings["accounts"]} accounts */
-function account_options(accounts) {
+/**
+ * @param {Settings["accounts"]} accounts
+ * @param {string} name
+ */
+function account_options(accounts, name) {
     const wei_per_ether = 10n ** 18n;
     if (!Array.isArray(accounts)) {
         const { accountsBalance, count, initialIndex, mnemonic, passphrase } = accounts;
@@ -40,40 +66,50 @@ function account_options(accounts) {
     }
     throw failure(
         "`holdfast dev` derives its accounts from a mnemonic, and gives each whole ether: " +
-            "in networks.hardhat.accounts, set only mnemonic, count and accountsBalance",
+            `in networks.${name}.accounts, set only mnemonic, count and accountsBalance`,
     );
 }
 
 /**
  * The options for the settings of Hardhat's own network.
  * @param {Settings} settings
+ * @param {string} name
  */
-function options_for({ accounts, allowUnlimitedContractSize, blockGasLimit, chainId, forking }) {
+function options_for(settings, name) {
+    const { accounts, allowUnlimitedContractSize, blockGasLimit, chainId, forking } = settings;
     /** @type {(string | number | bigint)[]} */
     const options = ["--chain-id", chainId, "--gas-limit", blockGasLimit];
-    options.push(...account_options(accounts));
+    options.push(...account_options(accounts, name));
     if (allowUnlimitedContractSize) options.push("--disable-code-size-limit");
     if (forking?.enabled) {
         options.push("--fork-url", forking.url);
         if (forking.blockNumber !== undefined) options.push("--fork-block", forking.blockNumber);
-        for (const [name, value] of Object.entries(forking.httpHeaders ?? {}))
-            options.push("--fork-header", `${name}: ${value}`);
+        for (const [header, value] of Object.entries(forking.httpHeaders ?? {}))
+            options.push("--fork-header", `${header}: ${value}`);
     }
     return options.map(String);
 }
 
 /**
- * Resolves to its URL.
+ * Resolves once it serves.
  * @param {Choice} choice
  * @param {Settings} settings
- * @returns {Promise<string>}
+ * @param {string} name of the network that has these settings
+ * @returns {Promise<Started>}
  */
-function start({ program = usual_program(), options = [] }, settings) {
+function start({ program = usual_program(), options = [] }, settings, name) {
     const usual = ["dev", "--port", "0", "--only-logs", "--stop-with-input"];
-    const child = spawn(program, [...usual, ...options_for(settings), ...options], {
+    const child = spawn(program, [...usual, ...options_for(settings, name), ...options], {
         stdio: ["pipe", "pipe", "inherit"],
         detached: true, // Ctrl+C is for the tests, which may still need the network
     });
+    const parts = /** @type {import("node:net").Socket[]} */ ([child, child.stdin, child.stdout]);
+    const ended = new Promise((resolve) => child.once("close", resolve));
+    async function stop() {
+        for (const part of parts) part.ref();
+        child.stdin.destroy();
+        await ended;
+    }
     return new Promise((resolve, reject) => {
         child.once("error", (error) =>
             reject(
@@ -93,9 +129,8 @@ function start({ program = usual_program(), options = [] }, settings) {
             if (url === undefined) return;
             child.stdout.off("data", read).on("data", (logged) => process.stdout.write(logged));
             // From now on it must not keep this process alive.
-            for (const part of [child, child.stdin, child.stdout])
-                /** @type {import("node:net").Socket} */ (part).unref();
-            resolve(url);
+            for (const part of parts) part.unref();
+            resolve({ url, stop });
         });
     });
 }

@@ -4,7 +4,7 @@
 const { EventEmitter } = require("node:events");
 const { Connection } = require("./connection");
 const from_hardhat = require("./hardhat");
-const { failure } = require("./program");
+const { exchange } = require("./rpc");
 
 /** @type {typeof import("hardhat/internal/core/providers/errors")} */
 const { ProviderError } = from_hardhat("hardhat/internal/core/providers/errors");
@@ -37,12 +37,7 @@ class Provider extends EventEmitter {
     async request({ method, params = [] }) {
         // Hardhat asks its own network this after each suite.
         if (method === "hardhat_getStackTraceFailuresCount") return 0;
-        const body = JSON.stringify({ jsonrpc: "2.0", id: 1, method, params });
-        const text = await this.connection.post(body).catch((error) => {
-            const { url } = this.connection;
-            throw failure(`\`holdfast dev\` does not answer at ${url}: ${error.message}`);
-        });
-        const { error, result } = JSON.parse(text);
+        const { error, result } = await exchange(this.connection, method, params);
         if (error !== undefined) {
             const { code, data, message } = error;
             const thrown = Object.assign(new ProviderError(message, code), { data });
