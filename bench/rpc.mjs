@@ -273,7 +273,7 @@ ${table(suite_heads, suites)}
 
 On a busy machine, the seconds vary from run to run: compare the processor seconds.
 
-For tests, use \`--network holdfast\`: the [plugin](../docs/develop/dev-network.md#hardhat).
+For tests, use \`--network holdfast\`: the [plugin](../docs/connect/hardhat.md).
 It starts and ends its
 own \`holdfast dev\` within this time. \`--network localhost\` is for a ledger that outlives the
 tests: here, \`holdfast dev\` was already running.

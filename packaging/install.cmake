@@ -45,6 +45,8 @@ put(lib/systemd/system "${HOLDFAST_MADE}/holdfast.service" "${HOLDFAST_MADE}/hol
 
 file(GLOB plugin "${HOLDFAST_SOURCE}/packaging/hardhat/*.js")
 put(share/holdfast/hardhat ${plugin} "${HOLDFAST_SOURCE}/packaging/hardhat/package.json")
+file(GLOB plugin_3 "${HOLDFAST_SOURCE}/packaging/hardhat/v3/*.m[jt]s")
+put(share/holdfast/hardhat/v3 ${plugin_3})
 
 file(GLOB monitoring "${HOLDFAST_SOURCE}/packaging/monitoring/*")
 put(share/holdfast/monitoring ${monitoring})

@@ -1,5 +1,5 @@
 // @ts-check
-// The network `holdfast` of a Hardhat 2 project: docs/develop/dev-network.md describes it. It
+// The network `holdfast` of a Hardhat 2 project: docs/connect/hardhat.md describes it. It
 // replaces Hardhat's own network, so it has the settings and the name of that one.
 "use strict";
 const from_hardhat = require("./hardhat");

@@ -10,6 +10,8 @@ set(documents "${stage}/installed/share/doc/holdfast")
 
 file(GLOB plugin "${HOLDFAST_SOURCE}/packaging/hardhat/*.js")
 file(COPY ${plugin} DESTINATION "${main}/hardhat")
+file(GLOB plugin_3 "${HOLDFAST_SOURCE}/packaging/hardhat/v3/*.m[jt]s")
+file(COPY ${plugin_3} DESTINATION "${main}/hardhat/v3")
 file(GLOB launcher "${CMAKE_CURRENT_LIST_DIR}/*.cjs")
 file(COPY ${launcher} DESTINATION "${main}/npm")
 file(COPY "${documents}/README.md" "${documents}/LICENSE" DESTINATION "${main}")

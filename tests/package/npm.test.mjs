@@ -7,6 +7,7 @@ import path from "node:path";
 import { after, it } from "node:test";
 import { run } from "../functional/lib/binary.mjs";
 import { signal_group, spawn_owned } from "../functional/lib/children.mjs";
+import { env_for_hardhat3, lacks_node_22 } from "../functional/lib/hardhat3.mjs";
 import { Page } from "../functional/lib/page.mjs";
 import { until } from "../functional/lib/wait.mjs";
 import { project } from "./plain_root.mjs";
@@ -20,7 +21,7 @@ const env = {
     npm_config_cache: path.join(cwd, "cache"),
     HARDHAT_DISABLE_TELEMETRY_PROMPT: "true",
 };
-const page = new Page("develop/dev-network.md");
+const page = new Page("develop/dev-network.md", "connect/hardhat.md");
 const write = (name, text) => fs.writeFileSync(path.join(cwd, name), text);
 async function done(command, ...args) {
     const { code, out, error_out } = await run(command, args, { cwd, env });
@@ -80,7 +81,7 @@ it("passes the exit code on, and says when the program is missing", async () => 
     assert.match(elsewhere.error_out, /no program for darwin.*container/);
 });
 
-it("Hardhat finds the program through the plugin", async () => {
+it("Hardhat 2 finds the program through the plugin", async () => {
     borrow("tests/functional/hardhat/node_modules", "hardhat");
     write("hardhat.config.js", 'require("holdfast/hardhat");');
     fs.mkdirSync(path.join(cwd, "test"));
@@ -90,4 +91,22 @@ it("Hardhat finds the program through the plugin", async () => {
     fs.symlinkSync(hardhat, path.join(cwd, "node_modules/.bin/hardhat"));
     const out = await done("sh", "-ec", page.take("npx hardhat test").join("\n"));
     assert.match(out, /0x[0-9a-f]{64}[^]*1 passing/);
+});
+
+it("Hardhat 3 finds the program through the plugin", { skip: lacks_node_22 }, async () => {
+    for (const name of ["node_modules/hardhat", "hardhat.config.js"])
+        fs.rmSync(path.join(cwd, name), { force: true });
+    borrow("tests/functional/hardhat3/node_modules", "hardhat");
+    write("package.json", '{ "type": "module" }');
+    write("hardhat.config.ts", `import holdfast from "holdfast/hardhat";
+        export default { plugins: [holdfast] };`);
+    write("one.js", `const { provider } = await (await import("hardhat")).network.connect();
+        console.log(await provider.send("holdfast_genesisHash"));`);
+    const hardhat = ["node_modules/hardhat/dist/src/cli.js", "--network", "holdfast"];
+    // To compile, even without a contract, Hardhat would fetch a compiler.
+    const args = [...hardhat, "run", "--no-compile", "one.js"];
+    const ran = await run("node", args, { cwd, env: env_for_hardhat3(cwd) });
+    assert.match(ran.out, /0x[0-9a-f]{64}/, ran.error_out);
+    assert.ok(fs.existsSync(path.join(cwd, "node_modules/holdfast/hardhat/v3/types.d.mts")));
+    await until("the program to end", () => programs().length === 0);
 });
