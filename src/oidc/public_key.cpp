@@ -126,12 +126,18 @@ std::optional<PublicKey> PublicKey::from_jwk(const boost::json::object& jwk) {
     auto numbers = public_numbers(jwk, *kind);
     if (!numbers) return std::nullopt;
     PublicKey key;
-    key.id_ = string_member(jwk, "kid");
+    for (size_t i = 0; i < key_name_members.size(); ++i)
+        key.names_.at(i) = string_member(jwk, key_name_members.at(i));
     key.algorithm_ = kind->name;
     key.numbers_ = std::move(*numbers);
     key.verify_ = verifier_of(key.numbers_, *kind);
     if (!key.verify_) return std::nullopt;
     return key;
+}
+
+const std::string& PublicKey::name(std::string_view member) const {
+    return names_.at(static_cast<size_t>(std::ranges::find(key_name_members, member) -
+                                         key_name_members.begin()));
 }
 
 }  // namespace holdfast::oidc

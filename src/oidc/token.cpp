@@ -74,7 +74,10 @@ Status check_parties(const json::object& claims, const TokenRules& rules) {
     if (const std::string_view issuer = string_member(claims, "iss"); issuer != rules.issuer)
         return fail(errc::wrong_issuer,
                     fmt::format("the token is from {}, which is not oidc.issuer", excerpt(issuer)));
-    const auto audiences = strings_in(claims.if_contains("aud"));
+    // Cognito's access tokens name their app client instead.
+    const bool is_for_client =
+        !claims.contains("aud") && string_member(claims, "token_use") == "access";
+    const auto audiences = strings_in(claims.if_contains(is_for_client ? "client_id" : "aud"));
     if (std::ranges::count(audiences, rules.audience) > 0) return {};
     return fail(errc::wrong_audience,
                 fmt::format("the token is for {}, and not for oidc.audience",
@@ -107,12 +110,24 @@ const json::value* claim_at(const json::object& claims, std::string_view path) {
     return nullptr;
 }
 
+/// Zitadel gives each role an object with the domains of the organizations that have granted it.
+/// Other values, such as `false` or Keycloak's roles of a client, grant nothing.
+std::vector<std::string> roles_in(const json::object& roles) {
+    std::vector<std::string> names;
+    const auto is_domain = [](const auto& grant) { return grant.value().is_string(); };
+    for (const auto& [role, grants] : roles)
+        if (grants.is_object() && std::ranges::any_of(grants.get_object(), is_domain))
+            names.emplace_back(role);
+    return names;
+}
+
 std::vector<std::string> names_in(const json::object& claims, std::string_view claim) {
     // Users can often enter any address.
     const json::value* verified = claims.if_contains("email_verified");
     if (claim == "email" && (verified == nullptr || !verified->is_bool() || !verified->get_bool()))
         return {};
     const json::value* value = claim_at(claims, claim);
+    if (value != nullptr && value->is_object()) return roles_in(value->get_object());
     // Only scopes are separated by spaces: the name of a group can contain some.
     const bool is_spaced =
         (claim == "scope" || claim == "scp") && value != nullptr && value->is_string();
@@ -142,9 +157,14 @@ Result<Token> read_token(std::string_view text, const TokenRules& rules) {
     Validity validity;
     validity.until = TRY(time_in(claims, "exp"));
     if (claims.contains("nbf")) validity.from = TRY(time_in(claims, "nbf"));
+    const auto naming = std::ranges::find_if(key_name_members, [&](std::string_view name) {
+        return !string_member(header, name).empty();
+    });
+    const std::string_view key_member = naming == key_name_members.end() ? "kid" : *naming;
     return Token{.text = text,
                  .algorithm = std::string(string_member(header, "alg")),
-                 .key_id = std::string(string_member(header, "kid")),
+                 .key_id = std::string(string_member(header, key_member)),
+                 .key_member = key_member,
                  .validity = validity,
                  .names = names_in(claims, rules.claim)};
 }
@@ -161,10 +181,15 @@ Status check_time(const Validity& validity, WallMillis now) {
 
 Status check_signature(const Token& token, const KeySet& keys) {
     // A token costs one check at most, so it must name its key if there are several.
-    const bool is_named = !token.key_id.empty();
+    // A thumbprint names no key if the issuer publishes none.
+    const auto has_such_name = [&](const PublicKey& one) {
+        return !one.name(token.key_member).empty();
+    };
+    const bool is_named = !token.key_id.empty() &&
+                          (token.key_member == "kid" || std::ranges::any_of(keys, has_such_name));
     const PublicKey* key = nullptr;
     for (const PublicKey& one : keys) {
-        if (is_named ? one.id() != token.key_id : keys.size() > 1) continue;
+        if (is_named ? one.name(token.key_member) != token.key_id : keys.size() > 1) continue;
         if (key == nullptr || one.algorithm() == token.algorithm) key = &one;
     }
     if (key != nullptr && key->algorithm() != token.algorithm)

@@ -25,7 +25,8 @@ struct Validity {
 struct Token {
     std::string_view text;  ///< what it was read from
     std::string algorithm;
-    std::string key_id;  ///< empty: none
+    std::string key_id;                   ///< empty: none
+    std::string_view key_member = "kid";  ///< which of `key_name_members` has it
     Validity validity;
     std::vector<std::string> names;  ///< the values of TokenRules::claim
 };

@@ -103,6 +103,43 @@ TEST(Token, HasTheValuesOfOneClaim) {
     EXPECT_EQ(names("email", R"("email":"a")"), Names{});
 }
 
+TEST(Token, HasTheRolesThatZitadelWritesAsKeys) {
+    EXPECT_EQ(
+        names("roles", R"("roles":{"a":{"1":"bank.example"},"b":false,"c":{},"d":{"roles":[]}})"),
+        Names{"a"});
+}
+
+TEST(Token, OfCognitoNamesItsClientAsItsAudience) {
+    const auto without_audience = [](std::string_view more) {
+        return reading(
+            jwt_of(named_header, extended(R"({"iss":"https://id.example","exp":2000})", more)));
+    };
+    EXPECT_EQ(without_audience(R"("client_id":"ledger","token_use":"access")"), "ok");
+    EXPECT_EQ(without_audience(R"("client_id":"shop","token_use":"access")"),
+              "token.wrong_audience");
+    EXPECT_EQ(without_audience(R"("client_id":"ledger")"), "token.wrong_audience");
+    EXPECT_EQ(without_audience(R"("aud":"shop","client_id":"ledger","token_use":"access")"),
+              "token.wrong_audience");
+}
+
+TEST(Token, MayNameItsKeyByAThumbprint) {
+    if (!can_check_signatures()) GTEST_SKIP() << "built without cjose";
+    // The signature is that of another header, so the token only gets the thumbprint afterwards.
+    const std::string text = jwt_of(unnamed_header, signed_claims, unnamed_signature);
+    for (const std::string_view member : {"x5t", "x5t#S256"}) {
+        const std::string named =
+            jwt_of(extended(unnamed_header, fmt::format(R"("{}":"new")", member)), signed_claims);
+        Token token = read_token(named, example_rules()).value();
+        token.text = text;
+        const auto key = [&](std::string_view name) {
+            return example_jwk(fmt::format(R"("kid":"id {1}","{0}":"{1}")", member, name));
+        };
+        EXPECT_EQ(outcome(check_signature(token, keys_of(key("old") + "," + key("new")))), "ok");
+        EXPECT_EQ(outcome(check_signature(token, keys_of(key("old")))), "token.unknown_key");
+        EXPECT_EQ(outcome(check_signature(token, keys_of(example_jwk()))), "ok") << "the only key";
+    }
+}
+
 TEST(Token, IsSignedByTheKeyThatItNames) {
     if (!can_check_signatures()) GTEST_SKIP() << "built without cjose";
     const std::string good = jwt_of(named_header, signed_claims);
