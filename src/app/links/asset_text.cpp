@@ -49,6 +49,35 @@ uint8_t KnownAsset::decimals() const {
     return home_decimals && !is_wrapped ? *home_decimals : token->decimals;
 }
 
+Result<std::vector<std::string>> texts_left_behind(LinkedNode& home,
+                                                   const token_link::Token& token) {
+    namespace abi = ledger::abi;
+    std::vector<std::string> warnings;
+    const auto compare = [&](std::string_view what, const std::string& carried, const Bytes& call,
+                             size_t bytes_max) -> Status {
+        if (!carried.empty()) return {};
+        const auto output = home.client().fetch<Bytes>(
+            "eth_call",
+            {boost::json::object{{"to", to_hex0x(token.origin.view())}, {"data", to_hex0x(call)}},
+             "latest"});
+        if (!output && !is_failed_execution(output.error())) return std::unexpected(output.error());
+        if (!output || output->size() <= 2 * abi::word_bytes) return {};
+        const U256 length = abi::Decoder(ByteView(*output).subspan(abi::word_bytes)).number();
+        if (length.is_zero()) return {};
+        warnings.push_back(fmt::format(
+            "warning: the token's {} of {} bytes will be empty on other ledgers. A link carries "
+            "it only if it has at most {} bytes, and its view needs at most 300,000 gas",
+            what, length.to_decimal(), bytes_max));
+        return {};
+    };
+    TRY(compare("name", token.name, abi::call_to("name()").take(), 128));
+    TRY(compare("symbol", token.symbol, abi::call_to("symbol()").take(), 128));
+    if (token.is_unique)
+        TRY(compare("URI", token.uri, abi::call_to("tokenURI(uint256)").word(token.number).take(),
+                    2048));
+    return warnings;
+}
+
 LedgerNames ledger_names(const LinkedNodes& nodes) {
     LedgerNames names;
     for (const auto& node : nodes) names.emplace(node->ledger(), node->name());

@@ -28,6 +28,9 @@ struct KnownAsset {
 };
 /// Asks the token's own contract for its decimals, if `nodes` include its home.
 Result<KnownAsset> present_token(const LinkedNodes& nodes, const links::token_link::Token& token);
+/// A warning for each text that the token's contract at `home` has, but its wrappers will lack.
+Result<std::vector<std::string>> texts_left_behind(LinkedNode& home,
+                                                   const links::token_link::Token& token);
 /// What any of these ledgers knows. An answer counts only if its hash is the asset's name.
 Result<KnownAsset> find_asset(const LinkedNodes& nodes, const Hash32& asset);
 /// The same from the token link of one ledger, for many assets.

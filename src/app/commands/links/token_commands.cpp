@@ -158,6 +158,10 @@ Result<ExitCode> run_token_transfer(const TokenArguments& options, const Transfe
     show_step(fmt::format("{} to {}:{}",
                           asset_text(asset, order.is_unique ? U256(1) : order.value, names),
                           there.node().name(), crypto::with_checksum(order.to)));
+    if (nodes.size() > 1 && token.home == here.node().ledger() && !token.origin.is_zero()) {
+        const auto warnings = TRY(texts_left_behind(here.node(), token));
+        for (const std::string& warning : warnings) print_err("{}\n", warning);
+    }
     const auto receipt =
         transfer_token(here, there, {.order = order, .token = token, .how = how}, action);
     if (!receipt) return end_of_transfer(receipt.error(), action);
