@@ -99,7 +99,7 @@ Result<std::map<Hash32, chain::Bundle>> LocalLedger::open_bundles(
 }
 
 Result<NewBundles> LocalLedger::new_bundles(std::optional<Height> from) {
-    constexpr uint64_t blocks_max = 1000;  // the rest is found by open_bundles
+    constexpr uint64_t blocks_max = 8192;  // the rest is found by open_bundles
     const auto reader = TRY(read());
     const Height head = reader.head();
     NewBundles found{.bundles = {}, .next = head.next()};

@@ -285,7 +285,7 @@ Result<links::NewBundles> LinkedNode::new_bundles(std::optional<Height> from) {
     links::NewBundles found{.bundles = {}, .next = Height(head + 1)};
     // A node may have pruned older blocks, or refuse so many logs: then open_bundles finds the
     // rest.
-    constexpr uint64_t blocks_max = 1000;
+    constexpr uint64_t blocks_max = 8192;  // some seconds of a busy ledger
     if (!from || from->value > head || head - from->value > blocks_max) return found;
     if (is_final_by_work_) {  // a block that is not final may be replaced by another one
         const auto final =

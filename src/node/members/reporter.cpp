@@ -13,9 +13,9 @@ constexpr size_t pending_reports_max = 64;
 constexpr Duration turn_length = 1s;
 /// Evidence expires after a number of blocks. So a node waits for its turn at most this long for
 /// each block that is left. Real blocks take longer, which leaves time to submit the report.
-constexpr Duration wait_for_a_block = 5ms;
-/// The pause before a report that was not executed is submitted again.
-constexpr Duration again = 10s;
+constexpr Duration wait_for_a_block = 1ms;
+/// The pause before a report that was not executed is submitted again: shorter if it would expire.
+constexpr Duration again_least = 1s, again_most = 10s;
 constexpr uint64_t report_gas = 300'000;
 
 /// For how many more blocks the ledger accepts the evidence.
@@ -56,8 +56,9 @@ void Reporter::on_tick() {
                         .data = ledger::encode_accuse(report.evidence),
                         .gas = report_gas},
                        fmt::format("a report of member {}'s guilt", report.evidence.offender));
-        report.due = context_.now() + again;
-        reports_.push_back(report);
+        const Duration left = wait_for_a_block * blocks_left(context_, report.evidence);
+        report.due = context_.now() + std::clamp(left, again_least, again_most);
+        reports_.insert(std::ranges::upper_bound(reports_, report.due, {}, &Report::due), report);
     }
 }
 
