@@ -175,6 +175,7 @@ std::optional<Bytes> EmptyBlocks::record(Column column, ByteView key) const {
         case BlockPart::checkpoint:
             return Bytes{};
         case BlockPart::given:
+        case BlockPart::reverts:
             return std::nullopt;
     }
     return std::nullopt;

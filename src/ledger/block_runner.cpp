@@ -236,6 +236,8 @@ void BlockRunner::run_transactions(const OrderedPayload& payload, BlockRun& run)
                                      .logs_bloom = {},
                                      .logs = std::move(applied->logs)});
         executed.block.transactions.push_back(transaction);
+        if (auto& data = applied->revert_data; data && data->size() <= revert_data_bytes_max)
+            executed.revert_data.emplace(transaction->hash, std::move(*data));
     }
 }
 

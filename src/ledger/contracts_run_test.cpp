@@ -242,5 +242,21 @@ TEST(ContractsBegin, WithTheRulesThatKnowThem) {
     chain.expect_sound();
 }
 
+TEST(RevertData, LeavesWithItsBlock) {
+    testing::TestChain chain(testing::genesis_with_contracts());
+    const Bytes reverts = from_hex("60025ffd").value();
+    const auto kept = [&](uint64_t height) { return chain.reader().revert_data(Height(height)); };
+    for (uint64_t nonce = 0; nonce < 3; ++nonce) {
+        const auto sent = testing::send(0, nonce, std::nullopt, reverts);
+        const RevertData expected{{sent->hash, Bytes(2)}};
+        EXPECT_EQ(chain.execute({sent}).revert_data, expected);
+        EXPECT_EQ(kept(nonce + 1), expected);
+    }
+    ASSERT_TRUE(chain.ledger().roll_back(Height(2)));
+    chain.ledger().prune(Height(2));
+    EXPECT_EQ((std::vector{kept(1).size(), kept(2).size(), kept(3).size()}),
+              (std::vector<size_t>{0, 1, 0}));
+}
+
 }  // namespace
 }  // namespace holdfast::ledger

@@ -13,6 +13,7 @@
 #include "ledger/rules/rules_vote.h"
 #include "ledger/snapshot/snapshot.h"
 #include "ledger/state/meta.h"
+#include "ledger/state/recent_past.h"
 #include "ledger/state/state_tries.h"
 #include "ledger/state/store_layout.h"
 #include "ledger/state/undo.h"
@@ -172,6 +173,12 @@ void Ledger::keep_past(bool on) {
     const bool is_kept = past_from(store_).has_value();
     if (on && !is_kept) start_keeping_past(store_, undo_from_, head());
     if (!on && is_kept) stop_keeping_past(store_);
+}
+
+void Ledger::keep_recent_past(uint64_t seconds, uint64_t bytes_max) {
+    recent_seconds_ = seconds;
+    recent_bytes_max_ = bytes_max;
+    if (!keeps_spans()) erase_recent_past(store_);
 }
 
 void Ledger::prune(Height keep_from) {

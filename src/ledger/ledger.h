@@ -74,6 +74,7 @@ struct Executed {
     chain::RuleSet next_rules;                 ///< for the next block
     std::shared_ptr<const chain::Genesis> next_genesis;  ///< if its parameters change
     bool is_at_turn = false;                             ///< see Ledger::is_at_turn
+    RevertData revert_data = {};
 };
 
 /// Not thread-safe: one owner executes. Others read with `LedgerView` from a snapshot.
@@ -134,6 +135,8 @@ class Ledger {
     [[nodiscard]] const Hash32& instance() const { return rules_.genesis; }
     /// Whether to keep all states, from the oldest undo records on [state/past.h].
     void keep_past(bool on);
+    /// How long to keep old values if it does not keep all states; 0: not [state/recent_past.h].
+    void keep_recent_past(uint64_t seconds, uint64_t bytes_max);
 
     /// Deletes blocks and receipts below `keep_from`. If the engine rolls blocks back, only final
     /// ones are deleted. Headers and certificates stay.
@@ -167,7 +170,11 @@ class Ledger {
     [[nodiscard]] RunBase base_without_store() const;
     [[nodiscard]] Status check_reach(Height above) const;
     Status roll_back_old_rules();
-    void erase_old_undo(Height height, env::Batch& batch);
+    [[nodiscard]] bool keeps_spans() const {
+        return !keeps_past_ && recent_seconds_ > 0 && recent_bytes_max_ > 0;
+    }
+    void erase_old_undo(const chain::Header& newest, env::Batch& batch);
+    void move_to_span(const chain::Header& newest, Height upto, env::Batch& batch);
     void join_parent(BlockRun& run) const;
     void write_block(const OrderedPayload& payload, BlockRun& run, Workers& workers);
     void move_head(const OrderedPayload& payload, BlockRun& run);
@@ -185,6 +192,7 @@ class Ledger {
     U256 burnt_, issued_;
     Height undo_from_;  ///< there are no undo records below
     bool keeps_past_ = false;
+    uint64_t recent_seconds_ = 0, recent_bytes_max_ = 0;
     chain::Recoveries recoveries_;
     size_t recoveries_reached_ = 0;
     std::shared_ptr<const RunRules> run_rules_;

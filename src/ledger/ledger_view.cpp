@@ -11,6 +11,7 @@
 #include "ledger/state/live_state.h"
 #include "ledger/state/meta.h"
 #include "ledger/state/past_proof.h"
+#include "ledger/state/recent_past.h"
 #include "ledger/state/store_layout.h"
 #include "ledger/state/undo.h"
 
@@ -21,13 +22,25 @@ using keys::BlockPart;
 
 namespace {
 
+/// With tries, or with all that is needed to rebuild them.
+Height oldest_whole_state(const LedgerView& reader) {
+    const Height recent = reader.oldest_recent_state();
+    return std::min(recent, past_from(reader.view()).value_or(recent));
+}
+
+Height oldest_values(const LedgerView& reader) {
+    const Height whole = oldest_whole_state(reader);
+    return std::min(whole, recent_past_from(reader.view()).value_or(whole));
+}
+
 /// The head, if the state after `height` is kept. Otherwise an error that says which blocks have
 /// `what`. `dev --fork-url` of release 0.3.0 looks for the usual words, so they must stay.
 Result<Height> head_for_state(const LedgerView& reader, Height height,
-                              std::string_view what = "state is kept from") {
+                              std::string_view what = "state is kept from",
+                              Height (*oldest)(const LedgerView&) = oldest_values) {
     const Height head = reader.head();
     if (height == head) return head;
-    const Height from = reader.oldest_state();
+    const Height from = oldest(reader);
     if (height > head || height < from)
         return fail(errc::unknown_height,
                     fmt::format("{} block {} to {}{}", what, from, head,
@@ -117,6 +130,11 @@ std::optional<std::vector<chain::Receipt>> LedgerView::receipts(Height height) c
     return record ? decode_receipts(*record) : std::nullopt;
 }
 
+RevertData LedgerView::revert_data(Height height) const {
+    const auto record = view_->get(Column::blocks, keys::block_part(BlockPart::reverts, height));
+    return record ? decode_revert_data(*record) : RevertData{};
+}
+
 std::optional<Bytes> LedgerView::checkpoint(Height height) const {
     return view_->get(Column::blocks, keys::block_part(BlockPart::checkpoint, height));
 }
@@ -158,8 +176,7 @@ Height LedgerView::final() const {
 }
 
 Height LedgerView::oldest_state() const {
-    const Height recent = oldest_recent_state();
-    return std::min(recent, past_from(*view_).value_or(recent));
+    return oldest_values(*this);
 }
 
 Height LedgerView::oldest_proof() const {
@@ -262,7 +279,8 @@ Result<AccountProof> LedgerView::proof(const Address& address, const std::vector
         return fail(errc::forked,
                     "a fork has no state root that includes the other network's "
                     "state, so it has no proofs");
-    const auto head = TRY(head_for_state(*this, height, "proofs can be had from"));
+    const auto head =
+        TRY(head_for_state(*this, height, "proofs can be had from", oldest_whole_state));
     const Hash32 key = crypto::keccak256(address.view());
     if (height < oldest_recent_state()) return old_proof(*this, key, slots, height, effort);
     PastState state(*view_, height, head);

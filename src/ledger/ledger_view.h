@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string_view>
@@ -18,8 +19,14 @@
 
 namespace holdfast::ledger {
 
-/// For how many blocks back the state can be read (balances, nonces, slots, proofs).
+/// For how many blocks back each node has the whole state, with its proofs.
 inline constexpr uint64_t history_blocks = 256;
+
+/// What the reverted transactions of a block have returned, by their hashes. No hash of the block
+/// covers it, so only a node that has executed the block has it.
+using RevertData = std::map<Hash32, Bytes>;
+/// Longer data is left out, because a part of it could not be decoded.
+inline constexpr size_t revert_data_bytes_max = 2048;
 
 struct TxLocation {
     Height height;
@@ -55,6 +62,7 @@ class LedgerView {
     [[nodiscard]] std::optional<Hash32> block_hash(Height height) const;
     [[nodiscard]] std::optional<chain::Block> block(Height height) const;
     [[nodiscard]] std::optional<std::vector<chain::Receipt>> receipts(Height height) const;
+    [[nodiscard]] RevertData revert_data(Height height) const;
     [[nodiscard]] std::optional<Bytes> checkpoint(Height height) const;
     [[nodiscard]] std::optional<Height> height_of(const Hash32& block_hash) const;
     [[nodiscard]] std::optional<TxLocation> place_of(const Hash32& transaction_hash) const;
@@ -90,7 +98,8 @@ class LedgerView {
     /// at least back to the newest certified or final block, whose state is sent to nodes that are
     /// far behind. It is less after blocks were rolled back, because older data was deleted before.
     [[nodiscard]] Height oldest_recent_state() const;
-    /// State after this height and all later ones can be read: the recent ones, or all kept ones.
+    /// State after this height and all later ones can be read. That includes the values of the last
+    /// minutes, which have no proofs, or all kept states.
     [[nodiscard]] Height oldest_state() const;
     /// From here on, states are kept with their tries. A proof of an older one rebuilds them.
     [[nodiscard]] Height oldest_proof() const;
@@ -100,7 +109,8 @@ class LedgerView {
     [[nodiscard]] chain::Account account_at_head(const Address& address) const;
     [[nodiscard]] Result<U256> slot(const Address& address, const Hash32& key, Height height) const;
     [[nodiscard]] Result<Bytes> code(const Address& address, Height height) const;
-    /// Errors: errc::unknown_height below `oldest_state`, and those of state/past_proof.h.
+    /// Errors: errc::unknown_height if the whole state is not kept, and those of
+    /// state/past_proof.h.
     [[nodiscard]] Result<AccountProof> proof(const Address& address,
                                              const std::vector<Hash32>& slots, Height height,
                                              ProofEffort effort = ProofEffort::limited) const;

@@ -10,6 +10,7 @@
 #include "ledger/history/block_records.h"
 #include "ledger/recovery/recoveries.h"
 #include "ledger/rules/rules_vote.h"
+#include "ledger/state/recent_past.h"
 #include "ledger/state/state_tries.h"
 #include "ledger/state/store_layout.h"
 #include "ledger/state/undo.h"
@@ -130,6 +131,7 @@ void Ledger::write_block(const OrderedPayload& payload, BlockRun& run, Workers& 
     block.header.state_root = committed.root;
     block.hash = chain::header_hash(block.header);
     put_header(batch, block, payload.checkpoint);
+    put_revert_data(batch, payload.height, executed.revert_data);
     if (payload.given) put_dev_overrides(batch, payload.height, payload.given->accounts);
     if (executed.members_changed) put_members(batch, payload.height, executed.members);
     const auto add_to = [&](U256& sum, std::string_view key, const U256& amount) {
@@ -141,7 +143,7 @@ void Ledger::write_block(const OrderedPayload& payload, BlockRun& run, Workers& 
     add_to(burnt_, keys::burnt, run.burnt);
     add_to(issued_, keys::issued, run.issued);
     undo.finish(payload.height, batch);
-    erase_old_undo(payload.height, batch);
+    erase_old_undo(block.header, batch);
     store_.write(std::move(batch));
 
     if (sealed_.size() == unsealed_blocks_max) sealed_.erase(sealed_.begin());
@@ -151,16 +153,32 @@ void Ledger::write_block(const OrderedPayload& payload, BlockRun& run, Workers& 
 // Undo records above the newest certified block stay, however old, because peers that are far
 // behind get its state. So do those of blocks that may be rolled back. If certificates come late,
 // the waiting records are deleted a few at a time.
-void Ledger::erase_old_undo(Height height, env::Batch& batch) {
+void Ledger::erase_old_undo(const chain::Header& newest, env::Batch& batch) {
     constexpr size_t at_once_max = 4;
-    if (height.value <= history_blocks) return;
-    const Height upto = std::min(height - history_blocks, reader_at_head(store_).settled());
-    if (undo_from_ > upto) return;
-    for (size_t i = 0; i < at_once_max && undo_from_ <= upto; ++i) {
-        erase_undo(store_, undo_from_, batch);
-        ++undo_from_;
+    const Height before = undo_from_;
+    const Height upto = std::min(newest.number - std::min(newest.number.value, history_blocks),
+                                 reader_at_head(store_).settled());
+    if (keeps_spans()) {
+        move_to_span(newest, upto, batch);
+    } else {
+        for (; undo_from_ <= upto && undo_from_ - before < at_once_max; ++undo_from_)
+            erase_undo(store_, undo_from_, batch);
     }
-    put_meta(batch, keys::undo_from, encode_number(undo_from_.value));
+    if (undo_from_ != before) put_meta(batch, keys::undo_from, encode_number(undo_from_.value));
+}
+
+void Ledger::move_to_span(const chain::Header& newest, Height upto, env::Batch& batch) {
+    constexpr uint64_t blocks_between_expiries = 16;
+    const bool is_due = upto.next() >= undo_from_ + RecentSpan::blocks_max();
+    if (!is_due && newest.number.value % blocks_between_expiries != 0) return;
+    RecentSpan span(undo_from_);
+    for (; is_due && !span.is_full(); ++undo_from_) {
+        span.add_next(store_);
+        erase_undo(store_, undo_from_, batch);
+    }
+    const auto last = is_due ? reader_at_head(store_).header(undo_from_.previous()) : std::nullopt;
+    span.finish(store_, {recent_seconds_, recent_bytes_max_}, newest.timestamp,
+                last ? last->timestamp : 0, batch);
 }
 
 void Ledger::move_head(const OrderedPayload& payload, BlockRun& run) {

@@ -251,15 +251,18 @@ Applied execute_transaction(JournaledState& state, const chain::RecoveredTransac
         state.add_balance(block.beneficiary, (price - block.base_fee) * U256(gas_used));
     };
     const bool pays_first = rules.set.pays_fee_before_removal();
-    const evm::TxResult tx_result = rules.set.runs_contracts()
-                                        ? run_in_machine(state, machine, recovered, price, rules,
-                                                         pays_first ? pay_fees : evm::PayFees{})
-                                        : run_without_contracts(state, machine, recovered, rules);
+    evm::TxResult tx_result = rules.set.runs_contracts()
+                                  ? run_in_machine(state, machine, recovered, price, rules,
+                                                   pays_first ? pay_fees : evm::PayFees{})
+                                  : run_without_contracts(state, machine, recovered, rules);
     if (!pays_first) pay_fees(tx_result.gas_used);
     return Applied{.success = tx_result.success,
                    .gas_used = tx_result.gas_used,
                    .burnt = block.base_fee * U256(tx_result.gas_used) + blob_fee + tx_result.burnt,
-                   .logs = state.end_transaction()};
+                   .logs = state.end_transaction(),
+                   .revert_data = tx_result.exit == evm::Exit::revert
+                                      ? std::optional(std::move(tx_result.output))
+                                      : std::nullopt};
 }
 
 }  // namespace holdfast::ledger

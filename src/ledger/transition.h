@@ -20,6 +20,7 @@ struct Applied {
     uint64_t gas_used = 0;
     U256 burnt;  ///< the base fee, and the balances of contracts that destroyed themselves
     std::vector<chain::Log> logs;
+    std::optional<Bytes> revert_data = {};  ///< null: it has not reverted, but may have failed
 };
 
 /// Whether a call to `to` can run if contracts are off. Errors: errc::code_not_supported.

@@ -53,6 +53,7 @@ Result<std::unique_ptr<Node>> Node::open(Config config, const Ports& ports,
     auto ledger = TRY(
         ledger::Ledger::open(ports.store, genesis, config.newest_rules, config.state_cache_bytes));
     ledger->keep_past(config.old_states);
+    ledger->keep_recent_past(config.recent_state_seconds, config.recent_state_bytes);
     auto recovered = TRY(ports.journal.open(
         {.genesis = ledger::newest_instance(ports.store, chain::genesis_hash(genesis)),
          .node = config.self},

@@ -3,6 +3,7 @@
 #include "api/service/log_query.h"
 #include "api/wire/eth_values.h"
 #include "chain/receipt.h"
+#include "ledger/state/past.h"
 
 namespace holdfast::api::method {
 
@@ -106,7 +107,8 @@ RpcResult capabilities(Service&, const Call&, const ledger::LedgerView& reader) 
     for (const auto& [name, oldest] : {std::pair{"state", states}, {"stateproofs", proofs}}) {
         out.key(name).object().key("disabled").boolean(false);
         out.key("oldestBlock").quantity(oldest);
-        if (oldest == reader.oldest_recent_state()) {
+        if (oldest == reader.oldest_recent_state() || !ledger::past_from(reader.view())) {
+            // On a busy ledger, `oldestBlock` is further back, but only this many are certain.
             out.key("deleteStrategy").object().key("type").text("window");
             out.key("retentionBlocks").quantity(ledger::history_blocks).end_object();
         }

@@ -23,6 +23,7 @@ size_t weight_of(const ledger::Executed& executed) {
             bytes += sizeof log + log.topics.size() * sizeof(Hash32) + log.data.size();
         weight += bytes / unit_bytes;
     }
+    for (const auto& [hash, data] : executed.revert_data) weight += data.size() / unit_bytes;
     return weight;
 }
 
@@ -168,6 +169,8 @@ BlockPtr BlockCache::load(const ledger::LedgerView& reader, Height height) {
     loaded->rules = ledger::rules_for_tags(reader, *block);
     loaded->block = std::move(*block);
     if (receipts) loaded->receipts = std::move(*receipts);
+    if (!std::ranges::all_of(loaded->receipts, &chain::Receipt::success))
+        loaded->revert_data = reader.revert_data(height);
     const MutexLock lock(mutex_);
     older_.add(loaded);
     return loaded;

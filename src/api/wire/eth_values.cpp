@@ -227,6 +227,10 @@ void write_receipt_fields(JsonOut& out, const ledger::Executed& executed, size_t
     }
     if (const auto named = ledger::named_call(transaction, executed.rules))
         out.key("name").data(named->name);
+    // As Besu writes it, for FireFly and Paladin.
+    if (const auto data = executed.revert_data.find(recovered.hash);
+        !receipt.success && data != executed.revert_data.end())
+        out.key("revertReason").data(data->second);
     if (rest.root)
         out.key("root").data(*rest.root);
     else

@@ -14,6 +14,7 @@
 #include "base/retry.h"
 #include "ledger/ledger_view.h"
 #include "ledger/state/meta.h"
+#include "ledger/state/recent_past.h"
 #include "ledger/state/store_layout.h"
 #include "node/shared/config.h"
 #include "storage/placed_folder.h"
@@ -246,7 +247,8 @@ Result<BackupOrigin> origin_stopped(const Config& config, storage::FolderLock lo
                     : "",
         .next = [reading]() -> Result<std::optional<Bytes>> {
             if (reading->done) return std::optional<Bytes>();
-            Bytes piece = storage::read_records(*reading->view, reading->cursor, piece_bytes);
+            Bytes piece = storage::read_records(*ledger::without_recent_past(reading->view),
+                                                reading->cursor, piece_bytes);
             reading->done = reading->cursor.empty();
             return std::optional(std::move(piece));
         },

@@ -105,8 +105,9 @@ class IncrementRecords {
         }
         const auto part = is_block ? static_cast<Part>(key.front()) : certificate_part;
         // The header that was compared stays: without new blocks, it ends this backup too.
+        const bool is_replayed = part == Part::receipts || part == Part::reverts;
         was_wanted_ =
-            (is_block || column == env::Column::certificates) && part != Part::receipts &&
+            (is_block || column == env::Column::certificates) && !is_replayed &&
             (part == Part::header ? height >= before_.certified : height > before_.certified);
         if (!was_wanted_) return Next::more;
         // A development network has set state by hand, which no block repeats.

@@ -2,6 +2,7 @@
 #include "app/backup/increment.h"
 
 #include "app/backup/testing/growing_ledger.h"
+#include "ledger/history/block_records.h"
 #include "ledger/state/store_layout.h"
 #include "storage/store_copy.h"
 
@@ -45,6 +46,16 @@ TEST_F(Increments, CostTheSameForAnySizeOfTheLedger) {
         EXPECT_LE(cost(), small + small / 10);
         EXPECT_EQ(restored(), cipher == nullptr ? "block 1106" : "block 2112");
     }
+}
+
+TEST_F(Increments, LeaveOutTheDataOfReverts) {
+    back_up();
+    grow(5);
+    env::Batch batch;
+    ledger::put_revert_data(batch, Height(103), {{Hash32{}, Bytes(4)}});
+    open_store()->write(std::move(batch));
+    EXPECT_TRUE(back_up().backup.is_increment);
+    EXPECT_EQ(restored(), "block 105");
 }
 
 TEST_F(Increments, AreRestoredByName) {

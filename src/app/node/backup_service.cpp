@@ -9,6 +9,7 @@
 
 #include "app/config/keys.h"
 #include "ledger/state/meta.h"
+#include "ledger/state/recent_past.h"
 #include "ledger/state/store_layout.h"
 #include "storage/store_copy.h"
 
@@ -246,7 +247,8 @@ Status BackupService::take_base() {
     if (!cursor) return fail(node::errc::needs_base, "the node is installing a peer's snapshot");
     origin.next = [&view, at = Bytes()]() mutable -> Result<std::optional<Bytes>> {
         if (!view) return std::optional<Bytes>();
-        Bytes piece = storage::read_records(*view, at, base_piece_bytes);
+        Bytes piece =
+            storage::read_records(*ledger::without_recent_past(view), at, base_piece_bytes);
         if (at.empty()) view.reset();
         return std::optional(std::move(piece));
     };

@@ -3,6 +3,7 @@
 
 #include "app/config/keys.h"
 #include "archive/range.h"
+#include "ledger/state/recent_past.h"
 #include "storage/store_copy.h"
 
 namespace holdfast::app {
@@ -59,7 +60,8 @@ void BackupSource::piece(uint64_t copy, Bytes cursor, Done done) {
             if (copy == 0) piece.store_bytes = storage::store_bytes(folder_, log_bytes_max);
             piece.next = std::move(cursor);
             if (copy == 0 || !piece.next.empty())
-                piece.records = storage::read_records(**view, piece.next, part_bytes_max);
+                piece.records = storage::read_records(*ledger::without_recent_past(*view),
+                                                      piece.next, part_bytes_max);
             if (piece.next.empty()) end(piece.copy);
             done(std::move(piece));
         },

@@ -48,6 +48,27 @@ void put_contents(env::Batch& batch, const chain::Block& block,
                          encode_place({.height = height, .index = index})});
 }
 
+void put_revert_data(env::Batch& batch, Height height, const RevertData& all) {
+    if (all.empty()) return;
+    ByteWriter out;
+    for (const auto& [hash, data] : all) {
+        out.fixed(hash);
+        out.bytes(data);
+    }
+    put_block_part(batch, keys::BlockPart::reverts, height, out.take());
+}
+
+RevertData decode_revert_data(ByteView record) {
+    RevertData all;
+    for (ByteReader in(record); in.left() > 0;) {
+        const auto hash = in.fixed<Hash32>();
+        Bytes data = in.bytes_copy(revert_data_bytes_max);
+        if (in.failed()) break;
+        all.emplace(hash, std::move(data));
+    }
+    return all;
+}
+
 void put_header(env::Batch& batch, const chain::Block& block, ByteView checkpoint) {
     const Height height = block.header.number;
     put_block_part(batch, keys::BlockPart::header, height,

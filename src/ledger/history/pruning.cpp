@@ -28,6 +28,18 @@ constexpr size_t block_cost_bytes = 128;
 constexpr std::string_view replaced_key = "checkpoints_replaced";
 constexpr size_t replaced_in_step_max = 4096;
 
+// Most ranges have none, and erasing a range costs a sync.
+void erase_revert_data(env::StateStore& store, Height keep_from) {
+    const Bytes first = keys::block_part(BlockPart::reverts, Height{});
+    const Bytes end = keys::block_part(BlockPart::reverts, keep_from);
+    bool has_any = false;
+    store.scan(Column::blocks, first, [&](ByteView key, ByteView) {
+        has_any = ByteOrder()(key, end);
+        return false;
+    });
+    if (has_any) store.erase_range(Column::blocks, first, end);
+}
+
 }  // namespace
 
 void prune_bodies(env::StateStore& store, Height keep_from) {
@@ -48,6 +60,7 @@ void prune_bodies(env::StateStore& store, Height keep_from) {
         store.erase_range(Column::blocks, keys::block_part(part, Height(pruned)),
                           keys::block_part(part, keep_from));
     }
+    erase_revert_data(store, keep_from);
     store.write({{Column::meta, to_bytes(pruned_key), encode_number(keep_from.value)}});
 }
 

@@ -31,7 +31,8 @@ void erase_block(const env::StateView& store, const chain::Block& block, env::Ba
     batch.push_back({Column::hashes, to_bytes(block.hash.view()), std::nullopt});
     for (const auto& transaction : block.transactions)
         batch.push_back({Column::hashes, to_bytes(transaction->hash.view()), std::nullopt});
-    erase_if_there(store, Column::blocks, keys::block_part(BlockPart::given, height), batch);
+    for (const BlockPart part : {BlockPart::given, BlockPart::reverts})
+        erase_if_there(store, Column::blocks, keys::block_part(part, height), batch);
     erase_if_there(store, Column::meta, keys::members_at(height), batch);
     // The next block at this height needs a certificate of its own.
     erase_if_there(store, Column::certificates, keys::of_height(height), batch);

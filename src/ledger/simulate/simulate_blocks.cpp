@@ -441,7 +441,10 @@ Result<std::vector<SimulatedBlock>> simulate_blocks(const LedgerView& reader,
                                                     std::vector<BlockToSimulate> blocks,
                                                     const SimulationRules& rules) {
     const auto base = reader.header(height);
-    if (!base || height < reader.oldest_state())
+    // Blocks of an imported chain get a state root, which needs the tries.
+    const Height oldest =
+        forks_in(reader.view()) ? reader.oldest_recent_state() : reader.oldest_state();
+    if (!base || height < oldest)
         return fail(errc::unknown_height, "no such block here, or not its state");
     BlockPlan plan(*base);
     for (BlockToSimulate& block : blocks) TRY(plan.add(std::move(block)));

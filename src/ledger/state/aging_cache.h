@@ -47,7 +47,7 @@ class AgingCache {
             search.entry() = {key, value, now_};
             return;
         }
-        if (search.table.taken >= usable(search.table.tags.size())) make_room(search.table);
+        if (search.table.taken >= usable(search.table.tags.size())) make_space(search.table);
         add({key, value, now_});
     }
     void erase(const Key& key) {
@@ -98,7 +98,7 @@ class AgingCache {
         if (table.taken > 0) __builtin_prefetch(&table.entries[place]);
         return {table, place, static_cast<Tag>(hash | in_use)};
     }
-    /// The key is not in its table, and the table has room.
+    /// The key is not in its table, and the table has space.
     void add(const Entry& entry) {
         Search search = begin_search(entry.key);
         while (search.table.tags[search.place] != unused) search.advance();
@@ -106,7 +106,7 @@ class AgingCache {
         search.entry() = entry;
         ++search.table.taken;
     }
-    void make_room(Table& table) {
+    void make_space(Table& table) {
         std::vector<Entry> kept;
         kept.reserve(table.taken);
         for (size_t place = 0; place < table.tags.size(); ++place)

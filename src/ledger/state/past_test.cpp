@@ -2,7 +2,9 @@
 // back, from any first block on, and after a snapshot.
 #include <gtest/gtest.h>
 
+#include "base/portion.h"
 #include "base/random.h"
+#include "ledger/state/recent_past.h"
 #include "ledger/state/undo.h"
 #include "ledger/testing/test_chain.h"
 
@@ -68,7 +70,9 @@ class AllStates : public ::testing::Test {
                     << "after block " << height.value;
             }
         for (Height height = oldest; height < reader.oldest_recent_state(); ++height)
-            EXPECT_TRUE(reader.proof(validators_address(), {Hash32{}}, height)) << height.value;
+            EXPECT_EQ(reader.proof(validators_address(), {Hash32{}}, height).has_value(),
+                      has_proofs)
+                << height.value;
         if (oldest.value > 0) {
             EXPECT_EQ(reader.proof(account_address(0), {}, oldest.previous()).error().code,
                       errc::unknown_height);
@@ -87,10 +91,77 @@ class AllStates : public ::testing::Test {
 
     Random random{7};
     TestChain chain;
-    bool certifies = true;
+    bool certifies = true, has_proofs = true;
     std::map<Height, FlatState> then;
     std::set<std::pair<Column, Bytes>> places;
 };
+
+/// Its blocks are half a second apart, and a span has eight.
+class RecentStates : public AllStates {
+  protected:
+    RecentStates() {
+        portion_factor = 4;
+        has_proofs = false;
+        chain.ledger().keep_recent_past(150, 1 << 20);
+    }
+    ~RecentStates() override { portion_factor = 0; }
+};
+
+TEST_F(RecentStates, LastForTheirTimeAlsoAfterARestart) {
+    grow(280);
+    expect_all_from(Height(0));
+    chain.reopen();
+    chain.ledger().keep_recent_past(150, 1 << 20);
+    grow(72);
+    expect_all_from(Height(48));  // the span that ends 152 s before the head is gone
+    EXPECT_EQ(chain.reader().oldest_proof(), Height(352 - history_blocks));
+}
+
+TEST_F(RecentStates, StayWithinTheirBytes) {
+    chain.ledger().keep_recent_past(1000, 8000);
+    grow(history_blocks + 160);
+    size_t bytes = 0;
+    chain.reader().view().scan(Column::undo, Bytes{2, 2}, [&](ByteView, ByteView value) {
+        bytes += value.size();
+        return true;
+    });
+    EXPECT_LT(bytes, 8000U + 500);
+    EXPECT_GT(bytes, 4000U);
+    EXPECT_LT(chain.reader().oldest_state(), Height(160));
+    expect_all_from(chain.reader().oldest_state());
+}
+
+TEST_F(RecentStates, AreRightAfterARollback) {
+    grow(40);
+    certifies = false;
+    grow(history_blocks);
+    ASSERT_TRUE(chain.ledger().roll_back(Height(41)));
+    expect_all_from(Height(0));
+    grow(5);
+    expect_all_from(Height(0));
+}
+
+TEST_F(RecentStates, BeginAgainAfterAProgramThatKeptNone) {
+    grow(280);
+    chain.reopen();
+    grow(1);
+    expect_all_from(Height(25));
+    chain.ledger().keep_recent_past(150, 1 << 20);
+    grow(19);
+    expect_all_from(Height(25));
+    chain.ledger().keep_recent_past(0, 0);
+    EXPECT_EQ(kept_by_key(), 0U);
+    expect_all_from(Height(44));
+}
+
+TEST_F(RecentStates, AreLeftOutOfACopy) {
+    grow(280);
+    EXPECT_GT(kept_by_key(), 0U);
+    const auto view = without_recent_past(chain.store->snapshot());
+    chain.restart_from_copy(env::copy_of(*view));
+    EXPECT_EQ(kept_by_key(), 0U);
+    expect_all_from(Height(24));
+}
 
 TEST_F(AllStates, AreKeptSinceTheFirstBlock) {
     chain.ledger().keep_past(true);

@@ -2,16 +2,16 @@
 // height. Numbers in values are little-endian, as everywhere in our own encodings.
 //
 //   meta          names below; "members" ~height -> the member set in force from that height on
-//   blocks        part height -> header (hash, RLP), body, receipts, engine's checkpoint, and state
-//   that
-//                 was set for it (see dev_state.h)
+//   blocks        part height -> header (hash, RLP), body, receipts, engine's checkpoint, state
+//                 that was set for it (see dev_state.h), and data of reverts
 //   hashes        block hash -> height; transaction hash -> height, index
 //   certificates  height -> certificate; empty: a later one covers the block
 //   accounts      Keccak(address) -> RLP account
 //   slots         Keccak(address) Keccak(slot) -> value, big-endian without leading zeros
 //   account_trie  path -> record of the node (see chain::NodeSource)
 //   slot_trie     Keccak(address) path -> record of the node
-//   undo          height shard -> what the block overwrote (see undo.h); and by key: see past.h
+//   undo          height shard -> what the block overwrote (see undo.h); older values: see past.h
+//                 and recent_past.h
 #pragma once
 
 #include "base/bytes.h"
@@ -61,7 +61,14 @@ inline constexpr std::string_view journal_ending = "journal_ending";
 inline constexpr std::string_view peer_journals = "journals_heard/";
 
 /// The part comes first in the key, so that bodies can be erased as one range while headers stay.
-enum class BlockPart : uint8_t { header = 1, body = 2, receipts = 3, checkpoint = 4, given = 5 };
+enum class BlockPart : uint8_t {
+    header = 1,
+    body = 2,
+    receipts = 3,
+    checkpoint = 4,
+    given = 5,
+    reverts = 6
+};
 
 inline void append_big_endian(Bytes& key, uint64_t number) {
     for (int shift = 56; shift >= 0; shift -= 8)

@@ -8,6 +8,7 @@
 #include "base/check.h"
 #include "ledger/state/meta.h"
 #include "ledger/state/node_patch.h"
+#include "ledger/state/recent_past.h"
 #include "ledger/state/store_layout.h"
 
 namespace holdfast::ledger {
@@ -237,6 +238,13 @@ std::vector<PreviousValue> overwritten_by(const env::StateView& view, Height hei
     return values;
 }
 
+void each_overwritten_value(const env::StateView& view, Height height,
+                            const std::function<void(ByteView key, ByteView old)>& visit) {
+    each_overwritten(view, height, [&visit](env::Column column, ByteView key, const Old& old) {
+        if (has_past(column)) visit(key, old.bytes);
+    });
+}
+
 void restore_before(const env::StateView& view, Height height, env::Batch& batch) {
     const bool is_past_kept = past_from(view).has_value();
     each_overwritten(view, height, [&](env::Column column, ByteView key, const Old& old) {
@@ -274,9 +282,18 @@ std::vector<chain::TrieItem> slots_below(const env::StateView& view, const Hash3
 
 std::optional<Bytes> value_after(const env::StateView& view, env::Column column, ByteView key,
                                  Height height, Height head) {
-    if (has_past(column) && head - height > sooner_by_block)
-        if (const auto from = past_from(view); from && *from <= height)
-            return past_value(view, column, key, height);
+    if (has_past(column) && height < head) {
+        const Height undo_from(meta_number(view, keys::undo_from).value_or(0));
+        const bool is_beyond_undo = height.next() < undo_from;
+        if (is_beyond_undo || head - height > sooner_by_block)
+            if (const auto from = past_from(view); from && *from <= height)
+                return past_value(view, column, key, height);
+        if (is_beyond_undo) {
+            if (auto old = overwritten_in_spans(view, key, height, undo_from))
+                return old->empty() ? std::nullopt : std::move(old);
+            height = undo_from.previous();
+        }
+    }
     // The first block after `height` that overwrote the key has the old value, or a patch that
     // makes it from the next newer one.
     std::vector<Bytes> patches;

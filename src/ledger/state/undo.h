@@ -66,6 +66,10 @@ Height first_undo_height(env::StateStore& store, Height head);
 /// Accounts and slots that the block at `height` overwrote.
 std::vector<PreviousValue> overwritten_by(const env::StateView& view, Height height);
 
+/// The same without copies. `old` is empty if the key did not exist.
+void each_overwritten_value(const env::StateView& view, Height height,
+                            const std::function<void(ByteView key, ByteView old)>& visit);
+
 /// Appends deletes of the undo records of `height`.
 void erase_undo(const env::StateView& view, Height height, env::Batch& batch);
 

@@ -86,7 +86,8 @@ struct Config {
     uint64_t catch_up_blocks_max = 0;
     /// Of blocks that are ordered but not executed: see node/pipeline.h.
     size_t pipeline_bytes_max = 64 << 20;
-    bool old_states = false;               ///< all are kept, not only the newest
+    bool old_states = false;  ///< all are kept, not only the newest
+    uint64_t recent_state_seconds = 600, recent_state_bytes = 512 << 20;  ///< otherwise
     size_t state_cache_bytes = 384 << 20;  ///< for accounts, slots and their tries
     /// It attests a block only when Node::on_backed_up has reported it: node/backup/README.md.
     bool backup_before_signing = false;

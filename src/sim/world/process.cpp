@@ -176,6 +176,7 @@ Status Process::open() {
         context_.plan.blocks_kept == 0 && context_.plan.block_bytes_kept == 0;
     config.old_states = context_.plan.portions != 0 && machine_.id_.value % 2 == 0 &&
                         (do_blocks_stay || context_.plan.is_pow());
+    config.recent_state_bytes = portion(config.recent_state_bytes, 4'096);
     config.state_cache_bytes = portion(config.state_cache_bytes, 4'096);
     look_at_rules();  // the last boot may have executed the vote, and died before it noted that
     // A node that is not a member yet knows the founders from genesis.

@@ -30,6 +30,24 @@ class Contracts : public ServerTest {
 const Bytes counter =
     assemble({0, sload, 1, add, dup1, 0, sstore, 0, mstore, 32, 0, return_output});
 
+TEST_F(Contracts, LeaveTheDataOfARevertInTheirReceipts) {
+    const auto reason_after = [&](const Bytes& code) -> json::value {
+        const auto sent = mine(led::send(0, nonce++, std::nullopt, code));
+        const std::string hash = fmt::format(R"(["{}"])", hex(sent->hash));
+        const json::value receipt = result("eth_getTransactionReceipt", hash);
+        start({});  // without caches
+        EXPECT_EQ(result("eth_getBlockReceipts", R"(["latest"])").at(0), receipt);
+        const json::value* reason = receipt.as_object().if_contains("revertReason");
+        return reason == nullptr ? json::value("absent") : *reason;
+    };
+    EXPECT_EQ(reason_after(assemble({0xab, 0, mstore, 2, 30, revert})), "0x00ab");
+    EXPECT_EQ(reason_after(assemble({0, 0, revert})), "0x");
+    EXPECT_EQ(reason_after(assemble({2048, 0, revert})).as_string().size(), 2U + 2 * 2048);
+    EXPECT_EQ(reason_after(assemble({2049, 0, revert})), "absent");
+    EXPECT_EQ(reason_after(Bytes{0xfe}), "absent");
+    EXPECT_EQ(reason_after(assemble({1, 0, return_output})), "absent");
+}
+
 TEST_F(Contracts, AreCalledOnAStateAsOneWishesIt) {
     const std::string contract = deploy(counter);
     const auto word = [](uint64_t number) { return hex(Hash32{U256(number).to_big_endian()}); };
