@@ -75,7 +75,8 @@ Status Mempool::Impl::check_replacement(const Entry& old, const Entry& entry) co
     // But one that was replaced stays out, or two would keep replacing each other among the nodes.
     const auto gone = dropped.find(entry.transaction->hash);
     const bool was_replaced = gone != dropped.end() && gone->second.reason.code == errc::replaced;
-    if (old.cap().is_zero() && entry.cap().is_zero() && !was_replaced) return {};
+    if (limits.replaces_free && old.cap().is_zero() && entry.cap().is_zero() && !was_replaced)
+        return {};
     if (is_raised_enough(old.cap(), entry.cap(), limits.replace_percent) &&
         is_raised_enough(old.tip(), entry.tip(), limits.replace_percent))
         return {};

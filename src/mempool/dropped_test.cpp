@@ -47,5 +47,21 @@ TEST_F(Dropped, ANewReasonIsKeptAsLongAsThatOfAnotherTransaction) {
     }
 }
 
+TEST(FreeTransactions, ReplaceEachOtherOnlyIfThatIsAllowed) {
+    for (const bool replaces_free : {true, false}) {
+        Mempool pool({.replaces_free = replaces_free}, 30'000'000,
+                     [](const Address&) { return chain::Account{}; });
+        const auto add = [&](uint64_t number) {
+            const auto free = std::make_shared<chain::RecoveredTransaction>();
+            free->hash = numbered_hash(number);
+            return pool.add(free, U256{});
+        };
+        ASSERT_TRUE(add(1));
+        const Status second = add(2);
+        EXPECT_EQ(pool.contains(numbered_hash(2)), replaces_free);
+        EXPECT_TRUE(replaces_free || second.error().code == errc::replacement_underpriced);
+    }
+}
+
 }  // namespace
 }  // namespace holdfast::mempool

@@ -217,6 +217,18 @@ std::vector<TransactionPtr> Mempool::all() const {
     return result;
 }
 
+std::vector<TransactionPtr> Mempool::behind_gaps() const {
+    std::vector<TransactionPtr> waiting;
+    if (ready() == size()) return waiting;
+    for (const Address& address : impl_->all_senders()) {
+        const Sender& sender = *impl_->find_sender(address);
+        for (auto at = sender.entries.lower_bound(sender.nonce + sender.ready);
+             at != sender.entries.end(); ++at)
+            waiting.push_back(at->second.transaction);
+    }
+    return waiting;
+}
+
 uint64_t Mempool::next_nonce(const Address& sender) const {
     const auto place = impl_->senders.find(sender);
     if (place == impl_->senders.end()) return impl_->accounts(sender).nonce;

@@ -12,6 +12,7 @@
 #include <unordered_set>
 #include <vector>
 
+#include "base/time.h"
 #include "chain/account.h"
 #include "chain/block.h"
 
@@ -33,6 +34,7 @@ inline constexpr Errc gas_above_block{"transaction.gas_above_block_limit"};
 inline constexpr Errc pool_full{"transaction.pool_full"};  ///< worth no more than the others
 inline constexpr Errc nonce_gap{
     "transaction.nonce_gap"};  ///< with Admit::ready; the detail is the next nonce
+inline constexpr Errc expired{"transaction.expired"};  ///< see Limits::lifetime
 }  // namespace errc
 
 struct Limits {
@@ -41,7 +43,10 @@ struct Limits {
     size_t per_sender_max = 4096;     ///< transactions of one sender, also those after a gap
     uint64_t nonce_ahead_max = 4096;  ///< beyond the account's nonce
     uint64_t replace_percent = 10;    ///< both fees must rise by this much [geth]
-    uint64_t table_seed = 0;          ///< secret: colliding keys would slow the tables
+    bool replaces_free = true;        ///< a transaction without fees may replace another such one
+    /// Of a transaction behind a missing nonce. The pool has no clock, so its owner drops those.
+    Duration lifetime = std::chrono::hours(1);
+    uint64_t table_seed = 0;  ///< secret: colliding keys would slow the tables
 };
 
 /// `ready`: only if it could be executed next, for a client that waits for the receipt.
@@ -113,6 +118,8 @@ class Mempool {
     [[nodiscard]] uint64_t gas_waiting(const Address& sender, uint64_t except_nonce) const;
     /// Of all senders, in nonce order for each.
     [[nodiscard]] std::vector<TransactionPtr> all() const;
+    /// Those that wait for a missing nonce, in the same order.
+    [[nodiscard]] std::vector<TransactionPtr> behind_gaps() const;
     /// The next nonce to use after everything pooled in sequence: eth_getTransactionCount(pending).
     [[nodiscard]] uint64_t next_nonce(const Address& sender) const;
     /// Why a transaction left the pool; null if unknown. Bounded memory.

@@ -1,5 +1,6 @@
 // The intake alone: what it admits, when it sends it to which peers, and the limits of gossip.
 #include "chain/errors.h"
+#include "ledger/history/block_records.h"
 #include "ledger/testing/spread_ledgers.h"
 #include "node/testing/pool_part_test.h"
 
@@ -39,6 +40,58 @@ TEST_F(Admission, CountsWhatItAdmitsAndRefuses) {
     EXPECT_EQ((Numbers{counters.transactions_admitted, counters.transactions_refused,
                        counters.signatures_recovered, admissions_}),
               (Numbers{2, 1, 3, 2}));
+}
+
+TEST_F(Admission, LeavesAPrivateLedgerTheBlocksThatItsRestartNeeds) {
+    context_.genesis.engine = chain::EngineKind::hosted;
+    uint64_t nonce = 0;
+    const auto submit_at = [&](uint64_t head) {
+        chain_.store->write({{env::Column::meta, to_bytes(ledger::keys::head),
+                              ledger::encode_head({Height(head), {}})}});
+        intake_.on_jumped();
+        return submit(payment(1, nonce++));
+    };
+    EXPECT_EQ(submit_at(40'000), "") << "blocks alone need no certificates";
+    env::Batch change;
+    ledger::put_members(change, Height(11), context_.members);
+    chain_.store->write(std::move(change));
+    EXPECT_EQ(submit_at(10 + 32'768), "");
+    EXPECT_EQ(submit_at(11 + 32'768), errc::reads_only.name);
+    EXPECT_EQ(submit_at(10 + 65'536), errc::reads_only.name);
+    EXPECT_EQ(submit_at(11 + 65'536), "");
+    set_meta(ledger::keys::certified, 11);
+    EXPECT_EQ(submit_at(40'000), "");
+}
+
+TEST_F(Admission, DropsWhatHasWaitedAnHourForAnEarlierNonce) {
+    const TransactionPtr abandoned = payment(1, 2), helped = payment(2, 1);
+    submit_all({payment(1, 0), abandoned, helped});
+    pass(0s);
+    pass(1h - 30s);
+    submit_all({payment(2, 0)});
+    EXPECT_EQ(intake_.pool().size(), 4U);
+    pass(30s);
+    EXPECT_EQ(intake_.pool().size(), 3U);
+    EXPECT_EQ(intake_.pool().dropped_because(abandoned->hash).value().code, mempool::errc::expired);
+    gossip({abandoned});
+    run_lanes();
+    EXPECT_FALSE(intake_.pool().contains(abandoned->hash)) << "a peer does not bring it back";
+    EXPECT_EQ(submit(abandoned), "") << "its sender does";
+    pass(1h - 30s);
+    EXPECT_TRUE(intake_.pool().contains(abandoned->hash));
+}
+
+TEST_F(Admission, RepeatsForAPeerOnlyWhatALeaderCanUse) {
+    const List two{payment(1, 0), payment(1, 2)};
+    for (int times = 0; times < 2; ++times) {
+        gossip(two);
+        run_lanes();
+    }
+    EXPECT_TRUE(intake_.is_own(two[0]->hash));
+    EXPECT_FALSE(intake_.is_own(two[1]->hash));
+    pass(0s);
+    pass(1h);
+    EXPECT_EQ(intake_.pool().size(), 1U);
 }
 
 TEST_F(Admission, EndsWhenTheNodeStops) {

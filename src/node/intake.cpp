@@ -9,6 +9,7 @@
 #include "ledger/contracts/links/homes.h"
 #include "ledger/contracts/stamp.h"
 #include "ledger/named_transactions.h"
+#include "ledger/recovery/recoveries.h"
 #include "ledger/senders.h"
 #include "ledger/validators_slots.h"
 #include "mempool/fee_floor.h"
@@ -20,6 +21,7 @@ namespace {
 
 constexpr Duration offer_interval = 2s;
 constexpr size_t offers_max = 2048;
+constexpr Duration gap_look_interval_max = 30s;
 /// A node that repeats so many takes on no more from other nodes.
 constexpr size_t adopted_max = 1024;
 constexpr Duration payload_wait = 500ms;
@@ -83,6 +85,19 @@ Status check_rights(const Context& context, const ledger::LedgerView& head,
     if (now.quota.gas != 0 && !is_next)
         use.gas_before = pool.gas_waiting(transaction.sender, nonce);
     return ledger::check_rights(view, rules_now(context, head), transaction, use);
+}
+
+// After a change of members that cannot be signed, only a restart lets deposits leave. It must come
+// within a number of blocks, which clients could use up in an hour. So the second half is left to
+// empty blocks, which gives the operators weeks. Beyond it, a refusal would save nothing.
+Status check_blocks_left_for_restart(const ledger::LedgerView& head) {
+    const uint64_t blocks = head.head() - ledger::before_uncertified_change(head);
+    if (blocks <= chain::uncertified_max / 2 || blocks > chain::uncertified_max) return {};
+    return fail(errc::reads_only,
+                fmt::format("a change of members has been unsigned for {} blocks, and after {} the "
+                            "deposits could never leave. The members must restart this ledger: "
+                            "`holdfast doctor` has the steps",
+                            blocks, chain::uncertified_max));
 }
 
 Status check_lowest_fee(const Context& context, const chain::Transaction& transaction) {
@@ -178,6 +193,7 @@ Status Intake::submit(const TransactionPtr& transaction, mempool::Admit admit,
     const chain::Member* self = context_.members.find(context_.config.self);
     if (context_.genesis.traits().is_private && (self == nullptr || self->weight == 0))
         return fail(errc::reads_only, "it does not belong to a member with a vote");
+    if (context_.genesis.traits().is_private) TRY(check_blocks_left_for_restart(head_reader_));
     auto status = add(transaction, admit, sender);
     if (!status) {
         ++context_.counters.transactions_refused;
@@ -237,6 +253,44 @@ Status Intake::check_home(const chain::RecoveredTransaction& transaction) const 
 void Intake::adopt(const TransactionPtr& transaction) {
     if (own_hashes_.insert(transaction->hash).second)
         own_.push_back({transaction->hash, context_.now() + offer_interval});
+}
+
+// It has come again, so its node may be unable to reach the leader. But no leader can use one
+// behind a gap, and the nodes would keep sending it to each other without end.
+void Intake::adopt_from_peer(const TransactionPtr& transaction) {
+    if (own_.size() < adopted_max && !is_behind_gap(*transaction)) adopt(transaction);
+}
+
+bool Intake::is_behind_gap(const chain::RecoveredTransaction& transaction) const {
+    return transaction.transaction.nonce > pool_.next_nonce(transaction.sender);
+}
+
+// A peer that got it later still repeats it. Only a client can bring it back.
+bool Intake::has_expired(const chain::RecoveredTransaction& transaction) const {
+    const auto reason = pool_.dropped_because(transaction.hash);
+    return reason && reason->code == mempool::errc::expired && is_behind_gap(transaction);
+}
+
+bool Intake::has_gaps_to_watch() const {
+    return pool_.ready() < pool_.size() || !behind_gap_since_.empty();
+}
+
+// Its sender has most likely given up, and does not expect the next payment to bring it along.
+void Intake::drop_expired() {
+    const Duration lifetime = context_.config.mempool.lifetime;
+    const Instant now = context_.now();
+    next_look_at_gaps_ = now + std::min(lifetime / 4, gap_look_interval_max);
+    const auto before = std::exchange(behind_gap_since_, {});
+    for (const TransactionPtr& one : pool_.behind_gaps()) {
+        const auto known = before.find(one->hash);
+        const Instant since = known == before.end() ? now : known->second;
+        if (now < since + lifetime)
+            behind_gap_since_.emplace(one->hash, since);
+        else
+            pool_.drop(one->hash, {mempool::errc::expired,
+                                   fmt::format("it has waited {} s for the nonce {} of its sender",
+                                               lifetime / 1s, pool_.next_nonce(one->sender))});
+    }
 }
 
 // Without those before it, no leader can use it, and the node that admitted them may have lost
@@ -318,8 +372,8 @@ void Intake::on_gossip(const Transactions& transactions, NodeId from) {
         const TransactionPtr known = is_new ? nullptr : pool_.find(hashes[i]);
         if (!known)
             gossiped_.push_back(to_bytes(transactions.raw[i]));
-        else if (own_.size() < adopted_max)
-            adopt(known);  // it comes again: its node may be unable to reach the leader
+        else
+            adopt_from_peer(known);
         if (gossiped_.size() == full_list) start_list();
     }
     const bool is_rare =
@@ -376,9 +430,9 @@ void Intake::admit_gossip(const GossipList& list) {
     for (size_t i = 0; i < list.recovered.size(); ++i) {
         const TransactionPtr& transaction = list.recovered[i];
         const SenderRead* const sender = list.senders.empty() ? nullptr : &list.senders[i];
+        if (has_expired(*transaction)) continue;
         if (const Status added = add(transaction, mempool::Admit::any, sender); !added) {
-            if (added.error().code == mempool::errc::already_known && own_.size() < adopted_max)
-                adopt(transaction);
+            if (added.error().code == mempool::errc::already_known) adopt_from_peer(transaction);
             continue;
         }
         any = true;
@@ -447,6 +501,7 @@ void Intake::on_jumped() {
 }
 
 void Intake::on_tick() {
+    if (has_gaps_to_watch() && context_.now() >= next_look_at_gaps_) drop_expired();
     std::vector<TransactionPtr> again;
     forget_own_that_left();
     while (!own_.empty() && own_.front().due <= context_.now() && again.size() < offers_max) {
@@ -460,8 +515,10 @@ void Intake::on_tick() {
 }
 
 std::optional<Instant> Intake::deadline() const {
-    if (own_.empty()) return send_at_;
-    return send_at_ ? std::min(*send_at_, own_.front().due) : own_.front().due;
+    Instant next = send_at_.value_or(Instant::max());
+    if (!own_.empty()) next = std::min(next, own_.front().due);
+    if (has_gaps_to_watch()) next = std::min(next, next_look_at_gaps_);
+    return next == Instant::max() ? std::nullopt : std::optional(next);
 }
 
 std::vector<Hash32> Intake::offer_own() {

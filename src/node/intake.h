@@ -37,7 +37,8 @@ class Intake {
     void flush(bool proposing);
     /// A payload of this node contains these, so the other nodes get them with it.
     void on_proposed(const std::vector<Hash32>& hashes);
-    /// Sends again the transactions that were admitted here and are still waiting.
+    /// Sends again the transactions that were admitted here and are still waiting, and drops those
+    /// that have waited too long for an earlier nonce.
     void on_tick();
     [[nodiscard]] std::optional<Instant> deadline() const;
 
@@ -66,6 +67,11 @@ class Intake {
     void forget_own_that_left();
     [[nodiscard]] Status check_home(const chain::RecoveredTransaction& transaction) const;
     void adopt(const TransactionPtr& transaction);
+    void adopt_from_peer(const TransactionPtr& transaction);
+    [[nodiscard]] bool is_behind_gap(const chain::RecoveredTransaction& transaction) const;
+    [[nodiscard]] bool has_expired(const chain::RecoveredTransaction& transaction) const;
+    [[nodiscard]] bool has_gaps_to_watch() const;
+    void drop_expired();
     void adopt_with_earlier(const chain::RecoveredTransaction& last);
     void admit_gossip(const GossipList& list);
     enum class Attempt : uint8_t { first, repeated };
@@ -93,6 +99,8 @@ class Intake {
     };
     std::deque<LocalTransaction> own_;
     Hashes own_hashes_;
+    std::map<Hash32, Instant> behind_gap_since_;  ///< as of the last look
+    Instant next_look_at_gaps_;
     static constexpr size_t recovering_max = 32'768;
     std::vector<Bytes> gossiped_;  ///< gossiped transactions that wait for the workers
     size_t recovering_ = 0;        ///< those on the workers

@@ -57,6 +57,7 @@ constexpr auto geth_messages = std::to_array<GethMessage>({
     {mempool::errc::nonce_gap, rpc_code::server_error, "nonce too high, the one to use next is"},
     {mempool::errc::gas_above_block, rpc_code::server_error, "exceeds block gas limit"},
     {mempool::errc::pool_full, rpc_code::limit_exceeded, "txpool is full"},
+    {mempool::errc::expired, rpc_code::server_error, "transaction expired"},
 
     {ledger::errc::nonce_too_high, rpc_code::server_error, "nonce too high"},
     {ledger::errc::home_elsewhere, rpc_code::server_error, "the account's home is elsewhere"},

@@ -102,6 +102,7 @@ struct Config {
         uint64_t per_sender_max = 4096;
         uint64_t nonce_ahead_max = 4096;
         uint64_t replace_percent = 10;
+        uint64_t lifetime_seconds = 3600;
     } mempool;
 
     struct Store {
@@ -109,6 +110,8 @@ struct Config {
         uint64_t block_bytes_kept = 0;     ///< 0: all
         uint64_t catch_up_blocks_max = 0;  ///< 0: any number
         bool old_states = false;
+        uint64_t recent_state_seconds = 600;
+        uint64_t recent_state_bytes = 512 << 20;
         uint64_t cache_bytes = 64 << 20;
         uint64_t state_cache_bytes = 384 << 20;
         uint64_t write_buffer_bytes = 32 << 20;

@@ -132,6 +132,8 @@ void visit_clients(AnyConfig& c, Visitor& v) {
             "How far a nonce may be ahead of the account's nonce.");
     v.field("replace_percent", c.mempool.replace_percent, Bounds{1, 1000},
             "By how much both fees must rise to replace a pending transaction.");
+    v.field("lifetime_seconds", c.mempool.lifetime_seconds, Bounds{1, 31'536'000},
+            "A transaction is dropped after it has waited this long for an earlier nonce.");
 }
 
 /// Clients with a JWT.
@@ -185,8 +187,13 @@ void visit_machine(AnyConfig& c, Visitor& v) {
             "If the ledger is longer, a node without blocks takes the state from a peer. It gets\n"
             "the blocks later, and gives no proofs about them. 0: it executes each block.");
     v.field("old_states", c.store.old_states,
-            "Keep the whole state at each block from now on, for explorers and auditors;\n"
-            "otherwise only at the newest 256 blocks. A payment needs 150 to 900 bytes more.");
+            "Keep the whole state at each block from now on, with its proofs, for explorers and\n"
+            "auditors. A payment needs 150 to 900 bytes more.");
+    v.field("recent_state_seconds", c.store.recent_state_seconds, Bounds{0, 86'400},
+            "Without old_states: for how long clients can read and trace the state of a block.\n"
+            "The newest 256 blocks always have theirs, and only they have proofs.");
+    v.field("recent_state_bytes", c.store.recent_state_bytes, Bounds{0, uint64_t{16} << 30},
+            "The most disk space for that. A payment needs about 250 bytes.");
     v.field("cache_bytes", c.store.cache_bytes, Bounds{1 << 20, uint64_t{1} << 40},
             "Block cache of the store.");
     v.field("state_cache_bytes", c.store.state_cache_bytes, Bounds{1 << 20, uint64_t{1} << 40},

@@ -468,6 +468,9 @@ Status RunningNode::open_node(const EngineMaker& maker) {
                     .per_sender_max = config_.mempool.per_sender_max,
                     .nonce_ahead_max = config_.mempool.nonce_ahead_max,
                     .replace_percent = config_.mempool.replace_percent,
+                    // Such a signer gives several payments one nonce, and relies on a refusal.
+                    .replaces_free = !config_.api.besu_errors,
+                    .lifetime = std::chrono::seconds(config_.mempool.lifetime_seconds),
                     .table_seed = random_number()},
         .bootstrap = node_bootstrap(config_.bootstrap),
         .observer = {.on = config_.observer.on, .follow = NodeId(config_.observer.follow)},
@@ -476,6 +479,8 @@ Status RunningNode::open_node(const EngineMaker& maker) {
         .catch_up_blocks_max = config_.store.catch_up_blocks_max,
         .pipeline_bytes_max = shares_.memory.payload_bytes,
         .old_states = config_.store.old_states,
+        .recent_state_seconds = config_.store.recent_state_seconds,
+        .recent_state_bytes = config_.store.recent_state_bytes,
         .state_cache_bytes = config_.store.state_cache_bytes,
         .backup_before_signing = config_.backup.before_signing,
         .engine = std::move(engine)};

@@ -119,6 +119,14 @@ std::optional<chain::MemberSet> deciding_members(const env::StateView& view,
 using env::Column;
 using keys::BlockPart;
 
+Height before_uncertified_change(const LedgerView& reader) {
+    const Height certified = reader.certified();
+    Height height = reader.head();
+    while (reader.members_since(height) > certified)
+        height = reader.members_since(height).previous();
+    return height;
+}
+
 void put_members(env::Batch& batch, Height height, const chain::MemberSet& members) {
     batch.push_back({Column::meta, keys::members_at(height), encoded(members)});
 }

@@ -30,6 +30,12 @@ bool follows(const chain::Recoveries& all, const chain::Recoveries& known);
 /// errc::histories_conflict.
 Status check_way(const LedgerView& reader, const chain::Recoveries& all);
 
+/// The block that the restart of a private ledger names as certified: the head, or else the block
+/// before the oldest change of members without a certificate. Only such a change needs a
+/// certificate of its own, since the approvals cover all other blocks. So nodes with different
+/// certificates still plan the same restart.
+Height before_uncertified_change(const LedgerView& reader);
+
 /// In force in the state after `height`, until the next set.
 void put_members(env::Batch& batch, Height height, const chain::MemberSet& members);
 /// Replaces a shorter list.

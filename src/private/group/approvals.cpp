@@ -47,18 +47,6 @@ std::optional<chain::Recovery> restart_at_head(const ledger::LedgerView& reader,
     return restart;
 }
 
-/// The block that a plan names as certified: the head, or else the block before the oldest change
-/// of members without a certificate. Only such a change needs a certificate of its own, since the
-/// approvals cover all other blocks. So nodes with different certificates still plan the same
-/// restart.
-Height before_uncertified_change(const ledger::LedgerView& reader) {
-    const Height certified = reader.certified();
-    Height height = reader.head();
-    while (reader.members_since(height) > certified)
-        height = reader.members_since(height).previous();
-    return height;
-}
-
 }  // namespace
 
 Bytes encode_restart_approval(const chain::Recovery& restart,
@@ -119,13 +107,13 @@ bool Approvals::has_just_restarted() const {
 
 bool Approvals::has_unsigned_change() const {
     const ledger::LedgerView reader = reader_();
-    return before_uncertified_change(reader) < reader.head();
+    return ledger::before_uncertified_change(reader) < reader.head();
 }
 
 // If another member lacks the certificate of a change, its plan is the one that all can prove.
 std::optional<chain::Recovery> Approvals::plan(const Hash32& cause) const {
     const ledger::LedgerView reader = reader_();
-    auto best = restart_at_head(reader, before_uncertified_change(reader), cause);
+    auto best = restart_at_head(reader, ledger::before_uncertified_change(reader), cause);
     if (!best || !are_open(reader.head())) return best;
     for (const auto& [name, open] : open_)
         if (cause_of(open) == cause && open.certified <= best->certified) best = open;
