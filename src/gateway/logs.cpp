@@ -98,7 +98,8 @@ boost::asio::awaitable<api::RpcResult> GatewayRouter::logs(RoutedCall routed) {
         UpstreamCall upstream_call = call_for_block(*filter->block_hash);
         co_return co_await forward_to_holder(routed, std::move(upstream_call));
     }
-    const auto ledgers = co_await ledgers_with_logs(filter->addresses, is_linearizable(routed));
+    const auto ledgers =
+        co_await ledgers_with_logs(filter->addresses.items(), is_linearizable(routed));
     if (!ledgers) co_return std::unexpected(ledgers.error());
     std::vector<Awaitable<RpcResult>> steps;
     for (const Hash32& ledger : *ledgers) steps.push_back(logs_at(routed, ledger));
@@ -134,7 +135,8 @@ boost::asio::awaitable<api::RpcResult> GatewayRouter::logs_after(RoutedCall rout
     if (!filter) co_return std::unexpected(filter.error());
     Hash32 ledger = ledgers_.own();
     if (ledgers_.parts().size() > 1) {
-        const auto ledgers = co_await ledgers_with_logs(filter->addresses, is_linearizable(routed));
+        const auto ledgers =
+            co_await ledgers_with_logs(filter->addresses.items(), is_linearizable(routed));
         if (!ledgers) co_return std::unexpected(ledgers.error());
         if (ledgers->size() != 1)
             co_return api::rpc_fail({errc::several_ledgers,
@@ -157,7 +159,8 @@ boost::asio::awaitable<api::RpcResult> GatewayRouter::logs_after(RoutedCall rout
 boost::asio::awaitable<api::RpcResult> GatewayRouter::new_filter(RoutedCall routed) {
     const auto filter = routed.call.params().log_filter(0);
     if (!filter) co_return std::unexpected(filter.error());
-    const auto ledgers = co_await ledgers_with_logs(filter->addresses, is_linearizable(routed));
+    const auto ledgers =
+        co_await ledgers_with_logs(filter->addresses.items(), is_linearizable(routed));
     if (!ledgers) co_return std::unexpected(ledgers.error());
     std::vector<Awaitable<RpcResult>> steps;
     const api::BlockRef from = filter->from.value_or(api::BlockRef{});

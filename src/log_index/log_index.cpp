@@ -147,8 +147,8 @@ std::optional<api::LogLocator::Found> LogIndex::find(const api::LogFilter& filte
         auto& group = groups.emplace_back();
         for (const auto& value : values) group.push_back(fingerprint_of(place, value.view()));
     };
-    add_group(0, filter.addresses);
-    for (size_t i = 0; i < filter.topics.size(); ++i) add_group(i + 1, filter.topics[i]);
+    add_group(0, filter.addresses.items());
+    for (size_t i = 0; i < filter.topics.size(); ++i) add_group(i + 1, filter.topics[i].items());
     if (groups.empty()) return std::nullopt;
     LogLocator::Found found{.upto = section->upto(), .blocks = section->find(groups)};
     std::erase_if(found.blocks, [from](Height height) { return height < from; });

@@ -97,6 +97,9 @@ RpcResult subscribe(Service& service, const Call& call) {
             rpc_code::invalid_params,
             fmt::format("no \"{}\" subscription in eth namespace", cut_text(topic, 32)));
     SubscriptionSpec subject{.topic = known->topic, .logs = {}, .transactions = {}};
+    subject.needs_current = call.retries() == Retries::safe && known->topic != Topic::syncing;
+    if (const Status is_fed = service.check_fed(); subject.needs_current && !is_fed)
+        return rpc_fail(is_fed.error());
     if (known->topic == Topic::logs) {
         auto wanted = TRY(call.params().log_filter(1));
         if (wanted.to && wanted.to->kind == BlockRef::Kind::finalized &&
@@ -184,10 +187,11 @@ Result<std::optional<BlockPage>> read_changes(Service& service, const ledger::Le
                                               const Poll& poll) {
     const auto range = unreported(poll.filter, reader);
     if (!range) return std::nullopt;
+    const BloomQuery blooms(poll.filter.logs);
     const auto page_from = [&](Height from) {
         return poll.filter.topic == Topic::new_heads
                    ? page_of_hashes(reader, from, range->to)
-                   : page_of_logs(service, reader, poll.filter.logs, from, range->to);
+                   : page_of_logs(service, reader, poll.filter.logs, blooms, from, range->to);
     };
     BlockPage all = TRY(page_from(range->from));
     // The time before the filter can be of any length, so it comes in pages.
@@ -222,6 +226,16 @@ void fail_poll(Service& service, const Poll& poll, const Error& error) {
     poll.call.reply(rpc_fail(error));
 }
 
+/// "Nothing is new" is an answer that a node cannot give if it is cut off. After the usual code for
+/// that, viem would replace its filter, and miss the logs in between. [viem watchEvent.ts]
+RpcResult no_changes(const Service& service, const Call& call) {
+    const Status is_fed = call.retries() == Retries::safe ? service.check_fed() : Status();
+    if (is_fed) return "[]";
+    auto refusal = rpc_fail(is_fed.error());
+    refusal.error().code = rpc_code::resource_unavailable;
+    return refusal;
+}
+
 /// On the loop's thread. The filter advances only together with a response that has the page.
 void finish_poll(Service& service, Poll& poll) {
     const Call& call = poll.call;
@@ -241,12 +255,20 @@ void finish_poll(Service& service, Poll& poll) {
     if (filters.rollbacks() != poll.rollbacks) return get_filter_changes(service, call);
     if (!poll.page) return fail_poll(service, poll, poll.page.error());
     // There is no new block, or another poll has reported it meanwhile.
-    call.reply("[]");
+    call.reply(no_changes(service, call));
 }
 
 /// On the loop's thread. Programs read the past with eth_getFilterLogs, and then poll for the rest.
 /// Those polls must not repeat the past. [web3.py get_all_entries]
 void reply_with_past(Service& service, const Call& call, std::string_view id, RpcResult logs) {
+    // Otherwise FireFly would repeat the call without end. [firefly-evmconnect event_stream.go]
+    if (!logs && logs.error().code == rpc_code::limit_exceeded) {
+        service.filters().remove(id);
+        return call.reply(
+            rpc_fail(rpc_code::server_error,
+                     "filter not found: it was deleted. Read its logs with eth_getLogs: " +
+                         logs.error().message));
+    }
     if (!logs) return call.reply(std::move(logs));
     const auto before = service.filters().find(id, service.now());
     // Before the reply, since the next poll may come on another loop.
@@ -267,13 +289,14 @@ void get_filter_changes(Service& service, const Call& call) {
     if (filter->topic == Topic::pending_transactions) {
         const auto hashes = service.filters().take_pending(*id);
         if (!hashes) return end_overfull_filter(service, call, *id);
+        if (hashes->empty()) return call.reply(no_changes(service, call));
         JsonOut out;
         out.array();
         for (const Hash32& hash : *hashes) out.data(hash);
         return call.reply(out.end_array().take());
     }
     const auto range = unreported(*filter, service.backend().reader());
-    if (!range) return call.reply("[]");
+    if (!range) return call.reply(no_changes(service, call));
     const auto poll =
         std::make_shared<Poll>(Poll{call, *id, *filter, rollbacks, service.now(), std::nullopt});
     service.read(
@@ -294,7 +317,11 @@ void get_filter_logs(Service& service, const Call& call) {
     if (!filter || filter->topic != Topic::logs) return call.reply(no_filter());
     service.read(
         [&service, call, id = *id, wanted = filter->logs](const LedgerView& reader) {
-            const auto logs = std::make_shared<RpcResult>(find_logs(service, reader, wanted));
+            // web3j asks for the past of each filter, also of one that starts later.
+            const bool starts_later = wanted.from && wanted.from->kind == BlockRef::Kind::number &&
+                                      wanted.from->height > reader.head();
+            const auto logs = std::make_shared<RpcResult>(
+                starts_later ? "[]" : find_logs(service, reader, wanted));
             const auto reply = [&service, call, id, logs] {
                 reply_with_past(service, call, id, std::move(*logs));
             };

@@ -167,6 +167,7 @@ class LogsCall : public std::enable_shared_from_this<LogsCall> {
         const Height finalized = service_.backend().reader().finalized();
         service_.read(
             [self = shared_from_this()](const ledger::LedgerView& reader) -> Service::Completion {
+                if (!self->blooms_) self->blooms_.emplace(self->request_.filter);
                 self->found_ = self->find(reader);
                 return [self] { self->service_.dispatch([self] { self->on_read(); }); };
             },
@@ -189,13 +190,15 @@ class LogsCall : public std::enable_shared_from_this<LogsCall> {
     Call call_;
     LogsRequest request_;
     std::expected<Found, RpcError> found_;
-    std::optional<BloomQuery> blooms_;  ///< null: it has not waited yet
+    std::optional<BloomQuery> blooms_;  ///< the first worker makes it
+    bool has_waited_ = false;
 };
 
 Result<BlockPage> LogsCall::next_page(const ledger::LedgerView& reader) const {
     const Height finalized = reader.finalized();
     const Height from = first_wanted(request_, finalized);
-    if (from <= finalized) return page_of_logs(service_, reader, request_.filter, from, finalized);
+    if (from <= finalized)
+        return page_of_logs(service_, reader, request_.filter, *blooms_, from, finalized);
     // A cursor that was checked is final, even if only another node knows that so far.
     const Height last = from.previous();
     if (last > finalized && !request_.cursor) return block_is_ahead(reader, from);
@@ -228,7 +231,7 @@ void LogsCall::on_read() {
     if (!found_) return call_.reply(std::unexpected(found_.error()));
     const BlockPage& page = found_->page;
     // The client may have lost its right to read while it waited. Its next call shows that.
-    if (blooms_ && !page.is_empty() && service_.readers().are_required()) return reply("[]");
+    if (has_waited_ && !page.is_empty() && service_.readers().are_required()) return reply("[]");
     request_.cursor = Cursor{found_->instance, page.last, page.last_hash};
     if (!page.is_empty() || page.last < found_->finalized) return reply(page.items);
     if (const Status sure = call_.check_current(); !sure)
@@ -240,7 +243,7 @@ void LogsCall::on_read() {
 }
 
 void LogsCall::wait(Height seen) {
-    if (!blooms_) blooms_.emplace(request_.filter);
+    has_waited_ = true;
     const auto place = service_.log_waiters().add(
         std::min(request_.wait_until, service_.now() + logs_recheck_interval),
         {.blooms = &*blooms_, .wake = [self = shared_from_this()] { self->read(); }});

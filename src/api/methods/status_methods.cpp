@@ -244,8 +244,8 @@ std::string status_json(Service& service, const StatusView& view) {
 }
 
 void reply_from_facts(Service& service, const Call& call,
-                      std::string (*write)(const PublicFacts&)) {
-    service.backend().status([call, write](const node::NodeStatus& status) {
+                      std::function<std::string(const PublicFacts&)> write) {
+    service.backend().status([call, write = std::move(write)](const node::NodeStatus& status) {
         const auto facts = node::public_part_of(status).facts;
         call.reply(facts ? RpcResult(write(*facts)) : RpcResult(rpc_fail(no_status())));
     });
@@ -314,10 +314,8 @@ void hashrate(Service& service, const Call& call) {
 }
 
 void syncing(Service& service, const Call& call) {
-    reply_from_facts(service, call, [](const PublicFacts& facts) {
-        JsonOut out;
-        write_sync_progress(out, facts);
-        return out.take();
+    reply_from_facts(service, call, [&backend = service.backend()](const PublicFacts& facts) {
+        return sync_progress(facts, backend);
     });
 }
 

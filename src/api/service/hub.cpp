@@ -186,6 +186,14 @@ void Hub::on_gap(Height from, Height to) {
             if (const auto subscriber = subscription.subscriber.lock()) subscriber->end_at_gap(why);
 }
 
+void Hub::on_cut_off() {
+    for (const Subscriptions& of_topic : by_topic_)
+        for (const auto& [id, subscription] : of_topic)
+            if (const auto subscriber = subscription.subscriber.lock();
+                subscriber && subscription.subject.needs_current)
+                subscriber->end_at_gap("this node may be cut off from the ledger: use another one");
+}
+
 void Hub::on_rolled_back(const ledger::RolledBack& taken) {
     for (size_t i = taken.blocks.size(); i-- > 0;)
         for (const auto& [id, subscription] : of(Topic::logs))

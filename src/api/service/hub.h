@@ -133,10 +133,10 @@ struct SubscriptionSpec {
     Topic topic = Topic::new_heads;
     LogFilter logs;
     std::set<Hash32> transactions;  ///< those with wanted receipts; empty: all
+    bool needs_current = false;     ///< it ends if the node is cut off
 };
 
-/// Addresses and topics in the subscriptions of all clients. Comparing a block with so many takes
-/// about a millisecond.
+/// Addresses and topics in the subscriptions of all clients. That limits their memory.
 inline constexpr size_t filter_terms_max = 100'000;
 
 /// The subscriptions of one loop's WebSockets. Used only on the loop's thread. Adding or removing
@@ -165,6 +165,8 @@ class Hub {
     void on_block(const ledger::Executed& executed);
     /// The node has skipped these blocks. Ends the connections that subscribed to blocks.
     void on_gap(Height from, Height to);
+    /// The ledger may go on without this node. Ends the connections that must not wait for it.
+    void on_cut_off();
     /// Reports the logs of these blocks again, as removed.
     void on_rolled_back(const ledger::RolledBack& taken);
     void on_pending(const Hash32& hash);

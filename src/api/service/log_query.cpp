@@ -2,6 +2,7 @@
 #include "api/service/log_query.h"
 
 #include <algorithm>
+#include <numeric>
 
 #include "api/service/log_locator.h"
 #include "api/service/service.h"
@@ -55,7 +56,6 @@ class LogSearch {
     BloomQuery query_;
     Height from_;
     JsonOut out_;
-    size_t found_ = 0;
 };
 
 std::optional<RpcError> LogSearch::look_at(Height height) {
@@ -70,14 +70,16 @@ std::optional<RpcError> LogSearch::look_at(Height height) {
 
 std::optional<RpcError> LogSearch::look_at(const ledger::Executed& executed) {
     if (!query_.may_match(executed.block.header.logs_bloom)) return std::nullopt;
-    found_ += write_matching(out_, executed, filter_);
+    write_matching(out_, executed, filter_);
     const Height height = executed.block.header.number;
     // A client cannot ask for less than a block.
-    if ((found_ <= logs_max && out_.size() < logs_bytes_max) || height == from_)
-        return std::nullopt;
-    const std::string limit = found_ > logs_max ? fmt::format("{} results", logs_max)
-                                                : fmt::format("{} MiB", logs_bytes_max >> 20);
-    return suggest_smaller_range("query returned more than " + limit, {from_, height.previous()})
+    if (out_.size() < logs_bytes_max || height == from_) return std::nullopt;
+    // FireFly asks for fewer blocks only after the second sentence. [firefly-evmconnect config.go]
+    return suggest_smaller_range(
+               fmt::format(
+                   "query returned more than {} MiB. Response size is larger than the limit",
+                   logs_bytes_max >> 20),
+               {from_, height.previous()})
         .error();
 }
 
@@ -141,22 +143,44 @@ RpcResult find_logs(Service& service, const ledger::LedgerView& reader, const Lo
 
 BloomQuery::BloomQuery(const LogFilter& filter) {
     add(filter.addresses);
-    for (const std::vector<Hash32>& choices : filter.topics) add(choices);
+    for (const Choices<Hash32>& choices : filter.topics) add(choices);
 }
 
 bool BloomQuery::may_match(const chain::Bloom& bloom) const {
-    const auto has = [&](const chain::BloomBits& bits) { return chain::has_bits(bloom, bits); };
-    return !bloom.is_zero() && std::ranges::all_of(wanted_, [&](const auto& choices) {
-        return std::ranges::any_of(choices, has);
-    });
+    return !bloom.is_zero() &&
+           std::ranges::all_of(wanted_, [&](const AnyOf& any_of) { return any_of.is_in(bloom); });
 }
 
 /// No choices: everything matches.
 template <class Item>
-void BloomQuery::add(const std::vector<Item>& choices) {
+void BloomQuery::add(const Choices<Item>& choices) {
+    constexpr size_t short_list_max = 64, bloom_bits = 8 * chain::Bloom::size_bytes;
     if (choices.empty()) return;
-    auto& bits = wanted_.emplace_back();
-    for (const Item& choice : choices) bits.push_back(chain::bloom_bits(choice.view()));
+    AnyOf& any_of = wanted_.emplace_back();
+    for (const Item& choice : choices.items())
+        any_of.choices.push_back(chain::bloom_bits(choice.view()));
+    if (choices.size() <= short_list_max) return;
+    std::ranges::sort(any_of.choices);
+    any_of.starts.resize(bloom_bits + 1);
+    for (const chain::BloomBits& bits : any_of.choices) ++any_of.starts[bits[0] + 1U];
+    std::partial_sum(any_of.starts.begin(), any_of.starts.end(), any_of.starts.begin());
+}
+
+// A small block sets few bits, so a long list looks only at the choices that begin with those.
+bool BloomQuery::AnyOf::is_in(const chain::Bloom& bloom) const {
+    const auto has_any = [&](size_t first, size_t end) {
+        return std::ranges::any_of(std::span(choices).subspan(first, end - first),
+                                   [&](const auto& bits) { return chain::has_bits(bloom, bits); });
+    };
+    if (starts.empty()) return has_any(0, choices.size());
+    for (size_t byte = 0; byte < chain::Bloom::size_bytes; ++byte) {
+        const size_t lowest_bit = 8 * (chain::Bloom::size_bytes - 1 - byte);
+        for (unsigned rest = bloom.bytes[byte]; rest != 0; rest &= rest - 1) {
+            const size_t bit = lowest_bit + static_cast<size_t>(std::countr_zero(rest));
+            if (has_any(starts[bit], starts[bit + 1])) return true;
+        }
+    }
+    return false;
 }
 
 }  // namespace holdfast::api

@@ -13,8 +13,7 @@ namespace holdfast::api {
 class JsonOut;
 class Service;
 
-inline constexpr uint64_t log_range_blocks_max = 10'000;  ///< only those that are not indexed
-inline constexpr size_t logs_max = 20'000;
+inline constexpr uint64_t log_range_blocks_max = 10'000;    ///< only those that are not indexed
 inline constexpr size_t logs_bytes_max = 64 * 1024 * 1024;  ///< as JSON; no response is larger
 
 struct BlockRange {
@@ -42,10 +41,18 @@ class BloomQuery {
     [[nodiscard]] bool may_match(const chain::Bloom& bloom) const;
 
   private:
-    template <class Item>
-    void add(const std::vector<Item>& choices);
+    /// The bits of each address, or of each topic in one position.
+    struct AnyOf {
+        std::vector<chain::BloomBits> choices;  ///< ascending
+        /// Only for a long list: where the choices with each first bit begin, and their end.
+        std::vector<uint16_t> starts;
 
-    std::vector<std::vector<chain::BloomBits>> wanted_;
+        [[nodiscard]] bool is_in(const chain::Bloom& bloom) const;
+    };
+    template <class Item>
+    void add(const Choices<Item>& choices);
+
+    std::vector<AnyOf> wanted_;
 };
 
 }  // namespace holdfast::api

@@ -26,21 +26,21 @@ void with_status(Service& service, std::function<void(Service&, const node::Node
         });
 }
 
-void write_sync_progress(JsonOut& out, const node::PublicStatus::Facts& status) {
-    if (status.state != node::NodeState::syncing) {
-        out.boolean(false);
-        return;
-    }
+std::string sync_progress(const node::PublicStatus::Facts& status, const Backend& backend) {
+    if (status.state != node::NodeState::syncing && backend.check_current()) return "false";
+    JsonOut out;
     out.object().key("startingBlock").quantity(status.head);
     out.key("currentBlock").quantity(status.head);
     out.key("highestBlock").quantity(std::max(status.sync_target, status.head)).end_object();
+    return out.take();
 }
 
-std::string sync_notice(const node::NodeStatus& status) {
+std::string sync_notice(const node::NodeStatus& status, const Backend& backend) {
     const auto facts = node::public_part_of(status).facts;
-    if (!facts || facts->state != node::NodeState::syncing) return "false";
+    std::string progress = facts ? sync_progress(*facts, backend) : "false";
+    if (progress == "false") return progress;
     JsonOut out;
-    write_sync_progress(out.object().key("syncing").boolean(true).key("status"), *facts);
+    out.object().key("syncing").boolean(true).key("status").raw(progress);
     return out.end_object().take();
 }
 

@@ -15,9 +15,10 @@ Error no_status();
 /// own thread, which has more urgent work. It also has what peers have reported.
 void with_status(Service& service, std::function<void(Service&, const node::NodeStatus&)> use);
 
-/// As eth_syncing returns it.
-void write_sync_progress(JsonOut& out, const node::PublicStatus::Facts& status);
+/// As eth_syncing returns it. Many balancers ask only that, so an outdated node is never "false",
+/// even if it fetches nothing.
+std::string sync_progress(const node::PublicStatus::Facts& status, const Backend& backend);
 /// What subscribers to `syncing` get. [geth eth/downloader/api.go]
-std::string sync_notice(const node::NodeStatus& status);
+std::string sync_notice(const node::NodeStatus& status, const Backend& backend);
 
 }  // namespace holdfast::api

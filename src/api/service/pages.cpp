@@ -27,8 +27,8 @@ Result<BlockPage> finish_page(const ledger::LedgerView& reader, JsonOut& out, He
 class LogPager {
   public:
     LogPager(Service& service, const ledger::LedgerView& reader, const LogFilter& filter,
-             JsonOut& out)
-        : service_(service), reader_(reader), filter_(filter), query_(filter), out_(out) {}
+             const BloomQuery& query, JsonOut& out)
+        : service_(service), reader_(reader), filter_(filter), query_(query), out_(out) {}
 
     /// Returns the first block that the page does not cover.
     Height fill(Height from, Height to);
@@ -41,7 +41,7 @@ class LogPager {
     Service& service_;
     const ledger::LedgerView& reader_;
     const LogFilter& filter_;
-    BloomQuery query_;
+    const BloomQuery& query_;
     JsonOut& out_;
     size_t blocks_ = 0, searched_bytes_ = 0, found_ = 0;
 };
@@ -109,13 +109,15 @@ std::unexpected<Error> block_is_missing(Height height) {
 }
 
 Result<BlockPage> page_of_logs(Service& service, const ledger::LedgerView& reader,
-                               const LogFilter& filter, Height from, Height to) {
+                               const LogFilter& filter, const BloomQuery& blooms, Height from,
+                               Height to) {
     // The earlier logs of a forked development network belong to the other network.
     const Height first_own =
         ledger::is_forked(reader.view()) ? reader.lowest_block().next() : Height{};
     JsonOut out;
     out.array();
-    const Height end = LogPager(service, reader, filter, out).fill(std::max(from, first_own), to);
+    const Height end =
+        LogPager(service, reader, filter, blooms, out).fill(std::max(from, first_own), to);
     return finish_page(reader, out, from, end);
 }
 

@@ -9,6 +9,7 @@
 
 namespace holdfast::api {
 
+class BloomQuery;
 class Service;
 
 /// Of the JSON text, unless the logs of one block alone are larger.
@@ -36,7 +37,8 @@ std::unexpected<Error> block_is_missing(Height height);
 // Both cover the first blocks of [from, to], which is not empty and ends at or below the head.
 // Errors: errc::pruned.
 Result<BlockPage> page_of_logs(Service& service, const ledger::LedgerView& reader,
-                               const LogFilter& filter, Height from, Height to);
+                               const LogFilter& filter, const BloomQuery& blooms, Height from,
+                               Height to);
 Result<BlockPage> page_of_hashes(const ledger::LedgerView& reader, Height from, Height to);
 
 }  // namespace holdfast::api

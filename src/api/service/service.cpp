@@ -132,6 +132,19 @@ void Service::look_for_gap() {
         hub_.on_gap(Height(expected), lowest.previous());
 }
 
+void Service::look_at_feeding() {
+    const bool has_new_block = std::exchange(fed_with_, next_block_) != next_block_;
+    if (!fed_at_ || has_new_block || backend_.check_current()) fed_at_ = now();
+    if (hub_.subscriptions() > 0 && !check_fed()) hub_.on_cut_off();
+}
+
+Status Service::check_fed() const {
+    // Longer than an election, or a member's restart: some clients do not survive a failed poll.
+    constexpr Duration unfed_max = 10s;
+    if (!fed_at_ || now() < *fed_at_ + unfed_max) return {};
+    return backend_.check_current();
+}
+
 void Service::tick() {
     const Instant now_is = now();
     deliver_replies();
@@ -140,6 +153,7 @@ void Service::tick() {
     blocks().tick();
     log_waiters_.tick(drain().has_begun() ? Instant::max() : now_is);
     if (now_is >= next_gap_look_) look_for_gap();
+    look_at_feeding();
     brief_left_ = std::min(brief_left_ + brief_reads_max, brief_reads_max);
     while (!delayed_.empty() && delayed_.begin()->first <= now_is) {
         // Removed first, since it may add another.
@@ -296,7 +310,7 @@ void Service::next_turn() {
 
 void Service::look_at_sync_state() {
     with_status(*this, [](Service& self, const node::NodeStatus& status) {
-        self.on_sync_state(is_blank(status) ? "" : sync_notice(status));
+        self.on_sync_state(is_blank(status) ? "" : sync_notice(status, self.backend()));
     });
 }
 

@@ -113,6 +113,9 @@ class Service : public std::enable_shared_from_this<Service> {
     /// Reports to subscribers whether the node is catching up, now and as long as there are any.
     /// Call it on the loop's thread.
     void look_at_sync_state();
+    /// Fails if the node has been outdated, without a new block, for longer than an election takes.
+    /// Call it on the loop's thread. Errors: those of Backend::check_current.
+    [[nodiscard]] Status check_fed() const;
     [[nodiscard]] Instant now() const;
     [[nodiscard]] size_t queued(Work kind) const;  ///< transactions, or reads
 
@@ -159,6 +162,7 @@ class Service : public std::enable_shared_from_this<Service> {
     void on_rolled_back(const std::shared_ptr<const ledger::RolledBack>& taken);
     void post_block(const BlockPtr& executed);
     void look_for_gap();
+    void look_at_feeding();
     void deliver_replies();
     void next_turn();
     void recover_arrived(size_t seen);
@@ -179,6 +183,9 @@ class Service : public std::enable_shared_from_this<Service> {
     std::atomic<WallMillis> head_time_ms_;
     std::atomic<uint64_t> next_block_{0};  ///< what the backend should report next; 0: not known
     Instant next_gap_look_;
+    /// When the node was last seen to be current, or to have a new block, and its next block then.
+    std::optional<Instant> fed_at_;
+    uint64_t fed_with_ = 0;
     ActiveExchanges live_;
     std::vector<std::weak_ptr<Subscriber>> websockets_;
     std::deque<std::move_only_function<void()>> turns_;

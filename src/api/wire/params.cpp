@@ -236,23 +236,25 @@ std::span<const json::value> as_list(const json::value& value) {
     return {value.get_array().data(), value.get_array().size()};
 }
 
-std::string read_addresses(const json::value& value, std::vector<Address>& into) {
+std::string read_addresses(const json::value& value, Choices<Address>& into) {
     if (as_list(value).size() > log_addresses_max)
         return fmt::format("more than {} addresses", log_addresses_max);
+    std::vector<Address> addresses;
     for (const json::value& item : as_list(value)) {
         const auto address = scalar::fixed<Address>(item);
         if (!address) return "address: " + address.error();
-        into.push_back(*address);
+        addresses.push_back(*address);
     }
+    into = Choices<Address>(std::move(addresses));
     return {};
 }
 
-std::string read_topics(const json::value& value, std::vector<std::vector<Hash32>>& into) {
+std::string read_topics(const json::value& value, std::vector<Choices<Hash32>>& into) {
     if (!value.is_array()) return "topics: expected an array";
     if (value.get_array().size() > log_topics_max)
         return fmt::format("topics: more than {}", log_topics_max);
     for (const json::value& position : value.get_array()) {
-        std::vector<Hash32>& choices = into.emplace_back();
+        std::vector<Hash32> choices;
         if (as_list(position).size() > log_topic_choices_max)
             return fmt::format("topics: more than {} in one position", log_topic_choices_max);
         for (const json::value& choice : as_list(position)) {
@@ -265,6 +267,7 @@ std::string read_topics(const json::value& value, std::vector<std::vector<Hash32
             if (!topic) return "topics: " + topic.error();
             choices.push_back(*topic);
         }
+        into.emplace_back(std::move(choices));
     }
     return {};
 }

@@ -33,6 +33,7 @@ inline constexpr int internal_error = -32603;  ///< viem and others retry it: on
 // [EIP-1474]
 inline constexpr int server_error = -32000;
 inline constexpr int resource_not_found = -32001;
+inline constexpr int resource_unavailable = -32002;
 inline constexpr int limit_exceeded =
     -32005;  ///< clients retry it after a pause, or ask for fewer blocks
 inline constexpr int execution_reverted = 3;  ///< [geth]

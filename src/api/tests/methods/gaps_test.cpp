@@ -166,5 +166,66 @@ TEST_F(Gaps, ASubscriptionRefusesThePast) {
     EXPECT_EQ(service->hub().subscriptions(), 3U);
 }
 
+TEST_F(Gaps, AFilterThatStartsLaterHasNoPast) {
+    const auto filter = new_filter("0x2");
+    EXPECT_EQ(summary(query("eth_getFilterLogs", filter)), "0");
+    emit({1, 2});
+    EXPECT_EQ(changes(filter), "2");
+}
+
+TEST_F(Gaps, ANodeThatIsCutOffFailsPollsAndEndsSubscriptions) {
+    const auto filter = new_filter();
+    const auto heads = subscribe("newHeads"), syncing = subscribe("syncing");
+    advance(0s);
+    backend.current = fail(node::errc::no_leader);
+    advance(10s - 1us);
+    EXPECT_EQ(changes(filter), "0") << "it may only be an election";
+    EXPECT_EQ(heads->gap, "");
+    advance(1us);
+    EXPECT_EQ(changes(filter), "node.no_leader");
+    EXPECT_EQ(query("eth_getFilterChanges", filter).at("error").at("code"), -32002);
+    EXPECT_TRUE(heads->gap.contains("cut off"));
+    EXPECT_EQ(syncing->gap, "");
+    Caller caller{.subscriber = std::make_shared<RecordingSubscriber>()};
+    EXPECT_EQ(summary(query("eth_subscribe", {"newHeads"}, caller)), "node.no_leader");
+    caller.consistency = Consistency::latest;
+    EXPECT_EQ(summary(query("eth_getFilterChanges", filter, caller)), "0");
+    backend.current = {};
+    emit({3});
+    EXPECT_EQ(changes(filter), "3") << "the filter has kept its place";
+}
+
+TEST_F(Gaps, ANodeThatCatchesUpKeepsItsSubscribers) {
+    const auto logs = subscribe("logs");
+    backend.current = fail(node::errc::no_leader);
+    for (int block = 0; block < 5; ++block) {
+        emit({1});
+        advance(9s);
+    }
+    EXPECT_EQ(logs->gap, "");
+    EXPECT_EQ(logs->notices, 5U);
+}
+
+TEST(LongFilters, MatchWhatTheirBloomsAndListsAdmit) {
+    const auto topic = [](uint64_t number) { return Hash32{U256(number).to_big_endian()}; };
+    for (const uint64_t length : {1U, 64U, 65U, 1000U}) {
+        std::vector<Hash32> even;
+        for (uint64_t i = length; i-- > 0;) even.push_back(topic(2 * i));
+        const LogFilter filter{.addresses = {}, .topics = {{}, Choices<Hash32>(even)}};
+        const BloomQuery blooms(filter);
+        for (uint64_t number = 0; number < 2100; ++number) {
+            const chain::Log log{.address = {}, .topics = {topic(9999), topic(number)}, .data = {}};
+            const bool is_wanted = number % 2 == 0 && number < 2 * length;
+            ASSERT_EQ(filter.matches(log), is_wanted) << number;
+            const chain::Bloom bloom = chain::bloom_of({log});
+            ASSERT_EQ(blooms.may_match(bloom),
+                      is_wanted || std::ranges::any_of(even, [&](auto& one) {
+                          return chain::has_bits(bloom, chain::bloom_bits(one.view()));
+                      }));
+            if (length == 1000) number += 6;
+        }
+    }
+}
+
 }  // namespace
 }  // namespace holdfast::api::testing

@@ -33,20 +33,16 @@ class LogLimits : public ServerTest {
     }
 };
 
-TEST_F(LogLimits, NameARangeThatWorks) {
+TEST_F(LogLimits, CountNoLogs) {
     backend.submit(led::send(0, 0, std::nullopt, led::creation_of(talkative())), {});
     backend.mine();
     const Address contract = chain::contract_address(led::account_address(0), 0);
-    constexpr uint64_t blocks = logs_max / logs_each + 1;
+    constexpr uint64_t blocks = 30;
     for (uint64_t i = 0; i < blocks; ++i) {
         backend.submit(led::send(1, i, contract), {});
         backend.mine();
     }
-    EXPECT_EQ(
-        error("eth_getLogs", logs_since(0)),
-        "-32005 query returned more than 20000 results. Try with this block range [0x0, 0x17]");
-    EXPECT_EQ(result("eth_getLogs", R"([{"fromBlock":"0x0","toBlock":"0x17"}])").as_array().size(),
-              (blocks - 1) * logs_each);
+    EXPECT_EQ(result("eth_getLogs", logs_since(0)).as_array().size(), blocks * logs_each);
 }
 
 TEST_F(LogLimits, NameARangeThatFitsIntoAResponse) {
@@ -57,7 +53,11 @@ TEST_F(LogLimits, NameARangeThatFitsIntoAResponse) {
         backend.mine();
     }
     EXPECT_EQ(error("eth_getLogs", logs_since(0)),
-              "-32005 query returned more than 64 MiB. Try with this block range [0x0, 0x1f]");
+              "-32005 query returned more than 64 MiB. Response size is larger than the limit. Try "
+              "with this block range [0x0, 0x1f]");
+    const std::string id = json::serialize(json::array{result("eth_newFilter", logs_since(0))});
+    EXPECT_TRUE(error("eth_getFilterLogs", id).starts_with("-32000 filter not found: it was"));
+    EXPECT_EQ(error("eth_getFilterChanges", id), "-32000 filter not found");
 }
 
 TEST_F(LogLimits, NameTheBlocksThatOneRequestMayCover) {
