@@ -96,12 +96,13 @@ void fields(auto& codec, Like<Plan> auto& it) {
           it.archive_range_bytes, it.block_bytes_kept, it.log_bytes_retained, it.rules, it.old,
           it.delay_us, it.jitter_percent, it.sync_us, it.execute_us, it.outbid_percent,
           it.calls_percent, it.epoch_blocks, it.delta_us, it.weight_max, it.byzantine, it.devices,
-          it.reporters, it.evidence_epochs, it.misled_percent, it.committee_max,
-          it.unbonding_epochs, it.block_reward, it.slash_per_mille, it.accuser_per_mille,
-          it.missed_per_mille, it.jail_epochs, it.offences_max, it.interval_us, it.half_life_us,
-          it.final_depth, it.power_max, it.selfish_percent, it.core, it.duration, it.streams,
-          it.private_ledgers, it.portions, it.pool_transactions, it.age_ms, it.operators,
-          it.slate_percent, it.names_percent, it.no_resend_percent, it.more_lies);
+          it.reporters, it.evidence_epochs, it.misled_percent, it.alarms_percent, it.unaware,
+          it.committee_max, it.unbonding_epochs, it.block_reward, it.slash_per_mille,
+          it.accuser_per_mille, it.missed_per_mille, it.jail_epochs, it.offences_max,
+          it.interval_us, it.half_life_us, it.final_depth, it.power_max, it.selfish_percent,
+          it.core, it.duration, it.streams, it.private_ledgers, it.portions, it.pool_transactions,
+          it.age_ms, it.operators, it.slate_percent, it.names_percent, it.no_resend_percent,
+          it.more_lies);
     codec.list(it.faults, count_max);
     codec.list(it.operations, count_max);
 }

@@ -94,6 +94,8 @@ struct Plan {
     uint64_t reporters = 0;  ///< nodes that can pay for reports to the ledger, as a bit set
     uint64_t evidence_epochs = 8;
     uint64_t misled_percent = 0;  ///< of an engine's steps: its host names random members as silent
+    uint64_t alarms_percent = 0;  ///< of an engine's steps: it gets a false reason to skip a turn
+    uint64_t unaware = 0;  ///< bit set: they drop requests to be skipped and notices, as 0.3.0 does
     std::string policy = "poa";
     // Only for the policies pos and dpos, as in genesis.
     uint64_t committee_max = 21, unbonding_epochs = 16;

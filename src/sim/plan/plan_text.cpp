@@ -148,6 +148,8 @@ constexpr std::array settings{
     Setting{"evidence-epochs", &Plan::evidence_epochs, Unit::count, 1, 64, Of::bft},
     Setting{"devices", &Plan::devices, Unit::nodes, 0, UINT64_MAX, Of::bft},
     Setting{"misled-percent", &Plan::misled_percent, Unit::count, 0, 100, Of::bft},
+    Setting{"alarms-percent", &Plan::alarms_percent, Unit::count, 0, 100, Of::bft},
+    Setting{"unaware", &Plan::unaware, Unit::nodes, 0, UINT64_MAX, Of::bft},
     Setting{"committee-max", &Plan::committee_max, Unit::count, 1, 256, Of::stakes},
     Setting{"unbonding-epochs", &Plan::unbonding_epochs, Unit::count, 2, 1'000'000, Of::stakes},
     Setting{"block-reward", &Plan::block_reward, Unit::count, 0, uint64_t{1} << 62, Of::stakes},

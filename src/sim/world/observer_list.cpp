@@ -8,6 +8,7 @@
 #include "consensus/engine.h"
 #include "sim/plan/draw.h"
 #include "sim/plan/fixture.h"
+#include "sim/world/skipping.h"
 
 namespace holdfast::sim {
 namespace {
@@ -207,13 +208,18 @@ class Watched final : public consensus::Engine {
                 if (misleads_.chance(1, 2)) silent.members.emplace_back(id);
             step_on(now, silent, out);
         }
+        if (plan.alarms_percent > 0 && misleads_.below(100) < plan.alarms_percent)
+            step_on(now, false_alarm(node_, plan.nodes, engine_->leader(), misleads_), out);
         step_on(now, std::move(input), out);
     }
     void step_on(Instant now, consensus::Input input, consensus::Effects& out) {
+        const bool is_unaware = Plan::is_in(watch_.plan().unaware, node_);
+        if (is_unaware && is_unknown_to_older(input)) return;
         const bool alive = alive_();
         if (alive) watch_.input(node_, input);
         const size_t before = out.size();
         engine_->step(now, std::move(input), out);
+        if (is_unaware) erase_unknown_to_older(out);
         if (!alive) return;
         const std::span effects = std::span(out).subspan(before);
         for (const consensus::Effect& effect : effects)
