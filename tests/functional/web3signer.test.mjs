@@ -1,71 +1,93 @@
 // Web3Signer's requests, replayed. It reads the nonce for each payment by itself, and signs again
 // only after three exact errors of Besu. With api.besu_errors, each success must be one payment.
+// The source is commit 3522fc87d0209026ac147961dfe6254cec6845ba, 18 after 26.4.2. It is not run.
 // @engines none
-// @covers src/api/methods/transaction_methods src/api/wire/rpc_error
+// @covers src/api/methods/transaction_methods src/api/wire/rpc_error src/mempool/admission
+// @covers docs/connect/web3signer.md
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
-import { Cluster } from "./lib/cluster.mjs";
-import { load_alloc, recipient, sender, sign_transfer } from "./lib/load.mjs";
-import { http_exchange } from "./lib/rpc.mjs";
-import { until } from "./lib/wait.mjs";
+import { recipient, sender } from "./lib/load.mjs";
+import { ReplayLedger } from "./lib/replay.mjs";
 
 const errors_to_sign_again = [
     "-32000 Known transaction",
     "-32001 Nonce too low",
     "-32000 Replacement transaction underpriced",
 ];
+const retries_max = 10;
+const default_gas = 90_000n;
+const usual_price = 2_000_000_000n;
 
-describe("with api.besu_errors", () => {
-    let cluster, node;
+/** Web3Signer in front of a new ledger. Its callers offer `gasPrice`, whose default is 0. */
+function web3signer(options, gasPrice = 0n) {
+    let ledger;
     before(async () => {
-        const configure = (one) => one.set_config("api", "besu_errors", true);
-        cluster = await Cluster.create(null, { nodes: 1, alloc: load_alloc(3), configure });
-        node = cluster.node(1);
+        ledger = await ReplayLedger.create(options);
     });
-    after(() => cluster?.destroy());
+    after(() => ledger?.destroy());
 
-    const nonce_of = (user) =>
-        until("a nonce", () =>
-            node.rpc.call("eth_getTransactionCount", [sender(user).address, "pending"]));
-    const receipt_of = (hash) =>
-        until("a receipt", () => node.rpc.call("eth_getTransactionReceipt", [hash]));
+    const nonce_of = async (user) => Number(await ledger.pending_nonce(sender(user).address));
 
-    async function send(user, nonce, value) {
-        const payment = { to: recipient(user), value };
-        const raw = await sign_transfer(sender(user), cluster.chain_id, Number(nonce), payment);
-        const call = { jsonrpc: "2.0", id: 1, method: "eth_sendRawTransaction", params: [raw] };
-        const answer = await http_exchange(node.rpc_port, { body: JSON.stringify(call) });
-        const { result, error } = JSON.parse(answer.body);
+    async function send(user, nonce, value, fields = {}) {
+        const defaults = { type: "legacy", chainId: ledger.chain_id, gas: default_gas, gasPrice };
+        const payment = { ...defaults, to: recipient(user), nonce, value, ...fields };
+        const raw = await sender(user).signTransaction(payment);
+        const request = { method: "eth_sendRawTransaction", params: [raw] };
+        const { result, error } = await ledger.request(request);
         return { hash: result, error, words: error && `${error.code} ${error.message}` };
     }
 
     /** All payments start with the same nonce. Returns what the receiver has afterwards. */
     async function pay_at_once(user, values) {
-        const pay = async (nonce, value) => {
+        const pay = async (nonce, value, retries) => {
             const { hash, words } = await send(user, nonce, value);
-            if (hash) return receipt_of(hash);
-            assert.ok(errors_to_sign_again.includes(words), words);
-            return pay(await nonce_of(user), value);
+            if (hash) return ledger.receipt(hash);
+            assert.ok(errors_to_sign_again.includes(words) && retries < retries_max, words);
+            return pay(await nonce_of(user), value, retries + 1);
         };
         const first = await nonce_of(user);
-        await Promise.all(values.map((value) => pay(first, value)));
-        return BigInt(await node.rpc.call("eth_getBalance", [recipient(user), "latest"]));
+        await Promise.all(values.map((value) => pay(first, value, 0)));
+        return BigInt(await ledger.call("eth_getBalance", recipient(user), "latest"));
     }
+    return { send, pay_at_once };
+}
 
-    it("five equal payments at once are five payments", async () =>
-        assert.equal(await pay_at_once(0, [1n, 1n, 1n, 1n, 1n]), 5n));
+const api = { besu_errors: true };
+const ledgers = [
+    { name: "fees", init: [], price: usual_price },
+    { name: "free gas", init: ["--free-gas"], price: 0n },
+];
+for (const { name, init, price } of ledgers)
+    describe(`with api.besu_errors and ${name}`, () => {
+        const { send, pay_at_once } = web3signer({ init, api }, price);
 
-    it("five different payments at once are all made", async () =>
-        assert.equal(await pay_at_once(1, [1n, 10n, 100n, 1_000n, 10_000n]), 11_111n));
+        it("five equal payments at once are five payments", async () =>
+            assert.equal(await pay_at_once(0, [1n, 1n, 1n, 1n, 1n]), 5n));
 
-    it("each of the three errors has Besu's words and keeps its name", async () => {
-        await receipt_of((await send(2, await nonce_of(2), 1n)).hash);
-        await send(2, 5, 1n); // it waits in the pool, behind a gap
-        const refusals = [await send(2, 0, 1n), await send(2, 0, 2n), await send(2, 5, 2n)];
-        assert.deepEqual(refusals.map(({ words }) => words), errors_to_sign_again);
-        assert.deepEqual(
-            refusals.map(({ error }) => error.holdfast.code.split(".")[1]),
-            ["already_known", "nonce_too_low", "replacement_underpriced"],
-        );
+        it("five different payments at once are all made", async () =>
+            assert.equal(await pay_at_once(1, [1n, 10n, 100n, 1_000n, 10_000n]), 11_111n));
+
+        it("each of the three errors has Besu's words and keeps its name", async () => {
+            await pay_at_once(2, [1n]);
+            await send(2, 5, 1n); // it waits in the pool, behind a gap
+            const refusals = [await send(2, 0, 1n), await send(2, 0, 2n), await send(2, 5, 2n)];
+            assert.deepEqual(refusals.map(({ words }) => words), errors_to_sign_again);
+            assert.deepEqual(
+                refusals.map(({ error }) => error.holdfast.code.split(".")[1]),
+                ["already_known", "nonce_too_low", "replacement_underpriced"],
+            );
+        });
+
+        if (price > 0n)
+            it("a payment without a price is refused, and not signed again", async () => {
+                const { words } = await send(3, 0, 1n, { gasPrice: 0n });
+                assert.match(words, /^-32000 transaction underpriced/);
+            });
     });
+
+describe("without api.besu_errors", () => {
+    const { pay_at_once } = web3signer({}, usual_price);
+
+    it("five equal payments at once all report success, and one is made", async () =>
+        assert.equal(await pay_at_once(0, [1n, 1n, 1n, 1n, 1n]), 1n));
 });
