@@ -77,7 +77,7 @@ TEST_F(Behind, HasAHundredCandidatesWithinNoTime) {
     EXPECT_TRUE(cluster.problems().empty());
 }
 
-TEST_F(Behind, StopsRepeatingItsRequestsUntilALedgerHasAnswered) {
+TEST_F(Behind, StopsRepeatingItsRequestsWhileItCatchesUp) {
     advance_others(3);
     Machine& machine = cluster.machine(behind);
     size_t requests = 0;
