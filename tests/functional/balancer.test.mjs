@@ -5,13 +5,13 @@
 // @covers src/api/methods/fill
 import assert from "node:assert/strict";
 import http_module from "node:http";
-import net from "node:net";
 import { text } from "node:stream/consumers";
 import { after, before, describe, it } from "node:test";
 import { JsonRpcProvider, NonceManager, Wallet } from "ethers";
 import { createWalletClient, http, nonceManager, publicActions } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { Cluster, is_hosted } from "./lib/cluster.mjs";
+import { DelayLine } from "./lib/delay_line.mjs";
 import { load_alloc, recipient, sender, sender_key, sign_transfer } from "./lib/load.mjs";
 import { http_exchange } from "./lib/rpc.mjs";
 import { until } from "./lib/wait.mjs";
@@ -24,18 +24,10 @@ async function listen(server) {
     return server.address().port;
 }
 
-/** A long line to this port. The delay makes a node trail the others; no test depends on it. */
-function far_from(port) {
-    const pass = (from, to) => {
-        from.setNoDelay().on("data", (data) => setTimeout(() => to.write(data), 100));
-        from.on("error", () => {}).on("close", () => to.destroy());
-    };
-    const connect = (caller) => {
-        const callee = net.connect(port, "127.0.0.1");
-        pass(caller, callee);
-        pass(callee, caller);
-    };
-    return listen(net.createServer(connect));
+async function far_from(port) {
+    const line = await DelayLine.to(port, 100);
+    servers.push(line);
+    return line.port;
 }
 
 /** Posts to the next port, and passes over nodes that are not ready, as a balancer does. */

@@ -125,7 +125,11 @@ export class NodeProcess {
     }
     /** With `has_detours`: from now on, it dials `port` for these peers, and others as usual. */
     reroute(peers, port) {
-        this.child?.stdin.write(`${peers.map(({ id }) => `${id}=${port}`).join(" ")}\n`);
+        this.reroute_each(peers.map((peer) => [peer, port]));
+    }
+    /** The same with a port for each peer, as pairs. */
+    reroute_each(detours) {
+        this.child?.stdin.write(`${detours.map(([{ id }, port]) => `${id}=${port}`).join(" ")}\n`);
     }
     /** For a start that must fail: its exit, and what it said. */
     async start_refused({ within: bound = 30_000, ...options } = {}) {
