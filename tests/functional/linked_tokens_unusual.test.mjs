@@ -5,15 +5,18 @@ import assert from "node:assert/strict";
 import { after, it } from "node:test";
 import { encodeAbiParameters, encodeFunctionData, parseAbi, stringToHex } from "viem";
 import { toFunctionSelector, zeroAddress } from "viem";
+import { holdfast } from "./lib/binary.mjs";
 import { links_library, move } from "./lib/bundles.mjs";
+import { refusal } from "./lib/proxy.mjs";
 import { scratch_folder } from "./lib/scratch.mjs";
 import { compile } from "./lib/solidity.mjs";
+import { transfer_line, WatchedLedgers } from "./lib/token_commands.mjs";
 import { balance_of, bond, coin, contract_at, create, homeward } from "./lib/token_ledgers.mjs";
 import { names_of, outward, stop_at, token_ledgers } from "./lib/token_ledgers.mjs";
 
 const links = await links_library(scratch_folder());
 const { transferToken } = links;
-const { alice, bob } = await token_ledgers({ after });
+const { linked, alice, bob } = await token_ledgers({ after });
 const vault = { address: links.tokenLinkAddress, abi: links.tokenLinkAbi };
 const vault_for = (wallet) => contract_at(wallet, vault, vault.address);
 const unusual = compile("Unusual");
@@ -220,6 +223,32 @@ it("an item keeps its URI while it is away, and has one owner", async () => {
     await transferToken({ ...homeward(bob, bob), token, tokenId: 1n });
     await out(bob, 1n);
     assert.equal(await uri(1n), "new:1");
+});
+
+it("the command warns of a URI that is too long, before its first transaction", async (t) => {
+    const watched = await WatchedLedgers.create(t, linked);
+    const original = await create(alice.home, bond, 1n, 2n);
+    const send = (item) => {
+        const to = `away:${bob.address}`;
+        const line = transfer_line(watched.ledgers[0], original.address, to, "--item", item);
+        return holdfast([...line, "--json"], { env: watched.env });
+    };
+    const warning = /warning: the token's URI of 2049 bytes will be empty .* at most 2048 bytes/;
+    const longest = "u".repeat(2047); // the item's number is one byte more
+    await original.write("setBase", longest);
+    const fitting = await send("1");
+    assert.equal(fitting.code, 0, fitting.error_out);
+    assert.doesNotMatch(fitting.error_out, /warning/);
+
+    await original.write("setBase", `${longest}u`);
+    watched.on_transaction = () => refusal("insufficient funds for gas * price + value");
+    assert.match((await send("2")).error_out, warning);
+    assert.equal(await original.read("ownerOf", 2n), alice.address);
+    watched.pass_all();
+    const { out, error_out } = await send("2");
+    assert.match(error_out, warning);
+    const { read } = contract_at(bob.away, bond, JSON.parse(out).contract);
+    assert.deepEqual([await read("tokenURI", 1n), await read("tokenURI", 2n)], [`${longest}1`, ""]);
 });
 
 it("mistakes are refused by name", async () => {
