@@ -20,7 +20,10 @@ const not_run = [
 const run_whole = "start/first-ledger.md";
 const test_folders = ["functional", "functional/console", "package", "package/systems"];
 /** Without `text`, in which commands would go unnoticed. Mark printed text as `output`. */
-const languages = "sh output ini java js json mermaid nginx solidity toml".split(" ");
+const languages = [
+    ...["sh", "output", "haproxy", "ini", "java", "js", "json"],
+    ...["mermaid", "nginx", "solidity", "toml"],
+];
 
 const fenced = /^ *```(.*)\n[^]*?^ *```/gm;
 const pages = readdirSync(docs, { recursive: true, encoding: "utf8" }).filter((name) =>
