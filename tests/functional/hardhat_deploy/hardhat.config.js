@@ -14,9 +14,13 @@ subtask(TASK_COMPILE_SOLIDITY_GET_SOLC_BUILD, async () => ({
     longVersion: solc.version,
 }));
 
+const url = process.env.RPC_URL ?? "http://127.0.0.1:8545";
+const mnemonic = "test test test test test test test test test test test junk";
+
 module.exports = {
     solidity: { version: solc.version, settings: { evmVersion: "cancun" } },
-    networks: { localhost: { url: process.env.RPC_URL ?? "http://127.0.0.1:8545" } },
+    // A real node holds no keys, so Hardhat signs for the network `ledger`.
+    networks: { localhost: { url }, ledger: { url, accounts: { mnemonic } } },
     namedAccounts: { clerk: 0 },
     ignition: { strategyConfig: { create2: { salt: `0x${"5a17".padStart(64, "0")}` } } },
 };
