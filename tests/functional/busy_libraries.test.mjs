@@ -39,7 +39,8 @@ function viem_at(url, transport = http(url, { timeout: 60_000 })) {
 function ethers_at(t, url) {
     const options = { pollingInterval: 50, cacheTimeout: -1 };
     const provider = new JsonRpcProvider(url, undefined, options);
-    t.after(() => provider.destroy());
+    // `destroy` would cancel the polls in flight, and ethers does not catch their errors.
+    t.after(() => provider.removeAllListeners());
     return new Wallet(keys.ethers, provider);
 }
 async function web3py(task, { url }, argument = JSON.stringify(bell)) {

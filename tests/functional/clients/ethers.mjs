@@ -20,7 +20,7 @@ export function ethers_tests(open) {
         wallet = new Wallet(key, provider);
     });
     after(async () => {
-        provider?.destroy();
+        await provider?.removeAllListeners(); // `destroy` would make its polls in flight throw
         await socket?.destroy();
     });
 
