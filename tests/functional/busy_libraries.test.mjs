@@ -196,7 +196,8 @@ describe("a busy ledger behind a balancer", () => {
         });
 
         it("gets each event over a WebSocket", async (t) => {
-            const provider = new WebSocketProvider(busy.plain.socket_url);
+            // Without the chain id, ethers throws at an event that comes before it has found it.
+            const provider = new WebSocketProvider(busy.plain.socket_url, busy.cluster.chain_id);
             t.after(() => provider.destroy());
             await check_events(provider);
         });
