@@ -170,7 +170,9 @@ void Core::on_propose(NodeId from, const Propose& propose) {
     if (proposal.place.epoch != epoch_.number || is_closed() || epoch_.voter(from) == nullptr)
         return;
     for (const Certificate& certificate : propose.justification) on_certificate(from, certificate);
-    if (view <= final_view_ || view > current_ + views_ahead_max || epoch_.leader_of(view) != from)
+    // A certificate can overtake its proposal. Fetching that would cost a distant member its turns.
+    if (view <= delivered_view_ || view > current_ + views_ahead_max ||
+        epoch_.leader_of(view) != from)
         return;
     std::vector<Hash32>& proposed = slots_[view].proposed;
     if (std::ranges::find(proposed, propose.candidate.digest) != proposed.end()) return;
@@ -189,6 +191,9 @@ void Core::on_propose(NodeId from, const Propose& propose) {
     proposed.push_back(propose.candidate.digest);
     if (view == current_) proposal_at_ = now_;
     changed_ = true;
+    // No vote will write it. A recovery may need it from this journal, like a fetched one.
+    if (view <= final_view_ && candidates_.find(propose.candidate.digest) == nullptr)
+        record_.keep(propose.candidate);
     CandidateEntry& known = candidates_.add(propose.candidate);
     if (known.signature != SignatureState::unchecked) return;
     known.candidate.signature = propose.candidate.signature;

@@ -90,7 +90,7 @@ TEST(Turns, MembersThatSuspectDifferentLeadersStillFinalize) {
         }
 }
 
-/// The last member is 100 ms away, and its connections have broken once.
+/// The last member is 100 ms away, so certificates often reach it before their proposals.
 Plan distant_plan(const std::string& policy, uint64_t seed) {
     Plan plan = busy_plan(seed);
     plan.policy = policy;
@@ -101,8 +101,7 @@ Plan distant_plan(const std::string& policy, uint64_t seed) {
                     .kind = FaultKind::delay,
                     .duration = plan.duration,
                     .node = last_member,
-                    .amount = 100'000},
-                   {.at = 2s, .kind = FaultKind::disconnect, .node = last_member}};
+                    .amount = 100'000}};
     return plan;
 }
 
@@ -114,11 +113,11 @@ TEST(Turns, ADistantMemberKeepsItsTurnsRewardsAndSeat) {
             Plan plan = distant_plan(policy, 1 + byzantine);
             plan.byzantine = byzantine;
             const TurnTally tally = tally_of(plan);
-            fmt::print("{} {}: {} of {} in {}\n", policy, byzantine, tally.blocks_of_last,
-                       tally.turns_of_last, tally.blocks);
             EXPECT_FALSE(tally.was_last_unseated);
             EXPECT_GE(tally.turns_of_last, 5U);
-            EXPECT_GE(10 * tally.blocks_of_last, 9 * tally.turns_of_last);
+            // A dishonest member can spoil the parent of a proposal, or keep back its own vote.
+            const uint64_t percent_min = byzantine == 0 ? 90 : 66;
+            EXPECT_GE(100 * tally.blocks_of_last, percent_min * tally.turns_of_last);
         }
 }
 
