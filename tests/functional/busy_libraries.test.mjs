@@ -9,7 +9,9 @@ import { existsSync } from "node:fs";
 import { after, before, describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
 import { Contract, ContractFactory, id, JsonRpcProvider, Wallet, WebSocketProvider } from "ethers";
-import { createWalletClient, getContract, http, publicActions, webSocket } from "viem";
+import {
+    createWalletClient, encodeFunctionData, getContract, http, publicActions, webSocket,
+} from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { ethers_alloc, ethers_tests } from "./clients/ethers.mjs";
 import { viem_alloc, viem_tests } from "./clients/viem.mjs";
@@ -27,7 +29,7 @@ const keys = { viem: id("busy viem"), ethers: id("busy ethers"), web3py: id("bus
 /** Of payments, and of events. clients/web3_user.py has the same number. */
 const count = 10;
 const all_numbers = Array.from({ length: count }, (_, index) => index + 1);
-const unknown_filter = /filter not found/;
+const unknown_filter = /filter not found.*keep each client at one node/;
 const busy = new BusyLedger();
 
 function viem_at(url, transport = http(url, { timeout: 60_000 })) {
@@ -129,20 +131,26 @@ describe("a busy ledger behind a balancer", () => {
                 assert.equal(await contract.read.rings(), 1n);
             });
 
-        it("without a remedy, can miss a new contract, but not at its receipt's block", () =>
-            busy.while_observers_trail(async () => {
+        it("can miss a new contract, but not in an estimate or at its block", async () => {
+            const client = viem_at(busy.observers[0].url);
+            const waiting = await busy.while_observers_trail(async () => {
                 const { address, ring } = await new_bell();
                 const { blockNumber } = await ring();
-                const client = viem_at(busy.plain.url);
-                const read = (at) =>
-                    client.readContract({ ...bell, address, functionName: "rings", ...at });
-                const failure = (at) =>
-                    until("a read at an observer", () =>
-                        read(at).then(() => null, (error) => error.message));
-                assert.match(await failure({}), /returned no data/);
-                assert.match(await failure({ blockNumber }), /header not found/);
-                assert.equal(await until("a read at a member", () => read({ blockNumber })), 1n);
-            }));
+                const request = { ...bell, address, functionName: "rings" };
+                const answers = Promise.all([
+                    client.readContract({ ...request, blockNumber }),
+                    client.request({
+                        method: "eth_estimateGas",
+                        params: [{ to: address, data: encodeFunctionData(request) }],
+                    }),
+                ]);
+                await assert.rejects(client.readContract(request), /returned no data/);
+                return { answers };
+            });
+            const [rings, gas] = await waiting.answers;
+            assert.equal(rings, 1n);
+            assert.ok(Number(gas) > 23_000, "the estimate includes reading the contract's storage");
+        });
 
         it("reports an error to watchEvent if its polls reach other nodes", async (t) => {
             const { errors } = watch(t, viem_at(busy.plain.url), (await new_bell()).address);

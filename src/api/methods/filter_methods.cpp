@@ -23,8 +23,14 @@ namespace method {
 
 namespace {
 
-std::unexpected<RpcError> no_filter() {
-    return rpc_fail(rpc_code::server_error, "filter not found");
+// Clients recognize the first three words.
+std::unexpected<RpcError> no_filter(const Call& call) {
+    if (call.retries() != Retries::safe)
+        return rpc_fail(rpc_code::server_error, "filter not found");
+    return rpc_fail(rpc_code::server_error,
+                    "filter not found: it has expired, or another node created it. Behind a load "
+                    "balancer, keep each client at one node, or use a WebSocket or "
+                    "holdfast_logsAfter");
 }
 
 /// The block up to which the filter reports. With "up to finalized", a log is reported once it is
@@ -284,7 +290,7 @@ void get_filter_changes(Service& service, const Call& call) {
     if (!id) return call.reply(std::unexpected(id.error()));
     const uint64_t rollbacks = service.filters().rollbacks();
     const auto filter = service.filters().find(*id, service.now());
-    if (!filter) return call.reply(no_filter());
+    if (!filter) return call.reply(no_filter(call));
 
     if (filter->topic == Topic::pending_transactions) {
         const auto hashes = service.filters().take_pending(*id);
@@ -314,7 +320,7 @@ void get_filter_logs(Service& service, const Call& call) {
     const auto id = call.params().text(0);
     if (!id) return call.reply(std::unexpected(id.error()));
     const auto filter = service.filters().find(*id, service.now());
-    if (!filter || filter->topic != Topic::logs) return call.reply(no_filter());
+    if (!filter || filter->topic != Topic::logs) return call.reply(no_filter(call));
     service.read(
         [&service, call, id = *id, wanted = filter->logs](const LedgerView& reader) {
             // web3j asks for the past of each filter, also of one that starts later.

@@ -7,6 +7,7 @@
 
 #include <boost/json.hpp>
 
+#include "api/methods/fill.h"
 #include "base/saved_text.h"
 
 namespace holdfast::api {
@@ -81,6 +82,12 @@ bool is_served_while_stopping(std::string_view method) {
         "eth_getBlockByNumber",     "eth_getTransactionByHash",   "eth_getTransactionCount",
         "eth_getTransactionReceipt"};
     return std::ranges::find(served, method) != served.end();
+}
+
+/// Whether the request names a block that this node lacks. Another node may have reported it.
+bool lacks_block(const RpcResult& rpc_result) {
+    return !rpc_result && (rpc_result.error().message == "header not found" ||
+                           rpc_result.error().message.ends_with("beyond current head block"));
 }
 
 }  // namespace
@@ -293,17 +300,36 @@ void Exchange::read(const Call& call, const Method& row) {
         if (self->is_full()) return rpc_fail(rpc_code::server_error, too_large);
         return method(*self->service_, call, reader);
     };
-    Service::ReadJob reading = [call,
-                                run](const ledger::LedgerView& reader) -> Service::Completion {
-        if (call.is_over()) return [call] { call.reply(rpc_fail(abandoned_error())); };
-        return [call, rpc_result = run(reader)] { call.reply(rpc_result); };
-    };
-    const Service::Refuse refuse = call.error_reply();
-    if (std::holds_alternative<BriefRead>(row.run))
-        return service_->read_briefly(std::move(reading), refuse);
+    const bool is_brief = std::holds_alternative<BriefRead>(row.run);
     const bool is_long = std::holds_alternative<LongRead>(row.run);
     if (is_long && !std::exchange(is_client_watched_, true)) watch_client();
-    service_->read(std::move(reading), refuse, is_long ? Work::long_read : Work::read);
+    using Then = std::function<void(const RpcResult&)>;
+    const auto read_then = [service = service_, call, run, is_brief, is_long](const Then& then) {
+        Service::ReadJob job = [call, run,
+                                then](const ledger::LedgerView& reader) -> Service::Completion {
+            if (call.is_over()) return [call] { call.reply(rpc_fail(abandoned_error())); };
+            return [then, rpc_result = run(reader)] { then(rpc_result); };
+        };
+        if (is_brief) return service->read_briefly(std::move(job), call.error_reply());
+        service->read(std::move(job), call.error_reply(), is_long ? Work::long_read : Work::read);
+    };
+    const Then reply = [call](const RpcResult& rpc_result) { call.reply(rpc_result); };
+    if (call.retries() != Retries::safe) return read_then(reply);
+
+    // Behind a load balancer, this node may be a moment behind the one that the client asked last.
+    // An estimate from that state is too low for a new contract, and the transaction then fails.
+    // A node that cannot confirm its state still estimates: it will refuse the transaction itself.
+    if (row.name == "eth_estimateGas")
+        return await_acknowledged(*service_, call, [=](const Status&) { read_then(reply); });
+    read_then([service = service_, call, read_then, reply](const RpcResult& rpc_result) {
+        if (!lacks_block(rpc_result)) return reply(rpc_result);
+        service->dispatch([=] {
+            await_acknowledged(*service, call, [=](const Status& current) {
+                if (!current) return reply(rpc_fail(current.error()));
+                read_then(reply);
+            });
+        });
+    });
 }
 
 void Exchange::watch_client() {

@@ -152,7 +152,9 @@ void get_transaction_count(Service& service, const Call& call) {
         return read_signing_nonce(service, call, *address,
                                   [call](uint64_t nonce) { call.reply(json_quantity(nonce)); });
     }
-    if (!block || block->kind != BlockRef::Kind::latest) return reply_with_count(service, call);
+    const bool may_be_behind = block && (block->kind == BlockRef::Kind::latest ||
+                                         !block->resolve(service.backend().reader()));
+    if (!may_be_behind) return reply_with_count(service, call);
     await_acknowledged(service, call,
                        [self = service.shared_from_this(), call](const Status& waited) {
                            // A node that knows that it is outdated still serves its state.

@@ -132,6 +132,35 @@ TEST_F(SafeRetries, ANonceWaitsForAcknowledgedBlocksAlsoDuringAnElection) {
     EXPECT_EQ(member.linearizable_calls, 4) << "only the first of them waits, and only once";
 }
 
+TEST_F(SafeRetries, AReadWaitsForTheBlockThatItNames) {
+    result(at_once, bytes_param(payment(0)));
+    member.is_a_block_behind = true;
+    EXPECT_EQ(result("eth_getTransactionCount", count_params("0x1")), "0x1");
+    result(at_once, bytes_param(payment(1)));
+    member.is_a_block_behind = true;
+    EXPECT_TRUE(result("eth_getLogs", R"([{"fromBlock":"0x1","toBlock":"0x2"}])").is_array());
+    EXPECT_EQ(member.linearizable_calls, 2);
+
+    EXPECT_EQ(error("eth_getBalance", count_params("0x3")), "-32000 header not found");
+    member.is_cut_off = true;
+    EXPECT_EQ(named_error("eth_getBalance", count_params("0x3")).at("code"), "node.no_leader");
+}
+
+TEST_F(SafeRetries, AnEstimateWaitsForAcknowledgedBlocksIfItCan) {
+    const std::string request =
+        fmt::format(R"([{{"from":"{0}","to":"{0}"}}])", to_hex0x(payment(0)->sender.view()));
+    EXPECT_EQ(result("eth_estimateGas", request), "0x5208");
+    EXPECT_EQ(member.linearizable_calls, 1);
+    member.is_cut_off = true;
+    EXPECT_EQ(result("eth_estimateGas", request), "0x5208");
+}
+
+TEST_F(SafeRetries, AnUnknownFilterNamesTheRemedyBehindABalancer) {
+    const std::string message = error("eth_getFilterChanges", param("0x12"));
+    EXPECT_TRUE(message.starts_with("-32000 filter not found")) << message;
+    EXPECT_TRUE(message.contains("keep each client at one node")) << message;
+}
+
 TEST_F(SafeRetries, WithoutTheSettingResponsesAreThoseOfGeth) {
     serve(false);
     member.is_cut_off = true;
