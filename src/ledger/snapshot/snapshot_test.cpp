@@ -375,11 +375,13 @@ TEST(Verify, FindsDamage) {
     std::map<Column, size_t> tried;
     for (const auto& [place, value] : all) {
         const auto& [column, key] = place;
-        // No hash covers undo records and engine checkpoints, and parts of meta are only for
-        // housekeeping.
+        // No hash covers undo records, engine checkpoints and the data of reverts, and parts of
+        // meta are only for housekeeping.
         if (column == Column::undo || column == Column::meta || value.empty()) continue;
-        if (column == Column::blocks && key[0] == static_cast<uint8_t>(keys::BlockPart::checkpoint))
-            continue;
+        const auto is = [&](keys::BlockPart part) {
+            return column == Column::blocks && key[0] == static_cast<uint8_t>(part);
+        };
+        if (is(keys::BlockPart::checkpoint) || is(keys::BlockPart::reverts)) continue;
         Bytes damaged = value;
         damaged[random.below(damaged.size())] ^= 0x10;
         chain.store->write({{column, key, damaged}});

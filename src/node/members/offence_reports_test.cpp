@@ -10,7 +10,7 @@ using namespace testing;  // NOLINT(google-build-using-namespace)
 struct OffenceReports : ::testing::Test, PartContext {
     static chain::Genesis long_epochs() {
         chain::Genesis genesis = ledger::testing::epoch_genesis(chain::Policy::pos);
-        genesis.bft.epoch_blocks = 200;
+        genesis.bft.epoch_blocks = 5'000;
         return genesis;
     }
     OffenceReports() : PartContext(3, long_epochs()) {}

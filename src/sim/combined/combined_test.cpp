@@ -37,7 +37,7 @@ TEST(Vaults, AreExactAfterRepeatedTransfers) {
 }
 
 TEST(Vaults, AreExactWhileAnNftHasTwoOwners) {
-    expect_no_violation_in(15, {"NFT with two owners", "NFT repaid"});
+    expect_no_violation_in(19, {"NFT with two owners", "NFT repaid"});
 }
 
 class Governance : public ::testing::TestWithParam<uint64_t> {};

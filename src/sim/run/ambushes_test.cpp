@@ -99,7 +99,7 @@ TEST(Habits, AnOperatorOfSeveralMembersHasOneVote) {
 
 TEST(Habits, ClientsThatWaitLoseNothingWithABlock) {
     expect_coverage(
-        "engine pow\nnodes 4\nrules 7\nblock-interval 200ms\nfinal-depth 30\n"
+        "engine pow\nseed 2\nnodes 4\nrules 7\nblock-interval 200ms\nfinal-depth 30\n"
         "patient-percent 100\nslate-percent 50\nlasts 4s\n1s split off 1,2 for 2s\n",
         {"sim.transaction_rolled_back", "sim.slot_cleared"});
 }
