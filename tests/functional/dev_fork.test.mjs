@@ -259,7 +259,11 @@ describe("a fork of a long development network", () => {
 
 test("the fork of a node names the setting that keeps old states", { skip: is_pow }, async (t) => {
     const wallet = new Wallet(id("an owner"));
-    const cluster = await Cluster.create(t, { nodes: 1, alloc: [[wallet.address, 1_000]] });
+    const cluster = await Cluster.create(t, {
+        nodes: 1,
+        alloc: [[wallet.address, 1_000]],
+        configure: (node) => node.set_config("store", "recent_state_seconds", 0),
+    });
     const [node] = cluster.nodes;
     const url = `http://127.0.0.1:${node.rpc_port}`;
     let nonce = 0;
