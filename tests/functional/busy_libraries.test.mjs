@@ -132,7 +132,7 @@ describe("a busy ledger behind a balancer", () => {
             });
 
         it("can miss a new contract, but not in an estimate or at its block", async () => {
-            const client = viem_at(busy.observers[0].url);
+            const client = viem_at(`http://127.0.0.1:${busy.observers[0].rpc_port}`);
             const waiting = await busy.while_observers_trail(async () => {
                 const { address, ring } = await new_bell();
                 const { blockNumber } = await ring();

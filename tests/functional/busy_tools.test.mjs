@@ -90,10 +90,12 @@ describe("a busy ledger behind a balancer", { skip: lacks_foundry && lacks_hardh
         });
     });
 
-    it("Hardhat deploys only once, with the header", { skip: lacks_hardhat }, async () => {
-        const hardhat = hardhat_project(busy.linearizable.url);
-        await deploy_only_once(hardhat, "ledger");
-        const shop = await ignite_only_once(hardhat, "ledger");
+    it("hardhat-deploy deploys only once, with the header", { skip: lacks_hardhat }, () =>
+        deploy_only_once(hardhat_project(busy.linearizable.url), "ledger"));
+
+    // It takes a waiting transaction for dropped if the node that it asks does not know it.
+    it("Ignition deploys only once, at one node", { skip: lacks_hardhat }, async () => {
+        const shop = await ignite_only_once(hardhat_project(busy.sticky.url), "ledger");
         assert.notEqual(await busy.ask("eth_getCode", shop, "latest"), "0x");
     });
 
