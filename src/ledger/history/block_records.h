@@ -29,10 +29,10 @@ env::Batch index_of(Height height, const BlockRecords& records);
 /// Adds the records that do not need the block's hash: body, receipts, index of transactions.
 void put_contents(env::Batch& batch, const chain::Block& block,
                   const std::vector<chain::Receipt>& receipts);
-/// Adds the other records of the block, and makes it the head.
 /// Writes nothing if there is none.
 void put_revert_data(env::Batch& batch, Height height, const RevertData& all);
 RevertData decode_revert_data(ByteView record);
+/// Adds the other records of the block, and makes it the head.
 void put_header(env::Batch& batch, const chain::Block& block, ByteView checkpoint);
 /// Does both.
 void put_block(env::Batch& batch, const chain::Block& block,
