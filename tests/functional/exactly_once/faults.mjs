@@ -227,7 +227,7 @@ async function snapshot(world, share) {
     await return_to(world, victim);
 }
 
-/** @type {Fault} The indexers find more logs at once than `eth_getLogs` returns. */
+/** @type {Fault} The indexers find more logs at once than fit into one page. */
 async function burst(world, share) {
     for (const front of world.fronts) front.block(({ kind }) => kind === "events");
     const fromBlock = toHex((await world.keeper.height()) + 1);
@@ -237,7 +237,8 @@ async function burst(world, share) {
         await world.emit_logs(logs_of_a_transaction);
     }
     const all = [{ address: world.token, fromBlock }];
-    await assert.rejects(world.keeper.rpc.call("eth_getLogs", all, 60_000), { code: -32005 });
+    const waiting = await world.keeper.rpc.call("eth_getLogs", all, 60_000);
+    assert.ok(waiting.length > 20_000, `only ${waiting.length} logs wait for the indexers`);
 
     /** @type {import("./service.mjs").Service} */
     const service = world.random.pick(world.services);
