@@ -6,7 +6,7 @@ import { within } from "../lib/wait.mjs";
 
 const key = id("ethers user");
 export const ethers_alloc = [[new Wallet(key).address, 1_000]];
-const nobody = () => Wallet.createRandom().address;
+const new_address = () => Wallet.createRandom().address;
 
 /** `open` gives the `cluster`, and the `url` and `socket_url` at which clients reach it. */
 export function ethers_tests(open) {
@@ -30,7 +30,7 @@ export function ethers_tests(open) {
     });
 
     it("sends a transfer and waits for two confirmations", async () => {
-        const to = nobody();
+        const to = new_address();
         const sent = await wallet.sendTransaction({ to, value: parseEther("0.25") });
         const receipt = await sent.wait(2);
         assert.equal(receipt.status, 1);
@@ -52,7 +52,7 @@ export function ethers_tests(open) {
                 });
             }),
         );
-        const sent = await wallet.connect(socket).sendTransaction({ to: nobody(), value: 1n });
+        const sent = await wallet.connect(socket).sendTransaction({ to: new_address(), value: 1n });
         assert.equal((await sent.wait()).status, 1);
         const numbers = await heard;
         assert.deepEqual(
@@ -75,19 +75,19 @@ export function ethers_tests(open) {
         const block = await provider.getBlock("latest");
         assert.ok(fees.maxFeePerGas >= block.baseFeePerGas);
         assert.equal(
-            await provider.estimateGas({ from: wallet.address, to: nobody(), value: 1n }),
+            await provider.estimateGas({ from: wallet.address, to: new_address(), value: 1n }),
             21_000n,
         );
     });
 
     it("gives the error codes that programs catch", async () => {
         await assert.rejects(
-            wallet.sendTransaction({ to: nobody(), value: 1n, nonce: 0, gasLimit: 21_000n }),
+            wallet.sendTransaction({ to: new_address(), value: 1n, nonce: 0, gasLimit: 21_000n }),
             { code: "NONCE_EXPIRED" },
         );
         await assert.rejects(
             wallet.sendTransaction({
-                to: nobody(),
+                to: new_address(),
                 value: parseEther("1000000"),
                 gasLimit: 21_000n,
             }),
@@ -95,7 +95,7 @@ export function ethers_tests(open) {
         );
         const nonce = await provider.getTransactionCount(wallet.address, "pending");
         const price = { maxFeePerGas: 10n ** 11n, maxPriorityFeePerGas: 1n };
-        const far = { to: nobody(), value: 1n, nonce: nonce + 2, gasLimit: 21_000n, ...price };
+        const far = { to: new_address(), value: 1n, nonce: nonce + 2, gasLimit: 21_000n, ...price };
         const at_one_node = wallet.connect(socket); // other nodes may not have what waits there
         await at_one_node.sendTransaction(far); // waits for the nonces before it
         await assert.rejects(at_one_node.sendTransaction({ ...far, value: 2n }), {

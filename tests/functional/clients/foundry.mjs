@@ -12,7 +12,7 @@ const project = fileURLToPath(new URL("../foundry/", import.meta.url));
 const programs = path.join(project, "node_modules/.bin");
 export const lacks_foundry =
     !existsSync(programs) && "no Foundry: npm ci --prefix tests/functional/foundry";
-const user = new Wallet(id("somebody with Foundry"));
+const user = new Wallet(id("a user of Foundry"));
 export const foundry_alloc = [[user.address, 1_000]];
 const payee = getAddress("0x00000000000000000000000000000000000000aa");
 

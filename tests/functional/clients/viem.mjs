@@ -23,7 +23,7 @@ import { within } from "../lib/wait.mjs";
 
 const account = privateKeyToAccount(keccak256(toHex("viem user")));
 export const viem_alloc = [[account.address, 1_000]];
-const nobody = () => privateKeyToAccount(generatePrivateKey()).address;
+const new_address = () => privateKeyToAccount(generatePrivateKey()).address;
 
 /** `open` gives the `cluster`, and the `url` and `socket_url` at which clients reach it. */
 export function viem_tests(open) {
@@ -45,7 +45,7 @@ export function viem_tests(open) {
     it("simulates what would happen next", async () => {
         const { results, assetChanges } = await reader.simulateCalls({
             account: account.address,
-            calls: [{ to: nobody(), value: 5n }],
+            calls: [{ to: new_address(), value: 5n }],
             traceAssetChanges: true,
         });
         assert.equal(results[0].status, "success");
@@ -59,7 +59,7 @@ export function viem_tests(open) {
     });
 
     it("sends a transfer and waits for its receipt, confirmed three times", async () => {
-        const to = nobody();
+        const to = new_address();
         const hash = await wallet.sendTransaction({ to, value: parseEther("1.5") });
         const receipt = await reader.waitForTransactionReceipt({ hash, confirmations: 3 });
         assert.equal(receipt.status, "success");
@@ -77,11 +77,11 @@ export function viem_tests(open) {
     });
 
     it("has the receipt in the same call, and at once the nonce to use after a gap", async () => {
-        const receipt = await wallet.sendTransactionSync({ to: nobody(), value: 3n });
+        const receipt = await wallet.sendTransactionSync({ to: new_address(), value: 3n });
         assert.equal(receipt.status, "success");
         const next = await reader.getTransactionCount({ address: account.address });
         const request = await wallet.prepareTransactionRequest({
-            to: nobody(),
+            to: new_address(),
             value: 3n,
             nonce: next + 2,
         });
@@ -99,7 +99,12 @@ export function viem_tests(open) {
     for (const type of ["legacy", "eip2930", "eip1559"]) {
         it(`sends a transaction of type ${type}`, async () => {
             const price = type === "eip1559" ? {} : { gasPrice: parseGwei("5") };
-            const hash = await wallet.sendTransaction({ to: nobody(), value: 1n, type, ...price });
+            const hash = await wallet.sendTransaction({
+                to: new_address(),
+                value: 1n,
+                type,
+                ...price,
+            });
             const receipt = await reader.waitForTransactionReceipt({ hash });
             assert.equal(receipt.type, type);
         });
@@ -107,7 +112,7 @@ export function viem_tests(open) {
 
     it("sends many at once from one account, in order", async () => {
         const from = await reader.getTransactionCount({ address: account.address });
-        const to = nobody();
+        const to = new_address();
         const hashes = await Promise.all(
             Array.from({ length: 20 }, (_, index) =>
                 wallet.sendTransaction({ to, value: 1n, nonce: from + index, gas: 21_000n }),
@@ -122,7 +127,7 @@ export function viem_tests(open) {
         const fees = await reader.estimateFeesPerGas();
         const block = await reader.getBlock();
         assert.ok(fees.maxFeePerGas >= block.baseFeePerGas);
-        const to = nobody();
+        const to = new_address();
         const gas = await reader.estimateGas({ account, to, value: 1n });
         assert.equal(gas, 21_000n);
         const before_sending = await reader.getBalance({ address: account.address });
@@ -160,7 +165,11 @@ export function viem_tests(open) {
     });
 
     it("gets a proof of an account that holds against the header, and one of absence", async () => {
-        const addresses = [account.address, nobody(), cluster.genesis.holdfast.members[0].account];
+        const addresses = [
+            account.address,
+            new_address(),
+            cluster.genesis.holdfast.members[0].account,
+        ];
         for (const address of addresses) {
             const block = await reader.getBlock();
             const proof = await reader.request({
@@ -190,11 +199,15 @@ export function viem_tests(open) {
 
     it("throws the typed errors that programs catch", async () => {
         await assert.rejects(
-            wallet.sendTransaction({ to: nobody(), value: 1n, nonce: 0, gas: 21_000n }),
+            wallet.sendTransaction({ to: new_address(), value: 1n, nonce: 0, gas: 21_000n }),
             (error) => error.walk((cause) => cause instanceof NonceTooLowError) !== null,
         );
         await assert.rejects(
-            wallet.sendTransaction({ to: nobody(), value: parseEther("1000000"), gas: 21_000n }),
+            wallet.sendTransaction({
+                to: new_address(),
+                value: parseEther("1000000"),
+                gas: 21_000n,
+            }),
             (error) => error.walk((cause) => cause instanceof InsufficientFundsError) !== null,
         );
         await assert.rejects(reader.getTransactionReceipt({ hash: keccak256("0x77") }), {
@@ -202,9 +215,9 @@ export function viem_tests(open) {
         });
     });
 
-    const skip = is_pow && "nobody can know that he has heard of everything";
+    const skip = is_pow && "a node cannot know that it has every block";
     it("reads what it wrote on another node, once asked linearizably", { skip }, async () => {
-        const to = nobody();
+        const to = new_address();
         const hash = await wallet.sendTransaction({ to, value: 5n });
         await reader.waitForTransactionReceipt({ hash });
         for (const node of cluster.nodes)
