@@ -245,7 +245,8 @@ Record Core::full_record() const {
         record.keep(newest->candidate);
     if (final_certificate_ && slot(final_view_) == nullptr) record.keep(*final_certificate_);
     for (const auto& [digest, known] : candidates_.open())
-        if (known.validity == Validity::good || certificate_of(known) != nullptr)
+        if (known.is_written || known.validity == Validity::good ||
+            certificate_of(known) != nullptr)
             record.candidates.push_back(known.candidate);
     for (const auto& [view, slot] : slots_)
         for (const auto* one : {&slot.notarized, &slot.skipped, &slot.finalized})

@@ -128,6 +128,7 @@ class Core final : public consensus::Engine {
     void deliver();
     std::optional<std::vector<const CandidateEntry*>> path_to_final();
     void mark_delivered(const CandidateEntry& known);
+    void write_with_ancestors(const Hash32& digest);
     [[nodiscard]] const Certificate* certificate_of(const CandidateEntry& known) const;
     void prune();
     void on_members(const consensus::MembersChanged& change);

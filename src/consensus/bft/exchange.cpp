@@ -201,7 +201,8 @@ void Core::on_fetched(NodeId from, const Fetched& fetched) {
     HF_SOMETIMES("bft.candidate_fetched");
     // Now this node's journal also holds it, like those of its voters.
     changed_ = true;
-    if (candidates_.add(candidate).validity != Validity::good) record_.keep(candidate);
+    candidates_.add(candidate);
+    write_with_ancestors(candidate.digest);
     if (fetched.certificate && fetched.certificate->statement.digest == candidate.digest)
         on_certificate(from, *fetched.certificate);
     // Makes room for the next: there may be many, and they arrive faster than any timer.

@@ -107,9 +107,20 @@ const Certificate* Core::certificate_of(const CandidateEntry& known) const {
     return nullptr;
 }
 
+// A quorum can be faster than this member, which then never votes for the proposal. If this member
+// is the only one left, a recovery needs it from this journal, to reach those that build on it.
+void Core::write_with_ancestors(const Hash32& digest) {
+    for (CandidateEntry* known = candidates_.find(digest); known != nullptr && !known->is_written;
+         known = candidates_.find(known->candidate.proposal.parent)) {
+        known->is_written = true;
+        record_.keep(known->candidate);
+    }
+}
+
 void Core::mark_delivered(const CandidateEntry& known) {
     const Candidate& candidate = known.candidate;
     const Proposal& proposal = candidate.proposal;
+    write_with_ancestors(candidate.digest);
     const Certificate& certificate =
         candidates_.mark_delivered(candidate.digest, *certificate_of(known));
     delivered_view_ = proposal.place.view;
@@ -215,6 +226,7 @@ void Core::restore_epoch() {
         CandidateEntry& known = candidates_.add(candidate);
         known.signature = SignatureState::good;
         known.validity = Validity::good;
+        known.is_written = true;
     }
     for (const Certificate& certificate : restored_.certificates)
         if (is_wanted(certificate.statement)) adopt(certificate);

@@ -138,11 +138,11 @@ void Core::publish(const SignedStatement& signed_statement) {
         return broadcast_after_persist(Vote{signed_statement});
     Candidate candidate = std::move(*proposing_);
     candidate.signature = signed_statement.signature;
-    record_.keep(candidate);
     broadcast_after_persist(Propose{candidate, justification(candidate.proposal.parent_view)});
     CandidateEntry& known = candidates_.add(candidate);
     known.signature = SignatureState::good;
     known.validity = Validity::good;
+    write_with_ancestors(candidate.digest);
     slots_[signed_statement.statement.view].proposed.push_back(candidate.digest);
     if (signed_statement.statement.view == current_) proposal_at_ = now_;
 }
@@ -191,9 +191,6 @@ void Core::on_propose(NodeId from, const Propose& propose) {
     proposed.push_back(propose.candidate.digest);
     if (view == current_) proposal_at_ = now_;
     changed_ = true;
-    // No vote will write it. A recovery may need it from this journal, like a fetched one.
-    if (view <= final_view_ && candidates_.find(propose.candidate.digest) == nullptr)
-        record_.keep(propose.candidate);
     CandidateEntry& known = candidates_.add(propose.candidate);
     if (known.signature != SignatureState::unchecked) return;
     known.candidate.signature = propose.candidate.signature;

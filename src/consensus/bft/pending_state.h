@@ -73,6 +73,7 @@ struct CandidateEntry {
     Candidate candidate;
     SignatureState signature = SignatureState::unchecked;
     Validity validity = Validity::unknown;
+    bool is_written = false;                 ///< to the journal
     Instant retry_at;                        ///< if `validity` is later
     std::optional<Certificate> certificate;  ///< once delivered: what went into its checkpoint
 };

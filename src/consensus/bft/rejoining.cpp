@@ -118,7 +118,7 @@ void Core::request_rejoin() {
         } else if (sign_and_broadcast(StatementKind::notarize, view, one->second)) {
             CandidateEntry& known = *candidates_.find(one->second);
             known.validity = Validity::good;  // as all others have found
-            record_.keep(known.candidate);
+            write_with_ancestors(one->second);
         }
     }
     safety_.close(place(last));

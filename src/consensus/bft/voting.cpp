@@ -153,9 +153,7 @@ void Core::notarize(View view) {
             check(known);
         }
         if (known.validity != Validity::good) continue;
-        if (sign_and_broadcast(StatementKind::notarize, view, digest) &&
-            epoch_.leader_of(view) != config_.self)
-            record_.keep(known.candidate);
+        if (sign_and_broadcast(StatementKind::notarize, view, digest)) write_with_ancestors(digest);
         return;
     }
 }
