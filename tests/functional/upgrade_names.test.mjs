@@ -63,7 +63,8 @@ it("release 0.3.0 adopts rules 9 under load", { skip: is_missing(release) }, asy
     const old = (...args) => holdfast_ok(args, { env, program });
     const now = (...args) => holdfast_ok(args, { env });
     await old("link", "add", "--key", carrier);
-    const holder = user_of(ledgers, 1);
+    // Not an operator's account: the nodes of the private ledger send their posts from those.
+    const holder = user_of(ledgers, 4);
     const token = await create(holder.home, coin, 100_000_000n);
     await token.write("mint", payers[1].address, 1000n);
     const services = await Promise.all(ledgers.map((ledger) => services_on(t, ledger)));
@@ -75,12 +76,13 @@ it("release 0.3.0 adopts rules 9 under load", { skip: is_missing(release) }, asy
     async function step() {
         const number = steps++;
         const [first, second] = number % 2 ? [old, now] : [now, old];
-        const transfer = (from, to) => [
-            ...["transfer", "--key", payer, "--rpc", endpoint(from)],
+        const transfer = (key, from, to) => [
+            ...["transfer", "--key", key, "--rpc", endpoint(from)],
             ...["--to", `${to}:${linked_payee(number)}`],
         ];
-        await first(...transfer(cluster, "deal"), "--token", token.address, "--amount", "1");
-        await second(...transfer(group, "shared"), "--value", "7");
+        const one_token = ["--token", token.address, "--amount", "1"];
+        await first(...transfer("dev:4", cluster, "deal"), ...one_token);
+        await second(...transfer(payer, group, "shared"), "--value", "7");
         await Promise.all(services.map((service) => service.from_store(number)));
         await Promise.all(loads.map((load) => load.more(senders)));
         return Promise.all(services.map((service) => outcome(service.by_name(number))));
