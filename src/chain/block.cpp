@@ -186,7 +186,7 @@ Bytes encode_header(const Header& header) {
     return out.take();
 }
 
-Result<Header> decode_header(ByteView rlp) {
+Result<Header> decode_header(ByteView rlp, size_t extra_bytes_max) {
     rlp::Decoder in(rlp);
     rlp::Decoder list = in.list();
     Header header;
@@ -202,7 +202,7 @@ Result<Header> decode_header(ByteView rlp) {
     header.gas_limit = list.number();
     header.gas_used = list.number();
     header.timestamp = list.number();
-    header.extra_data = to_bytes(list.string(header_extra_bytes_max));
+    header.extra_data = to_bytes(list.string(extra_bytes_max));
     header.prev_randao = list.fixed<Hash32>();
     header.nonce = list.fixed<FixedBytes<8, struct HeaderNonceTag>>().bytes;
     header.base_fee_per_gas = list.number256();

@@ -104,7 +104,9 @@ bool is_all_ordered(const Header& header, std::vector<ByteView> transactions);
 
 /// For storage and messages: RLP, with the preimage of the extra data after Ethereum's fields.
 Bytes encode_header(const Header& header);
-Result<Header> decode_header(ByteView rlp);
+Result<Header> decode_header(ByteView rlp, size_t extra_bytes_max = header_extra_bytes_max);
+/// The header of a consortium's chain lists validators and their seals in its extra data.
+inline constexpr size_t imported_extra_bytes_max = 128 * 1024;
 /// Longest accepted header.
 inline constexpr size_t header_bytes_max = 2048;
 /// The same bytes inside of another encoding.

@@ -128,6 +128,9 @@ struct RuleSet {
     [[nodiscard]] constexpr bool replaces_operators() const { return number >= 9; }
     /// A member can have a name that people recognise.
     [[nodiscard]] constexpr bool has_member_names() const { return number >= 9; }
+    /// A ledger can continue another network: its block numbers, its older EVM and its unit of
+    /// time.
+    [[nodiscard]] constexpr bool continues_networks() const { return number >= 9; }
 };
 
 /// From this set on, accounts can have roles and quotas.

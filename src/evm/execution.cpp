@@ -199,8 +199,17 @@ U256 Execution::remove_destroyed() {
         burnt += it.burnt;
         if (!gone.insert(it.address).second) continue;
         // Money that arrived after its end is destroyed as well.
-        burnt += host_.account(it.address).balance;
-        host_.remove_created(it.address);
+        const chain::Account account = host_.account(it.address);
+        burnt += account.balance;
+        if (context_.can_delete_storage || host_.is_created(it.address)) {
+            host_.remove_created(it.address);
+            continue;
+        }
+        // Deviation [YP §6]: the storage stays. The nonce keeps the account, so that no later
+        // contract can get this address and find that storage.
+        host_.take_balance(it.address, account.balance);
+        host_.set_code(it.address, {});
+        host_.set_nonce(it.address, std::max<uint64_t>(account.nonce, 1));
     }
     destroyed_.clear();
     return burnt;

@@ -20,6 +20,9 @@ struct TransactionContext {
     std::vector<Hash32> blob_hashes;
     uint64_t first_nonce = 0;  ///< of accounts that have sent nothing yet
     uint64_t code_bytes_max = chain::code_bytes_usual;
+    uint64_t time_units_per_second = 1;  ///< for TIMESTAMP
+    /// False: the host cannot delete what earlier transactions have stored.
+    bool can_delete_storage = true;
     /// The hash of one of the last 256 blocks.
     std::function<Hash32(uint64_t number)> block_hash;
     /// Runs a call of a native contract of the ledger; null if there is none at its address.

@@ -120,8 +120,9 @@ template <>
 inline constexpr auto query<Opcode::coinbase> =
     [](FrameRef, Execution& e) { return to_word(e.host().block().beneficiary); };
 template <>
-inline constexpr auto query<Opcode::timestamp> =
-    [](FrameRef, Execution& e) { return U256(e.host().block().timestamp); };
+inline constexpr auto query<Opcode::timestamp> = [](FrameRef, Execution& e) {
+    return U256(e.host().block().timestamp) * U256(e.context().time_units_per_second);
+};
 template <>
 inline constexpr auto query<Opcode::number> =
     [](FrameRef, Execution& e) { return U256(e.host().block().number.value); };

@@ -159,6 +159,30 @@ void check_hosted(const Genesis& genesis, GenesisDiagnostics& diagnostics) {
         diagnostics.invalid("holdfast.hosted.inbox", "no contract has this address");
 }
 
+void check_moving_in(const Genesis& genesis, GenesisDiagnostics& diagnostics) {
+    constexpr uint64_t last_block_max = uint64_t{1} << 48;  // exact in JSON, with all later blocks
+    const Parameters& parameters = genesis.parameters;
+    for (const auto& [place, is_used] :
+         {std::pair{"holdfast.parameters.evm", parameters.evm != Parameters{}.evm},
+          {"holdfast.parameters.timestampUnit", parameters.timestamp_unit != TimeUnit::seconds},
+          {"holdfast.previous", genesis.previous.has_value()}})
+        if (is_used && !genesis.rules.continues_networks())
+            diagnostics.invalid(place, "needs \"rules\": 9 or newer");
+    if (!genesis.previous) return;
+    const auto& [last, hashes] = *genesis.previous;
+    if (!diagnostics.in_range("holdfast.previous.", {{"lastBlock", last.value, 0, last_block_max}}))
+        return;
+    const uint64_t needed = std::min(last.value + 1, PreviousChain::hashes_max);
+    if (hashes.size() != needed)
+        diagnostics.invalid("holdfast.previous.hashes",
+                            fmt::format("{} of them, and {} are needed", hashes.size(), needed));
+    if (genesis.is_pow() || genesis.traits().is_private || genesis.has_stakes() ||
+        parameters.part != 0)
+        diagnostics.invalid(
+            "holdfast.previous",
+            "needs the engine raft, paxos, or bft with the policy poa, and no part");
+}
+
 void check_members(const MemberSet& set, EngineKind engine, GenesisDiagnostics& diagnostics) {
     if (set.epoch != 0) diagnostics.invalid("holdfast.members", "the epoch of a genesis is 0");
     if (set.members.empty()) diagnostics.invalid("holdfast.members", "there must be at least one");
@@ -173,12 +197,15 @@ void check_members(const MemberSet& set, EngineKind engine, GenesisDiagnostics& 
 }  // namespace
 
 TxRules Genesis::tx_rules() const {
-    return {.chain_id = chain_id,
-            .require_chain_id = !allow_unprotected,
-            .gas_limit_max = transaction_gas_max,
-            .code_bytes_max = parameters.code_bytes_max,
-            .bytes_max = engine == EngineKind::hosted ? private_transaction_bytes_max
-                                                      : transaction_bytes_max};
+    return {
+        .chain_id = chain_id,
+        .require_chain_id = !allow_unprotected,
+        .gas_limit_max = transaction_gas_max,
+        .code_bytes_max = parameters.code_bytes_max,
+        .bytes_max =
+            engine == EngineKind::hosted ? private_transaction_bytes_max : transaction_bytes_max,
+        .revision = parameters.evm,
+        .newest_type = parameters.evm < Revision::prague ? TxType::dynamic_fee : newest_tx_type};
 }
 
 QuorumRule quorum_rule_of(EngineKind engine) {
@@ -229,6 +256,7 @@ void check_genesis(const Genesis& genesis, GenesisDiagnostics& diagnostics) {
     if (was_read({"alloc", "holdfast.pow"})) check_pow(genesis, diagnostics);
     if (was_read({"holdfast.engine", "holdfast.bft"})) check_bft(genesis, diagnostics);
     if (was_read({"holdfast.engine", "holdfast.hosted"})) check_hosted(genesis, diagnostics);
+    if (was_read({"holdfast.previous"})) check_moving_in(genesis, diagnostics);
     if (!diagnostics.error()) check_effects(genesis, diagnostics);
 }
 

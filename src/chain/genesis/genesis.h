@@ -16,6 +16,13 @@ namespace holdfast::chain {
 
 // The parameters of a genesis: those of every ledger, and those of one kind of engine.
 
+/// What the instruction TIMESTAMP counts. GoQuorum's Raft counts nanoseconds.
+enum class TimeUnit : uint8_t { seconds, nanoseconds };
+inline constexpr std::array<std::string_view, 2> time_unit_names{"s", "ns"};
+constexpr uint64_t units_per_second(TimeUnit unit) {
+    return unit == TimeUnit::seconds ? 1 : 1'000'000'000;
+}
+
 /// Every parameter that must be the same on all nodes. Milliseconds end in _ms.
 struct Parameters {
     /// Raft: the shortest silence before a campaign. The longest is twice that.
@@ -35,6 +42,9 @@ struct Parameters {
     uint64_t code_bytes_max = code_bytes_usual;  ///< of a contract
     /// Its number among the parts that accounts are spread over. 0: the first, or the only one.
     uint64_t part = 0;
+    /// An older one keeps the instructions and gas costs that imported contracts rely on.
+    Revision evm = Revision::osaka;
+    TimeUnit timestamp_unit = TimeUnit::seconds;  ///< headers and native contracts keep seconds
     bool operator==(const Parameters&) const = default;
 
     /// For accounts that have sent nothing here. The parts share a chain id, so a transaction
@@ -133,6 +143,16 @@ struct ImportedAccounts {
     bool operator==(const ImportedAccounts&) const = default;
 };
 
+/// The end of another network's chain, which a ledger continues.
+struct PreviousChain {
+    /// Contracts can ask for the hashes of so many blocks.
+    static constexpr uint64_t hashes_max = 256;
+
+    Height last;
+    std::vector<Hash32> hashes;  ///< of its newest blocks, ending with that of `last`
+    bool operator==(const PreviousChain&) const = default;
+};
+
 /// What a node still needs of the accounts once they are in its store: there may be a million.
 struct AllocSummary {
     Hash32 genesis_hash;  ///< of the genesis with all of them
@@ -152,6 +172,7 @@ struct Genesis {
     std::map<Address, GenesisAccount> alloc;
     std::optional<AllocSummary> alloc_summary;  ///< then `alloc` is empty
     std::optional<ImportedAccounts> imported;
+    std::optional<PreviousChain> previous;
     /// Null, unless the members have changed parameters since (chain/genesis/terms.h).
     std::shared_ptr<const ChainParams> first_terms;
 
@@ -168,6 +189,8 @@ struct Genesis {
     MemberSet members;
 
     bool operator==(const Genesis&) const = default;
+    /// The number of the founding block, which is made from this genesis and has no transactions.
+    [[nodiscard]] Height first() const { return previous ? previous->last.next() : Height{}; }
     [[nodiscard]] TxRules tx_rules() const;
     [[nodiscard]] QuorumRule quorum_rule() const { return quorum_rule_of(engine); }
     /// Whether the block at `height` ends an epoch. Always false unless the engine is bft.

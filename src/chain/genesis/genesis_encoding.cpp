@@ -55,15 +55,23 @@ uint64_t decode_accounts(ByteReader& in, const auto& visit) {
     return timestamp;
 }
 
+struct ParameterNumbers {
+    std::vector<NamedNumber> all;
+    void number(std::string_view name, uint64_t value, uint64_t, uint64_t) {
+        all.push_back({name, value});
+    }
+    template <class Choice>
+    void choice(std::string_view name, Choice value, std::span<const std::string_view> names,
+                Choice) {
+        const auto number = static_cast<size_t>(value);
+        all.push_back({name, number, names[number]});
+    }
+};
+
 }  // namespace
 
 std::vector<NamedNumber> changed_parameters(const Parameters& parameters) {
-    struct Numbers {
-        std::vector<NamedNumber> all;
-        void number(std::string_view name, uint64_t value, uint64_t, uint64_t) {
-            all.push_back({name, value});
-        }
-    } now, usual;
+    ParameterNumbers now, usual;
     visit_later_parameters(parameters, now);
     visit_later_parameters(Parameters{}, usual);
     std::vector<NamedNumber> changed;
@@ -103,7 +111,7 @@ Bytes encode_genesis(const Genesis& genesis) {
         out.text("transactionGasMax");
         out.u64(genesis.transaction_gas_max);
     }
-    for (const auto& [name, value] : changed_parameters(genesis.parameters)) {
+    for (const auto& [name, value, text] : changed_parameters(genesis.parameters)) {
         out.text(name);
         out.u64(value);
     }
@@ -111,6 +119,12 @@ Bytes encode_genesis(const Genesis& genesis) {
         out.text("imported");
         out.fixed(genesis.imported->root);
         out.raw(genesis.imported->supply.to_big_endian());
+    }
+    if (genesis.previous) {
+        out.text("previous");
+        out.u64(genesis.previous->last.value);
+        out.count(genesis.previous->hashes.size());
+        for (const Hash32& hash : genesis.previous->hashes) out.fixed(hash);
     }
     if (is_private_ledger) {
         out.text("hosted");

@@ -9,6 +9,7 @@ namespace holdfast::chain {
 struct NamedNumber {
     std::string_view name;
     uint64_t value = 0;
+    std::string_view text = {};  ///< of a choice, which a file has by its name
 };
 /// Those of visit_later_parameters that do not have their usual value.
 std::vector<NamedNumber> changed_parameters(const Parameters& parameters);

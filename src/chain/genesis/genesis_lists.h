@@ -42,6 +42,8 @@ void visit_later_parameters(Of&& parameters, Visitor&& each) {
     each.number("archivePatienceS", parameters.archive_timeout_s, 1, 365 * 86'400);
     each.number("part", parameters.part, 0, Parameters::part_max);
     each.number("codeBytesMax", parameters.code_bytes_max, code_bytes_usual, code_bytes_most);
+    each.choice("evm", parameters.evm, revision_names, oldest_ledger_revision);
+    each.choice("timestampUnit", parameters.timestamp_unit, time_unit_names, TimeUnit::seconds);
 }
 
 template <class Of, class Visitor>
@@ -99,6 +101,13 @@ struct RangeCheck {
             diagnostics.invalid(place, fmt::format("is over 2^{}-1", bits_max));
     }
     static void boolean(std::string_view, bool) {}
+    template <class Choice>
+    void choice(std::string_view name, Choice value, std::span<const std::string_view> names,
+                Choice least) {
+        if (value >= least) return;
+        diagnostics.invalid(fmt::format("{}{}", object, name),
+                            fmt::format("the oldest is {}", names[static_cast<size_t>(least)]));
+    }
 };
 
 /// Appends each value to what is hashed.

@@ -2,6 +2,8 @@
 // is read, or known to have no meaning here, or an error.
 #include <algorithm>
 
+#include <fmt/ranges.h>
+
 #include "base/saved_text.h"
 #include "chain/errors.h"
 #include "chain/genesis/genesis_alloc.h"
@@ -68,6 +70,18 @@ struct FieldReader {
         fields.number(name, value);
     }
     void boolean(std::string_view name, bool& value) const { fields.boolean(name, value); }
+    template <class Choice>
+    void choice(std::string_view name, Choice& value, std::span<const std::string_view> names,
+                Choice least) const {
+        const Json* json = fields.take(name, Json::Kind::string);
+        if (json == nullptr) return;
+        if (const auto found = std::ranges::find(names, json->text); found != names.end())
+            value = static_cast<Choice>(found - names.begin());
+        else
+            fields.refuse(name,
+                          fmt::format("\"{}\" is none of {}", cut_text(json->text, 40),
+                                      fmt::join(names.subspan(static_cast<size_t>(least)), ", ")));
+    }
 };
 
 /// A value without effect must be a mistake.
@@ -164,6 +178,22 @@ ImportedAccounts parse_imported(GenesisDiagnostics& diagnostics, const Json& jso
     return imported;
 }
 
+PreviousChain parse_previous(GenesisDiagnostics& diagnostics, const Json& json) {
+    PreviousChain previous;
+    GenesisFields fields(diagnostics, json, "holdfast.previous");
+    fields.require({"lastBlock", "hashes"});
+    fields.number("lastBlock", previous.last.value);
+    if (const Json* hashes = fields.take("hashes", Json::Kind::array))
+        for (const Json& item : hashes->items) {
+            const auto hash = fixed_from_hex<Hash32>(item.text);
+            if (!hash || item.kind != Json::Kind::string)
+                fields.refuse("hashes", "has an item that is not 32 bytes in hex");
+            previous.hashes.push_back(hash.value_or(Hash32{}));
+        }
+    fields.finish();
+    return previous;
+}
+
 /// Parameters for only one engine are in an object with its name.
 void parse_engine(GenesisDiagnostics& diagnostics, GenesisFields& holdfast, Genesis& genesis) {
     const Json* name = holdfast.take("engine", Json::Kind::string);
@@ -215,6 +245,8 @@ void parse_holdfast(GenesisDiagnostics& diagnostics, const Json& json, Genesis& 
     fields.number("transactionGasMax", genesis.transaction_gas_max);
     if (const Json* imported = fields.take("imported"))
         genesis.imported = parse_imported(diagnostics, *imported);
+    if (const Json* previous = fields.take("previous"))
+        genesis.previous = parse_previous(diagnostics, *previous);
     if (const Json* fees = fields.take("fees")) {
         if (fees->kind == Json::Kind::string && fees->text == "none")
             remove_fees(fields, genesis.fees);

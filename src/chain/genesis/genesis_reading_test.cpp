@@ -223,6 +223,11 @@ std::set<std::string> fields_read() {
     genesis.hosted = {.ledger = Hash32{.bytes = {1}}, .inbox = Address{.bytes = {1}}};
     for (const auto engine : {EngineKind::bft, EngineKind::pow, EngineKind::hosted}) {
         genesis.engine = engine;
+        genesis.previous.reset();
+        if (engine == EngineKind::bft) {
+            genesis.rules = newest_rules;
+            genesis.previous = {.last = Height(0), .hashes = {Hash32{.bytes = {1}}}};
+        }
         GenesisDiagnostics diagnostics;
         diagnostics.known_fields = &known;
         EXPECT_TRUE(read_genesis(genesis_to_json(genesis), diagnostics));

@@ -128,6 +128,15 @@ void write_hosted(JsonText& out, const HostedParameters& hosted) {
     out.end('}');
 }
 
+void write_previous(JsonText& out, const PreviousChain& previous) {
+    out.begin("previous", '{');
+    out.number("lastBlock", previous.last.value);
+    out.begin("hashes", '[');
+    for (const Hash32& hash : previous.hashes) out.bytes("", hash.view());
+    out.end(']');
+    out.end('}');
+}
+
 void write_holdfast(JsonText& out, const Genesis& genesis) {
     out.begin("holdfast", '{');
     if (genesis.rules > RuleSet{}) out.number("rules", genesis.rules.number);
@@ -142,13 +151,14 @@ void write_holdfast(JsonText& out, const Genesis& genesis) {
         out.string("supply", genesis.imported->supply.to_hex_quantity());
         out.end('}');
     }
+    if (genesis.previous) write_previous(out, *genesis.previous);
     out.begin("fees", '{');
     visit_fees(genesis.fees, FieldWriter{out});
     out.end('}');
     out.begin("parameters", '{');
     visit_parameters(genesis.parameters, FieldWriter{out});
-    for (const auto& [name, value] : changed_parameters(genesis.parameters))
-        out.number(name, value);
+    for (const auto& [name, value, text] : changed_parameters(genesis.parameters))
+        text.empty() ? out.number(name, value) : out.string(name, text);
     out.end('}');
     if (genesis.engine == EngineKind::bft) write_bft(out, genesis.bft);
     if (genesis.engine == EngineKind::pow) write_pow(out, genesis.pow);

@@ -45,6 +45,8 @@ void visit_terms(Of&& terms, EngineKind engine, Visitor&& each) {
     each("approvalBlocksMax", parameters.approval_blocks_max, 1, 1'000'000'000);
     each("archivePatienceS", parameters.archive_timeout_s, 1, 365 * 86'400);
     each("codeBytesMax", parameters.code_bytes_max, code_bytes_usual, code_bytes_most);
+    each("evm", parameters.evm, static_cast<uint64_t>(oldest_ledger_revision),
+         static_cast<uint64_t>(Revision::osaka));
 }
 
 }  // namespace
@@ -75,10 +77,19 @@ Genesis with_terms(Genesis genesis, const ChainParams& terms) {
 
 std::vector<NamedValue> values_of(const ChainParams& terms, EngineKind engine) {
     std::vector<NamedValue> all;
-    visit_terms(terms, engine, [&](std::string_view name, const auto& value, auto&&...) {
-        all.push_back({std::string(name), U256(value)});
-    });
+    visit_terms(terms, engine,
+                [&]<class Field>(std::string_view name, const Field& value, auto&&...) {
+                    if constexpr (!std::is_same_v<Field, Revision>)
+                        all.push_back({std::string(name), U256(value)});
+                    else if (value < Revision::osaka)
+                        all.push_back({std::string(name), static_cast<uint64_t>(value)});
+                });
     return all;
+}
+
+std::string value_text(const NamedValue& value) {
+    const bool is_fork = value.name == "evm" && value.value < U256(revision_names.size());
+    return is_fork ? std::string(revision_names.at(value.value.low64())) : value.value.to_decimal();
 }
 
 std::optional<ValueRange> range_of(std::string_view name, EngineKind engine) {
@@ -86,9 +97,10 @@ std::optional<ValueRange> range_of(std::string_view name, EngineKind engine) {
     visit_terms(
         ChainParams{}, engine,
         [&]<class Field>(std::string_view one, const Field&, const U256& least, const U256& most) {
-            constexpr ValueKind kind = std::is_same_v<Field, U256>   ? ValueKind::amount
-                                       : std::is_same_v<Field, bool> ? ValueKind::flag
-                                                                     : ValueKind::number;
+            constexpr ValueKind kind = std::is_same_v<Field, U256>       ? ValueKind::amount
+                                       : std::is_same_v<Field, bool>     ? ValueKind::flag
+                                       : std::is_same_v<Field, Revision> ? ValueKind::fork
+                                                                         : ValueKind::number;
             if (one == name) found = {.least = least, .most = most, .kind = kind};
         });
     return found;
@@ -104,7 +116,7 @@ void set_value(ChainParams& terms, const NamedValue& value, EngineKind engine) {
         else if constexpr (std::is_same_v<Field, bool>)
             field = !value.value.is_zero();
         else
-            field = value.value.low64();
+            field = static_cast<Field>(value.value.low64());
     });
     CHECK(is_set, "the name was checked");
 }
@@ -126,6 +138,9 @@ TxRules loosest_rules(const Genesis& genesis) {
     TxRules rules = genesis.tx_rules();
     rules.gas_limit_max = std::numeric_limits<uint64_t>::max();
     rules.code_bytes_max = code_bytes_most;
+    // Under London, a transaction needs the least gas, and its code may have any size.
+    if (first_terms(genesis).parameters.evm < Revision::osaka) rules.revision = Revision::london;
+    rules.newest_type = newest_tx_type;
     return rules;
 }
 

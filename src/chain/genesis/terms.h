@@ -29,10 +29,14 @@ struct NamedValue {
     U256 value;
     bool operator==(const NamedValue&) const = default;
 };
-/// All that a vote can change with this engine, in a fixed order.
+/// All that a vote can change with this engine, in a fixed order. `evm` can only rise, so it is
+/// listed only while it is below the newest, and then it is the last.
 std::vector<NamedValue> values_of(const ChainParams& terms, EngineKind engine);
 
-enum class ValueKind : uint8_t { number, amount, flag };
+/// For people: a fork has a name, and all other values are numbers.
+std::string value_text(const NamedValue& value);
+
+enum class ValueKind : uint8_t { number, amount, flag, fork };
 struct ValueRange {
     U256 least, most;
     ValueKind kind = ValueKind::number;

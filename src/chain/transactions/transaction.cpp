@@ -117,10 +117,9 @@ Bytes with_type(TxType type, rlp::Encoder& body) {
 
 }  // namespace
 
-Result<Transaction> decode_transaction(ByteView raw) {
-    if (raw.size() > transaction_bytes_max)
-        return fail(errc::tx_too_large, std::to_string(raw.size()) + " bytes, at most " +
-                                            std::to_string(transaction_bytes_max));
+Result<Transaction> decode_transaction(ByteView raw, size_t bytes_max) {
+    if (raw.size() > bytes_max)
+        return fail(errc::tx_too_large, fmt::format("{} bytes, at most {}", raw.size(), bytes_max));
     if (raw.empty()) return fail(errc::rlp_truncated);
     const uint8_t first = raw[0];
     const bool legacy = first >= list_prefix_min;
@@ -221,10 +220,7 @@ Result<Transaction> decode_and_check(ByteView raw, const TxRules& rules) {
     // Check this before size and form, which differ if the blobs are attached.
     if (!raw.empty() && raw.front() == static_cast<uint8_t>(TxType::blob) && !rules.allow_blobs)
         return fail(errc::tx_type_refused, "type 3: this ledger keeps no blobs");
-    if (raw.size() > rules.bytes_max)
-        return fail(errc::tx_too_large,
-                    fmt::format("{} bytes, at most {}", raw.size(), rules.bytes_max));
-    auto transaction = decode_transaction(raw);
+    auto transaction = decode_transaction(raw, rules.bytes_max);
     if (transaction) TRY(check_transaction(*transaction, rules));
     return transaction;
 }
@@ -323,7 +319,7 @@ Status check_chain(const Transaction& transaction, const TxRules& rules) {
         if (rules.require_chain_id) return fail(errc::tx_unprotected);
         return {};
     }
-    if (rules.revision < Revision::spurious_dragon)
+    if (rules.revision < Revision::spurious_dragon && !rules.newest_type)
         return fail(errc::tx_bad_signature, "names a chain id, which came later");
     if (*transaction.chain_id != rules.chain_id)
         return fail(errc::tx_chain_id, "chain id " + std::to_string(*transaction.chain_id) +
@@ -334,9 +330,12 @@ Status check_chain(const Transaction& transaction, const TxRules& rules) {
 Status check_type(const Transaction& transaction, const TxRules& rules) {
     constexpr std::array since{Revision::frontier, Revision::berlin, Revision::london,
                                Revision::cancun, Revision::prague};
-    if (rules.revision < since.at(static_cast<size_t>(transaction.type)))
+    const auto type = static_cast<size_t>(transaction.type);
+    if (rules.revision < since.at(type) &&
+        transaction.type > rules.newest_type.value_or(TxType::legacy))
         return fail(errc::tx_type_unknown,
-                    "type " + std::to_string(static_cast<int>(transaction.type)) + " came later");
+                    fmt::format("type {} needs the EVM of {}, and this one is {}", type,
+                                to_string(since.at(type)), to_string(rules.revision)));
     if (transaction.type < TxType::blob) return {};
     if (!transaction.to) return fail(errc::tx_incomplete, "names no account to call");
     if (transaction.type == TxType::set_code)

@@ -85,10 +85,12 @@ struct TxRules {
     /// Ledgers store no blobs: only imported chains and tests accept transactions with them.
     bool allow_blobs = false;
     Revision revision = Revision::osaka;
+    /// If set, chain ids and the types up to this one are valid, however old the revision is.
+    std::optional<TxType> newest_type = {};
 };
 
 /// Accepts only what `encode_transaction` writes. Does not recover the sender.
-Result<Transaction> decode_transaction(ByteView raw);
+Result<Transaction> decode_transaction(ByteView raw, size_t bytes_max = transaction_bytes_max);
 Bytes encode_transaction(const Transaction& transaction);
 
 /// What the sender signed, and its digest.

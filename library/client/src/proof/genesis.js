@@ -23,6 +23,12 @@ const later_parameters = {
     part: 0n,
     codeBytesMax: 24_576n,
 };
+/** Later parameters whose values are names. Each is encoded as its place in the list. */
+const later_choices = {
+    evm: `frontier homestead tangerineWhistle spuriousDragon byzantium constantinople petersburg
+        istanbul berlin london paris shanghai cancun prague`.split(/\s+/),
+    timestampUnit: [undefined, "ns"],
+};
 const bft = "epochBlocks deltaMs evidenceEpochsMax";
 const stakes = `committeeMax stakeMin stakePerWeight unbondingEpochs blockReward slashPerMille
     accuserPerMille missedPerMille jailEpochs guiltsMax`;
@@ -141,9 +147,22 @@ function encode_later(own) {
     };
     add(own, "transactionGasMax", transaction_gas_usual);
     for (const [name, usual] of Object.entries(later_parameters)) add(own.parameters, name, usual);
+    for (const [name, choices] of Object.entries(later_choices)) {
+        if (own.parameters[name] === undefined) continue;
+        const place = choices.indexOf(own.parameters[name]);
+        need(place >= 0, `genesis has an unknown ${name}, or its usual one`);
+        parts.push(label(name), u64(place));
+    }
     if (own.imported !== undefined) {
         expect_fields(own.imported, "root supply");
         parts.push(label("imported"), bytes_of(own.imported.root, 32), amount(own.imported.supply));
+    }
+    if (own.previous !== undefined) {
+        expect_fields(own.previous, "lastBlock hashes");
+        const { lastBlock, hashes } = own.previous;
+        need(Array.isArray(hashes), "genesis has no list of previous hashes");
+        parts.push(label("previous"), number(lastBlock), u32(hashes.length));
+        parts.push(...hashes.map((hash) => bytes_of(hash, 32)));
     }
     if (own.engine === "hosted") {
         expect_fields(own.hosted, "ledger inbox");
@@ -162,12 +181,12 @@ export function read_genesis(json) {
     const engine = own.engine;
     need(typeof engine === "string" && Object.hasOwn(engines, engine), "the engine is unknown");
     const of_engine = engine === "raft" || engine === "paxos" ? "" : engine;
-    const later = Object.keys(later_parameters).map((name) => `${name}?`);
+    const later = Object.keys({ ...later_parameters, ...later_choices }).map((name) => `${name}?`);
     expect_fields(json, `config timestamp gasLimit coinbase mixHash extraData baseFeePerGas alloc
         holdfast`);
     expect_fields(json.config, "chainId");
-    expect_fields(own, `rules? engine dev allowUnprotected transactionGasMax? imported? fees
-        parameters ${of_engine} members`);
+    expect_fields(own, `rules? engine dev allowUnprotected transactionGasMax? imported? previous?
+        fees parameters ${of_engine} members`);
     expect_fields(own.fees, fees);
     expect_fields(own.parameters, `${parameters} ${later.join(" ")}`);
     const accounts = ordered(json.alloc).map(encode_account);
