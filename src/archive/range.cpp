@@ -48,7 +48,7 @@ std::optional<Bytes> read_range(const ledger::LedgerView& reader, Height from, H
 }
 
 Bytes read_backwards(const ledger::LedgerView& reader, Height upto, size_t bytes_max) {
-    const Height lowest = std::max(reader.lowest_block(), Height(1));
+    const Height lowest = std::max(reader.lowest_block(), reader.first().next());
     std::vector<Bytes> blocks;
     size_t size = 0;
     for (Height height = upto; height >= lowest; height = height.previous()) {

@@ -8,10 +8,12 @@
 
 #include "chain/errors.h"
 #include "crypto/hash.h"
+#include "ledger/contracts/block_hashes.h"
 #include "ledger/contracts/contract.h"
 #include "ledger/contracts/governance/rights.h"
 #include "ledger/contracts/members/validators.h"
 #include "ledger/contracts/staking/staking.h"
+#include "ledger/contracts/used_names.h"
 #include "ledger/history/block_records.h"
 #include "ledger/ledger.h"
 #include "ledger/state/live_state.h"
@@ -61,19 +63,24 @@ void put_account(JournaledState& state, const Address& address,
 
 void put_native_contracts(JournaledState& state, const chain::Genesis& genesis,
                           const Rules& rules) {
-    chain::Account contract = chain::new_account();
-    contract.nonce = 1;  // as for each contract [EIP-161]
-    contract.code_hash = crypto::keccak256(native_code_marker);
     for (const NativeContract& native : native_contracts())
         // For these, alloc of genesis decides; see put_native_code.
         if (native.is_there(rules) && native.address != links_address() &&
             native.address != rights_address())
-            state.put_account(native.address, contract, to_bytes(ByteView(native_code_marker)));
+            put_native_code(state, native.address);
     store_genesis_members(state, genesis.members);
     if (rules.has_stakes()) store_genesis_stakes(state, genesis);
 }
 
 }  // namespace
+
+void put_previous_hashes(Host& state, const chain::PreviousChain& previous) {
+    Height number = previous.last.next() - previous.hashes.size();
+    for (const Hash32& hash : previous.hashes) {
+        keep_block_hash(state, number, hash);
+        ++number;
+    }
+}
 
 void erase_leftovers(env::StateStore& store) {
     bool is_begun = false;
@@ -106,8 +113,11 @@ Hash32 put_first_state(env::StateStore& store, const chain::Genesis& genesis, co
         tries.commit(state, nullptr, batch);
         store.write(std::move(batch));
     }
-    JournaledState state(nothing, block);
+    // A previous network may have some of these contracts, with storage that must stay.
+    PastState stored(store);
+    JournaledState state(genesis.previous ? static_cast<StateSource&>(stored) : nothing, block);
     put_native_contracts(state, genesis, rules);
+    if (genesis.previous) put_previous_hashes(state, *genesis.previous);
     return tries.commit(state, nullptr, last).root;
 }
 
@@ -243,6 +253,10 @@ Hash32 AccountImport::root_with_empty_accounts() {
     return accounts.finish();
 }
 
+bool is_carried_over(const Address& native_contract) {
+    return native_contract == rights_address() || native_contract == names_address();
+}
+
 Status take_import(env::StateStore& store, const chain::Genesis& genesis, const Rules& rules) {
     const auto root = store.get(Column::meta, view_of(keys::imported));
     if (!root || !equal(*root, genesis.imported->root.view()))
@@ -250,7 +264,8 @@ Status take_import(env::StateStore& store, const chain::Genesis& genesis, const 
                     "genesis names those of root " + to_hex0x(genesis.imported->root.view()));
     std::vector<Address> others;
     for (const NativeContract& native : native_contracts())
-        if (native.is_there(rules)) others.push_back(native.address);
+        if (native.is_there(rules) && !(genesis.previous && is_carried_over(native.address)))
+            others.push_back(native.address);
     for (const auto& [address, account] : genesis.alloc) others.push_back(address);
     for (const Address& address : others)
         if (store.get(Column::accounts, crypto::keccak256(address.view()).view()))

@@ -8,6 +8,9 @@
 
 namespace holdfast::ledger {
 
+/// So that BLOCKHASH reaches into the chain that a ledger continues.
+void put_previous_hashes(Host& state, const chain::PreviousChain& previous);
+
 /// Deletes what an interrupted creation left, perhaps with another genesis.
 void erase_leftovers(env::StateStore& store);
 
@@ -54,6 +57,10 @@ class AccountImport {
     uint64_t added_ = 0;
     std::optional<U256> supply_ = U256{};
 };
+
+/// Whether a ledger takes this contract's state from a Holdfast ledger that it continues. Without
+/// the used names, a repeated payment would be made again.
+bool is_carried_over(const Address& native_contract);
 
 /// Checks that the store has the import that genesis names, and that no account is in both. Errors:
 /// errc::no_import, chain::errc::genesis_invalid.

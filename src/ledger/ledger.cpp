@@ -73,11 +73,13 @@ Status Ledger::create(env::StateStore& store, const chain::Genesis& genesis) {
     if (genesis.imported) TRY(take_import(store, genesis, rules));
     chain::Block block{.header = blank_header(genesis), .hash = {}, .transactions = {}};
     chain::Header& header = block.header;
+    const Height first = header.number = genesis.first();
+    if (genesis.previous) header.parent_hash = genesis.previous->hashes.back();
     header.beneficiary = genesis.coinbase;
     header.timestamp = genesis.timestamp;
     header.prev_randao = genesis.mix_hash;
     header.base_fee_per_gas = genesis.fees.base_fee_initial;
-    // The payload of block 0 is the genesis object, so the hash of block 0 covers every parameter.
+    // The founding block's payload is the genesis object, so its hash covers every parameter.
     chain::put_extra(header,
                      {.origin = {},
                       .time_ms = genesis.timestamp * 1000,
@@ -90,14 +92,16 @@ Status Ledger::create(env::StateStore& store, const chain::Genesis& genesis) {
         store, genesis, rules, context_of(genesis, header, genesis.timestamp * 1000), batch);
     block.hash = chain::header_hash(header);
     put_block(batch, block, {}, {});
+    // Under height 0 also if the ledger begins later: every history of members starts there.
     put_members(batch, Height(0), genesis.members);
     put_meta(batch, keys::genesis, to_bytes(genesis_hash.view()));
     put_meta(batch, keys::supply, encode_amount(*supply));
     put_meta(batch, keys::burnt, encode_amount({}));
     if (rules.has_stakes()) put_meta(batch, keys::issued, encode_amount(genesis.founding_stake()));
-    put_meta(batch, keys::lowest_block, encode_number(0));
-    put_meta(batch, keys::state_from, encode_number(0));
-    put_meta(batch, keys::undo_from, encode_number(1));
+    if (genesis.previous) put_meta(batch, keys::first_block, encode_number(first.value));
+    put_meta(batch, keys::lowest_block, encode_number(first.value));
+    put_meta(batch, keys::state_from, encode_number(first.value));
+    put_meta(batch, keys::undo_from, encode_number(first.value + 1));
     put_meta(batch, keys::no_small_nodes, encode_number(keys::of_all_tries));
     if (genesis.traits().may_roll_back) put_meta(batch, keys::final, encode_number(0));
     // The last batch makes the store a ledger. After a crash before it, the creation starts again.
@@ -163,8 +167,7 @@ bool Ledger::take_terms() {
         terms_at(chain::first_terms(genesis_), all, head().next(), genesis_.engine);
     if (terms == chain::terms_of(genesis_)) return false;
     genesis_ = chain::with_terms(std::move(genesis_), terms);
-    rules_.parameters = terms.parameters;
-    rules_.transaction_gas_max = terms.transaction_gas_max;
+    rules_.set_terms(terms);
     return true;
 }
 

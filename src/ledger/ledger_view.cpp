@@ -94,11 +94,22 @@ Height LedgerView::head() const {
     return head ? head->height : Height(0);
 }
 
+Height LedgerView::first() const {
+    return Height(meta_number(*view_, keys::first_block).value_or(0));
+}
+
 Height LedgerView::lowest_block() const {
-    return Height(meta_number(*view_, keys::lowest_block).value_or(0));
+    const Height own(meta_number(*view_, keys::lowest_block).value_or(0));
+    return history_ != nullptr && own <= history_->last.next() ? history_->reader.lowest_block()
+                                                               : own;
+}
+
+const History* LedgerView::history_at(Height height) const {
+    return history_ != nullptr && height <= history_->last ? history_.get() : nullptr;
 }
 
 std::optional<chain::Header> LedgerView::header(Height height) const {
+    if (const History* old = history_at(height)) return old->reader.header(height);
     const auto record = view_->get(Column::blocks, keys::block_part(BlockPart::header, height));
     auto decoded = record ? decode_header_record(*record) : std::nullopt;
     if (!decoded) return std::nullopt;
@@ -106,12 +117,14 @@ std::optional<chain::Header> LedgerView::header(Height height) const {
 }
 
 std::optional<Hash32> LedgerView::block_hash(Height height) const {
+    if (const History* old = history_at(height)) return old->reader.block_hash(height);
     const auto record = view_->get(Column::blocks, keys::block_part(BlockPart::header, height));
     if (!record || record->size() < Hash32::size_bytes) return std::nullopt;
     return Hash32::from(ByteView(*record).first(Hash32::size_bytes));
 }
 
 std::optional<chain::Block> LedgerView::block(Height height) const {
+    if (const History* old = history_at(height)) return old->reader.block(height);
     if (height < lowest_block()) return std::nullopt;
     const auto body = view_->get(Column::blocks, keys::block_part(BlockPart::body, height));
     const auto record = view_->get(Column::blocks, keys::block_part(BlockPart::header, height));
@@ -125,12 +138,14 @@ std::optional<chain::Block> LedgerView::block(Height height) const {
 }
 
 std::optional<std::vector<chain::Receipt>> LedgerView::receipts(Height height) const {
+    if (const History* old = history_at(height)) return old->reader.receipts(height);
     if (height < lowest_block()) return std::nullopt;
     const auto record = view_->get(Column::blocks, keys::block_part(BlockPart::receipts, height));
     return record ? decode_receipts(*record) : std::nullopt;
 }
 
 RevertData LedgerView::revert_data(Height height) const {
+    if (const History* old = history_at(height)) return old->reader.revert_data(height);
     const auto record = view_->get(Column::blocks, keys::block_part(BlockPart::reverts, height));
     return record ? decode_revert_data(*record) : RevertData{};
 }
@@ -141,12 +156,14 @@ std::optional<Bytes> LedgerView::checkpoint(Height height) const {
 
 std::optional<Height> LedgerView::height_of(const Hash32& block_hash) const {
     const auto record = view_->get(Column::hashes, block_hash.view());
+    if (!record && history_ != nullptr) return history_->reader.height_of(block_hash);
     if (!record || record->size() != sizeof(uint64_t)) return std::nullopt;
     return Height(ByteReader(*record).u64());
 }
 
 std::optional<TxLocation> LedgerView::place_of(const Hash32& transaction_hash) const {
     const auto record = view_->get(Column::hashes, transaction_hash.view());
+    if (!record && history_ != nullptr) return history_->reader.place_of(transaction_hash);
     const auto place = record ? decode_place(*record) : std::nullopt;
     if (!place || place->height < lowest_block()) return std::nullopt;
     return place;
@@ -193,7 +210,7 @@ Height LedgerView::oldest_recent_state() const {
 }
 
 std::optional<chain::MemberSet> LedgerView::members(Height height) const {
-    if (height > head()) return std::nullopt;
+    if (height > head() || history_at(height) != nullptr) return std::nullopt;
     std::optional<chain::MemberSet> found;
     view_->scan(Column::meta, keys::members_at(height), [&](ByteView key, ByteView value) {
         if (!text_of(key).starts_with(keys::members_prefix)) return false;
@@ -239,6 +256,7 @@ std::shared_ptr<const LedgerView> LedgerView::back_at(Height height) const {
 }
 
 Result<chain::Account> LedgerView::account(const Address& address, Height height) const {
+    if (const History* old = history_at(height)) return old->reader.account(address, height);
     const auto head = TRY(head_for_state(*this, height));
     view_->prepare_account(address);
     PastState past(*view_, height, head);
@@ -256,6 +274,7 @@ chain::Account LedgerView::account_at_head(const Address& address) const {
 }
 
 Result<U256> LedgerView::slot(const Address& address, const Hash32& key, Height height) const {
+    if (const History* old = history_at(height)) return old->reader.slot(address, key, height);
     const auto head = TRY(head_for_state(*this, height));
     view_->prepare_slot(address, key);
     PastState past(*view_, height, head);
@@ -269,12 +288,15 @@ Result<U256> LedgerView::slot(const Address& address, const Hash32& key, Height 
 }
 
 Result<Bytes> LedgerView::code(const Address& address, Height height) const {
+    if (const History* old = history_at(height)) return old->reader.code(address, height);
     const auto found = TRY(account(address, height));
     return view_->get(Column::code, found.code_hash.view()).value_or(Bytes{});
 }
 
 Result<AccountProof> LedgerView::proof(const Address& address, const std::vector<Hash32>& slots,
                                        Height height, ProofEffort effort) const {
+    if (const History* old = history_at(height))
+        return old->reader.proof(address, slots, height, effort);
     if (is_forked(*view_))
         return fail(errc::forked,
                     "a fork has no state root that includes the other network's "

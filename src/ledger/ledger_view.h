@@ -48,16 +48,24 @@ struct AccountProof {
 /// Whether a proof may rebuild a trie of any size. A running node must not.
 enum class ProofEffort : uint8_t { limited, unlimited };
 
+struct History;
+
 /// Thread-safe, cheap to create. Null means unknown here: never existed, or pruned.
 class LedgerView {
   public:
-    explicit LedgerView(std::shared_ptr<const env::StateView> view) : view_(std::move(view)) {}
+    /// With `history`, blocks, receipts and states before the founding block are read from there.
+    /// Only views for clients have one.
+    explicit LedgerView(std::shared_ptr<const env::StateView> view,
+                        std::shared_ptr<const History> history = {})
+        : view_(std::move(view)), history_(std::move(history)) {}
 
     /// The hash of the genesis object.
     [[nodiscard]] Hash32 genesis() const;
     [[nodiscard]] Height head() const;
-    [[nodiscard]] Height lowest_block()
-        const;  ///< with a body; above 0 after pruning or a snapshot
+    /// The founding block: 0, unless the ledger continues another network.
+    [[nodiscard]] Height first() const;
+    /// From here on, all blocks have their bodies. Above `first` after pruning or a snapshot.
+    [[nodiscard]] Height lowest_block() const;
     [[nodiscard]] std::optional<chain::Header> header(Height height) const;
     [[nodiscard]] std::optional<Hash32> block_hash(Height height) const;
     [[nodiscard]] std::optional<chain::Block> block(Height height) const;
@@ -118,9 +126,20 @@ class LedgerView {
     /// `oldest_recent_state`.
     [[nodiscard]] std::shared_ptr<const LedgerView> back_at(Height height) const;
     [[nodiscard]] const env::StateView& view() const { return *view_; }
+    [[nodiscard]] const std::shared_ptr<const History>& history() const { return history_; }
+    /// The history, if this block belongs to it.
+    [[nodiscard]] const History* history_at(Height height) const;
 
   private:
     std::shared_ptr<const env::StateView> view_;
+    std::shared_ptr<const History> history_;
+};
+
+/// The chain of the network that a ledger continues. It never changes.
+struct History {
+    LedgerView reader;
+    chain::Genesis genesis;  ///< by which its blocks are executed again
+    Height last;
 };
 
 /// Reads the store itself, not a snapshot. Only for the one thread that writes it. The store must

@@ -73,6 +73,8 @@ evm::Execution begin_execution(Host& host, const EvmContext& machine, const Rule
          .blob_hashes = std::move(blob_hashes),
          .first_nonce = rules.parameters.first_nonce(),
          .code_bytes_max = rules.parameters.code_bytes_max,
+         .time_units_per_second = chain::units_per_second(rules.parameters.timestamp_unit),
+         .can_delete_storage = rules.parameters.evm >= chain::Revision::cancun,
          .block_hash =
              [&host, past, existing = machine.existing](uint64_t number) {
                  if (existing != nullptr)

@@ -68,10 +68,11 @@ Status check_names_supported(chain::RuleSet rules) {
                             rules.number));
 }
 
-Status check_tag(const chain::Transaction& transaction, chain::RuleSet rules) {
+Status check_tag(const chain::Transaction& transaction, chain::RuleSet rules,
+                 chain::Revision revision) {
     if (!has_tag(transaction)) return {};
     TRY(check_names_supported(rules));
-    const uint64_t least = least_gas(transaction, rules);
+    const uint64_t least = least_gas(transaction, rules, revision);
     if (transaction.gas_limit >= least) return {};
     return fail(chain::errc::tx_gas_below_intrinsic,
                 fmt::format("gas {}, at least {} with its name", transaction.gas_limit, least));

@@ -29,7 +29,8 @@ Status check_names_supported(chain::RuleSet rules);
 /// For a pool: it refuses a tag that would protect nothing, or whose gas is not covered. It admits
 /// a used name, because a refusal would leave a gap in the nonces. Errors: errc::name_unsupported,
 /// chain::errc::tx_gas_below_intrinsic.
-Status check_tag(const chain::Transaction& transaction, chain::RuleSet rules);
+Status check_tag(const chain::Transaction& transaction, chain::RuleSet rules,
+                 chain::Revision revision = chain::Revision::osaka);
 
 /// How the transaction fails if its name is used. `names` reads the slots of the names contract.
 std::optional<NameUsed> find_repeat(const ReadSlot& names, const Address& sender,

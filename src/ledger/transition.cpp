@@ -216,6 +216,8 @@ std::expected<Applied, Refusal> apply_transaction(JournaledState& state,
     const bool runs_contracts = rules.set.runs_contracts();
     if (transaction.type > chain::TxType::dynamic_fee && !runs_contracts)
         return refuse(chain::errc::tx_type_unknown, "newer than the ledger's rules", false);
+    if (transaction.type == chain::TxType::set_code && rules.revision < chain::Revision::prague)
+        return refuse(chain::errc::tx_type_unknown, "type 4 needs the EVM of prague", false);
     if (!transaction.blob_hashes.empty() && transaction.max_fee_per_blob_gas < block.blob_base_fee)
         return refuse(errc::fee_cap_below_base_fee, "of blobs", true);
     const auto price = chain::effective_gas_price(transaction, block.base_fee);

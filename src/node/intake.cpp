@@ -112,7 +112,7 @@ void drop_forbidden(const Context& context, mempool::Mempool& pool) {
     for (const TransactionPtr& one : pool.all()) {
         Status allowed = check_lowest_fee(context, one->transaction);
         if (allowed) allowed = chain::check_transaction(one->transaction, rules);
-        if (allowed) allowed = ledger::check_tag(one->transaction, context.rules);
+        if (allowed) allowed = ledger::check_tag(one->transaction, context.rules, rules.revision);
         if (!allowed) pool.drop(one->hash, allowed.error());
     }
 }
@@ -213,7 +213,8 @@ Status Intake::add(const TransactionPtr& transaction, mempool::Admit admit,
     if (transaction->transaction.type > chain::TxType::dynamic_fee &&
         !context_.rules.runs_contracts())
         return fail(chain::errc::tx_type_refused, "until the ledger's members vote for rules 3");
-    TRY(ledger::check_tag(transaction->transaction, context_.rules));
+    TRY(ledger::check_tag(transaction->transaction, context_.rules,
+                          context_.genesis.parameters.evm));
     if (decision_ != 0) TRY(check_home(*transaction));
     if (!rights_.are_off()) TRY(check_rights(context_, head_reader_, rights_, pool_, *transaction));
     // One that was executed when fees were lower must fail for its nonce.

@@ -176,7 +176,7 @@ void Node::start(const journal::Recovered& recovered) {
     is_newborn_ = recovered.join_mode == journal::JoinMode::newborn;
     const consensus::Base base = finality_->base();
     context_.has_run = recovered.health == consensus::JournalHealth::damaged ||
-                       !recovered.records.empty() || base.applied > Height{};
+                       !recovered.records.empty() || base.applied > context_.genesis.first();
     // An engine without records continues from the ledger's head. No journal has the records that
     // led there, so the head must not be lost again.
     if (recovered.records.empty()) context_.ports.store.flush();

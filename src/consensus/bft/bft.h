@@ -25,6 +25,7 @@ struct Config {
     Duration empty_interval{1'000'000};
     /// The block at each multiple of this closes an epoch: after it, the next members vote.
     uint64_t epoch_blocks = 256;
+    Height first_block;  ///< the founding block: the first epoch begins after it, and may be short
     bool proposes_early = true;  ///< before the parent is notarized: README.md
     /// Off where a lost turn costs money: then only a member that would miss it anyway is skipped.
     bool skips_slow_leaders = true;

@@ -42,8 +42,7 @@ Core::Core(const Config& config, const consensus::Base& base, RestoredState rest
     const auto checkpoint = begins_here ? std::nullopt : signed_checkpoint(base, config);
     const bool is_placed = begins_here || checkpoint;
     const uint64_t epoch = epoch_after(base.applied);
-    start_epoch(epoch, base.members,
-                is_placed ? base.applied : Height(epoch * config.epoch_blocks));
+    start_epoch(epoch, base.members, is_placed ? base.applied : root_of_epoch(epoch));
     if (checkpoint) end_sync(base.applied, base.members, *checkpoint);
     if (!is_placed) refuse_checkpoint({base.applied, base.members, base.origin});
 }
@@ -368,6 +367,7 @@ Config config_for(const chain::Genesis& genesis) {
     config.delta = milliseconds(genesis.bft.delta_ms);
     config.empty_interval = milliseconds(genesis.parameters.empty_interval_ms);
     config.epoch_blocks = genesis.bft.epoch_blocks;
+    config.first_block = genesis.first();
     // A dishonest leader can spoil the next early proposal. With stakes, that would cost an honest
     // member its reward, and count towards an absence.
     config.proposes_early = !genesis.has_stakes();

@@ -129,6 +129,8 @@ class Core final : public consensus::Engine {
     std::optional<std::vector<const CandidateEntry*>> path_to_final();
     void mark_delivered(const CandidateEntry& known);
     void write_with_ancestors(const Hash32& digest);
+    /// The block before the first one of that epoch.
+    [[nodiscard]] Height root_of_epoch(uint64_t epoch) const;
     [[nodiscard]] const Certificate* certificate_of(const CandidateEntry& known) const;
     void prune();
     void on_members(const consensus::MembersChanged& change);

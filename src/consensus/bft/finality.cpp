@@ -59,7 +59,7 @@ std::optional<std::vector<const CandidateEntry*>> Core::path_to_final() {
         if (!is_checkpoint_final && (passes_by || proposal.place.view <= delivered_view_)) {
             HF_SOMETIMES("bft.mark_was_not_of_the_final_proposal");
             ledger_place_ = {};
-            delivered_ = Height(epoch_.number * config_.epoch_blocks);
+            delivered_ = root_of_epoch(epoch_.number);
             delivered_view_ = 0;
             delivered_digest_ = root_digest(config_.genesis, epoch_.number);
             changed_ = true;  // so this is tried again at once
@@ -156,6 +156,10 @@ void Core::prune() {
 }
 
 // --------------------------------------------------------------------------------------- epochs
+
+Height Core::root_of_epoch(uint64_t epoch) const {
+    return std::max(Height(epoch * config_.epoch_blocks), config_.first_block);
+}
 
 // The ledger has decided on the next voters, in a block that the outgoing set certified.
 void Core::on_members(const consensus::MembersChanged& change) {
@@ -271,8 +275,7 @@ void Core::on_synced(const consensus::Synced& synced) {
 // and in which epoch.
 void Core::refuse_checkpoint(const CheckpointBlock& block) {
     const uint64_t epoch = epoch_after(block.position);
-    if (epoch > epoch_.number)
-        start_epoch(epoch, block.members, Height(epoch * config_.epoch_blocks));
+    if (epoch > epoch_.number) start_epoch(epoch, block.members, root_of_epoch(epoch));
     if (delivered_ >= ledger_) return;
     HF_SOMETIMES("bft.mark_refused");
     ledger_place_.is_lost = true;

@@ -20,14 +20,18 @@ Address block_hashes_address() {
              0x7a, 0x02, 0x33, 0x5b, 0x17, 0x53, 0x20, 0x00, 0x29, 0x35}};
 }
 
-void keep_parent_hash(Host& host, const Hash32& parent) {
+void keep_block_hash(Host& host, Height number, const Hash32& hash) {
     const Address contract = block_hashes_address();
     if (host.account(contract).code_hash == chain::new_account().code_hash) {
         host.set_nonce(contract, 1);
         host.set_code(contract, from_hex(contract_code).value());
     }
-    host.set_storage(contract, slot_of(host.block().number.value - 1),
-                     U256::from_big_endian(parent.view()).value_or(U256{}));
+    host.set_storage(contract, slot_of(number.value),
+                     U256::from_big_endian(hash.view()).value_or(U256{}));
+}
+
+void keep_parent_hash(Host& host, const Hash32& parent) {
+    keep_block_hash(host, Height(host.block().number.value - 1), parent);
 }
 
 Hash32 kept_block_hash(Host& host, uint64_t number) {

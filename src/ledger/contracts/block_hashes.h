@@ -10,7 +10,9 @@ namespace holdfast::ledger {
 inline constexpr uint64_t block_hashes_kept = 8'191;
 
 Address block_hashes_address();
-/// Each block starts with this. Creates the contract if it does not exist.
+/// Creates the contract if it does not exist.
+void keep_block_hash(Host& host, Height number, const Hash32& hash);
+/// Each block starts with this.
 void keep_parent_hash(Host& host, const Hash32& parent);
 /// Only for the last 8,191 blocks: others have the slot of one of these. Zero if there is none.
 Hash32 kept_block_hash(Host& host, uint64_t number);

@@ -13,7 +13,8 @@ namespace {
 
 constexpr size_t topics_max = 4;
 /// Only gas limits the logs that are written, so only the end of the record limits those that are
-/// read. The reader allocates nothing for bytes that are not there.
+/// read. The same holds for the transactions of an imported chain. The reader allocates nothing for
+/// bytes that are not there.
 constexpr size_t until_record_ends = UINT32_MAX;
 
 static_assert(contract_gas::log_byte >= log_byte_gas_min);
@@ -93,7 +94,8 @@ Bytes encode_header_record(const Hash32& hash, const chain::Header& header) {
 
 std::optional<HeaderRecord> decode_header_record(ByteView record) {
     if (record.size() < Hash32::size_bytes) return std::nullopt;
-    auto header = chain::decode_header(record.subspan(Hash32::size_bytes));
+    auto header =
+        chain::decode_header(record.subspan(Hash32::size_bytes), chain::imported_extra_bytes_max);
     if (!header) return std::nullopt;
     return HeaderRecord{*Hash32::from(record.first(Hash32::size_bytes)), std::move(*header)};
 }
@@ -118,8 +120,8 @@ std::optional<std::vector<std::shared_ptr<const chain::RecoveredTransaction>>> d
     for (size_t i = 0; i < count && !in.failed(); ++i) {
         auto item = std::make_shared<chain::RecoveredTransaction>();
         item->sender = in.fixed<Address>();
-        item->raw = in.bytes_copy(chain::transaction_bytes_max);
-        auto transaction = chain::decode_transaction(item->raw);
+        item->raw = in.bytes_copy(until_record_ends);
+        auto transaction = chain::decode_transaction(item->raw, until_record_ends);
         if (!transaction) return std::nullopt;
         item->transaction = std::move(*transaction);
         item->hash = crypto::keccak256(item->raw);
@@ -135,7 +137,7 @@ std::optional<std::vector<ByteView>> body_transactions(ByteView record) {
     const size_t count = in.count(chain::payload_transactions_max);
     for (size_t i = 0; i < count && !in.failed(); ++i) {
         in.raw(Address::size_bytes);
-        transactions.push_back(in.bytes(chain::transaction_bytes_max));
+        transactions.push_back(in.bytes(until_record_ends));
     }
     if (!in.finish()) return std::nullopt;
     return transactions;

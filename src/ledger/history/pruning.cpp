@@ -43,7 +43,8 @@ void erase_revert_data(env::StateStore& store, Height keep_from) {
 }  // namespace
 
 void prune_bodies(env::StateStore& store, Height keep_from) {
-    const uint64_t pruned = meta_number(store, pruned_key).value_or(0);
+    const uint64_t pruned =
+        meta_number(store, pruned_key).value_or(reader_at_head(store).first().value);
     const uint64_t lowest = meta_number(store, keys::lowest_block).value_or(0);
     if (keep_from.value <= pruned) return;
     keep_open_bundles(store, keep_from);
@@ -175,7 +176,8 @@ Result<EarlierBlocks> check_earlier_blocks(const LedgerView& reader,
         return fail(errc::bad_earlier_blocks, fmt::format("block {} {}", height, what));
     };
     const Height lowest = reader.lowest_block();
-    if (blocks.empty() || lowest == Height{} || blocks.rbegin()->first.next() != lowest)
+    const Height first = reader.first();
+    if (blocks.empty() || blocks.begin()->first < first || blocks.rbegin()->first.next() != lowest)
         return wrong(lowest, "is not the one that follows");
     auto expected = hash_below(reader);
     EarlierBlocks result{.from = blocks.begin()->first, .upto = lowest.previous(), .records = {}};
@@ -198,12 +200,12 @@ Result<EarlierBlocks> check_earlier_blocks(const LedgerView& reader,
         if (!reader.view().get(Column::certificates, keys::of_height(height)))
             batch.push_back({Column::certificates, keys::of_height(height), Bytes()});
     }
-    if (result.from == Height(1)) {  // genesis keeps its header, and has no transactions
-        result.from = Height{};
+    if (result.from == first.next()) {  // the founding block keeps its header, and has no body
+        result.from = first;
         batch.push_back(
-            {Column::blocks, keys::block_part(BlockPart::body, Height{}), encode_body({})});
+            {Column::blocks, keys::block_part(BlockPart::body, first), encode_body({})});
         batch.push_back(
-            {Column::blocks, keys::block_part(BlockPart::receipts, Height{}), encode_receipts({})});
+            {Column::blocks, keys::block_part(BlockPart::receipts, first), encode_receipts({})});
     }
     return result;
 }

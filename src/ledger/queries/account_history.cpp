@@ -75,6 +75,8 @@ Height AccountBlocks::at_or_above(Height height) {
 // Both rely on the layout of the store: a body starts with its count, and hashes are sorted.
 
 std::optional<size_t> transaction_count(const LedgerView& reader, Height height) {
+    if (const History* old = reader.history_at(height))
+        return transaction_count(old->reader, height);
     if (height < reader.lowest_block()) return std::nullopt;
     const auto body =
         reader.view().get(env::Column::blocks, keys::block_part(keys::BlockPart::body, height));
@@ -95,6 +97,10 @@ std::vector<Hash32> hashes_starting_with(const LedgerView& reader, std::string_v
         found.push_back(*hash);
         return true;
     });
+    if (const auto& old = reader.history())
+        for (const Hash32& hash :
+             hashes_starting_with(old->reader, digits, count_max - found.size()))
+            found.push_back(hash);
     return found;
 }
 

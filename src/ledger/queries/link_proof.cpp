@@ -76,7 +76,7 @@ Result<chain::StorageProof> link_proof(const LedgerView& reader, const Hash32& b
         return pow_link_proof(reader, bundle, final == Height{} ? final : final.previous());
     auto evidence = TRY(prove_slot(reader, links_address(), status_slot(bundle), {}));
     const Height height = evidence.block.header.number;
-    auto members = height == Height{} ? std::nullopt : reader.members(height.previous());
+    auto members = height <= reader.first() ? std::nullopt : reader.members(height.previous());
     if (!members) return fail(errc::history_unknown, fmt::format("block {}", height));
     auto claim = std::get<chain::SlotClaim>(std::move(evidence.claim));
     return chain::StorageProof{.members = std::move(*members),
@@ -95,11 +95,11 @@ Result<std::vector<MemberStepAt>> member_steps(const LedgerView& reader, Height 
         members = next;
     };
     const chain::Recoveries all = recoveries(reader.view());
-    // No block is before a restart from block 0, so it comes with the first steps.
+    // No block is before a restart from the founding block, so it comes with the first steps.
     auto next = std::ranges::find_if(all, [after](const chain::Recovery& one) {
         return one.height > after || after == Height{};
     });
-    if (next != all.end() && next->height == Height{})
+    if (next != all.end() && next->height == reader.first())
         members = deciding_members(reader.view(), all, 0).value_or(*members);
     const auto add_recoveries = [&](Height below) {
         for (; next != all.end() && next->height < below; ++next)

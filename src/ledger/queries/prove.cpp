@@ -27,7 +27,7 @@ std::optional<chain::CertifiedHeader> certified_header(const LedgerView& reader,
 /// The newest with a certificate among the recent blocks.
 std::optional<chain::CertifiedHeader> newest_certified(const LedgerView& reader) {
     const Height oldest = reader.oldest_recent_state();
-    for (Height height = reader.head(); height > Height(0); height = height.previous()) {
+    for (Height height = reader.head(); height > reader.first(); height = height.previous()) {
         if (auto found = certified_header(reader, height)) return found;
         if (height <= oldest) break;
     }
@@ -115,7 +115,7 @@ Result<std::optional<chain::MemberSet>> brought_by_block(const LedgerView& reade
     if (chain::is_covered_by_recovery(all, height)) return std::nullopt;
     const auto recovery = std::ranges::find(all, height, &chain::Recovery::height);
     if (recovery == all.end()) return in_force;
-    const auto before = height == Height(0) ? std::nullopt : reader.members(height.previous());
+    const auto before = height == reader.first() ? std::nullopt : reader.members(height.previous());
     if (!before) return std::nullopt;
     const auto index = static_cast<size_t>(recovery - all.begin());
     if (auto deciding = deciding_members(reader.view(), all, index))

@@ -192,9 +192,7 @@ Rules rules_at(const LedgerView& reader, const chain::Genesis& genesis, Height h
     rules.genesis = chain::instance_at(recoveries(reader.view()), height, reader.genesis());
     rules.set = rules_after(height.previous(), reader, genesis);
     if (height > reader.head()) return rules;
-    const chain::ChainParams terms = terms_at(reader, genesis, height);
-    rules.parameters = terms.parameters;
-    rules.transaction_gas_max = terms.transaction_gas_max;
+    rules.set_terms(terms_at(reader, genesis, height));
     return rules;
 }
 

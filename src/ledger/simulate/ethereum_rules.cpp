@@ -4,6 +4,7 @@
 #include "base/check.h"
 #include "base/codec.h"
 #include "crypto/hash.h"
+#include "ethereum/seals.h"
 #include "ledger/contracts/block_hashes.h"
 
 namespace holdfast::ledger {
@@ -116,12 +117,21 @@ env::BatchItem record_of(const ethereum::Forks& forks) {
 }
 
 BlockContext context_of(const ethereum::Forks& forks, const chain::Header& header) {
+    return context_of(forks, header, ethereum::proposer_of(header, forks));
+}
+
+BlockContext context_of(const ethereum::Forks& forks, const chain::Header& header,
+                        const Address& proposer) {
     const ethereum::Fork fork = forks.at(header);
+    // In GoQuorum, that account gets only the reward, and the proposer gets the fees.
+    const auto named = forks.dialect.client == ethereum::Client::besu
+                           ? forks.dialect.at(header.number.value).reward_account
+                           : std::nullopt;
     return {.chain_id = forks.chain_id,
             .number = header.number,
             .timestamp = header.timestamp,
-            .time_ms = header.timestamp * 1000,
-            .beneficiary = header.beneficiary,
+            .time_ms = forks.seconds_of(header) * 1000,
+            .beneficiary = named.value_or(proposer),
             .gas_limit = header.gas_limit,
             .base_fee = header.base_fee_per_gas,
             // The same instruction returned the difficulty before. [EIP-4399]
@@ -136,13 +146,54 @@ Rules rules_of(const ethereum::Forks& forks, const chain::Header& header) {
     // Later rules would read a name in the data of a transaction, which Ethereum does not.
     rules.set = chain::RuleSet{8};
     rules.revision = forks.at(header).revision;
+    rules.parameters.code_bytes_max = forks.dialect.at(header.number.value).code_bytes_max;
     return rules;
+}
+
+// Its v is 37 or 38, which Ethereum reads as chain id 1.
+bool is_private_transaction(const ethereum::Forks& forks, const chain::Transaction& transaction) {
+    return forks.dialect.client == ethereum::Client::goquorum && forks.chain_id != 1 &&
+           transaction.type == chain::TxType::legacy && transaction.chain_id == 1;
+}
+
+// The nonce rises, and the sender pays only for the data. The block does not count that gas, and
+// the public receipt always shows success. [GoQuorum core/state_transition.go]
+std::expected<Applied, Refusal> apply_imported(JournaledState& state,
+                                               const chain::RecoveredTransaction& recovered,
+                                               uint64_t gas_left, const ethereum::Forks& forks,
+                                               const Rules& rules, const EvmContext& machine) {
+    const chain::Transaction& transaction = recovered.transaction;
+    if (!is_private_transaction(forks, transaction))
+        return apply_transaction(state, recovered, gas_left, rules, machine);
+    const chain::Account sender = state.account(recovered.sender);
+    const auto fee =
+        checked_mul(transaction.max_fee_per_gas, chain::intrinsic_gas(transaction, rules.revision));
+    if (sender.nonce != transaction.nonce)
+        return std::unexpected(Refusal{
+            {sender.nonce > transaction.nonce ? errc::nonce_too_low : errc::nonce_too_high, {}}});
+    if (!fee || *fee > sender.balance)
+        return std::unexpected(Refusal{{errc::insufficient_funds, {}}});
+    if (machine.tracer != nullptr) {
+        const Address to = transaction.to.value_or(Address{});
+        machine.tracer->begin_transaction(state);
+        machine.tracer->begin_call({.caller = recovered.sender,
+                                    .recipient = to,
+                                    .code_address = to,
+                                    .value = {},
+                                    .input = transaction.data,
+                                    .salt = {}});
+        machine.tracer->end_call({.exit = evm::Exit::stop});
+    }
+    state.set_nonce(recovered.sender, transaction.nonce + 1);
+    state.take_balance(recovered.sender, *fee);
+    state.add_balance(state.block().beneficiary, *fee);
+    return Applied{.success = true, .gas_used = 0, .burnt = {}, .logs = state.end_transaction()};
 }
 
 void begin_ethereum_block(OverriddenState& state, const ethereum::Forks& forks,
                           const chain::Header& header, const EvmContext& machine) {
     const Rules rules = rules_of(forks, header);
-    const BlockContext context = context_of(forks, header);
+    const BlockContext context = context_of(forks, header, header.beneficiary);
     if (forks.dao_fork == header.number.value)
         move_dao_money(state, context, rules.revision < Revision::spurious_dragon);
     JournaledState first(state, context);
@@ -158,7 +209,7 @@ std::optional<std::vector<Bytes>> requests_of_block(JournaledState& state,
                                                     const ethereum::Forks& forks,
                                                     const Rules& rules, const EvmContext& machine) {
     std::vector<Bytes> all;
-    if (rules.revision < Revision::prague) return all;
+    if (rules.revision < Revision::prague || !forks.dialect.has_system_contracts) return all;
     const auto deposits = deposits_in(receipts, forks.deposit_contract);
     if (!deposits) return std::nullopt;
     const auto add = [&all](uint8_t type, const Bytes& requests) {

@@ -8,6 +8,7 @@
 #include "ethereum/forks.h"
 #include "ledger/machine.h"
 #include "ledger/simulate/overridden_state.h"
+#include "ledger/transition.h"
 
 namespace holdfast::ledger {
 
@@ -25,7 +26,18 @@ std::optional<ethereum::Forks> forks_in(const env::StateView& view);
 env::BatchItem record_of(const ethereum::Forks& forks);
 
 BlockContext context_of(const ethereum::Forks& forks, const chain::Header& header);
+/// The same, without recovering the account that has sealed the block.
+BlockContext context_of(const ethereum::Forks& forks, const chain::Header& header,
+                        const Address& proposer);
 Rules rules_of(const ethereum::Forks& forks, const chain::Header& header);
+
+/// GoQuorum runs such a transaction only on the nodes of its parties, in a state of their own.
+bool is_private_transaction(const ethereum::Forks& forks, const chain::Transaction& transaction);
+/// As `apply_transaction`. Of a private transaction, only the public effect is applied.
+std::expected<Applied, Refusal> apply_imported(JournaledState& state,
+                                               const chain::RecoveredTransaction& recovered,
+                                               uint64_t gas_left, const ethereum::Forks& forks,
+                                               const Rules& rules, const EvmContext& machine);
 
 /// What happens before the first transaction: hashes of past blocks, also of the beacon chain, are
 /// stored in the state. One block moves the money of The DAO. [EIP-2935, EIP-4788, EIP-779]

@@ -17,6 +17,8 @@ BlockContext context_of(const chain::Genesis& genesis, const chain::Header& head
 
 Result<std::unique_ptr<Replay>> Replay::begin(const LedgerView& reader,
                                               const chain::Genesis& genesis, Height height) {
+    if (const History* old = reader.history_at(height))
+        return begin(old->reader, old->genesis, height);
     auto block = reader.block(height);
     if (!block || height.value == 0 || height.previous() < reader.oldest_state())
         return fail(errc::unknown_height,
@@ -31,8 +33,9 @@ Replay::Replay(const LedgerView& reader, const chain::Genesis& genesis, chain::B
       past_(reader_.view(), block_.header.number.previous(), reader.head()),
       state_(past_, StoredAccounts{reader_.view(), block_.header.number.previous(), reader.head()}),
       context_(context_of(genesis, block_.header)) {
-    if (const auto forks = forks_in(reader_.view()))
-        begin_ethereum(*forks);
+    forks_ = forks_in(reader_.view());
+    if (forks_)
+        begin_ethereum(*forks_);
     else
         begin_ledger_block();
 }
@@ -58,9 +61,12 @@ Applied Replay::next(evm::Tracer* tracer, const StateDiffHook& look) {
     JournaledState state(state_, context_);
     TouchedAccounts touched(state_, tracer);
     const bool creates_touched = rules_.revision < chain::Revision::spurious_dragon;
-    auto applied = apply_transaction(
-        state, *block_.transactions[at_++], block_.header.gas_limit - gas_used_, rules_,
-        {codes_, creates_touched ? &touched : tracer, past_blocks_ ? &*past_blocks_ : nullptr});
+    const chain::RecoveredTransaction& transaction = *block_.transactions[at_++];
+    const uint64_t gas_left = block_.header.gas_limit - gas_used_;
+    const EvmContext machine{codes_, creates_touched ? &touched : tracer,
+                             past_blocks_ ? &*past_blocks_ : nullptr};
+    auto applied = forks_ ? apply_imported(state, transaction, gas_left, *forks_, rules_, machine)
+                          : apply_transaction(state, transaction, gas_left, rules_, machine);
     CHECK(applied.has_value(), "what was executed once can be executed again");
     gas_used_ += applied->gas_used;
     if (look) look(state, state_);

@@ -34,7 +34,8 @@ class Replay {
     OverriddenState state_;  ///< after the last transaction
     BlockContext context_;
     evm::CodeCache codes_;
-    std::optional<PastBlocks> past_blocks_;  ///< for an imported chain
+    std::optional<ethereum::Forks> forks_;   ///< for an imported chain
+    std::optional<PastBlocks> past_blocks_;  ///< likewise
     size_t at_ = 0;
     uint64_t gas_used_ = 0;
 };

@@ -83,6 +83,8 @@ Result<CallResult> run_without_contracts(JournaledState& state, const Call& call
 
 Result<CallResult> simulate(const LedgerView& reader, const chain::Genesis& genesis, Height height,
                             const Call& call, evm::Tracer* tracer, const StateDiffHook& look) {
+    if (const History* old = reader.history_at(height))
+        return simulate(old->reader, old->genesis, height, call, tracer, look);
     // Also checks that the state of this height is kept.
     TRY(reader.account(call.from, height));
     const auto header = reader.header(height);

@@ -287,7 +287,8 @@ void Simulation::end_ethereum(chain::Header& header, const std::vector<chain::Re
     JournaledState last(state_, context_);
     const auto requests = requests_of_block(last, receipts, *forks_, rules_, machine());
     header.requests_hash = requests_hash(requests.value_or(std::vector<Bytes>{}), rules_);
-    last.add_balance(header.beneficiary, block_reward(rules_.revision));
+    if (forks_->engine_at(parent_) == ethereum::Engine::work)
+        last.add_balance(header.beneficiary, block_reward(rules_.revision));
     state_.lay(last);
     header.state_root = root_with(reader_.view(), past_blocks_.newest, reader_.head(), state_);
 }
@@ -440,6 +441,8 @@ Result<std::vector<SimulatedBlock>> simulate_blocks(const LedgerView& reader,
                                                     const chain::Genesis& genesis, Height height,
                                                     std::vector<BlockToSimulate> blocks,
                                                     const SimulationRules& rules) {
+    if (const History* old = reader.history_at(height))
+        return simulate_blocks(old->reader, old->genesis, height, std::move(blocks), rules);
     const auto base = reader.header(height);
     // Blocks of an imported chain get a state root, which needs the tries.
     const Height oldest =

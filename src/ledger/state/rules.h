@@ -15,8 +15,14 @@ struct Rules {
     chain::RuleSet set;  ///< of the current block
     uint64_t transaction_gas_max = UINT64_MAX;
     chain::ChainParams first;  ///< that the ledger started with
-    /// For the EVM. Only tests use another one.
+    /// For the EVM: the parameter `evm` of a ledger, or the fork of an imported block.
     chain::Revision revision = chain::Revision::osaka;
+
+    void set_terms(const chain::ChainParams& terms) {
+        parameters = terms.parameters;
+        transaction_gas_max = terms.transaction_gas_max;
+        revision = terms.parameters.evm;
+    }
 
     [[nodiscard]] chain::EngineTraits traits() const { return chain::traits_of(engine); }
     /// Members change only at the boundaries of epochs, and can be accused.
@@ -49,7 +55,8 @@ inline Rules rules_of(const chain::Genesis& genesis, const Hash32& genesis_hash)
             .genesis = genesis_hash,
             .set = genesis.rules,
             .transaction_gas_max = genesis.transaction_gas_max,
-            .first = chain::first_terms(genesis)};
+            .first = chain::first_terms(genesis),
+            .revision = genesis.parameters.evm};
 }
 
 }  // namespace holdfast::ledger

@@ -21,6 +21,7 @@ namespace holdfast::ledger::keys {
 
 inline constexpr std::string_view genesis = "genesis";      ///< hash of the genesis object
 inline constexpr std::string_view head = "head";            ///< height, block hash
+inline constexpr std::string_view first_block = "first";    ///< see LedgerView::first; absent: 0
 inline constexpr std::string_view lowest_block = "lowest";  ///< lowest height with a body
 inline constexpr std::string_view state_from =
     "state_from";  ///< no state below: height of a snapshot

@@ -64,7 +64,7 @@ class HashSum {
 
 /// What is the same for all blocks.
 struct StoreFacts {
-    Height head, lowest, certified;
+    Height first, head, lowest, certified;
     Hash32 genesis_hash;
     chain::QuorumRule quorum_rule;
     chain::Recoveries recoveries;
@@ -143,8 +143,8 @@ void RangeVerifier::check_header(Height height) {
     if (previous_hash_ && header->parent_hash != *previous_hash_)
         problem("block {}: does not name its parent", height);
     const auto extra = chain::extra_of(*header);
-    if (height.value == 0 && (!extra || extra->payload_hash != facts_.genesis_hash))
-        problem("block 0: was not made from this genesis");
+    if (height == facts_.first && (!extra || extra->payload_hash != facts_.genesis_hash))
+        problem("block {}: was not made from this genesis", height);
     const bool is_recovery_next = chain::last_before(facts_.recoveries, height.next()) != nullptr;
     if (members_ && !is_recovery_next && (!extra || extra->next_members_hash != members_->hash()))
         problem("block {}: the members kept here are not those that the header names", height);
@@ -191,7 +191,7 @@ void RangeVerifier::check_signatures() {
 void RangeVerifier::check_certificate(Height height, const Hash32& hash) {
     const auto certificate = reader_.certificate(height);
     if (!certificate) {
-        if (height.value > 0 && height <= facts_.certified && height >= facts_.lowest &&
+        if (height > facts_.first && height <= facts_.certified && height >= facts_.lowest &&
             !reader_.vouched_for(height))
             problem("block {}: counted as certified, but the certificate is missing", height);
         return;
@@ -329,7 +329,7 @@ std::optional<U256> sum_stored_hashes(const LedgerView& reader, HashSum found) {
 
 /// Looks up each hash. For a store whose sum differs from that of the blocks.
 void name_wrong_hashes(const LedgerView& reader, VerifyReport& report) {
-    for (Height height; height <= report.head && !is_full(report); ++height)
+    for (Height height = reader.first(); height <= report.head && !is_full(report); ++height)
         look_up_block(reader, height, report);
     look_for_others(reader, report);
 }
@@ -575,7 +575,8 @@ bool has_interrupted_snapshot(const LedgerView& reader) {
 
 VerifyReport verify_as_it_is(const LedgerView& reader, const chain::Genesis& genesis,
                              const RunJobs& run_jobs) {
-    const StoreFacts facts{.head = reader.head(),
+    const StoreFacts facts{.first = genesis.first(),
+                           .head = reader.head(),
                            .lowest = reader.lowest_block(),
                            .certified = reader.certified(),
                            .genesis_hash = chain::genesis_hash(genesis),
@@ -584,12 +585,13 @@ VerifyReport verify_as_it_is(const LedgerView& reader, const chain::Genesis& gen
                            .voting_keys = chain::voting_keys_of(
                                reader.members(reader.head()).value_or(chain::MemberSet{}))};
     const HashSum empty_sum(reader.view());
-    const uint64_t range_blocks = std::max(range_blocks_min, facts.head.value / ranges_max + 1);
+    const uint64_t later_blocks = facts.head - std::min(facts.first, facts.head);
+    const uint64_t range_blocks = std::max(range_blocks_min, later_blocks / ranges_max + 1);
     struct Range {
         VerifyReport report;
         U256 hashes;
     };
-    std::vector<Range> ranges(facts.head.value / range_blocks + 1);
+    std::vector<Range> ranges(later_blocks / range_blocks + 1);
     VerifyReport state;
     std::optional<U256> stored_hashes;
     // These two cannot be divided, so they start first.
@@ -602,7 +604,7 @@ VerifyReport verify_as_it_is(const LedgerView& reader, const chain::Genesis& gen
     const auto job = [&](size_t number) {
         if (number < long_jobs.size()) return long_jobs[number]();
         const size_t index = number - long_jobs.size();
-        const Height from(index * range_blocks);
+        const Height from = facts.head - later_blocks + index * range_blocks;
         const Height upto = from + std::min(range_blocks - 1, facts.head - from);
         HashSum hashes = empty_sum.another();
         verify_blocks(reader, facts, from, upto, hashes, ranges[index].report);

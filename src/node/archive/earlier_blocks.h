@@ -41,7 +41,7 @@ class EarlierBlocks {
     void on_checked(const std::shared_ptr<Fetched>& fetched);
     [[nodiscard]] NodeId next_source();
     [[nodiscard]] Height archived() const {
-        return map_.ranges().empty() ? Height{} : map_.ranges().back().sealed.upto;
+        return map_.ranges().empty() ? context_.genesis.first() : map_.ranges().back().sealed.upto;
     }
 
     const Context& context_;

@@ -37,7 +37,7 @@ void IndexBackfill::on_tick() {
     const Height began(ledger::meta_number(store, keys::state_from).value_or(0));
     while (known_ < map_.ranges().size() && map_.ranges()[known_].sealed.from > began) ++known_;
     if (known_ < map_.ranges().size()) return look_at(map_.ranges()[known_]);
-    if (known_ > *noted_ && began != Height{}) note_known();
+    if (known_ > *noted_ && began != context_.genesis.first()) note_known();
 }
 
 std::optional<Instant> IndexBackfill::deadline() const {

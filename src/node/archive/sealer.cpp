@@ -48,7 +48,8 @@ void Sealer::seal_next() {
     const uint64_t next = map_.ranges().size();
     if (builder_ == nullptr || builder_->number() != next)
         builder_ = std::make_shared<archive::RangeBuilder>(
-            next, next == 0 ? Height(1) : map_.ranges().back().sealed.upto.next(),
+            next,
+            next == 0 ? context_.genesis.first().next() : map_.ranges().back().sealed.upto.next(),
             context_.genesis.parameters.archive_range_bytes);
     struct Cutting {
         std::optional<archive::Manifest> manifest;

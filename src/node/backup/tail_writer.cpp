@@ -105,7 +105,8 @@ bool is_pruning_near(const ledger::LedgerView& reader, const Backlog& backlog) {
     constexpr uint64_t pruned_at_once = 64;
     const Height lowest = reader.lowest_block();
     const uint64_t waiting = backlog.upto - backlog.after.height;
-    return lowest > Height{} && waiting > 0 && lowest + pruned_at_once + 2 * waiting > backlog.upto;
+    return lowest > reader.first() && waiting > 0 &&
+           lowest + pruned_at_once + 2 * waiting > backlog.upto;
 }
 
 /// Whether it must not wait as empty blocks do. A restore ends at the newest certified block, so a

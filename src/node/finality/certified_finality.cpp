@@ -257,7 +257,7 @@ Height CertifiedFinality::head_for_engine() const {
 void CertifiedFinality::on_caught_up() {
     if (feed_) return feed_->request();
     const Height position = head_for_engine();
-    if (position.value == 0) return;
+    if (position <= context_.genesis.first()) return;
     const ledger::LedgerView reader = context_.reader();
     const auto checkpoint = reader.checkpoint(position);
     const auto members = reader.members(position);

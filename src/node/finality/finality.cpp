@@ -46,10 +46,11 @@ void Finality::change_rules(Height next, chain::RuleSet rules) {
 void Finality::take_parameters(Height next, const chain::Genesis& genesis) {
     const auto before = chain::values_of(chain::terms_of(context_.genesis), genesis.engine);
     const auto now = chain::values_of(chain::terms_of(genesis), genesis.engine);
-    for (size_t i = 0; i < now.size(); ++i)
-        if (now[i] != before[i])
-            context_.log().info("node", "from block {} on {} is {}, not {}", next, now[i].name,
-                                now[i].value.to_decimal(), before[i].value.to_decimal());
+    const chain::NamedValue evm{"evm", static_cast<uint64_t>(genesis.parameters.evm)};
+    for (size_t i = 0; i < before.size(); ++i)
+        if (const chain::NamedValue& value = i < now.size() ? now[i] : evm; value != before[i])
+            context_.log().info("node", "from block {} on {} is {}, not {}", next, value.name,
+                                chain::value_text(value), chain::value_text(before[i]));
     context_.genesis = genesis;
     HF_SOMETIMES("node.parameters_changed");
 }

@@ -132,7 +132,8 @@ void MissedRecovery::on_announced(NodeId from, ByteView recoveries) {
     // holds for a node that votes now, since it votes in the old one. A node that has lost a
     // journal may have voted with it. So may a founder without any past, because a node looks the
     // same after `init --found` on a new disk.
-    const bool has_no_past = !context_.has_run && context_.head.number == Height{} &&
+    const bool has_no_past = !context_.has_run &&
+                             context_.head.number == context_.genesis.first() &&
                              context_.genesis.members.find(context_.config.self) != nullptr;
     const bool is_newborn = !has_no_past && (hooks_.can_vote() || hooks_.never_could_vote());
     context_.ports.events.on_turn(*all, node::join_mode_after(is_newborn));

@@ -104,6 +104,9 @@ chain::Transaction Payer::transaction_for(SubmittedCall& waiting) const {
     transaction.max_fee_per_gas = base_fee * U256(2) + tip;
     transaction.to = waiting.call.to;
     transaction.data = waiting.call.data;
+    // Before Istanbul, data costs more than the callers have allowed for.
+    transaction.gas_limit += chain::intrinsic_gas(transaction, context_.genesis.parameters.evm) -
+                             chain::intrinsic_gas(transaction, chain::Revision::osaka);
     waiting.base_fee = base_fee;
     waiting.tip = tip;
     return transaction;

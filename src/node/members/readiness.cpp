@@ -223,8 +223,8 @@ Readiness::Verdict Readiness::judge() const {
     if (auto verdict = judge_progress(facts)) return *verdict;
     if (context_.is_member() && context_.members.members.size() == 1) return judge_replay(facts);
     // The store may be out of date, and no peer has reported its blocks yet.
-    const bool knows =
-        has_moved_ || contact_.others_at() > Height{} || context_.now() >= started_.at + start_max;
+    const bool knows = has_moved_ || contact_.others_at() > context_.genesis.first() ||
+                       context_.now() >= started_.at + start_max;
     if (!knows) return {.reason = NotReadyReason::starting, .why = std::string(height_unknown)};
     if (may_have_missed_blocks())
         return {.reason = NotReadyReason::catching_up,
@@ -329,7 +329,7 @@ Readiness::Verdict Readiness::judge_observer(const Facts& facts) const {
         return {.reason = NotReadyReason::standstill,
                 .why = fmt::format("no block since {}, with {}", utc_text(progress_.wall_ms),
                                    contact_.count_text())};
-    if (!has_moved_ && contact_.others_at() == Height{})
+    if (!has_moved_ && contact_.others_at() <= context_.genesis.first())
         return {.reason = NotReadyReason::starting, .why = std::string(height_unknown)};
     const WallMillis made_ms = chain::block_time_ms(context_.head);
     const auto age_max_ms = standstill_after() / 1ms + Context::clock_apart_max_ms;
@@ -415,7 +415,8 @@ std::optional<Readiness::Verdict> Readiness::judge_progress(const Facts& facts) 
     const bool lacks_leader =
         is_elected() && facts.leader == NodeId{} && context_.now() >= led_.at + problem_after;
     // All members may wait for one that remembers a ledger, though there never was one.
-    const bool has_run = context_.has_run || newest(facts) > Height{} || context_.awaited;
+    const bool has_run =
+        context_.has_run || newest(facts) > context_.genesis.first() || context_.awaited;
     // The doctors of released programs take a command with options as complete, and offer it.
     const std::string_view beginning =
         facts.role != "abstaining" || !contact_.missing().empty() ? ""

@@ -21,7 +21,7 @@ void StaleCopyDetector::start(const journal::Recovered& recovered) {
     mine_.boot = context_.config.fresh_incarnation;
     if (!recovered.records.empty()) mine_.begun = recovered.records.back().token;
     claims_first_journal_ = recovered.join_mode == journal::JoinMode::newborn &&
-                            context_.head.number == Height{} && !context_.awaited &&
+                            context_.head.number == context_.genesis.first() && !context_.awaited &&
                             context_.instance == context_.reader().genesis() &&
                             context_.genesis.members.find(context_.config.self) != nullptr;
     const Bytes first = ledger::keys::peer_journals_of({});

@@ -47,8 +47,8 @@ Feed::Feed(const Context& context, NodeId& feeder, Pipeline& pipeline, Sync& syn
 
 // The last blocks before a recovery have no certificates, and a new node may prefer a snapshot.
 bool Feed::needs_sync() const {
-    return context_.awaited ||
-           (context_.config.catch_up_blocks_max != 0 && context_.head.number == Height{});
+    return context_.awaited || (context_.config.catch_up_blocks_max != 0 &&
+                                context_.head.number == context_.genesis.first());
 }
 
 bool Feed::is_receiving() const {

@@ -195,7 +195,8 @@ void CertifiedFetch::on_recovery_notice(NodeId from, ByteView recoveries, bool i
 
 void CertifiedFetch::begin(NodeId peer) {
     active_ = peer;
-    wanted_ = std::max(ledger::certified_upto(outside_.store), Height(1));
+    wanted_ = std::max(ledger::certified_upto(outside_.store),
+                       ledger::reader_at_head(outside_.store).first().next());
     timeouts_ = 0;
     request();
 }

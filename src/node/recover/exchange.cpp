@@ -38,7 +38,8 @@ Result<std::unique_ptr<RecoveryExchange>> RecoveryExchange::open(ExchangeConfig 
         new RecoveryExchange(std::move(config), std::move(ports), genesis));
     RecoveryExchange& self = *it;
     const auto may_take_snapshot = [&self] {
-        if (self.config_.may_take_snapshot || self.reader().head() == Height{}) return true;
+        if (self.config_.may_take_snapshot || self.reader().head() == self.reader().first())
+            return true;
         self.end(NeedsSnapshot{});
         return false;
     };

@@ -93,7 +93,8 @@ const ResumePoint* newest_of(std::span<const SurvivingCopy> copies,
 /// that the views begin there.
 ResumePoint with_proven_checkpoint(Height height, std::span<const SurvivingCopy> copies,
                                    const ledger::LedgerView& history) {
-    if (height == Height{} || chain::last_before(ledger::recoveries(history.view()), height.next()))
+    if (height == history.first() ||
+        chain::last_before(ledger::recoveries(history.view()), height.next()))
         return {.height = height, .checkpoint = {}};
     for (const SurvivingCopy& copy : copies)
         if (copy.resume && copy.resume->height == height &&
@@ -355,13 +356,13 @@ std::vector<Hash32> dropped_transactions(const env::StateView& history, const en
 std::optional<ResumePoint> newest_resume_point(const env::StateView& store,
                                                const chain::Genesis& genesis) {
     const ledger::LedgerView reader = ledger::reader_at_head(store);
-    for (Height height = reader.head(); height > Height{}; height = height.previous()) {
+    for (Height height = reader.head(); height > genesis.first(); height = height.previous()) {
         auto checkpoint = reader.checkpoint(height);
         if (!checkpoint) return std::nullopt;
         if (can_resume_at(*checkpoint, genesis))
             return ResumePoint{.height = height, .checkpoint = std::move(*checkpoint)};
     }
-    return ResumePoint{};
+    return ResumePoint{.height = genesis.first(), .checkpoint = {}};
 }
 
 }  // namespace holdfast::node

@@ -88,7 +88,8 @@ Status keep_certificate(env::StateStore& store, const chain::Genesis& genesis,
                         const chain::Certificate& certificate, const crypto::KnownKeys& keys) {
     const ledger::LedgerView reader = ledger::reader_at_head(store);
     const Height height = certificate.height;
-    const bool is_here = height > Height{} && reader.block_hash(height) == certificate.block_hash;
+    const bool is_here =
+        height > genesis.first() && reader.block_hash(height) == certificate.block_hash;
     const auto attesting = is_here ? reader.members(height.previous()) : std::nullopt;
     if (!attesting)
         return fail(errc::wrong_block,

@@ -86,7 +86,8 @@ void Sync::on_search_reply(NodeId from, const BlocksReply& reply) {
 void Sync::on_block_not_found() {
     search_.end();
     const Height next = pipeline_.next_height();
-    if (context_.config.old_states && next > Height(1)) return wait_for_operator();
+    if (context_.config.old_states && next > context_.genesis.first().next())
+        return wait_for_operator();
     context_.log().info("sync", "no member has sent block {} ({}); fetching a snapshot", next,
                         search_.replies_text());
     fetch_snapshot();
@@ -123,7 +124,8 @@ void Sync::fetch_snapshot() {
 // are here, and they may be the last copy.
 bool Sync::prefers_snapshot(NodeId from, Height its_head) {
     const uint64_t most = context_.config.catch_up_blocks_max;
-    return most != 0 && its_head.value > most && pipeline_.next_height() == Height(1) &&
+    const Height first = context_.genesis.first();
+    return most != 0 && its_head > first + most && pipeline_.next_height() == first.next() &&
            tried_by_choice_.insert(from).second;
 }
 

@@ -57,7 +57,7 @@ SnapshotOffer make_offer(const ledger::LedgerView& reader, const chain::Genesis&
                          chain::RuleSet newest) {
     SnapshotOffer offer;
     const Height height = reader.certified();
-    if (height.value == 0) return offer;
+    if (height == genesis.first()) return offer;
     auto certificate = reader.certificate(height);
     auto members = reader.members(height);
     auto header = reader.header(height);
@@ -128,7 +128,7 @@ bool SyncServer::still_of_use(const PinnedSnapshot& held) const {
 }
 
 void SyncServer::on_snapshot_request(NodeId from) {
-    if (context_.head.number.value == 0) return;
+    if (context_.head.number == context_.genesis.first()) return;
     const auto place = held_.find(from);
     if (place != held_.end() && still_of_use(place->second)) {
         place->second.expires = context_.now() + held_for;

@@ -184,7 +184,10 @@ Result<ProvenRange> ProvenLedger::prove(uint64_t from, uint64_t upto,
 
 Result<std::optional<group::SharedBlock>> ProvenLedger::block(uint64_t number) {
     if (number == 0) {
-        if (!setup_.block_zero) setup_.block_zero = TRY(prove(1, 1, {})).parent;
+        if (!setup_.block_zero) {
+            if (!members_) TRY(newest(false));
+            setup_.block_zero = TRY(prove(first_signed(), first_signed(), {})).parent;
+        }
         return group::SharedBlock{.number = 0, .hash = *setup_.block_zero, .time_s = 0};
     }
     if (number > newest_.number) return std::nullopt;
@@ -198,7 +201,8 @@ Result<std::vector<group::Post>> ProvenLedger::posts(const group::TxPosition& af
     uint64_t from = after.index == UINT64_MAX ? after.block + 1 : after.block;
     if (gap_ && gap_->after == after) from = gap_->upto + 1;
     std::vector<group::Post> found;
-    for (from = std::max(from, setup_.first_block); found.empty() && from <= upto;) {
+    for (from = std::max({from, setup_.first_block, first_signed()});
+         found.empty() && from <= upto;) {
         if (!is_by_work() && polled_at_ && setup_.now() > *polled_at_ + reading_time_max)
             return fail(errc::stale, fmt::format("still at block {}; {}", from, age_text()));
         auto range = TRY(prove(from, upto, {setup_.post_topic}));
@@ -222,7 +226,7 @@ Status ProvenLedger::send(uint64_t /*nonce*/, const Bytes& /*data*/) {
 Status ProvenLedger::search_keys(uint64_t upto) {
     size_t bytes = 0;
     for (const InboxPost& one : keys_.posts) bytes += held_bytes_of(one);
-    keys_.upto = std::max(keys_.upto, setup_.first_block - 1);
+    keys_.upto = std::max({keys_.upto, setup_.first_block - 1, first_signed() - 1});
     const std::vector<Hash32> topics{setup_.post_topic, setup_.key_topic};
     while (keys_.upto < upto) {
         if (bytes > held_post_bytes_max)

@@ -57,6 +57,10 @@ class ProvenLedger final : public group::Host {
     /// Writes what is proven so far into the records of a node that will read this inbox.
     [[nodiscard]] Status keep_in(const group::Records& records, const Address& inbox) const;
 
+    /// The block after the founding one. 1 until the genesis is known.
+    [[nodiscard]] uint64_t first_signed() const {
+        return members_ ? members_->genesis().first().next().value : 1;
+    }
     [[nodiscard]] bool is_by_work() const { return members_ && members_->genesis().is_pow(); }
     /// Names the newest block and its age.
     [[nodiscard]] std::string age_text() const;

@@ -56,7 +56,7 @@ class Host {
     virtual Result<std::vector<SharedRecovery>> recoveries() = 0;
     /// The time of the newest block, final or not.
     virtual Result<uint64_t> latest_time_s() = 0;
-    /// Null: this node has no such block.
+    /// Null: this node has no such block. 0 stands for the founding block, whatever its number.
     virtual Result<std::optional<SharedBlock>> block(uint64_t number) = 0;
     /// The posts after `after`, in order, up to the end of block `upto`. It may return only the
     /// first of them, but is empty only if there are none. Fails if the node no longer has all of

@@ -66,11 +66,12 @@ Decision read_decision(const ReadSlot& read, uint64_t number) {
     return decision;
 }
 
-Reason refuse_values(const std::vector<chain::NamedValue>& changes, chain::EngineKind engine) {
+Reason refuse_values(const std::vector<chain::NamedValue>& changes, const Rules& rules) {
     std::set<std::string_view> names;
     for (const auto& [name, value] : changes) {
-        const auto range = chain::range_of(name, engine);
-        if (!range) return "no vote can change one of the parameters";
+        const auto range = chain::range_of(name, rules.engine);
+        if (!range || (range->kind == chain::ValueKind::fork && !rules.set.continues_networks()))
+            return "no vote can change one of the parameters";
         if (value < range->least || value > range->most) return "a value is out of range";
         if (!names.insert(name).second) return "a parameter is named twice";
     }
@@ -93,15 +94,30 @@ Reason refuse_harm(Storage& storage, const Rules& rules, const std::vector<Decis
     return no_money_for_vote;
 }
 
+// Contracts that were created meanwhile may need the newer one, and would strand their money.
+Reason refuse_older_evm(const Rules& rules, const std::vector<Decision>& earlier,
+                        const Decision& decision) {
+    if (std::ranges::count(decision.changes, "evm", &chain::NamedValue::name) == 0)
+        return std::nullopt;
+    const auto evm_at = [&](const std::vector<Decision>& all, Height height) {
+        return terms_at(rules.first, all, height, rules.engine).parameters.evm;
+    };
+    const chain::Revision before = evm_at(earlier, decision.from);
+    if (evm_at(earlier, Height(UINT64_MAX)) != before) return "an earlier vote raises evm later";
+    if (evm_at({decision}, decision.from) <= before) return "evm can only rise";
+    return std::nullopt;
+}
+
 // Decisions for later blocks stay, so each of those blocks is looked at. Before rules 8,
 // `highest_fee` becomes the highest minimum from the decision's first block on.
 Reason refuse_terms(Storage& storage, const Rules& rules, const Decision& decision,
                     U256& highest_fee) {
     if (decision.from <= storage.host().block().number) return "the first block is too early";
-    if (const Reason why = refuse_values(decision.changes, rules.engine)) return why;
+    if (const Reason why = refuse_values(decision.changes, rules)) return why;
     std::vector<Decision> all =
         read_decisions([&](const Hash32& key) { return storage.read(key); });
     if (storage.out_of_gas()) return std::nullopt;
+    if (const Reason why = refuse_older_evm(rules, all, decision)) return why;
     const bool is_by_effect = rules.set.limits_by_effect();
     if (const Reason why = is_by_effect ? refuse_harm(storage, rules, all, decision) : std::nullopt)
         return why;
@@ -245,7 +261,8 @@ Bytes encode_adopt(uint64_t number, const Decision& decision,
 std::string decision_text(const Hash32& ledger, uint64_t number, const Decision& decision) {
     std::string values;
     for (const auto& [name, value] : decision.changes)
-        values += fmt::format("{}{} = {}", values.empty() ? "" : ", ", name, value.to_decimal());
+        values += fmt::format("{}{} = {}", values.empty() ? "" : ", ", name,
+                              chain::value_text({name, value}));
     const std::string start = decision.from.value == 0 ? "the block after the decision"
                                                        : fmt::format("block {}", decision.from);
     return fmt::format("Ledger {}, decision {} about parameters: from {} on, {}.",
