@@ -91,7 +91,7 @@ Result<DecodedHeader> decode_header(ByteView bytes) {
         is_number ? whole.number(uint64_t{0}) : whole.fixed(Hash32{});
     }
     whole.end_list();
-    auto header = TRY(chain::decode_header(whole.take()));
+    auto header = TRY(chain::decode_header(whole.take(), chain::imported_extra_bytes_max));
     return DecodedHeader{.header = std::move(header), .fields = fields};
 }
 

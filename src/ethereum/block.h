@@ -35,7 +35,7 @@ struct BlockExtras {
 /// zero. What ours have no place for is kept apart. [YP §4.4, EIP-4895]
 struct Block {
     chain::Header header;
-    Hash32 hash;
+    Hash32 hash;  ///< `decode_block` sets that of the whole header: see `block_hash` in seals.h
     std::vector<Bytes> transactions;  ///< each as it is signed [EIP-2718]
     BlockExtras rest;
 };

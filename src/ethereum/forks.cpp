@@ -59,12 +59,28 @@ Fork Forks::at(const chain::Header& header) const {
     Fork found;
     for (const Fork& fork : by_number)
         if (fork.since <= header.number.value) found = fork;
-    const bool is_merged = header.difficulty.is_zero();
-    if (found.revision < Revision::london || (!is_merged && header.number.value != 0)) return found;
+    // Besu's consortium engines reach the later forks without a merge.
+    const bool needs_merge =
+        dialect.client != Client::besu || dialect.stages.front().engine == Engine::work;
+    const bool is_merged = needs_merge && header.difficulty.is_zero();
+    if (needs_merge &&
+        (found.revision < Revision::london || (!is_merged && header.number.value != 0)))
+        return found;
     if (is_merged) found.revision = Revision::paris;
     for (const Fork& fork : by_time)
         if (fork.since <= header.timestamp) found = fork;
     return found;
+}
+
+Engine Forks::engine_at(const chain::Header& header) const {
+    const bool is_merged =
+        dialect.merge_difficulty && header.difficulty.is_zero() && header.number.value != 0;
+    return is_merged ? Engine::work : dialect.at(header.number.value).engine;
+}
+
+uint64_t Forks::seconds_of(const chain::Header& header) const {
+    const uint64_t units = dialect.counts_nanoseconds() ? 1'000'000'000 : 1;
+    return header.timestamp / units + (header.timestamp % units != 0 ? 1 : 0);
 }
 
 std::array<uint8_t, 4> Forks::id(const Hash32& genesis, uint64_t genesis_time,
@@ -89,6 +105,7 @@ Bytes encode_forks(const Forks& forks) {
     out.boolean(forks.dao_fork.has_value());
     out.u64(forks.dao_fork.value_or(0));
     out.fixed(forks.deposit_contract);
+    if (forks.dialect != Dialect{}) write_dialect(out, forks.dialect);
     return out.take();
 }
 
@@ -104,6 +121,7 @@ std::optional<Forks> decode_forks(ByteView bytes) {
     const uint64_t dao_fork = in.u64();
     if (has_dao_fork) forks.dao_fork = dao_fork;
     forks.deposit_contract = in.fixed<Address>();
+    if (in.left() > 0) forks.dialect = read_dialect(in);
     if (!in.finish()) return std::nullopt;
     return forks;
 }

@@ -6,6 +6,7 @@
 
 #include "chain/block.h"
 #include "chain/revision.h"
+#include "ethereum/dialect.h"
 
 namespace holdfast::ethereum {
 
@@ -33,10 +34,15 @@ struct Forks {
     std::vector<uint64_t> numbers;
     std::optional<uint64_t> dao_fork;  ///< which moved money against the rules
     Address deposit_contract;
+    Dialect dialect = {};
 
     /// The rules for this block. After the merge, blocks have no difficulty. Block 0 may have one
     /// even if the chain begins after the merge.
     [[nodiscard]] Fork at(const chain::Header& header) const;
+    /// That of the block's stage, unless the chain has left Clique by the merge.
+    [[nodiscard]] Engine engine_at(const chain::Header& header) const;
+    /// The block's time in seconds, rounded up.
+    [[nodiscard]] uint64_t seconds_of(const chain::Header& header) const;
     /// The fork id, from block 0 and the forks between it and a block. [EIP-2124, EIP-6122]
     [[nodiscard]] std::array<uint8_t, 4> id(const Hash32& genesis, uint64_t genesis_time,
                                             const chain::Header& at) const;

@@ -139,8 +139,8 @@ TEST(GenesisFile, RefusesWhatIsNotKnownWithItsPlace) {
         const auto genesis = read_genesis(text);
         return genesis ? "" : describe(genesis.error());
     };
-    EXPECT_EQ(refusal(with("\"chainId\": 5,", "\"chainId\": 5, \"clique\": {\"period\": 5},")),
-              "genesis.unknown_field: config.clique: such chains are not known here");
+    EXPECT_EQ(refusal(with("\"chainId\": 5,", "\"chainId\": 5, \"verkleTime\": 5,")),
+              "genesis.unknown_field: config.verkleTime: is a fork that is not known here");
     EXPECT_EQ(refusal(with("\"londonBlock\": 7", "\"londonBlock\": 2")),
               "genesis.invalid: config.londonBlock: comes before the fork that it rests on");
     EXPECT_EQ(refusal(with("\"max\": 4", "\"max\": 1")),

@@ -1,4 +1,5 @@
 // Reads geth's fields. An unknown field is refused, since its meaning to geth can only be guessed.
+// The files of other clients are first translated into those fields.
 #include "ethereum/genesis_file.h"
 
 #include <algorithm>
@@ -7,6 +8,7 @@
 #include "chain/errors.h"
 #include "chain/genesis/genesis_alloc.h"
 #include "chain/genesis/genesis_fields.h"
+#include "ethereum/client_genesis.h"
 
 namespace holdfast::ethereum {
 namespace {
@@ -159,8 +161,7 @@ Forks read_config(GenesisDiagnostics& diagnostics, const Json& json, WorkRules& 
     config.address("depositContractAddress", forks.deposit_contract);
     for (const std::string_view later : {"amsterdamTime", "bogotaTime", "ubtTime", "verkleTime"})
         config.must_be_absent(later, "is a fork that is not known here");
-    config.must_be_absent("clique", "such chains are not known here");
-    config.ignore({"eip150Hash", "mergeForkBlock", "terminalTotalDifficulty",
+    config.ignore({"clique", "isQuorum", "eip150Hash", "mergeForkBlock", "terminalTotalDifficulty",
                    "terminalTotalDifficultyPassed", "terminalBlockHash",
                    "terminalBlockHashEpochOffset", "enableVerkleAtGenesis"});
     config.finish();
@@ -212,30 +213,64 @@ void check_supply(GenesisDiagnostics& diagnostics, const Genesis& genesis) {
     }
 }
 
+/// `translated` has the forks and the header of `file`, in geth's names.
+Genesis read_without_accounts(GenesisDiagnostics& diagnostics, const Json& file,
+                              const Json& translated, Client client) {
+    Genesis genesis;
+    GenesisFields fields(diagnostics, translated, "");
+    fields.require({"config"});
+    if (const Json* config = fields.take("config"))
+        genesis.forks = read_config(diagnostics, *config, genesis.work);
+    genesis.forks.dialect = dialect_of(diagnostics, file, client);
+    genesis.header = read_header(fields);
+    if (genesis.header.extra_data.size() > chain::imported_extra_bytes_max)
+        diagnostics.invalid("extraData",
+                            fmt::format("has more than {} bytes", chain::imported_extra_bytes_max));
+    fields.ignore({"alloc"});
+    fields.finish();
+    return genesis;
+}
+
 }  // namespace
 
-Result<Genesis> read_genesis(std::string_view json) {
+Result<Genesis> read_genesis(std::string_view json, std::optional<Client> client) {
     if (json.size() > chain::genesis_bytes_max)
         return fail(chain::errc::genesis_malformed,
                     fmt::format("{} bytes, at most {}", json.size(), chain::genesis_bytes_max));
     const auto text = TRY(saved_text(json, chain::errc::genesis_malformed));
     GenesisDiagnostics diagnostics;
     chain::AllocBuilder accounts(diagnostics);
-    const auto tree = chain::parse_json(
-        text, chain::genesis_depth_max,
-        {.object = "alloc", .take = [&](const chain::JsonField& field) { accounts.add(field); }});
-    if (!tree) return std::unexpected(tree.error());
-    Genesis genesis;
-    GenesisFields fields(diagnostics, *tree, "");
-    fields.require({"config"});
-    if (const Json* config = fields.take("config"))
-        genesis.forks = read_config(diagnostics, *config, genesis.work);
-    genesis.header = read_header(fields);
-    fields.ignore({"alloc"});
-    fields.finish();
+    const auto add = [&](const chain::JsonField& field) { accounts.add(as_geth_account(field)); };
+    const Json file =
+        TRY(chain::parse_json(text, chain::genesis_depth_max, {.object = "alloc", .take = add}));
+    if (!client) client = client_of(file);
+    if (!client)
+        return fail(
+            chain::errc::genesis_invalid,
+            "GoQuorum and Besu could both have run this genesis, and they read it differently",
+            "name the program: --client goquorum, or --client besu");
+    const bool is_geth = *client == Client::geth;
+    Genesis genesis = read_without_accounts(diagnostics, file,
+                                            is_geth ? file : as_geth_file(file, *client), *client);
+    // Under a name in other letters, the accounts are still in the tree.
+    if (const Json* alloc = is_geth ? nullptr : field_of(file, "alloc"))
+        std::ranges::for_each(alloc->fields, add);
     genesis.alloc = accounts.finish(diagnostics);
     check_supply(diagnostics, genesis);
     if (auto error = diagnostics.error()) return std::unexpected(std::move(*error));
+    return genesis;
+}
+
+Result<Genesis> read_settings(const Json& file, Client client) {
+    Json translated = as_geth_file(file, client);
+    for (const auto* name : {"gasLimit", "difficulty"})
+        if (translated.find(name) == nullptr)
+            translated.fields.push_back({name, {.kind = Json::Kind::number, .text = "0"}});
+    std::erase_if(translated.fields, [](const auto& field) { return field.name == "number"; });
+    GenesisDiagnostics diagnostics;
+    Genesis genesis = read_without_accounts(diagnostics, file, translated, client);
+    if (auto error = diagnostics.error()) return std::unexpected(std::move(*error));
+    if (has_zero_base_fee(file)) genesis.header.base_fee_per_gas = {};
     return genesis;
 }
 

@@ -18,9 +18,10 @@ constexpr size_t extra_bytes_max = 32;
 constexpr uint64_t gas_limit_max = INT64_MAX;
 constexpr size_t osaka_bytes_max = 8'388'608;  // of a block [EIP-7934]
 
-/// Empty: nothing is wrong.
+/// Empty: nothing is wrong. The operators of GoQuorum and Besu can let the gas limit jump.
 std::string problem_of_gas(const chain::Header& header, const chain::Header& parent,
-                           const ethereum::Fork& fork, const ethereum::Fork& before) {
+                           const ethereum::Fork& fork, const ethereum::Fork& before,
+                           const ethereum::Dialect& dialect) {
     constexpr uint64_t gas_limit_min = 5'000, step = 1'024;
     const bool is_first_of_london =
         fork.revision >= Revision::london && before.revision < Revision::london;
@@ -28,10 +29,10 @@ std::string problem_of_gas(const chain::Header& header, const chain::Header& par
     const uint64_t apart =
         header.gas_limit > limit ? header.gas_limit - limit : limit - header.gas_limit;
     if (header.gas_limit < gas_limit_min || header.gas_limit > gas_limit_max ||
-        apart >= limit / step)
+        (apart >= limit / step && dialect.client == ethereum::Client::geth))
         return fmt::format("a gas limit of {} after one of {}", header.gas_limit, limit);
     if (header.gas_used > header.gas_limit) return "uses more gas than its limit";
-    if (fork.revision < Revision::london) return {};
+    if (fork.revision < Revision::london || dialect.has_fixed_base_fee) return {};
     const U256 base_fee = ethereum::next_base_fee(parent, before);
     if (header.base_fee_per_gas != base_fee)
         return fmt::format("a base fee of {}, not {}", header.base_fee_per_gas.to_decimal(),
@@ -72,26 +73,42 @@ std::string problem_of_blobs(const chain::Header& header, const chain::Header& p
     return {};
 }
 
+/// Besu's consortium engines have no withdrawals and no requests. Whether their headers have those
+/// fields depends on its version.
+bool may_lack_newer_fields(const ethereum::Forks& forks, const chain::Header& header) {
+    return forks.dialect.client == ethereum::Client::besu &&
+           forks.engine_at(header) != ethereum::Engine::work &&
+           forks.at(header).revision >= Revision::shanghai;
+}
+
 /// What an ommer has as well.
 std::string problem_of_header(const ethereum::DecodedHeader& decoded, const chain::Header& parent,
                               const ethereum::Forks& forks, const ethereum::WorkRules& work) {
     const chain::Header& header = decoded.header;
     const ethereum::Fork fork = forks.at(header), before = forks.at(parent);
-    if (header.timestamp <= parent.timestamp) return "is not later than the one before it";
-    if (header.extra_data.size() > extra_bytes_max) return "has too much extra data";
-    if (lacks_dao_marker(header, forks)) return "lacks the mark of the fork for The DAO";
-    if (decoded.fields != ethereum::header_fields(fork.revision))
-        return fmt::format("a header of {} fields, where its fork has {}", decoded.fields,
-                           ethereum::header_fields(fork.revision));
-    if (auto problem = problem_of_work(header, parent, fork, before, work); !problem.empty())
-        return problem;
-    if (auto problem = problem_of_gas(header, parent, fork, before); !problem.empty())
+    const ethereum::Engine engine = forks.engine_at(header);
+    const size_t fields = ethereum::header_fields(fork.revision);
+    if (engine == ethereum::Engine::work) {
+        if (header.timestamp <= parent.timestamp) return "is not later than the one before it";
+        if (header.extra_data.size() > extra_bytes_max) return "has too much extra data";
+        if (lacks_dao_marker(header, forks)) return "lacks the mark of the fork for The DAO";
+    } else if (header.timestamp < parent.timestamp && engine != ethereum::Engine::raft) {
+        return "is earlier than the one before it";
+    }
+    if (may_lack_newer_fields(forks, header) ? decoded.fields > fields : decoded.fields != fields)
+        return fmt::format("a header of {} fields, where its fork has {}", decoded.fields, fields);
+    if (engine == ethereum::Engine::work)
+        if (auto problem = problem_of_work(header, parent, fork, before, work); !problem.empty())
+            return problem;
+    if (auto problem = problem_of_gas(header, parent, fork, before, forks.dialect);
+        !problem.empty())
         return problem;
     return problem_of_blobs(header, parent, fork);
 }
 
-std::string problem_of_body(const ethereum::Block& block, const ethereum::Fork& fork) {
+std::string problem_of_body(const ethereum::Block& block, const ethereum::Forks& forks) {
     const chain::Header& header = block.header;
+    const ethereum::Fork fork = forks.at(header);
     if (fork.revision >= Revision::osaka && ethereum::encode_block(block).size() > osaka_bytes_max)
         return fmt::format("has more than {} bytes", osaka_bytes_max);
     if (chain::ordered_root(block.transactions) != header.transactions_root)
@@ -100,8 +117,12 @@ std::string problem_of_body(const ethereum::Block& block, const ethereum::Fork& 
         return "its ommers are not those that its header names";
     if (fork.revision >= Revision::paris && !block.rest.ommers.empty())
         return "has ommers after the merge";
+    const ethereum::Engine engine = forks.engine_at(header);
+    if (engine != ethereum::Engine::work && !block.rest.ommers.empty())
+        return fmt::format("has ommers, which {} does not allow", to_string(engine));
     const auto& withdrawals = block.rest.withdrawals;
-    if (withdrawals.has_value() != (fork.revision >= Revision::shanghai))
+    if (withdrawals.has_value() != (fork.revision >= Revision::shanghai) &&
+        !may_lack_newer_fields(forks, header))
         return withdrawals ? "has withdrawals before Shanghai" : "has no withdrawals";
     if (withdrawals && ethereum::withdrawals_root(*withdrawals) != header.withdrawals_root)
         return "its withdrawals are not those that its header names";
@@ -128,8 +149,8 @@ Status check_block(const ethereum::Block& block, const chain::Header& parent,
                                  to_hex0x(header.parent_hash.view()),
                                  to_hex0x(parent_hash.view())));
     const ethereum::DecodedHeader decoded{.header = header, .fields = block.rest.header_fields};
-    for (const std::string& problem : {problem_of_header(decoded, parent, forks, work),
-                                       problem_of_body(block, forks.at(header))})
+    for (const std::string& problem :
+         {problem_of_header(decoded, parent, forks, work), problem_of_body(block, forks)})
         if (!problem.empty()) return wrong(problem);
     return {};
 }

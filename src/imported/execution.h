@@ -23,7 +23,7 @@ struct Executed {
 
 /// Writes the block's results over `state`, the state after the block before it.
 /// `has_empty_accounts`: that state may have empty accounts. Errors: errc::wrong_result.
-Result<Executed> execute(const ethereum::Block& block,
+Result<Executed> execute(const ethereum::Block& block, const Address& proposer,
                          const std::vector<TransactionPtr>& transactions,
                          const ethereum::Forks& forks, const ledger::LedgerView& reader,
                          bool has_empty_accounts, ledger::OverriddenState& state);

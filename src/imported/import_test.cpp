@@ -237,8 +237,8 @@ TEST(Execution, AFeeGoesWithABeneficiaryThatDestroysItself) {
     ASSERT_TRUE(transactions) << describe(transactions.error());
     ledger::PastState before(store, Height{}, Height{});
     ledger::OverriddenState state(before);
-    const auto executed =
-        execute(block, *transactions, genesis.forks, ledger::reader_at_head(store), false, state);
+    const auto executed = execute(block, block.header.beneficiary, *transactions, genesis.forks,
+                                  ledger::reader_at_head(store), false, state);
     ASSERT_TRUE(executed) << describe(executed.error());
     ASSERT_TRUE(executed->receipts.at(0).success);
     const auto balance = [&](const Address& address) {

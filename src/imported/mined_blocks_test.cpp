@@ -77,7 +77,8 @@ class Mine {
                                       ledger::StoredAccounts{store_, reader.head(), reader.head()});
         const auto transactions = recover_transactions(block, genesis_.forks).value();
         Executed executed =
-            execute(block, transactions, genesis_.forks, reader, true, state).value();
+            execute(block, header.beneficiary, transactions, genesis_.forks, reader, true, state)
+                .value();
         header.state_root = ledger::root_with(store_, reader.head(), reader.head(), state);
         header.receipts_root = ethereum::receipts_root(executed.receipts, executed.roots);
         if (!executed.receipts.empty())

@@ -105,7 +105,8 @@ Result<BuiltBlock> build_block(const ledger::LedgerView& reader, const ethereum:
                                   ledger::StoredAccounts{reader.view(), *height, reader.head()});
     // Only the genesis file shows whether there are accounts without anything.
     constexpr bool may_have_empty_accounts = true;
-    auto executed = execute(block, *transactions, forks, reader, may_have_empty_accounts, state);
+    auto executed = execute(block, block.header.beneficiary, *transactions, forks, reader,
+                            may_have_empty_accounts, state);
     if (!executed) return refuse_block(executed.error());
     chain::Header& header = block.header;
     header.state_root = ledger::root_with(reader.view(), *height, reader.head(), state);

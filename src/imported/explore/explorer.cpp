@@ -28,7 +28,9 @@ Explorer::Explorer(ledger::LedgerView reader, ethereum::Forks forks)
                               .supply = U256(1) << supply_bits_max};
     const ethereum::Fork fork = forks_.at(head_);
     if (fork.revision >= chain::Revision::london)
-        next_block_.base_fee = ethereum::next_base_fee(head_, fork);
+        next_block_.base_fee = forks_.dialect.has_fixed_base_fee
+                                   ? head_.base_fee_per_gas
+                                   : ethereum::next_base_fee(head_, fork);
     next_block_.blob_base_fee =
         ethereum::blob_base_fee(ethereum::next_excess_blob_gas(head_, fork), fork.blobs);
 }
@@ -56,7 +58,7 @@ void Explorer::status(std::function<void(node::NodeStatus)> done) {
     status.is_ready = true;
     status.head = status.certified = head_.number;
     status.head_hash = head_hash_;
-    status.head_time_ms = head_.timestamp * 1000;
+    status.head_time_ms = forks_.seconds_of(head_) * 1000;
     done(status);
 }
 

@@ -271,6 +271,15 @@ RpcResult get_block(Service& service, const Call& call, const ledger::LedgerView
     return out.end_array().end_object().take();
 }
 
+RpcResult get_header(Service& service, const Call& call, const ledger::LedgerView& reader) {
+    const auto found = TRY(named_block(service, call, reader));
+    if (!found) return std::string(null_json);
+    JsonOut out;
+    api::write_header_fields(out.object(), found->header(), found->executed->block.hash,
+                             api::Logs::whole, found->rest.header_fields);
+    return out.end_object().take();
+}
+
 RpcResult get_uncle_count(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto found = TRY(named_block(service, call, reader));
     if (!found) return std::string(null_json);
@@ -358,28 +367,53 @@ RpcResult get_receipt(Service& service, const Call& call, const ledger::LedgerVi
     return out.take();
 }
 
+/// The methods whose first parameter names a block.
+constexpr auto block_methods = std::to_array<std::pair<std::string_view, api::ReadMethod>>(
+    {{"debug_getRawBlock", &get_raw_block},
+     {"debug_getRawHeader", &get_raw_header},
+     {"debug_getRawReceipts", &get_raw_receipts},
+     {"eth_getBlockByHash", &get_block},
+     {"eth_getBlockByNumber", &get_block},
+     {"eth_getBlockReceipts", &get_block_receipts},
+     {"eth_getHeaderByHash", &get_header},
+     {"eth_getHeaderByNumber", &get_header},
+     {"eth_getUncleByBlockHashAndIndex", &get_uncle},
+     {"eth_getUncleByBlockNumberAndIndex", &get_uncle},
+     {"eth_getUncleCountByBlockHash", &get_uncle_count},
+     {"eth_getUncleCountByBlockNumber", &get_uncle_count}});
+
+/// This file's method for a block of the history, and the usual one for the ledger's own.
+template <size_t index>
+RpcResult by_age_of_block(Service& service, const Call& call, const ledger::LedgerView& reader) {
+    const auto& [name, for_history] = block_methods[index];
+    const auto block = call.params().required_block(0);
+    const auto height = block ? block->resolve(reader) : std::nullopt;
+    if (const ledger::History* old = height ? reader.history_at(*height) : nullptr)
+        return for_history(service, call, old->reader);
+    return api::read_method(*api::find_method(name))(service, call, reader);
+}
+
+void replace_method(api::OwnMethods& own, std::string_view name, api::ReadMethod run) {
+    api::Method method = *api::find_method(name);
+    method.run = run;
+    own.by_name.emplace(name, std::move(method));
+}
+
 }  // namespace
+
+api::OwnMethods history_methods() {
+    api::OwnMethods own;
+    [&own]<size_t... index>(std::index_sequence<index...>) {
+        (replace_method(own, block_methods[index].first, &by_age_of_block<index>), ...);
+    }(std::make_index_sequence<block_methods.size()>());
+    return own;
+}
 
 api::OwnMethods explorer_methods() {
     api::OwnMethods own;
-    for (const auto& [name, run] :
-         std::initializer_list<std::pair<std::string_view, api::ReadMethod>>{
-             {"debug_getRawBlock", &get_raw_block},
-             {"debug_getRawHeader", &get_raw_header},
-             {"debug_getRawReceipts", &get_raw_receipts},
-             {"eth_config", &get_config},
-             {"eth_getBlockByHash", &get_block},
-             {"eth_getBlockByNumber", &get_block},
-             {"eth_getBlockReceipts", &get_block_receipts},
-             {"eth_getTransactionReceipt", &get_receipt},
-             {"eth_getUncleByBlockHashAndIndex", &get_uncle},
-             {"eth_getUncleByBlockNumberAndIndex", &get_uncle},
-             {"eth_getUncleCountByBlockHash", &get_uncle_count},
-             {"eth_getUncleCountByBlockNumber", &get_uncle_count}}) {
-        api::Method method = *api::find_method(name);
-        method.run = run;
-        own.by_name.emplace(name, std::move(method));
-    }
+    for (const auto& [name, run] : block_methods) replace_method(own, name, run);
+    replace_method(own, "eth_config", &get_config);
+    replace_method(own, "eth_getTransactionReceipt", &get_receipt);
     constexpr std::string_view build = "testing_buildBlockV1";
     own.by_name.emplace(build,
                         api::Method{.name = build, .params_max = 4, .run = &build_next_block});

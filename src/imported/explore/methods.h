@@ -6,5 +6,7 @@
 namespace holdfast::imported {
 
 api::OwnMethods explorer_methods();
+/// For a node whose views have an imported chain as their history.
+api::OwnMethods history_methods();
 
 }  // namespace holdfast::imported
