@@ -80,7 +80,7 @@ Status check_sendable(Service& service, const ledger::LedgerView& reader,
         return fail(chain::errc::tx_too_large,
                     fmt::format("{} bytes, at most {}", bytes, rules.bytes_max));
     TRY(chain::check_transaction(transaction, rules));
-    TRY(ledger::check_tag(transaction, next_rules(service, reader)));
+    TRY(ledger::check_tag(transaction, next_rules(service, reader), rules.revision));
     // Test suites ask what something will cost before they have the money.
     if (request.fee_cap.is_zero() || service.config().is_for_one) return {};
     return check_payment(service, reader, request, gas);

@@ -222,7 +222,16 @@ std::optional<U256> upcoming_base_fee(Service& service, const ledger::LedgerView
 inline std::expected<std::optional<Height>, RpcError> find_block(const Call& call,
                                                                  const BlockRef& block,
                                                                  const ledger::LedgerView& reader) {
-    if (const auto height = block.resolve(reader)) return height;
+    const auto height = block.resolve(reader);
+    // Without the history, an unknown hash may be that of one of its blocks.
+    const bool may_be_old = height ? *height < reader.first()
+                                   : block.kind == BlockRef::Kind::hash && reader.first().value > 0;
+    if (may_be_old && reader.history() == nullptr)
+        return rpc_fail({errc::pruned,
+                         fmt::format("this node lacks the blocks before {}, which are those of the "
+                                     "previous network. Ask a node that has store.history",
+                                     reader.first())});
+    if (height) return height;
     if (const Status current = call.check_current(); !current) return rpc_fail(current.error());
     return std::nullopt;
 }

@@ -226,7 +226,7 @@ RpcResult parity_block(Service& service, const Call& call, const ledger::LedgerV
     const auto named = TRY(call.params().block(0));
     const auto height = TRY(find_block(call, named, reader));
     if (!height) return std::string(no_trace);
-    if (height->value == 0) return "[]";
+    if (height->value == 0 || *height == reader.first()) return "[]";
     const auto replay = ledger::Replay::begin(reader, service.backend().genesis(), *height);
     if (!replay) return rpc_fail(replay.error());
     JsonOut out;
@@ -254,7 +254,7 @@ RpcResult parity_replay_block(Service& service, const Call& call,
                               const ledger::LedgerView& reader) {
     const auto height = TRY(state_height(call, 0, reader));
     const auto wanted = TRY(wanted_in(call, 1));
-    if (height.value == 0) return "[]";
+    if (height.value == 0 || height == reader.first()) return "[]";
     const auto replay = ledger::Replay::begin(reader, service.backend().genesis(), height);
     if (!replay) return rpc_fail(replay.error());
     JsonOut out;

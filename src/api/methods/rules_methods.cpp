@@ -69,6 +69,9 @@ void write_values(JsonOut& out, const std::vector<chain::NamedValue>& values,
             case chain::ValueKind::flag:
                 out.boolean(!value.is_zero());
                 break;
+            case chain::ValueKind::fork:
+                out.text(chain::value_text({name, value}));
+                break;
         }
     }
     out.end_object();
@@ -84,6 +87,7 @@ RpcResult parameters(Service& service, const Call&, const ledger::LedgerView& re
     JsonOut out;
     out.object().key("block").number(next.value);
     out.key("decisions").number(decisions.size());
+    if (genesis.previous) out.key("foundingBlock").number(genesis.first().value);
     write_values(out.key("first"), chain::values_of(first, genesis.engine), genesis.engine);
     const chain::ChainParams now = ledger::terms_at(first, decisions, next, genesis.engine);
     write_values(out.key("now"), chain::values_of(now, genesis.engine), genesis.engine);
@@ -127,9 +131,9 @@ constexpr std::array precompile_names{Named{"BLAKE2F", 0x09},
                                       Named{"RIPEMD160", 0x03},
                                       Named{"SHA256", 0x02}};
 
-/// From the hash of block 0, since all forks are active from there on. [EIP-6122]
+/// From the hash of the founding block, since all forks are active from there on. [EIP-6122]
 std::array<uint8_t, 4> fork_id(const ledger::LedgerView& reader) {
-    const Hash32 first = reader.block_hash(Height(0)).value_or(Hash32{});
+    const Hash32 first = reader.block_hash(reader.first()).value_or(Hash32{});
     return ethereum::Forks{}.id(first, 0, {});
 }
 
@@ -156,7 +160,7 @@ RpcResult method::config(Service& service, const Call& /*call*/, const ledger::L
     out.key("max").number(uint64_t{0}).key("target").number(uint64_t{0}).end_object();
     out.key("chainId").quantity(genesis.chain_id).key("forkId").data(fork_id(reader));
     out.key("precompiles").object();
-    if (runs_contracts) write_precompiles(out, chain::Revision::osaka);
+    if (runs_contracts) write_precompiles(out, genesis.parameters.evm);
     out.end_object().key("systemContracts").object();
     if (runs_contracts) out.key("HISTORY_STORAGE_ADDRESS").data(ledger::block_hashes_address());
     out.end_object().end_object();

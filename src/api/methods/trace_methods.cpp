@@ -48,7 +48,7 @@ std::expected<size_t, RpcError> trace_next(ledger::Replay& replay, const TraceOp
     return applied.logs.size();
 }
 
-/// The block that parameter 0 names.
+/// The block that parameter 0 names. Null: the founding block of a ledger that continues a chain.
 std::expected<std::unique_ptr<ledger::Replay>, RpcError> begin_replay(
     Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto named = TRY(call.params().block(0));
@@ -60,6 +60,7 @@ std::expected<std::unique_ptr<ledger::Replay>, RpcError> begin_replay(
         return rpc_fail(rpc_code::server_error, fmt::format("block {} not found", name));
     }
     if (height->value == 0) return rpc_fail(rpc_code::server_error, "genesis is not traceable");
+    if (*height == reader.first()) return nullptr;
     auto replay = ledger::Replay::begin(reader, service.backend().genesis(), *height);
     if (!replay) return rpc_fail(replay.error());
     return std::move(*replay);
@@ -79,6 +80,7 @@ RpcResult trace_transaction(Service& service, const Call& call, const ledger::Le
 RpcResult trace_block(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto options = TRY(call.params().trace_options(1));
     const auto replay = TRY(begin_replay(service, call, reader));
+    if (!replay) return "[]";  // it has no transactions, and indexers must get past it
     JsonOut out;
     out.array();
     const auto& transactions = replay->block().transactions;

@@ -11,8 +11,10 @@ Whereabouts in_blocks(Service& service, const ledger::LedgerView& reader, const 
     if (auto placed = service.blocks().load_transaction(reader, hash)) return {.placed = placed};
     // `reader` counts the archive's blocks as present, though the index may lack them.
     const ledger::LedgerView store = service.backend().reader();
-    return {.pruned_in = ledger::pruned_block_of(store.view(), hash),
-            .history_from = ledger::indexed_from(store.view())};
+    Height from = ledger::indexed_from(store.view());
+    if (const auto& old = store.history(); old != nullptr && from <= old->last.next())
+        from = ledger::indexed_from(old->reader.view());
+    return {.pruned_in = ledger::pruned_block_of(store.view(), hash), .history_from = from};
 }
 
 Whereabouts with_drop(Whereabouts where, const std::optional<Error>& reason) {

@@ -37,14 +37,14 @@ std::optional<Bytes> WithOldBlocks::get(env::Column column, ByteView key) const 
         return ledger::meta_number(store_.view(), ledger::keys::archived).value_or(0);
     };
     if (column == env::Column::meta && equal(key, view_of(ledger::keys::lowest_block)))
-        return archived() == 0 ? found : std::optional(ledger::encode_number(0));
+        return archived() == 0 ? found : std::optional(ledger::encode_number(store_.first().value));
     if (found || column != env::Column::blocks || key.empty()) return found;
     const auto part = static_cast<BlockPart>(key.front());
     const Height height(ledger::keys::read_big_endian(key.subspan(1)));
     const bool is_in_range =
         part == BlockPart::header || part == BlockPart::body || part == BlockPart::receipts;
-    if (!is_in_range || height.value > archived()) return std::nullopt;
-    if (height == Height{})  // genesis is in no range, and has no transactions
+    if (!is_in_range || height.value > archived() || height < store_.first()) return std::nullopt;
+    if (height == store_.first())  // the founding block is in no range, and has no transactions
         return part == BlockPart::body ? ledger::encode_body({}) : ledger::encode_receipts({});
     found = old_.find(part, height);
     if (!found) missing_ = height;

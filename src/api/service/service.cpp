@@ -265,8 +265,9 @@ void Service::read_briefly(ReadJob work, const Refuse& refuse) {
 }
 
 void Service::read_once(const ReadJob& work, const Refuse& refuse, size_t fetched) {
-    const auto view = std::make_shared<WithOldBlocks>(backend_.reader(), shared_->old_blocks);
-    const Completion completion = work(ledger::LedgerView(view));
+    const ledger::LedgerView reader = backend_.reader();
+    const auto view = std::make_shared<WithOldBlocks>(reader, shared_->old_blocks);
+    const Completion completion = work(ledger::LedgerView(view, reader.history()));
     if (const auto failure = backend_.take_read_failure()) return refuse(*failure);
     if (!view->missing()) return completion();
     if (fetched == OldBlocks::ranges_max)

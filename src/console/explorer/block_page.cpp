@@ -20,9 +20,11 @@ std::string transactions_panel(const Context& context, Names& names, const chain
     const size_t count = std::min(block.transactions.size(), receipts.size());
     const Height height = block.header.number;
     if (count == 0)
-        return names.panel("explorer.transactions",
-                           paragraph(names.translate(height == Height{} ? "explorer.block.genesis"
-                                                                        : "explorer.block.empty")));
+        return names.panel(
+            "explorer.transactions",
+            paragraph(names.translate(height == Height{} || height == context.reader.first()
+                                          ? "explorer.block.genesis"
+                                          : "explorer.block.empty")));
     const size_t first = std::min<size_t>(context.page_query.from.value_or(0), count - 1);
     const size_t end = std::min(first + transactions_shown, count);
     std::string items, links;

@@ -57,6 +57,9 @@ std::string soft(std::string_view html) {
 
 std::string time_text(uint64_t seconds) {
     constexpr size_t length = 19;
+    // Blocks of GoQuorum's Raft count nanoseconds. No time in seconds has so many digits.
+    constexpr uint64_t nanoseconds_min = 1'000'000'000'000'000;
+    if (seconds >= nanoseconds_min) seconds /= 1'000'000'000;
     return utc_text(seconds * 1000).substr(0, length);
 }
 

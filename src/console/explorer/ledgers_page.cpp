@@ -101,8 +101,8 @@ std::string archive_panel(const Context& context, const Html& html,
         return html.panel("explorer.archive",
                           rows(facts) + paragraph(html.translate("explorer.archive.none")));
     facts += html.row("explorer.archive.blocks",
-                      html.translate("explorer.range",
-                                     {html.block(Height(1)), html.block(archive.upto)})) +
+                      html.translate("explorer.range", {html.block(context.reader.first().next()),
+                                                        html.block(archive.upto)})) +
              html.row("explorer.size", size_text(archive.bytes)) +
              html.row("explorer.archive.pieces",
                       html.translate("explorer.archive.needed",
