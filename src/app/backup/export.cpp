@@ -9,9 +9,11 @@
 #include "app/config/data_folder.h"
 #include "app/config/first_store.h"
 #include "app/config/genesis_file.h"
+#include "imported/import.h"
 #include "ledger/history/certificates.h"
 #include "ledger/ledger.h"
 #include "ledger/recovery/recoveries.h"
+#include "ledger/simulate/ethereum_rules.h"
 #include "storage/files.h"
 #include "storage/rocks_store.h"
 
@@ -31,8 +33,8 @@ class SecondExecution {
 
     Status begin(const ledger::LedgerView& source) {
         TRY(open());
-        if (ledger_->head_block().hash != source.block_hash(Height{}))
-            return fail(errc::export_differs, "block 0");
+        if (ledger_->head_block().hash != source.block_hash(source.first()))
+            return fail(errc::export_differs, fmt::format("block {}", source.first()));
         return ledger_->adopt(ledger::recoveries(source.view()));
     }
 
@@ -84,13 +86,53 @@ Result<chain::Block> write_history(const ledger::LedgerView& source, const chain
                                                .members = genesis.members,
                                                .members_changed = true}))));
     const Height last = source.settled();
-    for (Height height(1); height <= last; ++height) {
+    for (Height height = source.first().next(); height <= last; ++height) {
         const auto executed = TRY(second.follow(source, height));
         TRY(file.add(view_of(history_line(source, executed))));
         options.progress(height, last);
     }
     TRY(file.finish());
     return second.head();
+}
+
+/// Executes a chain that `import` has stored a second time, in `scratch`.
+Status note_names_of_import(const HistoryFolder& history, env::StateStore& scratch,
+                            StateNames& names) {
+    const fs::path file = history.path / imported_genesis_name;
+    TRY(names.note_all_in(file));
+    const ledger::LedgerView chain = history.reader();
+    const ethereum::Client client = ledger::forks_in(chain.view()).value().dialect.client;
+    const Bytes text = TRY(read_genesis_text(file));
+    const auto genesis = TRY(ethereum::read_genesis(text_of(text), client));
+    const auto recording = name_recording_store(scratch, names);
+    const auto import = TRY(imported::Import::open(*recording, genesis));
+    for (Height height(1); height <= chain.head(); ++height) {
+        const auto stored = chain.block(height);
+        const auto rest = chain.checkpoint(height).and_then(
+            [](const Bytes& record) { return ethereum::decode_rest(record); });
+        if (!stored || !rest)
+            return fail(errc::export_lacks_blocks, fmt::format("block {}", height));
+        ethereum::Block block{.header = stored->header, .rest = *rest};
+        for (const auto& transaction : stored->transactions)
+            block.transactions.push_back(transaction->raw);
+        TRY(import->add(ethereum::encode_block(block)));
+    }
+    return {};
+}
+
+/// A history has only hashes too, so its blocks are executed again as well.
+Status note_names_of_history(const fs::path& folder, const fs::path& work, StateNames& names) {
+    const HistoryFolder history = TRY(open_history(folder));
+    const auto scratch = TRY(storage::open_rocks_store(work, {.create = true}));
+    if (!history.ledger) return note_names_of_import(history, *scratch, names);
+    const ledger::LedgerView source = history.reader();
+    TRY(ledger::Ledger::create(*scratch, *history.ledger));
+    names.note_first_state(*history.ledger);
+    const auto recording = name_recording_store(*scratch, names);
+    SecondExecution second(*recording, *history.ledger);
+    TRY(second.begin(source));
+    for (Height height(1); height <= source.head(); ++height) TRY(second.follow(source, height));
+    return {};
 }
 
 Result<boost::json::object> write_export(const ledger::LedgerView& source,
@@ -101,7 +143,10 @@ Result<boost::json::object> write_export(const ledger::LedgerView& source,
     const auto copy = TRY(storage::open_rocks_store(store_folder(work), {}));
     StateNames names(TRY(storage::open_rocks_store(work / "names", {.create = true})));
     names.note_first_state(genesis);
-    if (genesis.imported) TRY(names.note_all_in(options.state));
+    if (is_history_folder(options.state))
+        TRY(note_names_of_history(options.state, work / "previous", names));
+    else if (genesis.imported)
+        TRY(names.note_all_in(options.state));
     const auto last =
         TRY(write_history(source, genesis, *name_recording_store(*copy, names), options));
     const uint64_t accounts =
@@ -134,7 +179,7 @@ Result<boost::json::object> export_ledger(const Config& config, const ExportOpti
     const ledger::LedgerView source(store->snapshot());
     if (source.genesis() != chain::genesis_hash(genesis))
         return fail(ledger::errc::wrong_genesis, "the store was made from another genesis");
-    if (source.lowest_block() > Height(1))
+    if (source.lowest_block() > source.first().next())
         return fail(errc::export_lacks_blocks,
                     fmt::format("those below {}", source.lowest_block()));
     const bool is_new = TRY(make_empty_folder(options.out.empty() ? "." : options.out));

@@ -35,6 +35,7 @@ Result<uint64_t> put_next(env::StateStore& store, const ledger::LedgerView& read
 
 void ArchivedRanges::look_at(ByteView key, ByteView value) {
     if (equal(key, view_of(keys::lowest_block))) lowest_block_ = Height(ByteReader(value).u64());
+    if (equal(key, view_of(keys::first_block))) founding_block_ = Height(ByteReader(value).u64());
     if (!text_of(key).starts_with(keys::manifest)) return;
     if (auto manifest = archive::decode_manifest(value)) {
         const Height from = manifest->from;
@@ -59,6 +60,7 @@ ArchivedRanges archived_ranges(const env::StateView& view) {
             return true;
         });
     };
+    look_from(keys::first_block);
     look_from(keys::lowest_block);
     look_from(keys::manifest);
     return ranges;
@@ -68,7 +70,7 @@ void put_old_blocks(env::StateStore& store, BackupOrigin& origin,
                     const std::function<void(uint64_t)>& progress) {
     const ledger::LedgerView reader = ledger::reader_at_head(store);
     uint64_t put = 0;
-    while (reader.lowest_block() > Height(1)) {
+    while (reader.lowest_block() > reader.first().next()) {
         const auto bytes = put_next(store, reader, origin);
         if (!bytes) return note_missing_blocks(origin, reader.lowest_block(), bytes.error());
         progress(put += *bytes);

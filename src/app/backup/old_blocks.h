@@ -20,13 +20,14 @@ class ArchivedRanges {
     void look_at(ByteView key, ByteView value);
 
     [[nodiscard]] Height lowest_block() const { return lowest_block_; }
+    [[nodiscard]] Height founding_block() const { return founding_block_; }
     /// By their first block, the newest first.
     [[nodiscard]] const std::map<Height, Range, std::greater<>>& all() const { return ranges_; }
     /// The size of those ranges with blocks that the store lacks.
     [[nodiscard]] uint64_t bytes_missing() const;
 
   private:
-    Height lowest_block_;
+    Height lowest_block_, founding_block_;
     std::map<Height, Range, std::greater<>> ranges_;
 };
 ArchivedRanges archived_ranges(const env::StateView& view);

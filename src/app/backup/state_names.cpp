@@ -6,6 +6,7 @@
 #include "crypto/hash.h"
 #include "ledger/contracts/members/validators.h"
 #include "ledger/contracts/staking/staking.h"
+#include "ledger/first_state.h"
 #include "ledger/state/journaled_state.h"
 #include "storage/files.h"
 
@@ -81,6 +82,7 @@ void StateNames::note_first_state(const chain::Genesis& genesis) {
     ledger::JournaledState state(empty, {});
     ledger::store_genesis_members(state, genesis.members);
     if (genesis.has_stakes()) ledger::store_genesis_stakes(state, genesis);
+    if (genesis.previous) ledger::put_previous_hashes(state, *genesis.previous);
 }
 
 // A text that is no name does no harm, so the file's format does not matter.

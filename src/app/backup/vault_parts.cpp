@@ -231,8 +231,9 @@ Status VaultParts::add_old_blocks(BackupOrigin& origin,
         progress(made_.backup.bytes);
         if (is_next) first = from;
     }
-    if (first > Height(1)) note_missing_blocks(origin, first, why);
-    made_.backup.first_block = first > Height(1) ? first : Height{};
+    const bool is_complete = first <= archived_.founding_block().next();
+    if (!is_complete) note_missing_blocks(origin, first, why);
+    made_.backup.first_block = is_complete ? Height{} : first;
     return {};
 }
 

@@ -36,21 +36,22 @@ std::optional<uint64_t> parse_time(std::string_view text) {
     return static_cast<uint64_t>(time.count());
 }
 
-Result<Height> last_block_before(uint64_t time_s, Height head, const TimeOfBlock& time_of) {
+Result<Height> last_block_before(uint64_t time_s, Height head, const TimeOfBlock& time_of,
+                                 Height first) {
     const std::string time = utc_text(time_s * 1000);
     if (TRY(time_of(head)).value_or(0) < time_s)
         return fail(errc::no_block_at_time,
                     fmt::format("the newest block here, {}, is older than {}; wait for a later "
                                 "one, or use --block",
                                 head, time));
-    Height before, later = head;
+    Height before = first, later = head;
     while (later - before > 1) {
         const Height middle = before + (later - before) / 2;
         // Missing headers are those below a snapshot.
         const bool is_before = TRY(time_of(middle)).value_or(0) < time_s;
         (is_before ? before : later) = middle;
     }
-    if (before == Height(0) || !TRY(time_of(before)))
+    if (before == first || !TRY(time_of(before)))
         return fail(errc::no_block_at_time,
                     fmt::format("this node has no block just before {}; check the time, or use a "
                                 "node with more history",
@@ -66,7 +67,12 @@ Result<Height> last_block_before(uint64_t time_s, RpcClient& client) {
             "eth_getHeaderByNumber", {U256(height.value).to_hex_quantity()}));
         return header.transform([](const BlockResponse& found) { return found.time_s; });
     };
-    return last_block_before(time_s, newest.number, time_of);
+    const auto ledger = client.fetch<ParametersResponse>("holdfast_parameters");
+    // A node that lacks this method has no ledger that continues a chain.
+    if (!ledger && !ledger.error().is(RpcFailure::unknown_method))
+        return std::unexpected(ledger.error());
+    return last_block_before(time_s, newest.number, time_of,
+                             Height(ledger ? ledger->founding_block : 0));
 }
 
 }  // namespace holdfast::app

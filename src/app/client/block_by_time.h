@@ -25,7 +25,8 @@ using TimeOfBlock = std::function<Result<std::optional<uint64_t>>(Height)>;
 
 /// The last block whose timestamp is below `time_s`. The next one must exist, or the result could
 /// still change. Errors: errc::no_block_at_time, and those of reading.
-Result<Height> last_block_before(uint64_t time_s, Height head, const TimeOfBlock& time_of);
+Result<Height> last_block_before(uint64_t time_s, Height head, const TimeOfBlock& time_of,
+                                 Height first = {});
 Result<Height> last_block_before(uint64_t time_s, RpcClient& client);
 
 }  // namespace holdfast::app

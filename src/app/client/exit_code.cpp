@@ -115,7 +115,11 @@ constexpr std::array advices{
            "create one: holdfast init; or fetch it from the other nodes: holdfast init --rejoin "
            "--config FILE"},
     Advice{"ledger.no_import", ExitCode::bad_data, "the accounts that genesis imports are missing",
-           "give the file that the ledger started with: holdfast init --state FILE ..."},
+           "give what the ledger started with: holdfast init --state FILE, or --history FOLDER"},
+    Advice{"history.missing", ExitCode::bad_config, "the previous network's chain is not there",
+           "name the folder of `holdfast import`, or remove the setting store.history"},
+    Advice{"history.other", ExitCode::bad_config, "this history does not lead to the ledger",
+           "import exactly the blocks that the founders agreed on: holdfast import --upto BLOCK"},
     Advice{"ledger.unknown_rules", ExitCode::bad_config,
            "the members voted for rules that this program does not know",
            "install a newer program; the data stays as it is"},

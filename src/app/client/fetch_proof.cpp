@@ -131,7 +131,8 @@ Result<chain::Proof> fetch_proof(const std::vector<RpcClient*>& clients, ProofQu
     const Height height = proof ? proof->block.header.number : Height(0);
     if (proof && !is_about(*proof, query))
         return fail(errc::rpc_malformed, "the node returned a proof of something else");
-    if (!proof || height == Height(0) || !proof->genesis.traits().members_sign) return proof;
+    if (!proof || height <= proof->genesis.first() || !proof->genesis.traits().members_sign)
+        return proof;
     const auto history = TRY(fetch_history(clients, height.previous()));
     file["history"] = json::array(history.begin(), history.end());
     if (const auto before = chain::before(TRY(recoveries_in(genesis.recoveries)), height);

@@ -16,7 +16,18 @@
 namespace holdfast::app {
 namespace {
 
+/// With `evm`, which is listed only while it can rise.
+std::vector<chain::NamedValue> all_parameters(chain::EngineKind engine) {
+    chain::ChainParams terms;
+    terms.parameters.evm = chain::oldest_ledger_revision;
+    return chain::values_of(terms, engine);
+}
+
 std::string range_text(const chain::ValueRange& range) {
+    if (range.kind == chain::ValueKind::fork)
+        return fmt::format(
+            "one of {}",
+            fmt::join(std::span(chain::revision_names).subspan(range.least.low64()), ", "));
     return range.kind == chain::ValueKind::flag
                ? "true or false"
                : fmt::format("{} to {}", range.least.to_decimal(), range.most.to_decimal());
@@ -29,7 +40,7 @@ Result<chain::NamedValue> typed_parameter(const std::string& typed, chain::Engin
                     fmt::format("\"{}\" is not NAME=VALUE, such as gasLimit=60000000", typed));
     const std::string name = typed.substr(0, equals), value = typed.substr(equals + 1);
     std::vector<std::string> names;
-    for (const auto& [known, unused] : chain::values_of({}, engine)) names.push_back(known);
+    for (const auto& [known, unused] : all_parameters(engine)) names.push_back(known);
     const auto known = std::ranges::find(names, sockets::lower_case(name), sockets::lower_case);
     if (known == names.end())
         return fail(errc::parameters_invalid,
@@ -39,6 +50,7 @@ Result<chain::NamedValue> typed_parameter(const std::string& typed, chain::Engin
     std::optional<U256> number = U256::parse(value);
     if (range.kind == chain::ValueKind::flag && (value == "true" || value == "false"))
         number = value == "true" ? 1 : 0;
+    if (range.kind == chain::ValueKind::fork) number = fork_number(sockets::lower_case(value));
     if (!number || *number < range.least || *number > range.most)
         return fail(errc::parameters_invalid,
                     fmt::format("{} cannot be \"{}\": use {}", *known, value, range_text(range)));
@@ -73,7 +85,7 @@ Result<std::vector<chain::NamedValue>> typed_parameters(const std::vector<std::s
             return fail(errc::parameters_invalid, given.back().name + " is given twice");
     }
     std::vector<chain::NamedValue> sorted;
-    for (const auto& [name, unused] : chain::values_of({}, engine)) {
+    for (const auto& [name, unused] : all_parameters(engine)) {
         const auto found = std::ranges::find(given, name, &chain::NamedValue::name);
         if (found != given.end()) sorted.push_back(*found);
     }
@@ -133,7 +145,7 @@ std::vector<ParameterEffect> parameter_effects(const chain::ChainParams& terms,
 Result<LedgerTerms> ledger_terms(const ParametersResponse& response, chain::EngineKind engine) {
     LedgerTerms terms;
     const auto now = TRY(known_values(response.now, engine));
-    if (now.size() != chain::values_of({}, engine).size())
+    if (now.size() < chain::values_of({}, engine).size())
         return fail(errc::rpc_malformed, "the node does not report all parameters of its engine");
     for (const chain::NamedValue& value : now) chain::set_value(terms.now, value, engine);
     for (const ParametersResponse::Later& one : response.later) {
@@ -141,6 +153,19 @@ Result<LedgerTerms> ledger_terms(const ParametersResponse& response, chain::Engi
         terms.later.push_back({.from = one.from, .changes = std::move(changes)});
     }
     return terms;
+}
+
+Status check_evm(const ParametersResponse& response, chain::Revision needed,
+                 std::string_view what) {
+    using Value = ParametersResponse::Values::Value;
+    const auto evm = std::ranges::find(response.now.all, "evm", &Value::name);
+    if (evm == response.now.all.end() || evm->number >= U256(static_cast<uint64_t>(needed)))
+        return {};
+    return fail(
+        errc::parameters_invalid,
+        fmt::format("{0} need the EVM of {1}, and this ledger has that of {2}. Its operators "
+                    "can raise it: holdfast proposals new parameters evm={1}",
+                    what, to_string(needed), evm->text));
 }
 
 uint64_t worst_block_ms(uint64_t gas_limit) {

@@ -42,4 +42,7 @@ uint64_t worst_block_ms(uint64_t gas_limit);
 std::string effects_text(const chain::ChainParams& before, const chain::ChainParams& after,
                          chain::EngineKind engine, chain::RuleSet rules);
 
+/// `what`, in the plural, has contracts for that fork. Errors: errc::parameters_invalid.
+Status check_evm(const ParametersResponse& response, chain::Revision needed, std::string_view what);
+
 }  // namespace holdfast::app

@@ -14,16 +14,24 @@ void RulesResponse::read(Fields& json) {
     whole = json.whole();
 }
 
+std::optional<U256> fork_number(std::string_view name) {
+    const auto* const found = std::ranges::find(chain::revision_names, name);
+    if (found == chain::revision_names.end()) return std::nullopt;
+    return U256(static_cast<uint64_t>(found - chain::revision_names.begin()));
+}
+
 void ParametersResponse::Values::read(Fields& json) {
     for (const auto& [name, value] : json.whole()) {
         std::string text = value.is_string() ? std::string(value.get_string()) : serialize(value);
-        const auto number = value.is_bool() ? U256(value.get_bool() ? 1U : 0U) : U256::parse(text);
+        auto number = value.is_bool() ? U256(value.get_bool() ? 1U : 0U) : U256::parse(text);
+        if (!number) number = fork_number(text);
         all.push_back({.name = name, .text = std::move(text), .number = number});
     }
 }
 
 void ParametersResponse::read(Fields& json) {
     json("block", next_block)("decisions", decisions)("first", first)("now", now)("later", later);
+    json.if_present("foundingBlock", founding_block);
     whole = json.whole();
 }
 

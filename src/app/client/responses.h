@@ -46,6 +46,9 @@ struct RulesResponse {
     void read(Fields& json);
 };
 
+/// The value of the parameter `evm` for a fork's name. Null: there is no such fork.
+std::optional<U256> fork_number(std::string_view name);
+
 /// holdfast_parameters.
 struct ParametersResponse {
     /// In the node's order. A newer node may have parameters that this program does not know.
@@ -64,6 +67,7 @@ struct ParametersResponse {
     };
     Height next_block;  ///< `now` applies to it
     uint64_t decisions = 0;
+    uint64_t founding_block = 0;
     Values first, now;
     std::vector<Later> later;
     boost::json::object whole;  ///< only to be printed

@@ -21,6 +21,8 @@ void add_all_commands(CLI::App& app, Run& chosen, std::span<char*> command_line)
 
 /// Options about engine and rules, for every command that can create a ledger.
 void add_ledger_options(CLI::App& command, InitOptions& options);
+/// --history. It fills the same value as --state, which the command must have already.
+void add_history_option(CLI::App& command, std::string& folder);
 /// Call it after parsing. True if no option decides the engine, and the command runs in a terminal,
 /// so that it can ask. Scripts get the default.
 bool may_prompt_for_engine(const CLI::App& command);

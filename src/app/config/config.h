@@ -110,6 +110,7 @@ struct Config {
         uint64_t block_bytes_kept = 0;     ///< 0: all
         uint64_t catch_up_blocks_max = 0;  ///< 0: any number
         bool old_states = false;
+        std::string history;  ///< empty: none
         uint64_t recent_state_seconds = 600;
         uint64_t recent_state_bytes = 512 << 20;
         uint64_t cache_bytes = 64 << 20;

@@ -189,6 +189,10 @@ void visit_machine(AnyConfig& c, Visitor& v) {
     v.field("old_states", c.store.old_states,
             "Keep the whole state at each block from now on, with its proofs, for explorers and\n"
             "auditors. A payment needs 150 to 900 bytes more.");
+    v.field_if_set(
+        "history", c.store.history,
+        "If the ledger continues another network: the folder that `holdfast import` has\n"
+        "made of it. Without it, requests about the old blocks get an error.");
     v.field("recent_state_seconds", c.store.recent_state_seconds, Bounds{0, 86'400},
             "Without old_states: for how long clients can read and trace the state of a block.\n"
             "The newest 256 blocks always have theirs, and only they have proofs.");

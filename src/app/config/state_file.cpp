@@ -120,7 +120,8 @@ using chain::Json;
 constexpr size_t piece_bytes = 1 << 20;
 constexpr size_t first_line_bytes_max = 4096;
 constexpr std::string_view preimages =
-    " (geth dumps everything only if it has run with --cache.preimages from `geth init` on)";
+    " (geth dumps everything only if it has run with --cache.preimages from `geth init` on. "
+    "After GoQuorum's Raft, the dump also needs --incompletes)";
 
 /// Imports accounts up to the first error.
 class AccountReader {
@@ -266,7 +267,9 @@ Result<ImportedState> import_stream(std::ifstream& in, env::StateStore& store,
             fmt::format("says that its root is {}, and the accounts have {}: was it made "
                         "without storage, or of a part?{}",
                         cut_text(root->text, 80), to_hex0x(imported.root.view()), preimages));
-    return ImportedState{.in_genesis = imported, .accounts = import.accounts()};
+    ImportedState found{.in_genesis = imported, .accounts = import.accounts()};
+    if (age == chain::LedgerAge::begins) found.former = former_network(top, store);
+    return found;
 }
 
 }  // namespace

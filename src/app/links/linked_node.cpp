@@ -9,6 +9,7 @@
 
 #include "app/client/fetch_status.h"
 #include "app/client/member_changes.h"
+#include "app/client/parameters_client.h"
 #include "app/client/recoveries.h"
 #include "app/client/sender.h"
 #include "app/config/keys.h"
@@ -374,6 +375,11 @@ Result<chain::RuleSet> LinkedNode::rules() {
     const auto shown = client_.fetch<ShownRules>("holdfast_rules");
     if (!shown && shown.error().is(RpcFailure::unknown_method)) return chain::RuleSet{1};
     return shown;
+}
+
+Status LinkedNode::check_evm(chain::Revision needed, std::string_view what) {
+    return app::check_evm(TRY(client_.fetch<ParametersResponse>("holdfast_parameters")), needed,
+                          fmt::format("on {}, {}", name(), what));
 }
 
 Result<uint64_t> LinkedNode::decision() {

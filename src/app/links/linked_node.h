@@ -90,6 +90,8 @@ class LinkedNode final : public links::LinkedLedger {
     Result<std::optional<ledger::Link>> link(const Hash32& ledger);
     /// Of another ledger's money, or a third one's.
     Result<U256> balance(const Hash32& asset, const Address& owner);
+    /// See app::check_evm.
+    Status check_evm(chain::Revision needed, std::string_view what);
     /// Sends `call` to the links contract, and waits for its receipt.
     Result<Executed> transact(const crypto::AccountKey& payer, Bytes call, uint64_t wait_ms);
 

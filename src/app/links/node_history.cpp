@@ -62,6 +62,7 @@ Result<HistoryLogs> fetch_log_pages(RpcClient& client, const HistoryQuery& query
     HistoryLogs found{.all = {}, .first = first};
     // The index of logs finds a few names in any number of blocks.
     uint64_t page_blocks = query.subjects.empty() ? usual_page_blocks : UINT64_MAX;
+    bool is_founding_lowest = false;
     for (Height end = last.next(); end > found.first;) {
         const uint64_t count = std::min(page_blocks, end - found.first);
         const boost::json::object filter{{"address", to_hex0x(query.contract.view())},
@@ -76,6 +77,9 @@ Result<HistoryLogs> fetch_log_pages(RpcClient& client, const HistoryQuery& query
         } else if (is_deleted_block(page.error())) {
             const Height oldest(TRY(client.fetch<KeptHistory>("eth_capabilities")).logs.oldest);
             if (oldest <= end - count) return std::unexpected(page.error());
+            // The blocks of a previous network have no bundles, so the node need not have them.
+            const auto ledger = client.fetch<ParametersResponse>("holdfast_parameters");
+            is_founding_lowest = ledger && oldest.value == ledger->founding_block;
             found.first = std::min(oldest, end);
         } else if (page.error().rpc_code == api::rpc_code::limit_exceeded && count > 1) {
             page_blocks = count / 2;
@@ -83,6 +87,7 @@ Result<HistoryLogs> fetch_log_pages(RpcClient& client, const HistoryQuery& query
             return std::unexpected(page.error());
         }
     }
+    if (is_founding_lowest) found.first = first;
     return found;
 }
 

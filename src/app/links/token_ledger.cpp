@@ -99,6 +99,7 @@ Result<TokenLedger> TokenLedger::open(LinkedNode& node, LinkSigner signer) {
                     fmt::format("{} has rules {}, and tokens need rules 8: its operators can vote "
                                 "for them, with `holdfast rules`",
                                 node.name(), rules.number));
+    if (rules.continues_networks()) TRY(node.check_evm(chain::Revision::cancun, "linked tokens"));
     TokenLedger opened(node, std::move(signer));
     opened.is_installed_ = TRY(node.has_code(token_link::address()));
     return opened;

@@ -74,7 +74,7 @@ Result<chain::Genesis> NodeAdapter::whole_genesis() const {
 }
 
 ledger::LedgerView NodeAdapter::reader() const {
-    return ledger::LedgerView(store_.snapshot());
+    return ledger::LedgerView(store_.snapshot(), history_);
 }
 
 thread_local std::vector<NodeAdapter::Submission>* NodeAdapter::gathered = nullptr;

@@ -25,6 +25,11 @@ class NodeAdapter final : public api::Backend, public node::Events {
     /// Before the loop runs. Events of the node's start come earlier, and reach no listener.
     void attach(node::Node& node, net::Network& network, const ThreadMiner* miner);
 
+    /// Before the API starts. From then on, `reader` also has the previous network's blocks.
+    void set_history(std::shared_ptr<const ledger::History> history) {
+        history_ = std::move(history);
+    }
+
     // api::Backend
     [[nodiscard]] const chain::Genesis& genesis() const override { return *genesis_; }
     [[nodiscard]] Result<chain::Genesis> whole_genesis() const override;
@@ -124,6 +129,7 @@ class NodeAdapter final : public api::Backend, public node::Events {
     std::filesystem::path genesis_file_;
     Config::Bootstrap bootstrap_;
     env::StateStore& store_;
+    std::shared_ptr<const ledger::History> history_;
     CoreLoop& core_;
     api::ReceiptTimes& receipts_;
     Logger logger_;

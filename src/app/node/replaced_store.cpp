@@ -47,7 +47,7 @@ std::optional<node::Problem> replaced_store_problem(const Config& config,
             fmt::format("no peer has supplied blocks {} to {} so far", wanted, lowest.previous()));
     else if (lowest > archived.next())
         facts.push_back(fmt::format("the new store begins at block {}", lowest));
-    if (config.store.old_states && reader.oldest_state() > Height(1))
+    if (config.store.old_states && reader.oldest_state() > reader.first().next())
         facts.push_back(fmt::format("only the old store can have the states before block {}",
                                     reader.oldest_state()));
     if (has_recovered_since(data, reader))

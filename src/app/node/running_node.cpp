@@ -504,6 +504,11 @@ Status RunningNode::open_node(const EngineMaker& maker) {
 Status RunningNode::open_api() {
     auto settings = TRY(api_settings(config_));
     settings.block_cache_bytes = shares_.memory.block_cache_bytes;
+    if (!config_.store.history.empty()) {
+        history_ = TRY(serve_history(config_.path(config_.store.history), genesis_));
+        adapter_->set_history(history_->history);
+        if (history_->methods) settings.own_methods = &*history_->methods;
+    }
     log_locator_.emplace(config_.path(config_.data) / log_index_name,
                          log_index::Limits{.entries_max = shares_.memory.log_index_bytes /
                                                           log_index::build_entry_bytes});

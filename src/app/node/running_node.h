@@ -16,6 +16,7 @@
 #include "app/node/miner.h"
 #include "app/node/node_adapter.h"
 #include "app/node/planned_stop.h"
+#include "app/node/served_history.h"
 #include "app/node/space_watch.h"
 #include "app/node/system_limits.h"
 #include "base/log.h"
@@ -147,6 +148,7 @@ class RunningNode {
     std::unique_ptr<CoreLoop> core_;
     std::unique_ptr<ThreadMiner> miner_;  ///< with proof of work
     std::set<NodeId> connected_;          ///< only for the core thread
+    std::optional<ServedHistory> history_;
     std::unique_ptr<NodeAdapter> adapter_;
     std::optional<solidity::SourceFolder> sources_;
     std::optional<log_index::LogIndex> log_locator_;

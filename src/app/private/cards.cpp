@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "app/client/parameters_client.h"
+
 namespace holdfast::app {
 
 // Headers stay when blocks are deleted. But older releases lack their method, and only blocks are
@@ -18,7 +20,9 @@ Result<Hash32> fetch_block_hash(RpcClient& shared, uint64_t number) {
 }
 
 Result<Hash32> fetch_first_block(RpcClient& shared) {
-    const Hash32 hash = TRY(fetch_block_hash(shared, 0));
+    const auto parameters = TRY(shared.fetch<ParametersResponse>("holdfast_parameters"));
+    TRY(check_evm(parameters, chain::Revision::shanghai, "private ledgers"));
+    const Hash32 hash = TRY(fetch_block_hash(shared, parameters.founding_block));
     if (hash.is_zero()) return fail(errc::rpc_malformed, "the answer is no block");
     return hash;
 }

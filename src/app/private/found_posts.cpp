@@ -86,16 +86,27 @@ CallResult<std::vector<PostLog>> PostLogs::find(uint64_t from, uint64_t& upto,
     if (kind) topics.push_back(topic_of(*kind));
     json::array wanted;
     for (const Hash32& topic : topics) wanted.emplace_back(to_hex0x(topic.view()));
-    json::object filter{{"topics", wanted}, {"fromBlock", U256(from).to_hex_quantity()}};
+    json::object filter{{"topics", wanted}};
     if (inbox_) filter["address"] = to_hex0x(inbox_->view());
     while (true) {
         const uint64_t blocks = std::min(upto - from + 1, range_);
+        filter["fromBlock"] = U256(from).to_hex_quantity();
         filter["toBlock"] = U256(from + blocks - 1).to_hex_quantity();
         auto logs = fetch_from<std::vector<PostLog>>(call_node_, "eth_getLogs", {filter});
         if (!logs && logs.error().is(RpcFailure::range_too_large)) {
             range_ = std::max<uint64_t>(blocks / 2, 1);
             if (blocks > 1) continue;
             logs = logs_by_receipts(call_node_, from, inbox_, topics);
+        }
+        // The blocks of a previous network have no posts, so the node need not have them.
+        if (!logs && logs.error().is(RpcFailure::pruned_history)) {
+            const auto ledger =
+                fetch_from<ParametersResponse>(call_node_, "holdfast_parameters", {});
+            if (ledger && from < ledger->founding_block) {
+                if (upto < ledger->founding_block) return std::vector<PostLog>{};
+                from = ledger->founding_block;
+                continue;
+            }
         }
         if (!logs) return logs;
         upto = from + blocks - 1;

@@ -31,7 +31,8 @@ struct SearchedRange {
 
 /// Each block has one log. `refusal` returns the node's message for a range, or null to answer.
 CallNode node_with_logs(const std::function<const char*(SearchedRange)>& refusal) {
-    return [=](std::string_view, const json::array& params) -> Result<json::value> {
+    return [=](std::string_view method, const json::array& params) -> Result<json::value> {
+        if (method != "eth_getLogs") return fail(errc::rpc_refused, "no such method");
         const auto range = decode<SearchedRange>(params.at(0), "the filter").value();
         if (const char* message = refusal(range)) return fail(errc::rpc_refused, message);
         json::array logs;

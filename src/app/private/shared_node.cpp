@@ -152,6 +152,7 @@ Result<std::vector<group::SharedRecovery>> SharedNode::recoveries() {
 }
 
 Result<std::optional<group::SharedBlock>> SharedNode::block(uint64_t number) {
+    if (number == 0) number = TRY(fetch<ParametersResponse>("holdfast_parameters")).founding_block;
     return TRY(decode_response<std::optional<SharedHeader>>(header_request, header(hex(number))));
 }
 

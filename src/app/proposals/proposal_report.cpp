@@ -20,6 +20,9 @@ std::string fees_in_words(const chain::SetParameters& change) {
     std::string text;
     for (const auto& [name, value] : change.values) {
         const auto range = chain::range_of(name, chain::EngineKind::bft);
+        if (range && range->kind == chain::ValueKind::fork)
+            text += fmt::format("{} {} is the fork {}. No later vote can lower it again.\n", name,
+                                value.to_decimal(), chain::value_text({name, value}));
         if (range && range->kind == chain::ValueKind::amount && value <= range->most)
             text += fmt::format("{} is {} for each gas, or {} for a transfer.\n", name,
                                 amount_text(value), amount_text(value * U256(transfer_gas)));

@@ -64,7 +64,7 @@ class StoreChoice {
         const ledger::LedgerView reader = ledger::reader_at_head(*store);
         if (reader.genesis() != chain::genesis_hash(genesis_))
             return fail(ledger::errc::wrong_genesis, store_folder(data_).string());
-        had_store_ = reader.head() > Height{} || storage::has_content(journal_folder(data_));
+        had_store_ = reader.head() > reader.first() || storage::has_content(journal_folder(data_));
         certified_ = reader.certified();
         print_out("This member's store reaches block {}. Its journal may have later ones.\n",
                   reader.head());

@@ -14,6 +14,7 @@
 #include "app/setup/founder.h"
 #include "app/setup/init_refound.h"
 #include "app/setup/install_node.h"
+#include "app/setup/moving_in.h"
 #include "app/setup/new_genesis.h"
 #include "app/setup/new_node.h"
 #include "app/setup/replace_store.h"
@@ -38,6 +39,7 @@ struct Start {
     std::string fee_recipient;
     std::vector<std::string> links;
     Config::Mempool pool = {};
+    std::string history = {};  ///< the setting store.history
 };
 
 Status write_node(const fs::path& folder, const std::string& genesis_path, const NewNode& node,
@@ -51,6 +53,7 @@ Status write_node(const fs::path& folder, const std::string& genesis_path, const
     config.observer = start.observer;
     config.mining = start.mining;
     config.mempool = start.pool;
+    config.store.history = std::move(start.history);
     config.fee_recipient = std::move(start.fee_recipient);
     if (!start.links.empty()) config.listen.gateway = node.endpoint(3);
     config.links.ledgers = std::move(start.links);
@@ -59,6 +62,11 @@ Status write_node(const fs::path& folder, const std::string& genesis_path, const
     const journal::Identity identity{.genesis = chain::genesis_hash(genesis), .node = node.id};
     TRY(create_journal(folder / config.data, identity, journal::JoinMode::newborn));
     return write_config(folder, config);
+}
+
+std::string history_setting(const fs::path& state) {
+    std::error_code error;
+    return is_history_folder(state) ? fs::absolute(state, error).lexically_normal().string() : "";
 }
 
 fs::path folder_of(const InitOptions& options, NodeId id) {
@@ -93,6 +101,7 @@ Status init_ledger(const InitOptions& options, ImportedState* imported) {
     TRY(check_ports(options.port_base, count));
     const auto host = TRY(typed_host(options.host));
     TRY(check_unused(options));
+    TRY(check_move(options));
     std::vector<NewNode> nodes;
     std::vector<chain::Member> members;
     for (size_t i = 0; i < count; ++i) {
@@ -109,10 +118,11 @@ Status init_ledger(const InitOptions& options, ImportedState* imported) {
     TRY(make_out(options.out.string()));
     TRY(check_unused(options));  // only now does "new/../old" lead anywhere
     Start start{.state = options.state.empty() ? fs::path() : options.out / "genesis.json.imported",
-                .links = options.links};
+                .links = options.links,
+                .history = history_setting(options.state)};
     if (!options.state.empty()) {
         const auto found = TRY(import_once(options.state, start.state));
-        genesis = TRY(make_genesis(options, std::move(members), found.in_genesis));
+        genesis = TRY(make_genesis(options, std::move(members), found.in_genesis, found.former));
         if (imported != nullptr) *imported = found;
     }
     if (options.demand) start.pool = TRY(capacity_for(*options.demand, genesis)).pool;
@@ -152,6 +162,7 @@ Result<Joined> write_joined(const JoinOptions& options, ByteView text,
     // Next to the configuration, so that the folder can be moved to another machine as a whole.
     TRY(check_no_other_genesis(options.out / "genesis.json", genesis));
     TRY(storage::write_file(options.out / "genesis.json", text, 0644));
+    start.history = history_setting(options.state);
     TRY(write_node(options.out, "genesis.json", node, genesis, std::move(start)));
     Joined joined{.member = node.member(), .config = options.out / "config.toml"};
     if (options.observer.on) return joined;  // it dials the members, and needs no stake
@@ -309,6 +320,28 @@ Result<Hash32> init_found(const Config& config, const fs::path& state, const fs:
     if (!created && created.error().code == ledger::errc::already_exists) return fail_founded(data);
     TRY(created);
     return identity.genesis;
+}
+
+// The file is the operator's, so only this line is added or replaced.
+Status set_history(const fs::path& config_file, const fs::path& history) {
+    constexpr size_t config_bytes_max = 1 << 20;
+    Config config = TRY(read_config(config_file));
+    std::string text(text_of(TRY(storage::read_file(config_file, config_bytes_max))));
+    config.store.history = history_setting(history);
+    const std::string written = config_to_toml(config);
+    const size_t from = written.find("\nhistory = ");
+    const std::string line = written.substr(from, written.find('\n', from + 1) - from);
+    constexpr std::string_view section = "\n[store]";
+    if (const size_t old = text.find("\nhistory = "); old != std::string::npos)
+        text.replace(old, text.find('\n', old + 1) - old, line);
+    else if (const size_t at = text.find(section); at != std::string::npos)
+        text.insert(at + section.size(), line);
+    else
+        text.append(section).append(line).append("\n");
+    TRY(parse_config(text));
+    std::error_code ignored;
+    const auto mode = static_cast<unsigned>(fs::status(config_file, ignored).permissions());
+    return storage::write_file(config_file, view_of(text), mode);
 }
 
 Result<std::string> init_rejoin(const Config& config, Discard discard, const fs::path& state) {

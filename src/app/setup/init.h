@@ -38,13 +38,17 @@ struct InitOptions {
     uint64_t hashes_per_second = 0;  ///< limit for each node
     uint64_t final_depth = 0;
     uint64_t chain_id = 31337;
-    bool dev = false;  ///< the well-known accounts are funded and are the operators
+    bool has_chain_id = false;  ///< it was given, and counts instead of that of an old network
+    std::string evm, timestamp_unit;  ///< empty: those of the old network, or the usual ones
+    bool dev = false;                 ///< the well-known accounts are funded and are the operators
     std::string host = "127.0.0.1";
     uint16_t port_base = 8545;       ///< node i uses the ports from port_base + 10 (i - 1) on
     std::vector<std::string> alloc;  ///< "ADDRESS=ETHER"
     /// "create2", or "ADDRESS=FILE" with its code in hex: there from block 0
     std::vector<std::string> contracts;
-    std::filesystem::path state;        ///< accounts of another network: app/config/state_file.h
+    /// The accounts of another network: a file (state_file.h) or a folder (history_folder.h).
+    std::filesystem::path state;
+    std::vector<std::string> without;   ///< the losses that the founders accept, by their names
     std::optional<Demand> demand = {};  ///< null: the default limits of blocks and pools
 
     [[nodiscard]] size_t node_count() const { return nodes.value_or(engine == "bft" ? 4 : 3); }
@@ -80,6 +84,9 @@ Result<Joined> init_join(const JoinOptions& options);
 /// errc::init_exists if the data folder already has either, those of check_listed.
 Result<Hash32> init_found(const Config& config, const std::filesystem::path& state = {},
                           const std::filesystem::path& genesis = {});
+
+/// Writes the setting store.history, and keeps the rest of the file.
+Status set_history(const std::filesystem::path& config_file, const std::filesystem::path& history);
 
 /// What is set aside even if it seems intact.
 enum class Discard : uint8_t { nothing, store, everything };

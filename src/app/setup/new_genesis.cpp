@@ -4,12 +4,14 @@
 #include <ctime>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "app/config/development.h"
 #include "app/config/genesis_file.h"
 #include "app/setup/typed.h"
 #include "chain/genesis/genesis_reading.h"
 #include "ledger/contracts/links/links_store.h"
+#include "sockets/endpoint.h"
 
 namespace holdfast::app {
 namespace {
@@ -73,6 +75,42 @@ Status set_engine(chain::Genesis& genesis, const InitOptions& options, size_t me
     return {};
 }
 
+/// Leaves `value` as it is if nothing was typed.
+template <class Choice>
+Status set_choice(Choice& value, std::string_view option, const std::string& typed,
+                  std::span<const std::string_view> names, Choice least) {
+    if (typed.empty()) return {};
+    const auto allowed = names.subspan(static_cast<size_t>(least));
+    const auto found = std::ranges::find(allowed, sockets::lower_case(typed));
+    if (found == allowed.end())
+        return fail(errc::init_invalid,
+                    fmt::format("{} {}: give one of {}", option, typed, fmt::join(allowed, ", ")));
+    value = static_cast<Choice>(found - names.begin());
+    return {};
+}
+
+/// Older rules have only the newest EVM, and seconds.
+Status set_evm(chain::Genesis& genesis, const InitOptions& options) {
+    chain::Parameters& parameters = genesis.parameters;
+    if (!genesis.rules.continues_networks()) {
+        parameters.evm = chain::Parameters{}.evm;
+        parameters.timestamp_unit = chain::TimeUnit::seconds;
+    }
+    TRY(set_choice(parameters.evm, "--evm", options.evm, chain::revision_names,
+                   chain::oldest_ledger_revision));
+    return set_choice(parameters.timestamp_unit, "--timestamp-unit", options.timestamp_unit,
+                      chain::time_unit_names, chain::TimeUnit::seconds);
+}
+
+void fund_first_accounts(chain::Genesis& genesis, const std::vector<chain::Member>& members) {
+    if (genesis.dev)
+        for (const DevelopmentAccount& account : development_accounts())
+            genesis.alloc[account.address].balance = ether(development_ether);
+    else
+        for (const chain::Member& member : members)
+            genesis.alloc[member.operator_account].balance = ether(operator_ether);
+}
+
 /// A later ledger of a family starts without money: incoming payments are paid from a reserve that
 /// cannot be spent. Until the first one, no account could pay for gas, so it is free.
 Status join_family(chain::Genesis& genesis, const InitOptions& options) {
@@ -106,21 +144,18 @@ Result<chain::Genesis> as_nodes_read(const chain::Genesis& genesis) {
 }  // namespace
 
 Result<chain::Genesis> make_genesis(const InitOptions& options, std::vector<chain::Member> members,
-                                    const std::optional<chain::ImportedAccounts>& imported) {
+                                    const std::optional<chain::ImportedAccounts>& imported,
+                                    const FormerNetwork& former) {
     const auto amounts = TRY(typed_alloc(options.alloc));
     auto contracts = TRY(typed_contracts(options.contracts));
-    chain::Genesis genesis;
+    chain::Genesis genesis = former.settings.value_or(chain::Genesis{});
     TRY(set_engine(genesis, options, members.size()));
     genesis.imported = imported;
     genesis.rules = {options.rules};
-    genesis.chain_id = options.chain_id;
+    TRY(set_evm(genesis, options));
+    if (!former.settings || options.has_chain_id) genesis.chain_id = options.chain_id;
     genesis.dev = options.dev;
-    if (options.dev)
-        for (const DevelopmentAccount& account : development_accounts())
-            genesis.alloc[account.address].balance = ether(development_ether);
-    else
-        for (const chain::Member& member : members)
-            genesis.alloc[member.operator_account].balance = ether(operator_ether);
+    if (!genesis.previous) fund_first_accounts(genesis, members);
     // With pos, a vote weighs as much as its stake; with dpos, all votes weigh the same.
     if (options.stake_ether != 0 && genesis.bft.policy == chain::Policy::pos)
         for (chain::Member& member : members) member.weight = options.stake_ether;

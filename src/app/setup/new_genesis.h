@@ -12,7 +12,8 @@ namespace holdfast::app {
 /// sets another amount; for development, the well-known accounts get it. Errors:
 /// errc::init_invalid, config.engine_missing, errc genesis.*, errc::key_well_known.
 Result<chain::Genesis> make_genesis(const InitOptions& options, std::vector<chain::Member> members,
-                                    const std::optional<chain::ImportedAccounts>& imported);
+                                    const std::optional<chain::ImportedAccounts>& imported,
+                                    const FormerNetwork& former = {});
 
 /// The default limit for each node of a development ledger: blocks are fast, and take a hundredth
 /// of a core.

@@ -86,6 +86,7 @@ export class Cluster {
         all_mine = false,
         final_depth = 8,
         program = null,
+        engine: its_engine = is_hosted ? "raft" : engine,
     }) {
         this.home = path.join(this.folder, "ledger");
         this.chain_id = chain_id;
@@ -100,8 +101,8 @@ export class Cluster {
             "--chain-id",
             chain_id,
             "--engine",
-            is_hosted ? "raft" : engine,
-            ...(is_bft ? ["--policy", policy] : []),
+            its_engine,
+            ...(its_engine === "bft" ? ["--policy", policy] : []),
             ...(is_pow ? [...lively_work, "--final-depth", final_depth] : []),
             ...init,
         ];

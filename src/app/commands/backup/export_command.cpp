@@ -60,7 +60,9 @@ void add_export_command(CLI::App& app, Run& chosen) {
                 CLI::ExistingPath)
         .option("--out", options->out, "New folder for the files", opt::required)
         .option("--state", options->state,
-                "The file of `init --state`, if the ledger began with one", CLI::ExistingFile)
+                "The file of `init --state` or the folder of `init --history`, if the ledger began "
+                "with one",
+                CLI::ExistingPath)
         .json(options->json)
         .runs(chosen, options, run_export);
 }

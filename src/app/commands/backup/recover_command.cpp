@@ -56,7 +56,8 @@ void add_sources(CLI::App& command, RecoverOptions& options) {
                 "File of `age-keygen`, if a backup is encrypted; may be repeated")
         .option("--journal", options.journals,
                 "Copy of data/journal of a member that cannot take part; may be repeated")
-        .option("--state", options.state, "The file that `init --state` was given, if any")
+        .option("--state", options.state,
+                "The file of `init --state` or the folder of `init --history`, if any")
         .option("--address", options.address, "This member's new HOST:PORT for its peers")
         .option("--peer", options.peers,
                 "The new HOST:PORT of another member or of an observer; may be repeated")

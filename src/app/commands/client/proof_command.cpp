@@ -101,7 +101,8 @@ Result<chain::Proof> from_data(const ProofArguments& options, ProofQuery& query)
         return header ? std::optional(header->timestamp) : std::nullopt;
     };
     if (query.before_s)
-        query.height = TRY(last_block_before(*query.before_s, reader.head(), time_of_block));
+        query.height =
+            TRY(last_block_before(*query.before_s, reader.head(), time_of_block, reader.first()));
     constexpr auto effort = ledger::ProofEffort::unlimited;
     const auto evidence = TRY([&] {
         switch (query.kind) {

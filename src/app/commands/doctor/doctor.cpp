@@ -23,6 +23,7 @@
 #include "app/config/development.h"
 #include "app/config/encrypted_key.h"
 #include "app/config/genesis_file.h"
+#include "app/config/history_folder.h"
 #include "app/config/keys.h"
 #include "app/config/node_keys.h"
 #include "app/config/oidc_settings.h"
@@ -187,6 +188,21 @@ class Examination {
         const auto found = examine_shared(config_, *genesis_);
         if (!found) return bad("shared ledger", found.error());
         good("shared ledger", *found);
+    }
+
+    void look_at_history() {
+        if (config_.store.history.empty())
+            return add("history", Health::warning,
+                       fmt::format("clients get an error for the blocks before {}, and find no "
+                                   "transaction of those blocks",
+                                   genesis_->first()),
+                       "if this node serves clients, copy the folder that the founders gave to "
+                       "--history, and name it in the setting store.history");
+        const auto history = open_history(config_.path(config_.store.history));
+        if (!history) return bad("history", history.error());
+        if (auto fits = history->check_leads_to(*genesis_); !fits)
+            return bad("history", fits.error());
+        good("history", fmt::format("ends with block {}", history->reader().head()));
     }
 
     void look_at_genesis();
@@ -550,7 +566,8 @@ void Examination::compare_with(const std::string& rpc) {
 // A node that is still at genesis is new. A node without a seat may be stopped permanently.
 void Examination::check_process() {
     if (removed_at_) return good("node", "not running, and not needed");
-    const bool is_new = head_ == Height{} && ledger_height_ == 0;
+    const Height first = genesis_ ? genesis_->first() : Height{};
+    const bool is_new = head_ <= first && ledger_height_ <= first.value;
     const bool is_missed =
         genesis_ && !genesis_->traits().is_open && members_.find(NodeId(config_.id));
     const bool is_ill = std::ranges::find(all_, Health::bad, &Diagnosis::health) != all_.end();
@@ -574,6 +591,7 @@ std::vector<Diagnosis> Examination::run(const std::string& rpc) {
     if (auto forms = examine_key_forms(config_)) all_.push_back(std::move(*forms));
     if (!rpc.empty()) compare_with(rpc);
     look_at_data();
+    if (genesis_ && (genesis_->previous || !config_.store.history.empty())) look_at_history();
     look_at_seat();
     look_at_disk();
     check_listeners();

@@ -17,6 +17,7 @@
 #include "app/config/genesis_file.h"
 #include "app/setup/engine_choice.h"
 #include "app/setup/founder.h"
+#include "app/setup/moving_in.h"
 #include "app/setup/new_genesis.h"
 #include "app/setup/typed.h"
 #include "chain/genesis/genesis_reading.h"
@@ -69,6 +70,11 @@ void print_summary(const chain::Genesis& genesis, const std::vector<std::string>
     if (genesis.imported)
         print_out("imported  more accounts with {}, root {}\n",
                   amount_text(genesis.imported->supply), to_hex0x(genesis.imported->root.view()));
+    if (genesis.previous)
+        print_out("follows   block {} of the previous network, {}\n", genesis.previous->last,
+                  to_hex0x(genesis.previous->hashes.back().view()));
+    if (genesis.parameters.timestamp_unit != chain::TimeUnit::seconds)
+        print_out("time      contracts count nanoseconds\n");
     print_out("money     {}\n", amount_text(genesis.supply().value_or(U256{})));
     if (genesis.has_stakes())
         print_out("stakes    {}, not included in money\n", amount_text(genesis.founding_stake()));
@@ -126,8 +132,8 @@ json::object json_of(const chain::Genesis& genesis, const std::vector<std::strin
 
 void print_parameters(const chain::Genesis& genesis) {
     print_out("parameters at the start; `holdfast parameters show` has those of a running node:\n");
-    for (const auto& [name, value] : chain::values_of(chain::terms_of(genesis), genesis.engine))
-        print_out("{:<18} {}\n", name, value.to_decimal());
+    for (const chain::NamedValue& one : chain::values_of(chain::terms_of(genesis), genesis.engine))
+        print_out("{:<18} {}\n", one.name, chain::value_text(one));
 }
 
 Result<ExitCode> show(const GenesisArguments& options) {
@@ -197,9 +203,10 @@ Result<chain::Genesis> new_genesis(const NewGenesisArguments& options, ImportedS
                                 "written: choose another name with --out",
                                 options.out));
     auto members = TRY(read_founders({options.files.begin(), options.files.end()}));
+    TRY(check_move(options.ledger));
     imported = TRY(import_for_root(options));
     const auto named = imported.accounts == 0 ? std::nullopt : std::optional(imported.in_genesis);
-    auto genesis = TRY(make_genesis(options.ledger, std::move(members), named));
+    auto genesis = TRY(make_genesis(options.ledger, std::move(members), named, imported.former));
     TRY(storage::write_file(options.out, view_of(chain::genesis_to_json(genesis)), 0644));
     return genesis;
 }
@@ -219,7 +226,7 @@ void print_genesis(const chain::Genesis& genesis, const ImportedState& imported,
         print_json(made);
         return;
     }
-    print_imported(imported);
+    print_imported(imported, genesis);
     print_out("{}", capacity.text());
     print_out("Created {}: chain id {}, engine {}, {} members\n", options.out, genesis.chain_id,
               chain::to_string(genesis.engine), members.size());
@@ -230,10 +237,13 @@ void print_genesis(const chain::Genesis& genesis, const ImportedState& imported,
         "hash {}\n"
         "Send the file to all founders. Each puts it next to the folder of their node, and\n"
         "runs this command, which must print the same hash:\n"
-        "  holdfast init --found --config node1/config.toml --genesis {}\n"
+        "  holdfast init --found --config node1/config.toml --genesis {}{}\n"
         "Then start the node:\n"
         "  holdfast node --config node1/config.toml\n",
-        hash, diagnosis::shell_quoted(fs::path(options.out).filename().string()));
+        hash, diagnosis::shell_quoted(fs::path(options.out).filename().string()),
+        genesis.previous   ? " --history FOLDER"
+        : genesis.imported ? " --state FILE"
+                           : "");
 }
 
 /// Warns of members that other machines cannot reach, unless all are on one machine.
@@ -255,12 +265,14 @@ Result<ExitCode> run_new(NewGenesisArguments options) {
         options.ledger.engine = prompt_for_engine(std::cin, std::cout, options.files.size());
     ImportedState imported;
     const auto genesis = TRY(new_genesis(options, imported));
+    options.ledger.chain_id = genesis.chain_id;  // it may be that of an old network
     auto warnings = warnings_about(options.ledger, options.files.size());
     for (std::string& warning : warnings_about(genesis.members))
         warnings.push_back(std::move(warning));
     const CapacityReport capacity(options.ledger.demand, genesis);
     capacity.add_warnings(warnings);
     print_warnings(warnings);
+    print_warnings(warnings_about_move(options.ledger, imported, genesis));
     print_genesis(genesis, imported, capacity, options);
     return ExitCode::ok;
 }
@@ -270,7 +282,8 @@ Result<ExitCode> run_new(NewGenesisArguments options) {
 void add_genesis_new_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<NewGenesisArguments>();
     const auto complete = [options](CLI::App& given) {
-        if (given.count("--chain-id") == 0) options->ledger.chain_id = free_chain_id();
+        options->ledger.has_chain_id = given.count("--chain-id") > 0;
+        if (!options->ledger.has_chain_id) options->ledger.chain_id = free_chain_id();
         options->prompts = may_prompt_for_engine(given);
     };
     CliCommand(*app.get_subcommand("genesis"), "new",
@@ -287,6 +300,7 @@ void add_genesis_new_command(CLI::App& app, Run& chosen) {
             "--state", options->state,
             "Import the accounts of another network from this file. Each founder needs it again",
             CLI::ExistingFile)
+        .with(add_history_option, options->state)
         .option("--out", options->out, "File to write", opt::shows_default)
         .option("-y,--yes", options->yes, "Ask no questions; without --engine, use bft")
         .json(options->json, "Print JSON, and ask no questions")

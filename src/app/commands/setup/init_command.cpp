@@ -20,9 +20,12 @@
 #include "app/setup/founder.h"
 #include "app/setup/init.h"
 #include "app/setup/init_refound.h"
+#include "app/setup/moving_in.h"
 #include "app/setup/new_node.h"
 #include "crypto/typed_address.h"
 #include "diagnosis/installation.h"
+#include "storage/files.h"
+#include "storage/placed_folder.h"
 
 namespace holdfast::app {
 namespace {
@@ -98,13 +101,15 @@ Result<ExitCode> create_ledger(const InitArguments& options) {
     TRY(init_ledger(ledger, &imported));
     const auto genesis = TRY(read_genesis(ledger.out / "genesis.json"));
     const CapacityReport capacity(ledger.demand, genesis);
+    ledger.chain_id = genesis.chain_id;  // it may be that of an old network
     auto warnings = warnings_about(ledger, ledger.node_count());
     std::ranges::move(warnings_about_ports(ledger.port_base, ledger.node_count()),
                       std::back_inserter(warnings));
     capacity.add_warnings(warnings);
     print_warnings(warnings);
+    print_warnings(warnings_about_move(ledger, imported, genesis));
     if (options.json) return print_ledger(ledger, genesis, imported, capacity);
-    print_imported(imported);
+    print_imported(imported, genesis);
     print_out("{}", capacity.text());
     recommend_backup();
     print_out(
@@ -221,6 +226,10 @@ Result<ExitCode> create_founder(const InitArguments& options) {
 
 Result<ExitCode> found_node(const InitArguments& options) {
     const auto config = TRY(read_config(options.config));
+    // Before the node is founded, which cannot be repeated. Each try replaces the setting.
+    if (is_history_folder(options.state) &&
+        !storage::has_content(store_folder(config.path(config.data))))
+        TRY(set_history(options.config, options.state));
     const auto hash = init_found(config, options.state, options.genesis);
     restore_owner(config);
     if (!hash) return report_for(config, options.config, hash.error());
@@ -228,11 +237,12 @@ Result<ExitCode> found_node(const InitArguments& options) {
     if (options.json) return print_json(json::object{{"id", config.id}, {"hash", text}});
     if (config.backup.to.empty()) recommend_backup();
     print_out(
-        "node {} has block 0 and an empty journal. The hash of its genesis is\n"
+        "node {} has block {} and an empty journal. The hash of its genesis is\n"
         "  {}\n"
         "Compare it with the other founders: all must have the same. Then start the node:\n"
         "  holdfast node --config {}\n",
-        config.id, text, diagnosis::shell_quoted(options.config));
+        config.id, TRY(read_genesis(config.path(config.genesis))).first(), text,
+        diagnosis::shell_quoted(options.config));
     return ExitCode::ok;
 }
 
@@ -311,6 +321,7 @@ void add_beginning_options(CLI::App& command, InitArguments& options) {
                 "Import the accounts of another network: a genesis.json of geth or Besu, or "
                 "the output of `geth dump`. Founders and new members need the file too",
                 CLI::ExistingFile)
+        .with(add_history_option, options.state)
         .option("-y,--yes", options.yes, "Ask no questions; without --engine, use bft")
         .json(options.json, "Print JSON, and ask no questions");
 }
@@ -422,6 +433,19 @@ bool may_prompt_for_engine(const CLI::App& command) {
     return ::isatty(STDIN_FILENO) == 1 && ::isatty(STDOUT_FILENO) == 1;
 }
 
+void add_history_option(CLI::App& command, std::string& folder) {
+    const auto check = [](const std::string& given) {
+        return is_history_folder(given)
+                   ? ""
+                   : "give a folder of `holdfast import` or `holdfast restore`";
+    };
+    CliCommand(command).option(
+        "--history", folder,
+        "Continue another network after its last block: the folder of `holdfast import`, or the "
+        "restored backup of a ledger with raft or paxos. Founders and new members need it too",
+        opt::checked_by(check), opt::excludes("--state"));
+}
+
 void add_ledger_options(CLI::App& command, InitOptions& options) {
     // A script whose `holdfast genesis hash` failed gives an empty one.
     const auto check_family = [](const std::string& hash) {
@@ -449,6 +473,15 @@ void add_ledger_options(CLI::App& command, InitOptions& options) {
         .option("--final-depth", options.final_depth,
                 "With pow: number of later blocks that make a block final (default: 40; for "
                 "development 6)")
+        .option("--evm", options.evm,
+                "Fork whose instructions and gas costs apply, from byzantium on (default: that of "
+                "the old network, or osaka)")
+        .option("--timestamp-unit", options.timestamp_unit,
+                "What contracts get as the time: s, or ns as after GoQuorum's Raft (default: that "
+                "of the old network, or s)")
+        .option("--without", options.without,
+                "With --history: accept the losses with these names. The command lists them",
+                opt::comma_list)
         .option("--contract", options.contracts,
                 "Contract from block 0 on: create2, or ADDRESS=FILE with its code; may be "
                 "repeated");
@@ -458,6 +491,7 @@ void add_init_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<InitArguments>();
     const auto complete = [options](CLI::App& given) {
         options->begin = choose(given, *options);
+        options->ledger.has_chain_id = given.count("--chain-id") > 0;
         options->prompts = may_prompt_for_engine(given);
     };
     CliCommand(app, "init", "Create a ledger or a node, or replace lost data")
