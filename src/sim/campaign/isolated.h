@@ -102,7 +102,7 @@ void fields(auto& codec, Like<Plan> auto& it) {
           it.interval_us, it.half_life_us, it.final_depth, it.power_max, it.selfish_percent,
           it.core, it.duration, it.streams, it.private_ledgers, it.portions, it.pool_transactions,
           it.age_ms, it.operators, it.slate_percent, it.names_percent, it.no_resend_percent,
-          it.more_lies);
+          it.more_lies, it.first_block);
     codec.list(it.faults, count_max);
     codec.list(it.operations, count_max);
 }

@@ -139,13 +139,16 @@ class Search {
     bool simplify() {
         bool smaller = false;
         const Plan usual;
-        for (const auto field :
-             {&Plan::segment_bytes, &Plan::blocks_kept, &Plan::archive_range_bytes,
-              &Plan::block_bytes_kept, &Plan::log_bytes_retained, &Plan::delay_us,
-              &Plan::jitter_percent, &Plan::sync_us, &Plan::execute_us, &Plan::outbid_percent,
-              &Plan::calls_percent, &Plan::portions, &Plan::pool_transactions, &Plan::age_ms,
-              &Plan::operators, &Plan::slate_percent, &Plan::names_percent,
-              &Plan::no_resend_percent, &Plan::more_lies}) {
+        for (const auto field : {&Plan::segment_bytes,       &Plan::blocks_kept,
+                                 &Plan::archive_range_bytes, &Plan::block_bytes_kept,
+                                 &Plan::log_bytes_retained,  &Plan::delay_us,
+                                 &Plan::jitter_percent,      &Plan::sync_us,
+                                 &Plan::execute_us,          &Plan::outbid_percent,
+                                 &Plan::calls_percent,       &Plan::portions,
+                                 &Plan::pool_transactions,   &Plan::age_ms,
+                                 &Plan::operators,           &Plan::slate_percent,
+                                 &Plan::names_percent,       &Plan::no_resend_percent,
+                                 &Plan::more_lies,           &Plan::first_block}) {
             Plan plan = best_;
             plan.*field = usual.*field;
             smaller |= adopt(plan);

@@ -110,7 +110,7 @@ void Agreement::on_block(NodeId node, const ledger::Executed& executed) {
 void Agreement::check_chain(NodeId node, const chain::Block& block) {
     const Height height = block.header.number;
     const Hash32& parent = block.header.parent_hash;
-    if (height == Height(1)) {
+    if (height == stage_.genesis().first().next()) {
         if (!genesis_) genesis_ = parent;
         if (*genesis_ != parent) violated(fmt::format("node {} begins on another genesis", node));
     } else if (const ChainBlock* before = chain_->at(height.previous());
@@ -147,7 +147,7 @@ namespace {
 
 class Integrity final : public Checker {
   public:
-    explicit Integrity(const Models& models) : chain_(models.chain) {
+    explicit Integrity(const Models& models) : chain_(models.chain), at_(chain_->top()) {
         for (const auto& [address, account] : models.stage.genesis().alloc)
             nonces_[address] = account.nonce;
     }
@@ -195,7 +195,7 @@ namespace {
 class Validity final : public Checker {
   public:
     explicit Validity(const Models& models)
-        : chain_(models.chain), interpreter_(models.interpreter) {
+        : chain_(models.chain), interpreter_(models.interpreter), at_(chain_->top()) {
         const Plan& plan = models.stage.plan();
         for (uint64_t id = 1; id <= plan.nodes + plan.spares; ++id)
             for (const NodeId payer : {NodeId(id), plan.first_of_operator(NodeId(id))})

@@ -121,7 +121,8 @@ class ArchiveMargin final : public Checker {
     // Its store may be lost too. Then it cannot cut pieces any more, and others go by what it said
     // before.
     void on_journal_lost(NodeId node) override {
-        if (ledger::reader_at_head(*stage_.view(node).store).head() != Height{}) return;
+        if (ledger::reader_at_head(*stage_.view(node).store).head() != stage_.genesis().first())
+            return;
         Holding& it = holdings_[node];
         it.has_lost_blocks = true;
         it.lost_upto = it.top;

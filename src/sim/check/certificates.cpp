@@ -148,7 +148,7 @@ void Certificates::sent(NodeId from, const chain::Certificate& certificate) {
 }
 
 void Certificates::consider(Claim claim) {
-    if (claim.height == Height(0))
+    if (claim.height <= stage_.genesis().first())
         return violated(fmt::format("node {} has a certificate of genesis", claim.node));
     const chain::MemberSet* set = set_after(claim.height.previous());
     if (set != nullptr && chain_->at(claim.height) != nullptr) return judge(claim, *set);

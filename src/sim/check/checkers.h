@@ -17,7 +17,7 @@ namespace holdfast::sim {
 /// the journals. They come first in the list.
 struct Models {
     const RunView& stage;
-    std::shared_ptr<Chain> chain = std::make_shared<Chain>();
+    std::shared_ptr<Chain> chain = std::make_shared<Chain>(stage.genesis().first());
     std::shared_ptr<Interpreter> interpreter;
     /// If blocks are rolled back, `chain` has the final ones, and this has all others too.
     std::shared_ptr<Branches> branches = {};

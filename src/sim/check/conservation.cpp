@@ -213,7 +213,8 @@ void Conservation::scan(NodeId node, const env::StateStore& store) {
                              interpreter_->burnt(head).to_decimal()));
     const auto whole = sum && burnt ? checked_add(*sum, *burnt) : std::nullopt;
     const auto issued = ledger::meta_amount(store, ledger::keys::issued).value_or(U256{});
-    if (const U256 made = interpreter_->issued(head) - interpreter_->issued(Height(0)) +
+    if (const U256 made = interpreter_->issued(head) -
+                          interpreter_->issued(stage_.genesis().first()) +
                           interpreter_->founding_stake();
         issued != made)
         violated(fmt::format("node {} says that {} was issued up to block {}, it was {}", node,

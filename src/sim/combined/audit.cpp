@@ -34,17 +34,20 @@ void release_to(LedgerSite& debtor, const ledger::Correction& missing, const Add
     debtor.call_links(ledger::encode_release(missing, to, debtor.cluster().approvals(text)));
 }
 
+/// How much of the asset may return from that ledger to the asset's home.
+U256 sent_abroad(const LedgerSite& home, const Hash32& other, const Hash32& asset) {
+    const ledger::LedgerView reader = home.newest();
+    const ledger::ReadSlot slots = ledger::links_slots(reader);
+    const bool is_pooled = asset == home.id() && ledger::is_part(slots, other);
+    return slots(ledger::remote_balance_slot(is_pooled ? ledger::parts_account() : other, asset));
+}
+
 /// No more than went to the other ledger, which a debt may reduce.
 void release(LedgerSite& debtor, ledger::Correction missing, const Hash32& home,
              uint64_t receiver) {
-    const ledger::LedgerView reader = debtor.newest();
-    const ledger::ReadSlot slots = ledger::links_slots(reader);
-    const Hash32 holder = missing.asset == home && ledger::is_part(slots, missing.ledger)
-                              ? ledger::parts_account()
-                              : missing.ledger;
     if (home == debtor.id())
         missing.amount =
-            std::min(missing.amount, slots(ledger::remote_balance_slot(holder, missing.asset)));
+            std::min(missing.amount, sent_abroad(debtor, missing.ledger, missing.asset));
     release_to(debtor, missing, account(receiver));
 }
 
@@ -103,6 +106,27 @@ bool Audit::is_at_rest() const {
     });
 }
 
+// A home has lost a payment and its return. Without totals, the two cancel each other, so no debt
+// is named, and the return cannot arrive again: docs/reference/link-details.md.
+bool Audit::are_only_lost_returns_open() const {
+    for (const LedgerSite* site : sites_)
+        for (const ledger::OpenBundle& open : ledger::open_bundles(site->newest(), 0, UINT16_MAX)) {
+            if (!open.bundle) return false;
+            const LedgerSite& home = *sites_.front();
+            U256 returned;
+            for (const chain::Move& move : open.bundle->moves)
+                if (move.from_ledger == site->id() && move.to_ledger == home.id() &&
+                    move.asset == home.id())
+                    returned += move.amount;
+            const bool has_totals = site->genesis().rules.counts_link_totals() &&
+                                    home.genesis().rules.counts_link_totals();
+            if (has_totals || !home.has_gone_back() ||
+                returned <= sent_abroad(home, site->id(), home.id()))
+                return false;
+        }
+    return true;
+}
+
 // Money that others hold for a ledger that lost its decision is released a day after the deadline.
 bool Audit::wait_for_rest() {
     constexpr auto a_day_and_more = std::chrono::hours(25);
@@ -125,6 +149,10 @@ void Audit::settle() {
         if (rests) check_corrected(named);
         if (rests && !named.empty()) script_.count("sums with debts");
         if (rests && named.empty()) return;
+        if (named.empty() && are_only_lost_returns_open()) {
+            script_.count("lost round trip without totals");
+            return check_money(named);
+        }
         if (round > 0 || !correct_tokens_first(named)) correct_all(std::move(named));
     }
     script_.violate("liveness", "not all comes to rest:" + open_bundles());

@@ -74,6 +74,7 @@ class Audit {
     [[nodiscard]] std::string name_of(const Hash32& asset) const;
     [[nodiscard]] std::string text_of(const links::Difference& it) const;
     [[nodiscard]] bool is_at_rest() const;
+    [[nodiscard]] bool are_only_lost_returns_open() const;
     bool wait_for_rest();
     /// Each bundle ends, and each difference is corrected.
     void settle();

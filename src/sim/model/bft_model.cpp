@@ -50,7 +50,7 @@ Statement proposal_statement(const bft::Candidate& candidate) {
 
 BftModel::BftModel(const RunView& stage)
     : stage_(stage), tag_(node::encode_message(node::EngineMessage{})->front()) {
-    sets_.emplace(0, stage.genesis().members);
+    sets_.emplace(stage.plan().first_block / stage.plan().epoch_blocks, stage.genesis().members);
 }
 
 // ----------------------------------------------------------------------------------- journals

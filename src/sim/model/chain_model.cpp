@@ -144,6 +144,7 @@ Interpreter::Interpreter(const chain::Genesis& genesis, std::shared_ptr<const Ch
       pages_(1),
       parent_base_fee_(genesis.fees.base_fee_initial),
       parent_gas_limit_(genesis.gas_limit) {
+    first_ = at_ = genesis.first();
     for (const auto& [address, account] : genesis.alloc) {
         states_[address].push_back({Height(0), account.balance, account.nonce});
         const auto sum = checked_add(issued_[0], account.balance);
@@ -245,7 +246,7 @@ void Interpreter::execute(Height height, const ChainBlock& block) {
 
 void Interpreter::close(Height height, const ChainBlock& block) {
     const chain::Origin parent =
-        height.value > 1 ? chain_->at(height - 1)->origin : chain::Origin{};
+        height > first_.next() ? chain_->at(height - 1)->origin : chain::Origin{};
     const U256 reward = members_->close({.height = height,
                                          .time_s = block.timestamp,
                                          .rules = rules_of(height),
@@ -270,7 +271,7 @@ const MemberModel::Weights* Interpreter::computed(Height height) const {
 
 // A block names the rules of the next one. If it does not, the next one's own header counts.
 uint64_t Interpreter::rules_of(Height height) const {
-    if (height == Height(1)) return first_rules_;
+    if (height == first_.next()) return first_rules_;
     const uint64_t reported = chain_->at(height.previous())->next_rules;
     return reported == 1 ? chain_->at(height)->next_rules : reported;
 }
@@ -512,7 +513,7 @@ std::optional<U256> Interpreter::balance(const Address& account, Height height) 
 }
 
 const std::vector<Address>& Interpreter::touched(Height height) const {
-    return touched_.at(height.value);
+    return touched_.at(height - first_);
 }
 
 std::vector<Address> Interpreter::accounts() const {

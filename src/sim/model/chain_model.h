@@ -68,6 +68,8 @@ std::optional<ChainBlock> kept_block(const ledger::LedgerView& reader, Height he
 /// Height -> block, the first that any node executed there.
 class Chain {
   public:
+    explicit Chain(Height founding_block = {}) : top_(founding_block) {}
+
     /// `store`, of the node that executed the block, fills gaps: a node may die before it reports a
     /// block. May be null.
     void take(const ledger::Executed& executed, const env::StateView* store);
@@ -112,18 +114,18 @@ class Interpreter {
     /// The accounts that block `height` changed.
     [[nodiscard]] const std::vector<Address>& touched(Height height) const;
     [[nodiscard]] std::vector<Address> accounts() const;
-    [[nodiscard]] const U256& burnt(Height height) const { return burnt_.at(height.value); }
+    [[nodiscard]] const U256& burnt(Height height) const { return burnt_.at(height - first_); }
     /// The balances of genesis, and what was issued since then up to `height`.
-    [[nodiscard]] const U256& issued(Height height) const { return issued_.at(height.value); }
+    [[nodiscard]] const U256& issued(Height height) const { return issued_.at(height - first_); }
     /// The part of `issued` that is the stake of the members of genesis.
     [[nodiscard]] const U256& founding_stake() const { return founding_stake_; }
     /// Members and stakes at the top of the chain; null without epochs.
     [[nodiscard]] const MemberModel* members() const { return members_.get(); }
     /// How often each page of the clients' contract was written. The first is unused.
     using Pages = std::array<uint64_t, book_pages + 1>;
-    [[nodiscard]] const Pages& pages(Height height) const { return pages_.at(height.value); }
+    [[nodiscard]] const Pages& pages(Height height) const { return pages_.at(height - first_); }
     /// The pages that are set on the slate (contracts.h), as a bit set.
-    [[nodiscard]] uint64_t slate(Height height) const { return slates_.at(height.value); }
+    [[nodiscard]] uint64_t slate(Height height) const { return slates_.at(height - first_); }
     /// The block in which each sender has succeeded with each name, up to `at`.
     using UsedNames = std::map<std::pair<Address, Hash32>, Height>;
     [[nodiscard]] const UsedNames& used_names() const { return used_names_; }
@@ -183,7 +185,7 @@ class Interpreter {
     /// With proof of work: `links_` before each block that changed it.
     std::map<Height, LinkModel> links_before_;
     U256 sum_;
-    Height at_;
+    Height first_, at_;  ///< the founding block, from which the lists by height count
     U256 parent_base_fee_;
     uint64_t parent_gas_limit_ = 0, parent_gas_used_ = 0;
     std::vector<std::string> problems_;

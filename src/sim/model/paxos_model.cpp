@@ -15,7 +15,7 @@ uint64_t print_of(const paxos::Value& value) {
 
 }  // namespace
 
-PaxosModel::PaxosModel(const chain::Genesis& genesis) {
+PaxosModel::PaxosModel(const chain::Genesis& genesis) : first_(genesis.first()) {
     paxos::Configuration founders;
     for (const chain::Member& member : genesis.members.members)
         founders.voters.push_back({.id = member.id, .incarnation = 0});
@@ -190,10 +190,10 @@ void PaxosModel::on_accepted(NodeId from, Acceptor& acceptor, const paxos::Ballo
 
 void PaxosModel::on_deliver(NodeId node, const consensus::Deliver& deliver) {
     const uint64_t height = deliver.position.value;
-    if (height == 0 || height > payloads_.size())
+    if (height <= first_.value || height - first_.value > payloads_.size())
         return problems.order.push_back(
             fmt::format("node {} delivers {}, which is not chosen yet", node, height));
-    const Payload& payload = payloads_[height - 1];
+    const Payload& payload = payloads_[height - first_.value - 1];
     if (payload.data != fingerprint(*deliver.payload) || payload.origin != deliver.origin)
         problems.order.push_back(
             fmt::format("node {} delivers at {} what is not chosen there", node, height));

@@ -80,6 +80,7 @@ class PaxosModel {
     std::map<uint64_t, std::pair<paxos::Ballot, ValueHash>> chosen_;
     std::map<uint64_t, paxos::Configuration> schedule_;  ///< from which slot on
     uint64_t settled_ = 0;                               ///< chosen up to here, without a gap
+    Height first_;                                       ///< the founding block
     std::vector<Payload> payloads_;                      ///< of those, by height
 };
 

@@ -26,6 +26,7 @@ struct PlanOptions {
     std::optional<uint64_t> byzantine;
     std::string policy;                  ///< of bft: poa, pos, dpos; empty: drawn
     std::optional<uint64_t> weight_max;  ///< drawn if not set
+    bool may_move_in = true;  ///< off for runs with several ledgers, whose models count from 0
 };
 
 /// Messages need no bound: each may be lost, late or repeated, any number of times.

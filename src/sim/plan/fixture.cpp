@@ -181,6 +181,11 @@ chain::Genesis make_genesis(const Plan& plan) {
     genesis.timestamp = 1'700'000'000;
     genesis.dev = true;
     genesis.rules = {plan.rules};
+    if (plan.first_block != 0)
+        genesis.previous = {
+            .last = Height(plan.first_block - 1),
+            .hashes = std::vector(std::min(plan.first_block, chain::PreviousChain::hashes_max),
+                                  Hash32{{1}})};
     if (plan.archive_range_bytes != 0) {
         genesis.parameters.archive_range_bytes = plan.archive_range_bytes;
         genesis.parameters.archive_timeout_s = 10;

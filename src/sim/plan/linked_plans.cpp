@@ -51,6 +51,7 @@ Result<std::vector<Plan>> draw_linked_plans(const PlanOptions& options, uint64_t
     std::vector<Plan> plans;
     for (uint64_t i = 0; i < ledgers - (has_private ? 1 : 0); ++i) {
         PlanOptions one = options;
+        one.may_move_in = false;
         const bool mines = guest == Guest::work && i + 1 == ledgers;
         one.engine = mines ? "pow" : engines.at((options.seed + i) % engines.size());
         one.seed = mix(options.seed, i);

@@ -58,6 +58,7 @@ struct Plan {
     std::string engine = "raft", profile = "swarm";
     uint64_t seed = 0;
     uint64_t rules = 1;             ///< that genesis names
+    uint64_t first_block = 0;       ///< above 0: the ledger continues another network
     uint64_t old = 0;               ///< nodes that know only the first rules, as a bit set
     uint64_t nodes = 3;             ///< founding members, ids 1 to this
     uint64_t spares = 0;            ///< more machines, which may be added

@@ -316,11 +316,24 @@ void draw_faults(Plan& plan, const Mask& mask) {
     std::ranges::stable_sort(plan.faults, {}, &Fault::at);
 }
 
+/// Half of the ledgers that can do so continue another network. Half of those begin at an epoch's
+/// end, or one block before or after it.
+void draw_first_block(Plan& plan) {
+    Random random = draw(plan.seed, "first block");
+    if (plan.is_pow() || plan.is_private_ledger() || plan.has_stakes() || random.chance(1, 2))
+        return;
+    plan.first_block = random.between(1, uint64_t{1} << random.between(1, 40));
+    if (random.chance(1, 2))
+        plan.first_block =
+            (plan.first_block / plan.epoch_blocks + 2) * plan.epoch_blocks + random.below(3) - 1;
+}
+
 /// Ledgers with older rules change to newer ones during other faults. One node that can be spared
 /// may not know the new rules, and stops.
 void draw_rules(Plan& plan, const Mask& mask) {
     Random random = draw(plan.seed, "rules");
     plan.rules = random.between(1, chain::final_rules.number);
+    if (plan.first_block != 0) plan.rules = chain::final_rules.number;
     const bool is_quiet = std::ranges::none_of(mask, std::identity());
     if (plan.rules >= chain::final_rules.number || plan.is_pow() || is_quiet || random.chance(1, 3))
         return;
@@ -422,6 +435,7 @@ Result<Plan> draw_plan(const PlanOptions& options) {
     if (plan.engine == "bft") draw_bft(plan, options, may_lie);
     if (plan.is_pow()) draw_pow(plan);
     draw_faults(plan, mask);
+    if (options.may_move_in) draw_first_block(plan);
     draw_rules(plan, mask);
     draw_parameters(plan, mask);
     draw_other_keys(plan, mask);

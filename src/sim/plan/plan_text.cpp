@@ -168,6 +168,7 @@ constexpr std::array settings{
             Of::some},
     Setting{"portions", &Plan::portions, Unit::count, 0, 1'000, Of::some},
     Setting{"pool-transactions", &Plan::pool_transactions, Unit::count, 0, 65'536, Of::some},
+    Setting{"first-block", &Plan::first_block, Unit::count, 0, uint64_t{1} << 48, Of::some},
     Setting{"age-ms", &Plan::age_ms, Unit::count, 0, age_ms_max, Of::some},
     Setting{"operators", &Plan::operators, Unit::count, 0, 16, Of::some},
     Setting{"slate-percent", &Plan::slate_percent, Unit::count, 0, 100, Of::some},

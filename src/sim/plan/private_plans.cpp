@@ -99,7 +99,9 @@ bool is_private(const Plan& plan, NodeId node) {
 }
 
 Result<Plan> draw_shared_plan(const PlanOptions& options, uint64_t private_ledgers) {
-    Plan plan = TRY(draw_plan(options));
+    PlanOptions from_block_0 = options;
+    from_block_0.may_move_in = false;
+    Plan plan = TRY(draw_plan(from_block_0));
     fit_to_private_ledgers(plan);
     plan.private_ledgers = private_ledgers;
     for (uint64_t number = 1; number <= private_ledgers; ++number) {

@@ -15,7 +15,7 @@ class BftAtlas final : public FaultAtlas {
   public:
     BftAtlas(const Plan& plan, const chain::Genesis& genesis, const Machines& machines)
         : plan_(plan), genesis_(genesis), machines_(machines) {
-        sets_.emplace(0, genesis.members);
+        sets_.emplace(plan.first_block / plan.epoch_blocks, genesis.members);
     }
 
     [[nodiscard]] std::string forbids_damage(NodeId node) override;

@@ -66,7 +66,7 @@ void Members::judge_arrivals() {
     for (; arrivals_ < all.size(); ++arrivals_) {
         const NodeId id = all[arrivals_];
         if (stage_.plan().lies(id) || has_executed_.contains(id)) continue;
-        if (ledger::reader_at_head(*stage_.view(id).store).head() == Height{})
+        if (ledger::reader_at_head(*stage_.view(id).store).head() == stage_.genesis().first())
             violated(fmt::format("node {} counts as arrived and never had a block", id));
     }
 }

@@ -106,7 +106,7 @@ std::string Parents::wrong(NodeId node, const bft::Proposal* it, const Statement
     if (it->parent_view == 0) {
         if (roots_.try_emplace(statement.epoch, it->parent).first->second != it->parent)
             return "which begins the epoch on another root";
-        return wrong_height(*it, statement.epoch * plan_.epoch_blocks);
+        return wrong_height(*it, std::max(statement.epoch * plan_.epoch_blocks, plan_.first_block));
     }
     const Statement vote{.kind = StatementKind::notarize,
                          .epoch = statement.epoch,
