@@ -49,6 +49,10 @@ target_compile_options(holdfast_long_ledger PRIVATE ${HOLDFAST_WARNINGS})
 target_link_libraries(holdfast_long_ledger PRIVATE holdfast_app_config holdfast_ledger
                       holdfast_storage)
 
+add_executable(holdfast_sealed_chain sealed_chain.cpp)
+target_compile_options(holdfast_sealed_chain PRIVATE ${HOLDFAST_WARNINGS})
+target_link_libraries(holdfast_sealed_chain PRIVATE holdfast_ethereum)
+
 foreach(name sim_speed evm_speed long_ledger)
     holdfast_allocator(holdfast_${name})
 endforeach()
