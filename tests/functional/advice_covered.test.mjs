@@ -73,6 +73,8 @@ const elsewhere = {
     "contract.bad_input": "console/explorer_sources.test.mjs",
     "contract.no_compiler": "console/explorer_sources.test.mjs",
     "export.needs_state": "export.test.mjs",
+    "history.missing": "moving_in_ledger.test.mjs",
+    "history.other": "moving_in.test.mjs",
     "key.shared": "advice/commands.mjs",
     "key.not_in_device": "keys_device.test.mjs",
     "genesis.foreign": "files_by_hand.test.mjs",

@@ -12,15 +12,18 @@ import { createPublicClient, encodeFunctionData, http, keccak256, parseAbi, toHe
 import { privateKeyToAccount } from "viem/accounts";
 import { holdfast } from "./lib/binary.mjs";
 import { start_serving } from "./lib/dev_network.mjs";
-import {
-    check_export,
-    found_together,
-    manual,
-    succeeds_in,
-    typed_in,
-} from "./lib/moved_ledger.mjs";
+import { check_export, found_together, succeeds_in, typed_in } from "./lib/moved_ledger.mjs";
+import { Page } from "./lib/page.mjs";
 import { scratch_folder } from "./lib/scratch.mjs";
 
+const page = new Page("operate/moving-in.md");
+const manual = {
+    import: page.take("chain.rlp --out history"),
+    rehearse: page.take("--rehearse"),
+    import_last: page.take("--upto"),
+    genesis: page.take("genesis new"),
+    found: page.take("init --found"),
+};
 const vectors = path.join(
     process.env.HOLDFAST_VECTORS ??
         fileURLToPath(new URL("../../../shared/vectors", import.meta.url)),
@@ -142,7 +145,7 @@ for (const name of ["raft", "istanbul", "clique"])
         const old = await start_serving("explore", history);
         await index(old.url, indexer).finally(() => old.stop());
 
-        const { nodes } = await found_together(t, folder);
+        const { nodes } = await found_together(t, folder, manual);
         await Promise.all(nodes.map((node) => check_answers(node, name)));
         const [node] = nodes;
         const url = `http://127.0.0.1:${node.rpc_port}`;
@@ -173,7 +176,7 @@ it("a node without the history returns errors for it, and never nothing", { skip
         const with_other = manual.found[0].replace(/history$/, other);
         assert.match((await typed_in(folder, [with_other])).error_out, /history\.other/);
     }
-    const { nodes } = await found_together(t, folder, { before_founding });
+    const { nodes } = await found_together(t, folder, manual, { before_founding });
     const [node] = nodes;
     const block = await node.rpc.call("eth_getBlockByNumber", ["0x6", false]);
     await node.stop();

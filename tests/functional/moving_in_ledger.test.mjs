@@ -17,19 +17,20 @@ import { client_library } from "./lib/client_package.mjs";
 import { Cluster, voter_again } from "./lib/cluster.mjs";
 import { carrier, payer } from "./lib/linked.mjs";
 import { Load, load_alloc, sender, sign_transfer } from "./lib/load.mjs";
-import {
-    check_export,
-    found_together,
-    manual,
-    succeeds_in,
-    typed_in,
-} from "./lib/moved_ledger.mjs";
+import { check_export, found_together, succeeds_in, typed_in } from "./lib/moved_ledger.mjs";
+import { Page } from "./lib/page.mjs";
 import { lose_disks, recover_all } from "./lib/organisations.mjs";
 import { PrivateGroup } from "./lib/private_group.mjs";
 import { operator_key } from "./lib/recovery.mjs";
 import { scratch_folder } from "./lib/scratch.mjs";
 import { create_observer, decide, follows } from "./observers/admit.mjs";
 
+const page = new Page("operate/moving-in.md");
+const manual = {
+    back_up: page.take("holdfast restore"),
+    genesis: page.take("genesis new"),
+    found: page.take("init --found"),
+};
 const { checkProof, connect } = await client_library();
 const endpoint = (node) => `127.0.0.1:${node.rpc_port}`;
 
@@ -63,8 +64,13 @@ it("a ledger with raft moves to bft, with its roles and its used names", async (
     assert.match((await typed_in(folder, [too_early])).error_out, /is the folder of a node/);
     await succeeds_in(folder, manual.back_up);
     await alone.stop();
-    const moved = await found_together(t, folder, { without: "private-ledgers" });
+    const moved = await found_together(t, folder, manual, { without: "private-ledgers" });
     const [node] = moved.nodes;
+    await node.stop();
+    node.set_config("store", "history", path.join(folder, "gone"));
+    assert.match((await node.start_refused()).text, /history\.missing/);
+    node.set_config("store", "history", path.join(folder, "history"));
+    await node.start();
 
     assert.deepEqual(await node.rpc.call("eth_getTransactionReceipt", [paid]), receipt);
     assert.equal(await pay_invoice(moved), paid);

@@ -238,7 +238,7 @@ constexpr std::array parameter_repairs{
            "docs/reference/rules.md has the limits: \"Parameter limits\""},
     Repair{"no operator could pay for another vote",
            "choose a lower fee, or first send money to an operator's account"},
-    Repair{"evm can only rise", "name a newer fork than `holdfast parameters show` prints"},
+    Repair{"evm can only rise", "name a newer fork than the ledger has"},
     Repair{"an earlier vote raises evm later",
            "wait until that vote is in force, or name a later block than it does"},
     Repair{"a parameter is named twice", "name each parameter once"},

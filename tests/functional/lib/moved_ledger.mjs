@@ -5,19 +5,9 @@ import path from "node:path";
 import { find_binary, holdfast_ok, run } from "./binary.mjs";
 import { Cluster, in_touch_with_all } from "./cluster.mjs";
 import { NodeProcess } from "./node_process.mjs";
-import { as, Page } from "./page.mjs";
+import { as } from "./page.mjs";
 import { free_port_block } from "./ports.mjs";
 import { until } from "./wait.mjs";
-
-const page = new Page("operate/moving-in.md");
-export const manual = {
-    import: page.take("chain.rlp --out history"),
-    rehearse: page.take("--rehearse"),
-    import_last: page.take("--upto"),
-    genesis: page.take("genesis new"),
-    found: page.take("init --found"),
-    back_up: page.take("holdfast restore"),
-};
 
 /** Runs the lines in a shell in that folder, up to the first that fails. */
 export function typed_in(cwd, lines) {
@@ -31,10 +21,11 @@ export async function succeeds_in(cwd, lines) {
     return out;
 }
 
-/** A running cluster with bft, in the folder that has `history`. */
+/** A running cluster with bft, in the folder that has `history`. `manual` has the commands. */
 export async function found_together(
     t,
     folder,
+    manual,
     { without = "private-state", before_founding } = {},
 ) {
     const cluster = new Cluster();
@@ -57,15 +48,10 @@ export async function found_together(
     cluster.genesis = JSON.parse(readFileSync(cluster.genesis_file, "utf8"));
     cluster.chain_id = cluster.genesis.config.chainId;
     if (before_founding) await before_founding();
-    for (const { id } of cluster.nodes)
-        assert.ok(
-            (
-                await succeeds_in(
-                    folder,
-                    manual.found.map((line) => as(id, line)),
-                )
-            ).includes(hash),
-        );
+    for (const { id } of cluster.nodes) {
+        const lines = manual.found.map((line) => as(id, line));
+        assert.ok((await succeeds_in(folder, lines)).includes(hash));
+    }
     await cluster.start();
     await Promise.all(cluster.nodes.map(in_touch_with_all));
     return cluster;
