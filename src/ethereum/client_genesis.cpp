@@ -157,7 +157,7 @@ class StageBuilder {
     explicit StageBuilder(Client client) : client_(client) {}
 
     template <class Field, class Value>
-    void set(uint64_t since, Field Stage::* field, Value value) {
+    void set(uint64_t since, Field Stage::* field, const Value& value) {
         changes_.emplace(since, [field, value](Stage& stage) { stage.*field = value; });
     }
     /// The settings that an engine's object and a transition have in common.

@@ -12,6 +12,7 @@ namespace holdfast::chain {
 
 struct JsonField;
 
+// NOLINTBEGIN(misc-no-recursion): a copy is as deep as the tree, and the parser limits that
 struct Json {
     enum class Kind : uint8_t { null, boolean, number, string, array, object };
 
@@ -28,6 +29,7 @@ struct JsonField {
     std::string name;
     Json value;
 };
+// NOLINTEND(misc-no-recursion)
 
 std::string_view to_string(Json::Kind kind);
 

@@ -15,6 +15,7 @@ BlockContext context_of(const chain::Genesis& genesis, const chain::Header& head
     return context_of(genesis, header, extra ? extra->time_ms : header.timestamp * 1000);
 }
 
+// NOLINTNEXTLINE(misc-no-recursion): a history has no history of its own
 Result<std::unique_ptr<Replay>> Replay::begin(const LedgerView& reader,
                                               const chain::Genesis& genesis, Height height) {
     if (const History* old = reader.history_at(height))

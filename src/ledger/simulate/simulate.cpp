@@ -81,6 +81,7 @@ Result<CallResult> run_without_contracts(JournaledState& state, const Call& call
 
 }  // namespace
 
+// NOLINTNEXTLINE(misc-no-recursion): a history has no history of its own
 Result<CallResult> simulate(const LedgerView& reader, const chain::Genesis& genesis, Height height,
                             const Call& call, evm::Tracer* tracer, const StateDiffHook& look) {
     if (const History* old = reader.history_at(height))

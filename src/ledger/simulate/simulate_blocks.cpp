@@ -437,6 +437,7 @@ void Simulation::seal(SimulatedBlock& block, const std::vector<chain::Receipt>& 
 
 }  // namespace
 
+// NOLINTNEXTLINE(misc-no-recursion): a history has no history of its own
 Result<std::vector<SimulatedBlock>> simulate_blocks(const LedgerView& reader,
                                                     const chain::Genesis& genesis, Height height,
                                                     std::vector<BlockToSimulate> blocks,
