@@ -176,6 +176,11 @@ it("it recovers from the loss of two disks, and a vote raises its EVM under load
     await load.more(40);
     const { first: founded, now } = await nodes[0].linearizable("holdfast_parameters", []);
     assert.deepEqual([founded.evm, now.evm], ["istanbul", "cancun"]);
+    const { precompiles } = (await nodes[0].rpc.call("eth_config")).current;
+    assert.deepEqual(
+        ["KZG_POINT_EVALUATION", "P256VERIFY"].map((name) => name in precompiles),
+        [true, false],
+    );
     await check_ledger(cluster, first, load);
 });
 
@@ -189,21 +194,10 @@ it("it hosts a private ledger, and money crosses a link in both directions", asy
     for (const [from, to] of [
         [shared, "deal"],
         [deal, "shared"],
-    ])
-        await holdfast_ok(
-            [
-                "transfer",
-                "--key",
-                payer,
-                "--rpc",
-                from,
-                "--to",
-                `${to}:${receiver}`,
-                "--value",
-                "7",
-            ],
-            { env },
-        );
+    ]) {
+        const payment = ["--to", `${to}:${receiver}`, "--value", "7"];
+        await holdfast_ok(["transfer", "--key", payer, "--rpc", from, ...payment], { env });
+    }
     const held = JSON.parse(await holdfast_ok(["link", "balance", receiver, "--json"], { env }));
     const places = held
         .filter(({ amount }) => amount !== "0")
