@@ -19,8 +19,14 @@ Result<Hash32> fetch_block_hash(RpcClient& shared, uint64_t number) {
     return block ? block->hash : Hash32{};
 }
 
+CallResult<ParametersResponse> or_defaults(CallResult<ParametersResponse> response) {
+    if (!response && response.error().is(RpcFailure::unknown_method)) return ParametersResponse{};
+    return response;
+}
+
 Result<Hash32> fetch_first_block(RpcClient& shared) {
-    const auto parameters = TRY(shared.fetch<ParametersResponse>("holdfast_parameters"));
+    const auto parameters =
+        TRY(or_defaults(shared.fetch<ParametersResponse>("holdfast_parameters")));
     TRY(check_evm(parameters, chain::Revision::shanghai, "private ledgers"));
     const Hash32 hash = TRY(fetch_block_hash(shared, parameters.founding_block));
     if (hash.is_zero()) return fail(errc::rpc_malformed, "the answer is no block");

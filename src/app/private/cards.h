@@ -6,6 +6,7 @@
 #include <optional>
 #include <vector>
 
+#include "app/client/responses.h"
 #include "app/client/rpc_client.h"
 #include "app/private/found_posts.h"
 #include "chain/members/member.h"
@@ -17,6 +18,8 @@ namespace holdfast::app {
 
 /// Returns zeros if the ledger has no such block.
 Result<Hash32> fetch_block_hash(RpcClient& shared, uint64_t number);
+/// Older releases lack holdfast_parameters. Their ledgers begin at block 0, with the newest EVM.
+CallResult<ParametersResponse> or_defaults(CallResult<ParametersResponse> response);
 /// The hash of block 0, which names the shared ledger in cards and in the genesis of private ones.
 Result<Hash32> fetch_first_block(RpcClient& shared);
 

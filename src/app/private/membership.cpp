@@ -258,7 +258,8 @@ Status PrivateMember::check_posts_stay() {
                     "keys could not restore the private ledger");
     const auto oldest =
         TRY(history_->fetch<BlockResponse>("eth_getBlockByNumber", {"earliest", false}));
-    const auto parameters = TRY(history_->fetch<ParametersResponse>("holdfast_parameters"));
+    const auto parameters =
+        TRY(or_defaults(history_->fetch<ParametersResponse>("holdfast_parameters")));
     if (const uint64_t first = oldest.number.value; first > parameters.founding_block)
         return fail(errc::private_pruned,
                     fmt::format("--rpc {} has no block before {}", history_->url(), first));

@@ -10,6 +10,7 @@
 #include "app/client/sender.h"
 #include "app/client/status_response.h"
 #include "app/config/keys.h"
+#include "app/private/cards.h"
 #include "crypto/typed_address.h"
 #include "ledger/contracts/abi.h"
 #include "ledger/contracts/governance/rights.h"
@@ -152,7 +153,8 @@ Result<std::vector<group::SharedRecovery>> SharedNode::recoveries() {
 }
 
 Result<std::optional<group::SharedBlock>> SharedNode::block(uint64_t number) {
-    if (number == 0) number = TRY(fetch<ParametersResponse>("holdfast_parameters")).founding_block;
+    if (number == 0)
+        number = TRY(or_defaults(fetch<ParametersResponse>("holdfast_parameters"))).founding_block;
     return TRY(decode_response<std::optional<SharedHeader>>(header_request, header(hex(number))));
 }
 
