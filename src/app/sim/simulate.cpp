@@ -419,6 +419,7 @@ class Simulation {
         }
         sim::PlanOptions options = options_.plan;
         options.seed = seed;
+        options.may_move_in = options_.steps.empty();  // the specifications count from block 0
         if (options_.private_ledgers == 0) return sim::draw_plan(options);
         return sim::draw_shared_plan(options, options_.private_ledgers);
     }
