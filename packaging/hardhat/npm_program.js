@@ -5,8 +5,10 @@
 /** HOLDFAST_PROGRAM names another one. Undefined: there is none. */
 function npm_program() {
     if (process.env.HOLDFAST_PROGRAM) return process.env.HOLDFAST_PROGRAM;
+    // The package installs on every platform, so that it breaks no project's installation.
+    if (process.platform !== "linux" || process.arch !== "x64") return undefined;
     try {
-        return require.resolve(`holdfast-${process.platform}-${process.arch}/bin/holdfast`);
+        return require.resolve("holdfast-linux-x64/bin/holdfast");
     } catch {
         return undefined;
     }

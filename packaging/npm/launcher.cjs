@@ -14,14 +14,14 @@ function fail(problem) {
     process.exit(1);
 }
 
-function explain_absence() {
+/** @param {string} problem what to say where the program should work */
+function explain(problem) {
     const { platform, arch, report } = process;
     const { header } = /** @type {{ header: { glibcVersionRuntime?: string } }} */ (
         report.getReport()
     );
     const is_musl = platform === "linux" && header.glibcVersionRuntime === undefined;
-    if (platform === "linux" && arch === "x64" && !is_musl)
-        return "the package holdfast-linux-x64 is missing: install again, without --omit=optional";
+    if (platform === "linux" && arch === "x64" && !is_musl) return problem;
     return (
         `there is no program for ${platform} on ${arch}${is_musl ? " with musl" : ""}, only for ` +
         "Linux on x64 with glibc. Use a container with Debian, or on Windows WSL. " +
@@ -70,7 +70,7 @@ function start_dev(program, options) {
 function run(program, args) {
     const child =
         args[0] === "dev" ? start_dev(program, args.slice(1)) : start_command(program, args);
-    child.on("error", (error) => fail(`${program} cannot be started: ${error.message}`));
+    child.on("error", (error) => fail(explain(`${program} cannot be started: ${error.message}`)));
     child.on("exit", (code, signal) => {
         if (signal === null) process.exit(code ?? 1);
         process.removeAllListeners(signal);
@@ -79,5 +79,8 @@ function run(program, args) {
 }
 
 const program = npm_program();
-if (program === undefined) fail(explain_absence());
+const missing =
+    "the package holdfast-linux-x64 is missing: add it to the project from the file " +
+    "holdfast-linux-x64-VERSION.tgz, which belongs to the same release as this package";
+if (program === undefined) fail(explain(missing));
 else run(program, process.argv.slice(2));
