@@ -35,6 +35,8 @@ spec:
             - |
               install -m 600 -t /run/keys /run/secret/*.key
               holdfast init @INIT@ --config /etc/holdfast/node/config.toml
+          resources:
+            requests: {cpu: "1", memory: 2Gi}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -36,6 +36,8 @@ spec:
         - name: keys
           image: "@IMAGE@"
           command: [sh, -c, install -m 600 -t /run/keys /run/secret/*.key]
+          resources:
+            requests: {cpu: "1", memory: 2Gi}
           securityContext: &confined
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -92,6 +92,8 @@ spec:
               install -m 600 -t /run/keys /run/secret/*.key
               test -d /var/lib/holdfast/data/journal ||
                 holdfast init --rejoin --config /etc/holdfast/node/config.toml
+          resources:
+            requests: {cpu: "1", memory: 2Gi}
           securityContext: &confined
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
