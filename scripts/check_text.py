@@ -5,6 +5,7 @@ says what it is for, citations that can be looked up, nothing of the machine tha
 usage: check_text.py [--self-test]"""
 from __future__ import annotations
 
+import hashlib
 import os
 import re
 import socket
@@ -166,6 +167,23 @@ def check_built(root: str, files: list[str]) -> list[str]:
     return problems
 
 
+def check_diagrams(root: str, files: list[str]) -> list[str]:
+    """scripts/draw_diagrams ends each SVG with the hash of its source."""
+    problems = []
+    for path in files:
+        if not (path.startswith("docs/images/") and path.endswith(".dot")):
+            continue
+        with open(os.path.join(root, path), "rb") as source:
+            mark = f"source sha256: {hashlib.sha256(source.read()).hexdigest()}"
+        picture = path.removesuffix(".dot") + ".svg"
+        if picture in files:
+            with open(os.path.join(root, picture), encoding="utf-8") as file:
+                if mark in file.read():
+                    continue
+        problems.append(f"{picture}: not drawn from its source: run scripts/draw_diagrams")
+    return problems
+
+
 def check(root: str) -> tuple[list[str], int]:
     known = known_tags(root)
     host = socket.gethostname()
@@ -192,6 +210,7 @@ def check(root: str) -> tuple[list[str], int]:
             problems.append(f"{path}: no newline at the end")
         if len(host) > 5 and host in text:
             problems.append(f"{path}: names the machine it was written on")
+    problems += check_diagrams(root, files)
     return problems + plain_words.check(root, files) + check_built(root, files), count
 
 
@@ -228,6 +247,8 @@ def self_test() -> list[str]:
         "a retired name": {"src/base/a.cpp": "// A.\nint last_heard_;\n"},
         "a retired type": {"src/base/a.cpp": "// A.\nstruct HTTPDoor;\n"},
         "a retired title": {"src/base/a_test.cpp": "// A.\nTEST(Role, IsToldWhich) {}\n"},
+        "no picture": {"docs/images/a.dot": "digraph {}\n"},
+        "stale picture": {"docs/images/a.dot": "digraph {}\n", "docs/images/a.svg": "<svg/>\n"},
         "registry": {"package-lock.json": '{"resolved": "http://npm.corp.example/x"}\n'},
     }
 
