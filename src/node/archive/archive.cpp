@@ -70,15 +70,27 @@ void Archive::fetch_range(Height height, const OnRange& done) {
     // After a start or a snapshot, a client can ask before the next look.
     if (is_on() && map_.find(height) == nullptr) is_followed_ = map_.follow(context_.reader());
     const ArchiveMap::Range* range = map_.find(height);
-    if (range == nullptr || range->bytes == 0)
-        return done(fail(errc::not_archived, fmt::format("block {}", height)));
-    gather_.begin(range->sealed.number, [done, height](const Buffer& whole) {
-        if (whole != nullptr) return done(whole);
-        done(fail(errc::out_of_reach,
-                  fmt::format("too few pieces of block {} can be had now: `holdfast status` shows "
-                              "who is missing",
-                              height)));
-    });
+    if (range == nullptr && is_on() && !is_followed_)
+        return done(fail(errc::out_of_reach, "this node is still reading the list of ranges"));
+    if (range == nullptr) return done(fail(errc::not_archived, fmt::format("block {}", height)));
+    const auto gather = [this, number = range->sealed.number, done, height] {
+        gather_.begin(number, [done, height](const Buffer& whole) {
+            if (whole != nullptr) return done(whole);
+            done(fail(errc::out_of_reach,
+                      fmt::format("too few pieces of block {} can be had now: `holdfast status` "
+                                  "shows who is missing",
+                                  height)));
+        });
+    };
+    if (range->bytes != 0) return gather();
+    // A snapshot has no manifests. The keeper learns them in turn, but this one is needed now.
+    const PieceId id{.range = range->sealed.number, .piece = PieceId::manifest};
+    fetch_.begin(id, range->sealed.manifest, gather_.sources(id),
+                 [this, gather](const Buffer& bytes) {
+                     if (const auto found = bytes ? archive::decode_manifest(*bytes) : std::nullopt)
+                         map_.learn(*found);
+                     gather();
+                 });
 }
 
 void Archive::before_prune(Height below, const std::function<void(Height from)>& then) {

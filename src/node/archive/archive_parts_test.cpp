@@ -115,7 +115,7 @@ TEST_F(ArchiveOfOneNode, SuspectsAKeeperThatDoesNotRespond) {
     EXPECT_EQ(archive_.status().suspected, 1U);
 }
 
-TEST_F(ArchiveOfOneNode, ReadsARangeBeforeItsFirstLookButNoneWithoutAManifest) {
+TEST_F(ArchiveOfOneNode, ReadsARangeBeforeItsFirstLookAndAsksForItsManifest) {
     seal();
     seal_without_manifest();
     std::vector<Result<Buffer>> results;
@@ -123,10 +123,12 @@ TEST_F(ArchiveOfOneNode, ReadsARangeBeforeItsFirstLookButNoneWithoutAManifest) {
         archive_.fetch_range(Height(height), [&](Result<Buffer> it) { results.push_back(it); });
         run_lanes();
     }
-    ASSERT_EQ(results.size(), 3U);
+    ASSERT_EQ(results.size(), 2U) << "block 3 waits for the manifest";
     EXPECT_EQ(*results[0].value(), wholes_[0]);
     EXPECT_EQ(error_of(results[1]), errc::not_archived.name);
-    EXPECT_EQ(error_of(results[2]), errc::not_archived.name);
+    for (int peer = 0; peer < 5; ++peer) pass(6s);
+    ASSERT_EQ(results.size(), 3U);
+    EXPECT_EQ(error_of(results[2]), errc::out_of_reach.name);
 }
 
 TEST_F(ArchiveOfOneNode, AllowsPruningAtOnceIfThereIsNothingToWrite) {

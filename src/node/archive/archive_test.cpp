@@ -133,6 +133,21 @@ TEST_F(ArchivedBlocks, AreReadRightAfterAStart) {
     EXPECT_EQ(fetched(2, 5).value_or(Bytes{}), old_);
 }
 
+// The hashes of the pieces are not in a snapshot. A client may ask before they have arrived.
+TEST_F(ArchivedBlocks, AreReadBeforeTheirManifestIsKnown) {
+    const auto restart_without_manifest = [this] {
+        machine(2).crash();
+        machine(2).store.write({{env::Column::meta, ledger::keys::manifest_at(0), std::nullopt}});
+        machine(2).start();
+    };
+    restart_without_manifest();
+    EXPECT_EQ(fetched(2, 5).value_or(Bytes{}), old_);
+
+    cut_ = {2};
+    restart_without_manifest();
+    EXPECT_EQ(fetched(2, 5).error().code, errc::out_of_reach) << "unknown is not missing";
+}
+
 // A follower may never connect. Each request to such a follower would wait in vain.
 TEST_F(ArchivedBlocks, AreRequestedOnlyFromConnectedFollowers) {
     const ledger::LedgerView reader(machine(1).store.snapshot());
