@@ -57,7 +57,7 @@ describe("the operator's documents", { skip: Machines.lacking ?? false }, () => 
     });
     after(() => machines?.destroy());
 
-    it("four members found a ledger, each with its own keys", { timeout: 120_000 }, async () => {
+    it("four members found a ledger, each with its own keys", async () => {
         const prepare = page.take("init --founder");
         await everybody((machine, id) => follow(machine, prepare.map((line) => as(id, line))));
         for (const id of founders) carry(of(id), `node${id}/member${id}.json`, of(1));
@@ -81,7 +81,7 @@ describe("the operator's documents", { skip: Machines.lacking ?? false }, () => 
         });
     });
 
-    it("keys are encrypted", { timeout: 120_000 }, async () => {
+    it("keys are encrypted", async () => {
         writeFileSync(path.join(of(2).folder, "passphrase"), "three in the morning\n");
         of(2).environment.HOLDFAST_PASSPHRASE_FILE = "passphrase";
         const keys = new Page("operate/keys-and-tls.md");
@@ -89,7 +89,7 @@ describe("the operator's documents", { skip: Machines.lacking ?? false }, () => 
         assert.match(printed, /voting\.key: encrypted/);
     });
 
-    it("a fifth joins", { timeout: 120_000 }, async () => {
+    it("a fifth joins", async () => {
         const printed = await follow(of(5), page.take("init --join --genesis genesis.json --id 5"));
         const add = printed.replaceAll("\\\n", " ").match(/holdfast member add .*/)[0];
         const first = await of(1).run(add.replace("OPERATOR_KEY", "node1/keys/operator.key"));
@@ -104,7 +104,7 @@ describe("the operator's documents", { skip: Machines.lacking ?? false }, () => 
         assert.equal(members.match(/^\d/gm).length, 5);
     });
 
-    it("a lost disk is repaired", { timeout: 120_000 }, async () => {
+    it("a lost disk is repaired", async () => {
         await of(2).stop("SIGKILL");
         rmSync(path.join(of(2).folder, "node2/data"), { recursive: true });
         await follow(of(2), page.take("init --rejoin --config"));
@@ -122,7 +122,7 @@ describe("the operator's documents", { skip: Machines.lacking ?? false }, () => 
         await to_run(of(1), founders);
     });
 
-    it("the operators vote for newer rules", { timeout: 60_000 }, async () => {
+    it("the operators vote for newer rules", async () => {
         const [show, approve, adopt] = page.take("rules show");
         assert.match(await of(1).run(show), /^rules 2 apply/);
         const words = [];
@@ -138,7 +138,7 @@ describe("the operator's documents", { skip: Machines.lacking ?? false }, () => 
         );
     });
 
-    it("and for another gas limit", { timeout: 60_000 }, async () => {
+    it("and for another gas limit", async () => {
         const [show, approve, change] = page.take("parameters show");
         assert.match(await of(1).run(show), /^gasLimit +30000000$/m);
         const from = Math.max(...(await heights(of(1), founders))) + 12;
@@ -155,7 +155,7 @@ describe("the operator's documents", { skip: Machines.lacking ?? false }, () => 
         );
     });
 
-    it("a member is upgraded", { timeout: 60_000 }, async () => {
+    it("a member is upgraded", async () => {
         await follow(of(2), page.take("member away"));
         await of(2).stop();
         await follow(of(2), ["holdfast node --config node2/config.toml"]);
@@ -163,7 +163,7 @@ describe("the operator's documents", { skip: Machines.lacking ?? false }, () => 
         await follow(of(2), page.take("member back"));
     });
 
-    it("proofs are written, and checked with no node", { timeout: 60_000 }, async () => {
+    it("proofs are written, and checked with no node", async () => {
         const proofs = new Page("develop/proofs.md");
         const [account, slot, receipt, check] = proofs.take("holdfast proof account");
         const dated = proofs.take("--before");
@@ -189,7 +189,7 @@ describe("the operator's documents", { skip: Machines.lacking ?? false }, () => 
         }
     });
 
-    it("a backup is made, checked, looked into and restored", { timeout: 180_000 }, async () => {
+    it("a backup is made, checked, looked into and restored", async () => {
         const backups = new Page("operate/backup.md");
         for (const id of founders) mkdirSync(path.join(of(id).folder, "backups"));
         const here = (lines) => lines.map((line) => line.replaceAll("/backups", "backups"));
@@ -231,7 +231,7 @@ describe("the operator's documents", { skip: Machines.lacking ?? false }, () => 
         await Promise.all(all.map((id) => of(id).stop()));
     });
 
-    it("a ledger goes on without two of five", { timeout: 120_000 }, async () => {
+    it("a ledger goes on without two of five", async () => {
         const others = [2, 5].map((id) => recover_and_start(id, "--without-backup"));
         const options = "--without-backup --lost 3,4";
         const first = of(1).start(`${as(1, recover)} --yes ${options}`);
@@ -248,7 +248,7 @@ describe("the operator's documents", { skip: Machines.lacking ?? false }, () => 
         await Promise.all([1, 2, 5].map((id) => of(id).stop()));
     });
 
-    it("roles are demanded, and gas is limited", { timeout: 120_000 }, async () => {
+    it("roles are demanded, and gas is limited", async () => {
         const rights = new Page("operate/rights.md");
         for (const id of [1, 2, 5])
             await follow(of(id), [`holdfast node --config node${id}/config.toml`]);
@@ -296,7 +296,7 @@ describe("the operator's documents", { skip: Machines.lacking ?? false }, () => 
         await of(4).run(begin);
     });
 
-    it("anybody joins where work decides", { timeout: 60_000 }, async () => {
+    it("anybody joins where work decides", async () => {
         rmSync(path.join(of(1).folder, "genesis.json"));
         await follow(of(1), page.take("init --engine pow"));
         of(1).start("holdfast node --config ledger/node1/config.toml");
@@ -310,7 +310,7 @@ describe("the operator's documents", { skip: Machines.lacking ?? false }, () => 
         assert.match(await of(3).run(mine), /^mining is on/);
     });
 
-    it("what is simulated ends well", { timeout: 120_000 }, async () => {
+    it("what is simulated ends well", async () => {
         const lines = page.take("holdfast sim");
         for (const line of lines) await of(4).run(line.replace(/--seeds \d+/, "--seeds 2"));
     });

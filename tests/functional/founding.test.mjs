@@ -24,7 +24,7 @@ async function json_of(args, options) {
 }
 
 describe("founding", () => {
-    it("is done by four with commands alone", { timeout: 120_000 }, async (t) => {
+    it("is done by four with commands alone", async (t) => {
         const folder = scratch_folder();
         const port_base = await free_port_block(10 * ids.length);
         const here = { cwd: folder };

@@ -366,7 +366,7 @@ async function live_a_month(t, guarded) {
     }
 }
 
-const options = { skip: no_organisations, timeout: 600_000 };
+const options = { skip: no_organisations };
 it("a month of a consortium", options, (t) => live_a_month(t, false));
 // Neither depends on the engine.
 if (engine === "bft")

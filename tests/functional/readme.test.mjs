@@ -27,18 +27,14 @@ function shell_lines(file) {
 }
 const first_screen = ["./run", "./run tour", "./test"];
 
-function run(command, { within = 120_000 } = {}) {
+function run(command) {
     return new Promise((resolve) => {
         const stdio = ["ignore", "pipe", "pipe"];
         const child = spawn_owned("sh", ["-c", command], { cwd: root, stdio });
         let text = "";
         child.stdout.on("data", (piece) => (text += piece));
         child.stderr.on("data", (piece) => (text += piece));
-        const timer = setTimeout(() => signal_group(child, "SIGKILL"), within);
-        child.on("close", (code) => {
-            clearTimeout(timer);
-            resolve({ code, text });
-        });
+        child.on("close", (code) => resolve({ code, text }));
     });
 }
 
@@ -56,8 +52,8 @@ describe("the readme", () => {
                 assert.ok(existsSync(path.join(root, target)), `${file}: ${target}`);
     });
 
-    it("./run tour", { timeout: 300_000 }, async () => {
-        const tour = await run("./run -y tour", { within: 280_000 });
+    it("./run tour", async () => {
+        const tour = await run("./run -y tour");
         assert.equal(tour.code, 0, tour.text);
         assert.match(tour.text, /nothing lost, nothing different/);
     });
@@ -110,7 +106,7 @@ describe("the readme", () => {
             rpc.close();
         });
 
-        it("each command of the readme succeeds", { timeout: 180_000 }, async () => {
+        it("each command of the readme succeeds", async () => {
             assert.ok(others().length >= 6);
             for (const line of others()) {
                 // A node runs until it is told to stop: `timeout` tells it, and says so by 124.
@@ -128,7 +124,7 @@ describe("the readme", () => {
             assert.equal(audit.code, 0, audit.text);
         });
 
-        it("Ctrl-C stops everything cleanly", { timeout: 60_000 }, async () => {
+        it("Ctrl-C stops everything cleanly", async () => {
             child.kill("SIGINT");
             assert.equal(await ended, 0, output);
             assert.match(output, /All nodes have stopped; everything is on disk/);

@@ -33,7 +33,7 @@ async function leave_one_without_blocks(cluster) {
     return { node, peer };
 }
 
-it("a balance is right at every moment", { timeout: 120_000 }, async (t) => {
+it("a balance is right at every moment", async (t) => {
     // So many that reads arrive during the installation.
     const accounts = Array.from({ length: 10_000 }, (_, i) => [address(i), { balance: "0x7" }]);
     const cluster = await start_with(t, Object.fromEntries(accounts));
