@@ -87,5 +87,6 @@ it("old states stay while a member may have the blocks, or until they are given 
     observer.set_config("store", "old_states", false);
     await observer.start();
     await catches_up();
-    assert.ok((await snapshots()) > 0);
+    // The new state is served a moment before the snapshot is counted.
+    await until("the snapshot to be counted", async () => (await snapshots()) > 0);
 });
