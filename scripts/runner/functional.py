@@ -20,6 +20,8 @@ MEMORY = Path("/dev/shm")
 MEMORY_BYTES_MIN = 8 << 30
 SKIPPED = re.compile(r"^ *ok \d+ - (.*?) # SKIP ?(.*)$", re.M)
 FAILURE = re.compile(r"^ *not ok .*(?:\n.*){0,25}", re.M)
+# A node's whole log is one such line. It would push later failures out of CI's excerpt.
+LONG_LINE = re.compile(r"^(.{300}).+$", re.M)
 PREAMBLE = re.compile(r"^ *(?:---|duration_ms:|type:|location:|failureType:).*\n", re.M)
 
 
@@ -89,6 +91,7 @@ def run_one(run: Run, settings: Settings, variables: dict[str, str]) -> Tally | 
     tally = count_tap(run.name, tap, code)
     if tally.failed:
         shown = "\n".join(FAILURE.findall(PREAMBLE.sub("", tap))[:5]) or tail(tap, 20)
+        shown = LONG_LINE.sub(r"\1 ...", shown)
         print(f"FAILED  {run.name} ({time.monotonic() - start:.0f} s): "
               f"{log.relative_to(ROOT)}\n{shown}")
     return tally
