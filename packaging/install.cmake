@@ -1,7 +1,8 @@
 # Runs when Holdfast is installed. What names the place is written here, for `cmake --install
 # --prefix` chooses it that late; manual and completions come from the program, which knows them.
 # Given: HOLDFAST_BINARY, the program as built; HOLDFAST_SOURCE; HOLDFAST_MADE, a folder;
-# HOLDFAST_VERSION; HOLDFAST_PORTABLE_PARTS, which may be empty.
+# HOLDFAST_VERSION; HOLDFAST_PORTABLE_PARTS, which may be empty. The environment variable
+# HOLDFAST_SITE can name the folder of the rendered manual, so that a build needs no generator.
 set(place "${CMAKE_INSTALL_PREFIX}")
 if(place MATCHES "/_CPack_Packages/")
     set(place /usr/local)  # of the archive: docs/start/install.md unpacks it there
@@ -53,6 +54,7 @@ put(share/holdfast/monitoring ${monitoring})
 
 file(GLOB kubernetes "${HOLDFAST_SOURCE}/packaging/kubernetes/*")
 put(share/holdfast/kubernetes ${kubernetes})
+put(share/holdfast "${HOLDFAST_SOURCE}/packaging/helm")
 
 if(HOLDFAST_PORTABLE_PARTS)
     put(share/doc/holdfast "${HOLDFAST_PORTABLE_PARTS}/licences")
@@ -67,6 +69,12 @@ put(share/doc/holdfast "${HOLDFAST_SOURCE}/README.md" "${HOLDFAST_SOURCE}/LICENS
     "${HOLDFAST_SOURCE}/CHANGELOG.md" "${HOLDFAST_SOURCE}/SECURITY.md"
     "${HOLDFAST_SOURCE}/packaging/copyright")
 put(share/doc/holdfast "${HOLDFAST_SOURCE}/docs")
+if(NOT "$ENV{HOLDFAST_SITE}" STREQUAL "")
+    if(NOT EXISTS "$ENV{HOLDFAST_SITE}/index.html")
+        message(FATAL_ERROR "HOLDFAST_SITE must name a folder that scripts/build_site wrote.")
+    endif()
+    put(share/doc/holdfast/site "$ENV{HOLDFAST_SITE}/")
+endif()
 if(place STREQUAL "/usr")
     put(/etc/logrotate.d "${HOLDFAST_MADE}/logrotate/holdfast")
 endif()
