@@ -1,4 +1,4 @@
-# The other engines, sanitizers, fuzzers and packages.
+# The other engines, sanitizers, fuzzers, packages, and a newer Node.js.
 name: nightly
 on:
   schedule:
@@ -13,3 +13,8 @@ jobs:
     uses: ./.github/workflows/test.yml
     with:
       options: ${{ matrix.options }}
+  newer-node:
+    uses: ./.github/workflows/test.yml
+    with:
+      options: --long full
+      node: "24"

@@ -6,6 +6,9 @@ on:
       options:
         type: string
         default: ""
+      node:
+        type: string
+        default: "22"
 permissions:
   contents: read
 jobs:
@@ -13,17 +16,17 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 360
     container:
-      image: node:20-bookworm
+      image: node:${{ inputs.node }}-bookworm
       # Tests mount file systems, create network namespaces, and need their ended processes reaped.
       options: --privileged --init
     env:
       CCACHE_DIR: /var/cache/ccache
       HOLDFAST_VECTORS: /var/cache/vectors
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with:
           fetch-depth: 0
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with:
           path: |
             /var/cache/ccache
@@ -32,6 +35,12 @@ jobs:
           restore-keys: |
             ${{ hashFiles('tests/vectors.toml') }} ${{ inputs.options }}
             ${{ hashFiles('tests/vectors.toml') }}
+      # scripts/setup_conda needs it for the portable build, MinIO, Helm and other tools of tests.
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+          generate-run-shell: false
       - run: git config --global --add safe.directory "$PWD"
       - run: ./test --fetch-vectors
       - run: ./test ${{ inputs.options }}
