@@ -26,18 +26,22 @@ export class PlainRoot {
         t.after(() => fs.rmSync(this.folder, { recursive: true }));
         run("tar", ["-C", this.folder, "-xf", packed]);
     }
-    /** What a line of a shell prints there. Its mounts end with it. */
-    type(line, { user = 0, online = false } = {}) {
-        const steps = [
-            ...(online ? [] : ["ip link set lo up"]),
-            'mount --bind "$0" "$0"',
-            'mount -t proc proc "$0/proc"',
-            'mount -t tmpfs tmpfs "$0/dev/shm"',
-            `exec chroot --userspec=${user}:${user} "$0" sh -ec "$1"`,
-        ];
-        const spaces = ["-m", "-p", "-f", "--kill-child", ...(online ? [] : ["-n"])];
-        const env = { PATH: "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", HOME: "/tmp" };
-        const words = ["sh", "-ec", steps.join("; "), this.folder, `exec 2>&1; ${line}`];
-        return run("unshare", [...spaces, ...words], { env });
+    type(line, options) {
+        return type_in(this.folder, line, options);
     }
+}
+
+/** What a line of a shell prints in this root. Its mounts end with it. */
+export function type_in(folder, line, { user = 0, online = false } = {}) {
+    const steps = [
+        ...(online ? [] : ["ip link set lo up"]),
+        'mount --bind "$0" "$0"',
+        'mount -t proc proc "$0/proc"',
+        'mount -t tmpfs tmpfs "$0/dev/shm"',
+        `exec chroot --userspec=${user}:${user} "$0" sh -ec "$1"`,
+    ];
+    const spaces = ["-m", "-p", "-f", "--kill-child", ...(online ? [] : ["-n"])];
+    const env = { PATH: "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", HOME: "/tmp" };
+    const words = ["sh", "-ec", steps.join("; "), folder, `exec 2>&1; ${line}`];
+    return run("unshare", [...spaces, ...words], { env });
 }
