@@ -115,7 +115,7 @@ TEST_F(ArchiveOfOneNode, SuspectsAKeeperThatDoesNotRespond) {
     EXPECT_EQ(archive_.status().suspected, 1U);
 }
 
-TEST_F(ArchiveOfOneNode, ReadsARangeBeforeItsFirstLookAndAsksForItsManifest) {
+TEST_F(ArchiveOfOneNode, ReadsARangeBeforeItsFirstLookAndRequestsItsManifest) {
     seal();
     seal_without_manifest();
     std::vector<Result<Buffer>> results;
