@@ -163,6 +163,7 @@ def package(tally: Tally) -> None:
     build(tally, "release", "package")
     step(tally, "setup-portable", ["scripts/setup_portable"])
     build(tally, "portable", "package")
+    step(tally, "setup-kubernetes", ["scripts/setup_conda", "kubernetes"])
     step(tally, "release-files", ["tests/package/release_from_clone"])
     # A new root gets a /dev/shm of its own, which hides what is mounted below it.
     functional(tally, every_run(tags.read_files("tests/package/*.test.mjs")),
