@@ -4,7 +4,7 @@
 const { spawn } = require("node:child_process");
 const { existsSync } = require("node:fs");
 const path = require("node:path");
-const { npm_program } = require("./npm_program");
+const { npm_program, platform_advice } = require("./npm_program");
 
 /**
  * @typedef {{ program?: string, options?: string[] }} Choice `holdfast` in the configuration
@@ -45,6 +45,17 @@ function failure(problem) {
 function usual_program() {
     const installed = path.join(__dirname, "../../../bin/holdfast");
     return npm_program() ?? (existsSync(installed) ? installed : "holdfast");
+}
+
+/**
+ * The platform is the better explanation, unless the user has named a program.
+ * @param {Choice} choice
+ * @param {string} problem
+ */
+function failure_to_start({ program }, problem) {
+    const advice = program || process.env.HOLDFAST_PROGRAM ? undefined : platform_advice();
+    if (advice === undefined) return failure(problem);
+    return failure(`${advice} Or run the tests on Hardhat's own network.`);
 }
 
 /**
@@ -97,7 +108,8 @@ function options_for(settings, name) {
  * @param {string} name of the network that has these settings
  * @returns {Promise<Started>}
  */
-function start({ program = usual_program(), options = [] }, settings, name) {
+function start(choice, settings, name) {
+    const { program = usual_program(), options = [] } = choice;
     const usual = ["dev", "--port", "0", "--only-logs", "--stop-with-input"];
     const child = spawn(program, [...usual, ...options_for(settings, name), ...options], {
         stdio: ["pipe", "pipe", "inherit"],
@@ -111,22 +123,24 @@ function start({ program = usual_program(), options = [] }, settings, name) {
         await ended;
     }
     return new Promise((resolve, reject) => {
+        let is_serving = false;
+        /** @param {string} problem */
+        const fail = (problem) => is_serving || reject(failure_to_start(choice, problem));
         child.once("error", (error) =>
-            reject(
-                failure(
-                    `${program} cannot be started (${error.message}): install Holdfast, or name ` +
-                        "the program as `holdfast: { program }` in the configuration",
-                ),
+            fail(
+                `${program} cannot be started (${error.message}): install Holdfast, or name ` +
+                    "the program as `holdfast: { program }` in the configuration",
             ),
         );
         child.once("exit", (code, signal) =>
-            reject(failure(`\`holdfast dev\` ended with ${code ?? signal}: see its message above`)),
+            fail(`\`holdfast dev\` ended with ${code ?? signal}: see its message above`),
         );
         let printed = "";
         child.stdout.setEncoding("utf8").on("data", function read(text) {
             printed += text;
             const url = /http:\S+(?=\n)/.exec(printed)?.[0];
             if (url === undefined) return;
+            is_serving = true;
             child.stdout.off("data", read).on("data", (logged) => process.stdout.write(logged));
             // From now on it must not keep this process alive.
             for (const part of parts) part.unref();

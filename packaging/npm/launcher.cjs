@@ -5,7 +5,7 @@
 "use strict";
 const { spawn } = require("node:child_process");
 const { isatty } = require("node:tty");
-const { npm_program } = require("../hardhat/npm_program");
+const { npm_program, platform_advice } = require("../hardhat/npm_program");
 const { when_orphaned } = require("./parents.cjs");
 
 /** @param {string} problem */
@@ -14,20 +14,12 @@ function fail(problem) {
     process.exit(1);
 }
 
-/** @param {string} problem what to say where the program should work */
-function explain(problem) {
-    const { platform, arch, report } = process;
-    const { header } = /** @type {{ header: { glibcVersionRuntime?: string } }} */ (
-        report.getReport()
-    );
-    const is_musl = platform === "linux" && header.glibcVersionRuntime === undefined;
-    if (platform === "linux" && arch === "x64" && !is_musl) return problem;
-    return (
-        `there is no program for ${platform} on ${arch}${is_musl ? " with musl" : ""}, only for ` +
-        "Linux on x64 with glibc. Use a container with Debian, or on Windows WSL. " +
-        "HOLDFAST_PROGRAM can name a program that you have built."
-    );
-}
+/**
+ * The platform is the better explanation, unless the user has named a program.
+ * @param {string} problem
+ */
+const explain = (problem) =>
+    process.env.HOLDFAST_PROGRAM ? problem : (platform_advice() ?? problem);
 
 const stop_signals = /** @type {const} */ (["SIGINT", "SIGTERM", "SIGHUP"]);
 
