@@ -10,10 +10,9 @@ import { signal_group, spawn_owned } from "../functional/lib/children.mjs";
 import { env_for_hardhat3, lacks_node_22 } from "../functional/lib/hardhat3.mjs";
 import { Page } from "../functional/lib/page.mjs";
 import { until } from "../functional/lib/wait.mjs";
+import { packed_files } from "./npm_files.mjs";
 import { project } from "./plain_root.mjs";
 
-const build = path.join(project, "build/portable");
-const packed = fs.readdirSync(build).filter((name) => name.endsWith(".tgz"));
 const cwd = fs.mkdtempSync(path.join(tmpdir(), "holdfast-project-"));
 after(() => fs.rmSync(cwd, { recursive: true }));
 const env = {
@@ -50,7 +49,7 @@ console.log((await client.waitForTransactionReceipt({ hash })).status);`;
 it("npx holdfast dev gives a receipt, and Ctrl-C leaves no process", async (t) => {
     write("package.json", "{}");
     write("pay.mjs", payment);
-    for (const name of packed) fs.cpSync(path.join(build, name), path.join(cwd, name));
+    for (const file of packed_files()) fs.cpSync(file, path.join(cwd, path.basename(file)));
     const [install, start] = page.take("npm install").map((line) => line.split(" "));
     const began = performance.now();
     await done(...install, "--ignore-scripts");
