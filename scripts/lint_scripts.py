@@ -66,7 +66,8 @@ def main() -> int:
     projects = sorted({str(folder) for path in typed if (folder := project_of(path))})
     results = [
         is_clean(["flake8", "--max-line-length=100"], python),
-        is_clean(["mypy", "--strict", "--no-error-summary", "--cache-dir=build/mypy"],
+        is_clean(["mypy", "--strict", "--no-error-summary", "--cache-dir=build/mypy",
+                  "--scripts-are-modules"],
                  [path for path in python if not is_test(path)]),
         is_clean([str(installed / "eslint"), "--max-warnings=0",
                   "--cache", "--cache-strategy=content", "--cache-location=build/eslint.json",
