@@ -16,7 +16,8 @@ CITATION = re.compile(r'(?:"(?P<before>[A-Z][^"\\\n]*)\\?" in )?'
                       r"(?:#(?P<anchor>[\w-]+)|, (?P<after>[\w ]+)\]"
                       r'|[a-z ]*: \\?"(?P<quoted>[A-Z][^"\\\n]*))?')
 # Records of releases, data of others, and the invented trees of self-tests.
-NOT_CITING = re.compile(r"tests/compat/.+/|tests/fuzz/corpus/|scripts/(check_\w+|\w+_test)\.py")
+NOT_CITING = re.compile(r"tests/compat/.+/|tests/fuzz/corpus/|scripts/(check_\w+|\w+_test)\.py"
+                        r"|tests/functional/site\.test\.mjs")
 OTTERSCAN_PAGE = "docs/custom-jsonrpc.md"
 
 

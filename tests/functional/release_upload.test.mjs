@@ -26,7 +26,7 @@ const set_up = String.raw`
     echo "holdfast $(cat ../key.pub)" > packaging/holdfast.signers
     echo "project(holdfast VERSION 1.2.3 LANGUAGES CXX)" > CMakeLists.txt
     echo '{"version": "1.2.3"}' | tee library/client/package.json > library/links/package.json
-    printf '## 1.2.3 (2027-01-06)\n\nSee [this](docs/a.md).\n\n## 1.2.2\n\nOld.\n' > CHANGELOG.md
+    printf '## 1.2.3 (2027-01-06)\n\nSee [this](page.md).\n\n## 1.2.2\n\nOld.\n' > CHANGELOG.md
     git init -q
     git add .
     git -c user.name=test -c user.email=test@mail.example commit -q -m first
@@ -179,7 +179,7 @@ describe("scripts/release", { skip }, () => {
         assert.match(release.uploads, /chart-1.2.3.tgz oci:\/\/registry.example\/owner\/ledger\//);
         assert.doesNotMatch(release.uploads, /right-token/);
         assert.equal(release.shell("git -C Owner/Ledger.git show gh-pages:index.html"), "manual\n");
-        const address = `file://${release.folder}/Owner/Ledger/blob/v1.2.3/docs/a.md`;
+        const address = `file://${release.folder}/Owner/Ledger/blob/v1.2.3/page.md`;
         assert.equal(release.read("services/notes"), `See [this](${address}).`);
 
         release.shell(`echo true > services/draft; echo rebuilt > files/${debian}`);
