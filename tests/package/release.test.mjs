@@ -53,7 +53,7 @@ const store = {
     nextNonce: async () => rows.length,
 };
 const genesisHash = await node.request({ method: "holdfast_genesisHash" });
-const fees = { chainId: await node.getChainId(), gas: 21000n, gasPrice: 10n ** 11n };
+const fees = { chainId: await node.getChainId(), gas: 100_000n, maxFeePerGas: 10n ** 11n };
 const sign = (nonce, content) => account.signTransaction({ ...content, ...fees, nonce });
 const payment = { from: account.address, to: "${payee}", value: 3n, sign };
 await connect({ urls, genesisHash, store }).pay("first", payment);
