@@ -23,6 +23,7 @@ import { lose_disks, recover_all } from "./lib/organisations.mjs";
 import { PrivateGroup } from "./lib/private_group.mjs";
 import { operator_key } from "./lib/recovery.mjs";
 import { scratch_folder } from "./lib/scratch.mjs";
+import { until } from "./lib/wait.mjs";
 import { create_observer, decide, follows } from "./observers/admit.mjs";
 
 const page = new Page("operate/moving-in.md");
@@ -155,6 +156,11 @@ it("proofs, the archive, snapshots and backups work from a high first block", as
     assert.ok(
         blocks.some(({ transactions }) => transactions.some((raw) => keccak256(raw) === hash)),
     );
+    // [docs/reference/retries.md, Deleted blocks]
+    await until("the observer to index the archive", async () => {
+        const { archive } = await observer.status();
+        return archive.ranges > 0 && archive.unread === 0;
+    });
     await check_ledger(cluster, first, load);
 });
 
