@@ -20,4 +20,4 @@ def image_name() -> str:
 
 
 def uses_npm() -> bool:
-    return os.environ[NPM_OWNER] != WITHOUT_NPM
+    return os.environ.get(NPM_OWNER) != WITHOUT_NPM

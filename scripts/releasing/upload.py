@@ -65,8 +65,7 @@ def push_site(files: Files, work: Path) -> None:
 
 def require_ready(files: Files) -> None:
     require("gh", "git", "helm", "npm", "skopeo", "ssh-keygen", "tar")
-    uses_npm = os.environ.get(settings.NPM_OWNER) != settings.WITHOUT_NPM
-    checks.require_ready(*(npm.problems_of_login() if uses_npm else ()))
+    checks.require_ready(*(npm.problems_of_login() if settings.uses_npm() else ()))
     signing.require_signed(files)
     if (built := bill.commit_of(files)) != sources.commit():
         raise Refusal(f"the files were built from {built}, not from {sources.tag()}: build again")
