@@ -231,7 +231,7 @@ describe("the operator's documents", { skip: Machines.lacking ?? false }, () => 
         await Promise.all(all.map((id) => of(id).stop()));
     });
 
-    it("a ledger goes on without two of five", async () => {
+    it("a ledger recovers without two of five members", async () => {
         const others = [2, 5].map((id) => recover_and_start(id, "--without-backup"));
         const options = "--without-backup --lost 3,4";
         const first = of(1).start(`${as(1, recover)} --yes ${options}`);
@@ -296,7 +296,7 @@ describe("the operator's documents", { skip: Machines.lacking ?? false }, () => 
         await of(4).run(begin);
     });
 
-    it("anybody joins where work decides", async () => {
+    it("a miner joins without an approval", async () => {
         rmSync(path.join(of(1).folder, "genesis.json"));
         await follow(of(1), page.take("init --engine pow"));
         of(1).start("holdfast node --config ledger/node1/config.toml");

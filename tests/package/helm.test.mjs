@@ -13,6 +13,7 @@ import { objects_in } from "../functional/lib/kubernetes.mjs";
 import { Recovering } from "../functional/lib/organisations.mjs";
 import { Page } from "../functional/lib/page.mjs";
 import { free_port_block } from "../functional/lib/ports.mjs";
+import { HttpRpc } from "../functional/lib/rpc.mjs";
 import { until } from "../functional/lib/wait.mjs";
 import { start_api_server, tools } from "./api_server.mjs";
 import { local_pod } from "./local_pod.mjs";
@@ -167,13 +168,10 @@ async function follow_page(t, with_observer) {
     await stop();
     stop = await start("member1");
     await pay();
-    const ask = async (method) => {
-        const body = JSON.stringify({ jsonrpc: "2.0", id: 1, method, params: [] });
-        const request = { method: "POST", headers: { "content-type": "application/json" }, body };
-        return (await (await fetch(`http://127.0.0.1:${port}`, request)).json()).result;
-    };
-    const paid = Number(await ask("eth_blockNumber"));
-    await until("the backup", async () => (await ask("holdfast_status")).backup.upto >= paid);
+    const rpc = new HttpRpc(port);
+    const paid = Number(await rpc.call("eth_blockNumber"));
+    await until("the backup", async () => (await rpc.call("holdfast_status")).backup.upto >= paid);
+    rpc.close();
     await stop();
     assert.ok(bucket.objects.size > 0);
 
@@ -190,7 +188,7 @@ async function follow_page(t, with_observer) {
     await with_job("member1-rejoin", page.take("task=rejoin"));
     assert.ok(existsSync(path.join(folder, "claims/member1/data/journal")));
 
-    // The only member has nobody to fetch blocks from, so the ledger is recovered from the backup.
+    // No other member has the blocks, so the ledger is recovered from the backup.
     lose_disk();
     await type(...page.take("task=recover").filter((line) => !line.startsWith("kubectl attach")));
     const job = await prepare("job", "member1-recover", "member1");
