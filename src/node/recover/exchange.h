@@ -95,7 +95,8 @@ class RecoveryExchange {
         Height head = {};  ///< by its last reply
         /// Since when it has announced another plan than this member, or none.
         std::optional<Instant> differs_since = {};
-        bool is_obstructing = false;  ///< for too long, and this operator has named it
+        bool is_obstructing = false;            ///< for too long, and this operator has named it
+        std::optional<Hash32> other_plan = {};  ///< what it announced when it was last compared
         /// It may repeat its command once, for example after it has abandoned its plan.
         bool has_another_chance = true;
     };

@@ -232,6 +232,37 @@ TEST_F(Exchange, DoesNotLeaveOutMembersThatAgreeWithEachOther) {
     EXPECT_EQ(plan(4).name(), plan(1).name());
 }
 
+// The operators have named each other while the network was split. A member that has left out the
+// other one has no plan to announce, and is left out for that in turn.
+TEST_F(Exchange, LetsTwoMembersAgreeThatHaveLeftEachOtherOutAtDifferentTimes) {
+    genesis_.members = make_genesis(2).members;
+    const Duration delay = 3 * RecoveryExchange::disagreement_time;
+    install(1, store_with("a", 1)).without = {NodeId(2)};
+    install(2, store_with("a", 1)).without = {NodeId(1)};
+    all_.at(2).config.stranger_time = delay;
+    start({1, 2});
+    pass(delay / 2);
+    ASSERT_EQ(stage(1), RecoveryStage::too_few);
+    pass(delay / 2);
+    ASSERT_EQ(stage(1), RecoveryStage::confirming);
+    ASSERT_EQ(stage(2), RecoveryStage::confirming);
+    EXPECT_EQ(plan(1).name(), plan(2).name());
+}
+
+TEST_F(Exchange, StaysAtTooFewWhileAMemberThatIsLeftOutKeepsItsPlan) {
+    start_three();
+    confirm({1});
+    stop({3});
+    install(4, store_with("a", 1));
+    for (const uint64_t id : {2U, 4U}) all_.at(id).config.without = {NodeId(1), NodeId(3)};
+    start({2, 4});
+    pass(RecoveryExchange::disagreement_time + 2s);
+    for (int look = 0; look < 30; ++look) {
+        ASSERT_EQ(stage(2), RecoveryStage::too_few) << look;
+        pass(1s);
+    }
+}
+
 TEST_F(Exchange, LetsAMemberOnlyRejoinWhenAPlanIsReplayedAfterASecondLoss) {
     start_three();
     confirm({1, 2, 3});

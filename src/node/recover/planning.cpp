@@ -68,12 +68,15 @@ Status RecoveryExchange::plan() {
 }
 
 // Honest members can leave each other out for a passing disagreement. If that has not led to a
-// common plan, or others have come to agree with that member, they compare again.
+// common plan, or others have come to agree with that member, they compare again. If too few remain
+// without it, any change of its plan is reason enough. Two members that need each other would
+// otherwise readmit each other in turns, and never have a plan at the same time.
 void RecoveryExchange::readmit_obstructing() {
     for (auto& [id, source] : sources_) {
         if (!source.is_obstructing) continue;
         const std::optional<Hash32>& theirs = source.report->plan;
         if (now() > *source.differs_since + readmission_time ||
+            (progress_.stage == RecoveryStage::too_few && theirs != source.other_plan) ||
             (theirs != plan_name() && is_shared(theirs))) {
             source.is_obstructing = false;
             source.differs_since.reset();
@@ -389,6 +392,7 @@ void RecoveryExchange::compare_plans() {
             source.differs_since.reset();
         } else if (source.is_member) {
             do_all_agree = false;
+            source.other_plan = report->plan;
             if (report->stored) one.state = SourceState::stored_other;
             if (!source.differs_since || is_shared(report->plan)) source.differs_since = now();
             source.is_obstructing = now() > *source.differs_since + disagreement_time &&
