@@ -32,10 +32,11 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|AMD64|amd64)$")
 endif()
 if(HOLDFAST_TESTS AND NOT HOLDFAST_SANITIZE)
     # Each file exports one name. The linker could use its copy of an inline function everywhere,
-    # which stops the program on a processor without the instructions.
+    # which stops the program on a processor without the instructions. LLVM's nm prints a space
+    # after the file's name, and GNU's does not.
     foreach(file lanes_ifma lanes_wide_fma lanes_fma)
         add_test(NAME crypto.${file}_shares_nothing
                  COMMAND sh -c "${CMAKE_NM} -A --defined-only '$<TARGET_FILE:holdfast_crypto>' |\
- grep -c '${file}[^ ]*:[0-9a-f]* [A-Zu] ' | grep -qx 1")
+ grep -c '${file}[^ ]*: *[0-9a-f]* [A-Zu] ' | grep -qx 1")
     endforeach()
 endif()
