@@ -20,9 +20,9 @@ namespace {
 using chain::EngineKind;
 
 constexpr std::array facts{
-    EngineFacts{EngineKind::bft, 4, "no member: any may lie", "6,700", "3.9 ms"},
-    EngineFacts{EngineKind::raft, 3, "every member", "10,300", "1.3 ms"},
-    EngineFacts{EngineKind::paxos, 3, "every member", "10,300", "1.2 ms"},
+    EngineFacts{EngineKind::bft, 4, "no member: any may lie", "14,600", "3.0 ms"},
+    EngineFacts{EngineKind::raft, 3, "every member", "20,500", "1.1 ms"},
+    EngineFacts{EngineKind::paxos, 3, "every member", "21,100", "1.0 ms"},
     EngineFacts{EngineKind::pow, 3, "work: any node may join", "", ""},
 };
 
