@@ -5,6 +5,7 @@
 #include <array>
 #include <map>
 #include <set>
+#include <span>
 
 #include <fmt/ranges.h>
 #include <toml++/toml.h>
@@ -220,7 +221,7 @@ Status check_choice(const char* key, const std::string& value,
                     std::initializer_list<std::string_view> allowed) {
     if (std::ranges::contains(allowed, value)) return {};
     return fail(errc::config_invalid, fmt::format("{} = \"{}\": one of {} is allowed", key, value,
-                                                  fmt::join(allowed, ", ")));
+                                                  fmt::join(std::span(allowed), ", ")));
 }
 
 Status check_bootstrap(const Config::Bootstrap& bootstrap) {

@@ -22,6 +22,15 @@ namespace printing {
 /// Whether the line of `format` with this field has nothing but fields.
 bool has_own_line(fmt::string_view format, size_t field);
 
+/// fmt 9 has only the conversion, which fmt 12 deprecates.
+template <class Format>
+fmt::string_view text_of(const Format& format) {
+    if constexpr (requires { format.get(); })
+        return format.get();
+    else
+        return format;
+}
+
 template <class Value>
 decltype(auto) shown_value(Value&& value, bool keeps_lines) {
     if constexpr (std::is_convertible_v<Value, std::string_view>)
@@ -44,14 +53,14 @@ void print_to(std::FILE* stream, fmt::string_view format, std::index_sequence<Fi
 /// are escaped. A value that has a line to itself, as in "{}\n", is a report and keeps them.
 template <class... Values>
 void print_out(fmt::format_string<Values...> format, Values&&... values) {
-    printing::print_to(stdout, format, std::index_sequence_for<Values...>{},
+    printing::print_to(stdout, printing::text_of(format), std::index_sequence_for<Values...>{},
                        std::forward<Values>(values)...);
 }
 
 /// The same, to standard error.
 template <class... Values>
 void print_err(fmt::format_string<Values...> format, Values&&... values) {
-    printing::print_to(stderr, format, std::index_sequence_for<Values...>{},
+    printing::print_to(stderr, printing::text_of(format), std::index_sequence_for<Values...>{},
                        std::forward<Values>(values)...);
 }
 
