@@ -34,7 +34,12 @@ if(PROJECT_IS_TOP_LEVEL)
     find_program(MOLD mold)
     if(MOLD AND NOT HOLDFAST_SANITIZE AND NOT CMAKE_CROSSCOMPILING AND
        CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND NOT CMAKE_CXX_COMPILER MATCHES "-conda-")
-        add_link_options(-fuse-ld=mold)
+        # The mold of Debian 13 cannot read a linker script that GCC 16 adds to each program.
+        include(CheckLinkerFlag)
+        check_linker_flag(CXX -fuse-ld=mold HOLDFAST_MOLD_LINKS)
+        if(HOLDFAST_MOLD_LINKS)
+            add_link_options(-fuse-ld=mold)
+        endif()
     endif()
 else()
     set(CMAKE_UNITY_BUILD ON)
