@@ -68,10 +68,11 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_BUILD_TYPE STREQUAL "Release")
     # gcc collects its garbage only above 512 MB: the same code, in a tenth less time.
     add_compile_options(--param=ggc-min-heapsize=524288)
 endif()
-# A newer compiler has new warnings, and they shall not keep anybody from building.
+# A newer compiler has new warnings, and a newer library deprecates calls. Neither shall keep
+# anybody from building.
 if(HOLDFAST_WERROR AND NOT (CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND
                             CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 17))
-    list(APPEND HOLDFAST_WARNINGS -Werror)
+    list(APPEND HOLDFAST_WARNINGS -Werror -Wno-error=deprecated-declarations)
 endif()
 if(NOT PROJECT_IS_TOP_LEVEL)
     set(HOLDFAST_WARNINGS -w)  # another project's compiler and flags have others, and nobody there
