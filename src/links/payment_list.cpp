@@ -25,6 +25,7 @@ enum class Standing : uint8_t {
     early,       ///< before its deadline
     held,        ///< the backup holds it, and the payer has cleared it
     exchanged,   ///< gets no offset
+    unawaited,   ///< the receiver has recorded that it was not paid, so a list would skip it
     in_flight,   ///< is not lost
 };
 
@@ -254,6 +255,12 @@ class PaymentLister {
         const bool is_remembered = theirs.status == BundleStatus::committed,
                    payer_decides = bundle.coordinator() == other_.ledger;
         if (is_undecided(own.status)) return is_remembered ? Standing::in_flight : Standing::held;
+        const bool pays_here =
+            std::ranges::contains(bundle.moves, here_.ledger, &chain::Move::from_ledger);
+        // Only the first statement of a source counts, and a kept bundle has had it. `link release`
+        // also needs the payer to have cleared the bundle.
+        if (own.record.is_kept && !payer_decides && (!is_remembered || theirs.is_kept))
+            return pays_here && is_failure(own.status) ? Standing::exchanged : Standing::unawaited;
         if (own.record.status != BundleStatus::unknown && !payer_decides)
             return Standing::in_flight;  // it comes with the payer's own statement
         if (is_failure(own.status) && is_remembered && payer_decides && !theirs.is_kept &&
@@ -265,9 +272,8 @@ class PaymentLister {
         const bool may_be_over = own.may_be_forgotten || bundle.deadline <= records_.released_at ||
                                  (records_.window_end != 0 && records_.window_end <= here_.time) ||
                                  (entry != listed_.end() && entry->first == name);
-        const bool can_arrive =
-            is_remembered && payer_decides && !may_be_over && own.status == BundleStatus::unknown &&
-            !std::ranges::contains(bundle.moves, here_.ledger, &chain::Move::from_ledger);
+        const bool can_arrive = is_remembered && payer_decides && !may_be_over &&
+                                own.status == BundleStatus::unknown && !pays_here;
         return can_arrive ? Standing::restorable : Standing::cleared;
     }
 
@@ -281,8 +287,11 @@ class PaymentLister {
 
     static void subtract_corrections(AssetBook& book) {
         for (auto& [address, account] : book.accounts) {
+            // A release goes first to the payments for which one is advised. Otherwise it would be
+            // advised again, and would pay one that must wait.
             std::ranges::sort(account.missing, {}, [](const BookedPayment& it) {
-                return std::tuple(it.standing, it.begun, it.name, it.payment.index);
+                return std::tuple(it.standing != Standing::unawaited, it.standing, it.begun,
+                                  it.name, it.payment.index);
             });
             // What lists have used up beyond the account's own releases was its share of offsets.
             account.settled -= draw(account.released, account.settled);
@@ -357,6 +366,8 @@ class PaymentLister {
             payment.next = Next::exchange;
         else if (it.standing == Standing::in_flight)
             payment.next = Next::relay;  // NOLINT(bugprone-branch-clone): before the waits
+        else if (it.standing == Standing::unawaited)
+            payment.next = needs_review ? Next::review : Next::single;
         else if (it.standing == Standing::held)
             wait_until(payment.bundle.deadline + ledger::loss_is_certain_after);
         else if (account.undecided_until != 0)
@@ -458,7 +469,7 @@ ledger::ListEntry entry_for(const MissingPayment& it, const AssetPayments& asset
 }  // namespace
 
 std::string_view to_string(MissingPayment::Next next) {
-    constexpr std::array names{"release", "relay", "wait", "exchange", "review"};
+    constexpr std::array names{"release", "relay", "wait", "exchange", "review", "single"};
     return names.at(static_cast<size_t>(next));
 }
 

@@ -19,6 +19,7 @@ struct MissingPayment {
         wait,      ///< its bundle has to end first
         exchange,  ///< what was given for it has returned to its payer
         review,    ///< the records do not prove that it is still owed
+        single,    ///< only a `release` of its own can pay it
     };
     chain::Bundle bundle;
     uint8_t index = 0;   ///< of the move

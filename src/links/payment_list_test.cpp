@@ -194,6 +194,26 @@ void back_up_while_held(LosingShop& it) {
     it.relay_all();
 }
 
+/// The branch cancels a bundle in which Ann gets 8 from the bank, and gives `price` on the shop.
+/// The shop hears that the bank has paid nothing. Then both others restart, and commit the bundle.
+void commit_after_abort(LosingShop& it, uint64_t price) {
+    std::vector moves{it.move(it.branch, ann, it.shop, ann, it.bank.id, 0),
+                      it.move(it.bank, ben, it.shop, ann, it.bank.id, 8)};
+    if (price != 0) moves.push_back(it.move(it.shop, ann, it.bank, ben, it.bank.id, price));
+    const auto bundle = it.send(std::move(moves));
+    std::vector<Bytes> votes;
+    for (RestartingLedger* one : {&it.bank, &it.shop}) {
+        one->call(treasury, ledger::encode_prepare(bundle, it.branch.statement(bundle)));
+        votes.push_back(ledger::encode_vote(one->id, bundle, one->statement(bundle)));
+    }
+    const auto of_bank = it.bank.back_up(), of_branch = it.branch.back_up();
+    it.branch.call(ann, ledger::encode_cancel(bundle));
+    it.clear();
+    it.bank.restart_from(of_bank), it.branch.restart_from(of_branch);
+    for (const Bytes& vote : votes) it.branch.call(treasury, vote);
+    it.clear();
+}
+
 // clang-format off
 const LossCase loss_cases[] = {
     {"nothing is lost", [](LosingShop& it) { it.lose(); }, ""},
@@ -310,6 +330,30 @@ const LossCase loss_cases[] = {
     {"an exchange", lose_exchange, "ann exchange 8 of 8; ann owes 3"},
     {"an exchange whose debt is repaid",
      [](LosingShop& it) { lose_exchange(it), it.repay(ann, 3); }, "ann release 8 of 8"},
+    {"the shop no longer waits for the bank", [](LosingShop& it) { commit_after_abort(it, 0); },
+     "ann single 8 of 8"},
+    {"a part of that was released",
+     [](LosingShop& it) { commit_after_abort(it, 0), it.pay_list(), it.release(ann, 3); },
+     "ann single 5 of 8"},
+    {"all of that was released",
+     [](LosingShop& it) { commit_after_abort(it, 0), it.release(ann, 8); }, ""},
+    {"that was released to the wrong account",
+     [](LosingShop& it) { commit_after_abort(it, 0), it.release(ben, 3); },
+     "ann review 8 of 8; excess missing 3"},
+    {"that release is not booked on a payment that can still arrive",
+     [](LosingShop& it) {
+         commit_after_abort(it, 0);
+         it.backup = it.shop.back_up();
+         it.gets(ann, 5), it.restart(), it.release(ann, 8);
+     },
+     "ann relay 5 of 5"},
+    {"or on an exchange",
+     [](LosingShop& it) {
+         commit_after_abort(it, 3), commit_after_abort(it, 0), it.release(ann, 8);
+     },
+     "ann exchange 8 of 8"},
+    {"that was an exchange", [](LosingShop& it) { commit_after_abort(it, 3); },
+     "ann exchange 8 of 8"},
     {"a round trip through the account's mailbox",
      [](LosingShop& it) {
          chain::Move in = it.move(it.bank, ben, it.shop, ann, it.bank.id, 5);

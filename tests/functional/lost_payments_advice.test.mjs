@@ -7,14 +7,16 @@ import path from "node:path";
 import { it } from "node:test";
 import { parseEther, toHex } from "viem";
 import { holdfast } from "./lib/binary.mjs";
+import { links_library, move } from "./lib/bundles.mjs";
 import { set_backup } from "./lib/continuous_backup.mjs";
-import { carrier, payer } from "./lib/linked.mjs";
+import { carrier, LinkedLedgers, payer } from "./lib/linked.mjs";
 import { LosingLedgers, pay_advised_list, printed_command } from "./lib/lost_payments.mjs";
 import { filter_api, refusal } from "./lib/proxy.mjs";
 import { vote_for_newest_rules } from "./lib/rules_vote.mjs";
 import { refused, transfer_line } from "./lib/token_commands.mjs";
 import { balance_of, bond, coin, contract_at, create } from "./lib/token_ledgers.mjs";
-import { token_ledgers } from "./lib/token_ledgers.mjs";
+import { token_ledgers, user_of } from "./lib/token_ledgers.mjs";
+import { until } from "./lib/wait.mjs";
 import { wrong_clock } from "./lib/wrong_clock.mjs";
 
 const with_clock = { skip: !existsSync(wrong_clock) && "not built" };
@@ -161,6 +163,55 @@ it("a payment that no total counts is unexplained", with_clock, async (t) => {
     await linked.ok(...release, "--key", carrier);
     assert.equal(await money_of(alice), 5);
     assert.doesNotMatch(await linked.ok("link", "list"), /owes/);
+});
+
+it("a payment that is no longer awaited gets a release of its own", with_clock, async (t) => {
+    const raft = ["raft", 1];
+    const linked = await LinkedLedgers.create(t, { first: raft, home: raft, away: raft });
+    const losing = await LosingLedgers.create(linked);
+    const [first, home, away] = linked.ledgers;
+    const [alice, bob] = [1, 2].map((index) => user_of(linked.ledgers, index));
+    const { bundleName, call, encodeBundle, nameOf, partOf } = await links_library(linked.folder);
+    // Payments are listed only for a ledger that has had a recovery.
+    await (await losing.back_up(away))();
+    await losing.relay_once();
+    // The totals count the later payment only if `home` has seen a proof of `away`.
+    await linked.ok(...["transfer", "--key", payer, "--rpc", home.door, "--money-of", "home"],
+        ...["--to", `away:${alice.address}`, "--value", "1ether"]);
+
+    const [at_first, at_home, at_away] = alice.wallets;
+    const [first_id, home_id, away_id] = await Promise.all(alice.wallets.map(nameOf));
+    const moves = [
+        move(first_id, alice.address, alice.address, 0n),
+        { ...move(home_id, alice.address, bob.address, parseEther("8")), toLedger: away_id },
+    ];
+    const bundle = { deadline: (await at_first.getBlock()).timestamp + 600n, salt: 1n, moves };
+    const [name, bytes] = [bundleName(bundle), encodeBundle(bundle)];
+    const proof_of = (wallet, fate) =>
+        until(`a proof of ${fate}`, async () => {
+            const part = await partOf(wallet, name);
+            return part.fate === fate && part.word;
+        });
+    await call(at_home, ["agree", [name]]);
+    await call(at_first, ["begin", [bytes]]);
+    const votes = [];
+    for (const [id, wallet] of [[home_id, at_home], [away_id, at_away]]) {
+        await call(wallet, ["prepare", [bytes, await proof_of(at_first, "preparing")]]);
+        votes.push(["vote", [id, bytes, await proof_of(wallet, "held")]]);
+    }
+    const restarts = [await losing.back_up(first), await losing.back_up(home)];
+    await call(at_first, ["cancel", [bytes]]);
+    await losing.clear();
+    for (const restart of restarts) await restart();
+    for (const vote of votes) await call(at_first, vote);
+    await losing.clear();
+
+    const listed = await linked.ok(...payments);
+    assert.match(listed, /got 8 ether in move 1 .*\n +no relayer and no list can bring it/);
+    assert.doesNotMatch(listed, /link relay|proposals new/);
+    await linked.ok(...printed_command(listed, "link release"), "--key", carrier);
+    assert.equal((await linked.balances(bob.address))["away/home"], 8);
+    assert.doesNotMatch(await linked.ok(...payments), /has lost payments/);
 });
 
 it("a restart of the paying ledger stops an approved list", with_clock, async (t) => {

@@ -35,17 +35,18 @@ std::string difference_text(const links::Difference& difference) {
                        difference.receiver.name, amount, difference.payer.name);
 }
 
-std::string correcting_command(const links::Difference& difference, uint64_t number) {
+std::string correcting_command(const links::Difference& difference, uint64_t number,
+                               std::string_view receiver) {
     const bool is_debt = difference.kind == links::Difference::Kind::debt;
     const links::Asset& asset = difference.asset;
     // A ledger cannot have an NFT twice, so repayments and releases take turns.
     const U256 value = asset.kind == links::Asset::Kind::unique ? U256(1) : difference.amount;
-    return fmt::format("holdfast link {} {} {} {} --number {} --value {}{}",
-                       is_debt ? "repay" : "release", difference.debtor().name,
-                       difference.other().name,
-                       asset.is_issued() ? "--asset " + to_hex0x(asset.name.view())
-                                         : "--money-of " + asset.home.name,
-                       number, value.to_decimal(), is_debt ? "" : " --to ACCOUNT");
+    return fmt::format(
+        "holdfast link {} {} {} {} --number {} --value {}{}", is_debt ? "repay" : "release",
+        difference.debtor().name, difference.other().name,
+        asset.is_issued() ? "--asset " + to_hex0x(asset.name.view())
+                          : "--money-of " + asset.home.name,
+        number, value.to_decimal(), is_debt ? "" : fmt::format(" --to {}", receiver));
 }
 
 boost::json::object difference_json(const links::Difference& difference) {

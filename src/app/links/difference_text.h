@@ -17,8 +17,9 @@ std::string left_out_text(std::string_view one, std::string_view other, uint64_t
 
 /// What has happened, in one sentence.
 std::string difference_text(const links::Difference& difference);
-/// The command that corrects it, without its keys.
-std::string correcting_command(const links::Difference& difference, uint64_t number);
+/// The command that corrects it, without its keys. Only a release has a `receiver`.
+std::string correcting_command(const links::Difference& difference, uint64_t number,
+                               std::string_view receiver = "ACCOUNT");
 boost::json::object difference_json(const links::Difference& difference);
 
 }  // namespace holdfast::app

@@ -32,7 +32,10 @@ std::string payment_step_text(const links::Asset& asset, const MissingPayment& i
         case PaymentStep::wait:
             return "it waits until " + utc_text(it.until * 1000);
         case PaymentStep::exchange:
-            return "it waits until what was given in exchange for it is repaid";
+            return "it waits until what was given in exchange for it is repaid. If no account owes "
+                   "that, the operators must decide whether to release it";
+        case PaymentStep::single:
+            return "no relayer and no list can bring it, so it needs a release of its own";
         case PaymentStep::review:
             break;
     }
@@ -51,7 +54,8 @@ std::string missing_payment_text(const links::Asset& asset, const MissingPayment
 }
 
 std::string payment_command(const PaymentsReport& report, const Hash32& name,
-                            links::Difference::Kind kind, const U256& amount) {
+                            links::Difference::Kind kind, const U256& amount,
+                            std::string_view receiver = "ACCOUNT") {
     const PaymentsReport::Asset& asset = report.assets.at(name);
     const bool is_debt = kind == links::Difference::Kind::debt;
     return correcting_command({.kind = kind,
@@ -59,7 +63,7 @@ std::string payment_command(const PaymentsReport& report, const Hash32& name,
                                .receiver = is_debt ? report.other : report.here,
                                .asset = asset.title,
                                .amount = amount},
-                              is_debt ? asset.next_repayment : asset.next_release);
+                              is_debt ? asset.next_repayment : asset.next_release, receiver);
 }
 
 std::string accounts_text(const PaymentsReport& report, const AssetPayments& all) {
@@ -113,38 +117,53 @@ std::string rest_text(const PaymentsReport& report, const AssetPayments& all) {
                             all.unexplained_debt) +
             " --force");
     add(all.excess_missing, "Unexplained: by the totals,",
-        "less are missing, as after a release to the wrong account, or for a payment from before "
-        "rules 8.");
+        "less are missing, as after a release to the wrong account, or for a payment that no "
+        "total counts.");
     add(all.excess_debt, "Unexplained: by the totals,",
         "less are owed, as after the repayment of a round trip.");
     return text;
 }
 
-std::string release_step_text(const PaymentsReport& report, size_t count) {
+std::string deliveries_text(const PaymentsReport& report, PaymentStep step) {
+    std::set<std::pair<Hash32, Address>> mailboxes;
+    for (const AssetPayments& all : report.found.list.assets)
+        for (const MissingPayment& it : all.missing)
+            if (it.next == step && !it.payout().is_zero() && it.account != it.move().to)
+                mailboxes.emplace(all.asset, it.account);
+    std::string text;
+    if (!mailboxes.empty()) text += "Tokens then wait in mailboxes. Any key can deliver them:\n";
+    for (const auto& [asset, owner] : mailboxes)
+        text += fmt::format("  holdfast link withdraw {} {} --for {}\n", report.here.name,
+                            to_hex0x(asset.view()), crypto::with_checksum(owner));
+    return text;
+}
+
+std::string list_step_text(const PaymentsReport& report, size_t count) {
     const std::string& here = report.here.name;
-    if (!report.has_operators)
-        return fmt::format("With proof of work, {} has no operators who can release payments.\n",
-                           here);
     if (!report.rules.has_release_lists())
         return fmt::format(
             "A list needs rules 9, and {} has rules {}. Its operators vote for them first, and "
             "then list again:\n  holdfast proposals new rules\n",
             here, report.rules.number);
-    std::string text = fmt::format(
+    const std::string text = fmt::format(
         "The operators of {0} correct {1} of these payments with one approval:\n"
         "  holdfast proposals new release {0} {2} --all --out release.json\n",
         here, count, report.other.name);
-    std::set<std::pair<Hash32, Address>> mailboxes;
+    return text + deliveries_text(report, PaymentStep::release);
+}
+
+/// Each release takes the next number, so only the first payment gets its command.
+std::string single_step_text(const PaymentsReport& report) {
     for (const AssetPayments& all : report.found.list.assets)
         for (const MissingPayment& it : all.missing)
-            if (it.next == PaymentStep::release && !it.payout().is_zero() &&
-                it.account != it.move().to)
-                mailboxes.emplace(all.asset, it.account);
-    if (!mailboxes.empty()) text += "Tokens then wait in mailboxes. Any key can deliver them:\n";
-    for (const auto& [asset, owner] : mailboxes)
-        text += fmt::format("  holdfast link withdraw {} {} --for {}\n", here,
-                            to_hex0x(asset.view()), crypto::with_checksum(owner));
-    return text;
+            if (it.next == PaymentStep::single)
+                return fmt::format(
+                    "The operators of {} release this payment, and then list again:\n  {}\n{}",
+                    report.here.name,
+                    payment_command(report, all.asset, links::Difference::Kind::missing,
+                                    it.payout(), crypto::with_checksum(it.move().to)),
+                    deliveries_text(report, PaymentStep::single));
+    return {};
 }
 
 /// A relayer would bring the first half of a round trip again, so it comes after the offsets.
@@ -165,10 +184,16 @@ std::string payment_steps_text(const PaymentsReport& report) {
         text +=
             "Keep the relayers stopped until a list has offset the round trips. A relayer would\n"
             "pay their first halves again, which leaves those accounts in debt.\n";
-    if (counts.contains(PaymentStep::release))
-        text += release_step_text(report, counts.at(PaymentStep::release));
+    const bool has_list = counts.contains(PaymentStep::release);
+    if (!report.has_operators && (has_list || counts.contains(PaymentStep::single)))
+        text += fmt::format("With proof of work, {} has no operators who can release payments.\n",
+                            report.here.name);
+    else if (has_list)
+        text += list_step_text(report, counts.at(PaymentStep::release));
     if (counts.contains(PaymentStep::relay) && !has_offsets)
         text += "Run a relayer, and then list again:\n  holdfast link relay --key FILE\n";
+    // A single release would end a list that is not yet paid.
+    if (report.has_operators && !has_list) text += single_step_text(report);
     if (until != 0)
         text += fmt::format("After {}, {}list again.\n", utc_text(until * 1000),
                             has_offsets ? "" : "end the waiting bundles with a relayer, and ");

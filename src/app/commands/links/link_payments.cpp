@@ -80,10 +80,11 @@ Status check_all_debts_listed(const LinkArguments& options, const LinkedNodes& n
     }
     if (count == 0) return {};
     return fail(errc::ledger_unchecked,
-                "no list names these payments, because they are from before rules 8, or their "
-                "ledger has recorded no recovery. Find their accounts in the other ledger's "
-                "BundleBegun logs before you run a command above. Repay only after a payment's "
-                "deadline, because its old transaction can take the money again until then");
+                "no list names these payments, because no total counts them, as before rules 8, "
+                "or their ledger has recorded no recovery. Find their accounts in the other "
+                "ledger's BundleBegun logs before you run a command above. Repay only after a "
+                "payment's deadline, because its old transaction can take the money again until "
+                "then");
 }
 
 Result<LinkedNode*> node_of_list(const LinkedNodes& nodes, const Hash32& ledger) {
