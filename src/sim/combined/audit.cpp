@@ -199,9 +199,15 @@ void Audit::check_debtors(const std::vector<links::Difference>& named) {
     const auto may_owe = [](const LedgerSite& site) {
         return site.has_gone_back() && !site.has_all_certified;
     };
+    // See "Unusual recoveries" in docs/reference/link-corrections.md.
+    const auto is_unawaited = [this](const links::Difference& one) {
+        return one.kind == links::Difference::Kind::missing &&
+               one.amount <= lists_.unawaited(site_named(one.receiver.ledger),
+                                              site_named(one.payer.ledger), one.asset.name);
+    };
     for (const links::Difference& one : named)
         if (!may_owe(site_named(one.debtor().ledger)) && counts_all(one.payer) &&
-            counts_all(one.receiver))
+            counts_all(one.receiver) && !is_unawaited(one))
             script_.violate("debtor", fmt::format("{} has lost nothing, and is named for a {}",
                                                   one.debtor().name, text_of(one)));
 }

@@ -2,7 +2,8 @@
 // they have. Rules:
 //
 //   money      over all ledgers, it equals what was issued plus the named debts
-//   debtor     only a ledger that has gone back owes anything, if both counted all payments
+//   debtor     only a ledger that has gone back owes anything, if both counted all payments. The
+//              exception is money that its source took after it had reported that it did not pay
 //   corrected  once all bundles have ended, no replay and no correction raises the debts
 //   withdraw   each correction works, and then each deposit can be withdrawn
 //

@@ -53,6 +53,10 @@ TEST(Responses, CountAgainAfterAPrivateLedgerHasLostTheirBlock) {
     expect_no_violation_in(68, {"recovery", "answer lost with its block", "answer changed"});
 }
 
+TEST(Releases, BringAPaymentThatAListMustSkip) {
+    expect_no_violation_in(272, {"listed payment is not awaited", "releases"});
+}
+
 TEST(Pairs, AreMissedUntilBothHaveMet) {
     RunCoverage together;
     for (const Aspect one : {Aspect::links, Aspect::pruning, Aspect::restart}) together.set(one);

@@ -111,6 +111,25 @@ void ListAudit::pay_lists() {
     check_accounts();
 }
 
+bool ListAudit::has_closed(const LedgerSite& at, const LedgerSite& payer, const Hash32& bundle) {
+    const U256 record = ledger::links_slots(at.newest())(ledger::status_slot(bundle));
+    return ledger::decode_status(record).is_kept &&
+           std::ranges::any_of(logs_of(at), [&](const chain::Log& log) {
+               return log.topics[0] == ledger::abi::topic(ledger::bundle_paid_event) &&
+                      log.topics[1] == bundle && log.topics[2] == payer.id();
+           });
+}
+
+U256 ListAudit::unawaited(const LedgerSite& at, const LedgerSite& payer, const Hash32& asset) {
+    U256 sum;
+    if (!can_check()) return sum;
+    for (const ledger::ListEntry& entry : book().lost(payer.id(), at.id(), false)) {
+        const chain::Move& move = entry.bundle.moves[entry.move];
+        if (move.asset == asset && has_closed(at, payer, entry.bundle.name())) sum += move.amount;
+    }
+    return sum;
+}
+
 void ListAudit::pay(LedgerSite& at, const LedgerSite& payer,
                     const std::vector<ledger::ListEntry>& entries) {
     script_.note(
@@ -161,7 +180,10 @@ void ListAudit::check_paid(const LedgerSite& at, const LedgerSite& payer,
             return one.bundle == left.bundle && one.move == left.move;
         });
         const chain::Move& move = left.bundle.moves[left.move];
-        if (was_listed && !refused.contains({left.bundle.name(), left.move}))
+        if (!was_listed || refused.contains({left.bundle.name(), left.move})) continue;
+        if (has_closed(at, payer, left.bundle.name()))
+            script_.count("listed payment is not awaited");
+        else
             script_.violate("account", fmt::format("a list has left {} without its {} on {}",
                                                    to_hex0x(move.to.view()),
                                                    move.amount.to_decimal(), at.name()));

@@ -1,7 +1,8 @@
 // Operators pay lost payments with lists, while users try their old proofs. Rules:
 //
 //   account  no ledger credits a payment twice, or to another account than its receiver. After a
-//            list, each lost payment has reached its account, unless the ledger cannot credit it
+//            list, each lost payment has reached its account, unless the ledger cannot credit it,
+//            or has recorded that its source did not pay. Such a payment needs a `release`
 //
 // It does nothing if a ledger was founded before rules 8, whose logs do not show each credit.
 #pragma once
@@ -21,6 +22,9 @@ class ListAudit {
     void check_accounts();
     /// Call it before any other correction.
     void pay_lists();
+    /// What `payer` has taken, although `at` has recorded permanently that it did not pay.
+    [[nodiscard]] U256 unawaited(const LedgerSite& at, const LedgerSite& payer,
+                                 const Hash32& asset);
 
   private:
     struct Block {
@@ -36,6 +40,9 @@ class ListAudit {
     /// It cannot be kept while the script waits.
     [[nodiscard]] PaymentBook book();
     [[nodiscard]] std::vector<chain::Log> logs_of(const LedgerSite& site);
+    /// Whether `at` keeps the bundle, and has had the one statement of `payer` that counts.
+    [[nodiscard]] bool has_closed(const LedgerSite& at, const LedgerSite& payer,
+                                  const Hash32& bundle);
     void pay(LedgerSite& at, const LedgerSite& payer,
              const std::vector<ledger::ListEntry>& entries);
     void check_paid(const LedgerSite& at, const LedgerSite& payer,
