@@ -31,7 +31,7 @@ it("keeps what happened, through a restart and through damage", async (t) => {
 
     const pages = await Pages.open(await Browser.start(t), console_of(one));
     await pages.say(titles.without(3), "history");
-    assert.ok((await pages.desk.getByRole("table", { name: "Time to a receipt" }).count()) === 1);
+    await pages.desk.getByRole("table", { name: "Time to a receipt" }).waitFor();
     await pages.each((page) => page.locator("#plots nav a").last().click());
     await pages.each((page) => page.locator(".plot").nth(3).waitFor());
     await pages.check("history-week");
