@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { holdfast, holdfast_ok, type } from "../lib/binary.mjs";
+import { wait_for_height } from "../lib/check.mjs";
 import { voter_again } from "../lib/cluster.mjs";
 import { to_be_a_voter, to_be_out } from "../lib/operators.mjs";
 import { let_in, refused } from "../lib/printed.mjs";
@@ -108,6 +109,7 @@ export const commands = {
         await holdfast_ok(wrong.with(3, name));
 
         const node = cluster.node(2);
+        await wait_for_height([node], (await cluster.node(1).height()) + 1);
         await node.stop();
         const restored = await holdfast(["restore", make("many"), "--config", node.config]);
         assert.match(restored.error_out, /old store reaches block \d+, the backup only block \d+/);

@@ -1,6 +1,6 @@
 // Linked ledgers that lose payments, and the commands that correct them.
 import assert from "node:assert/strict";
-import { rmSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 import { toHex } from "viem";
 import { holdfast } from "./binary.mjs";
@@ -99,6 +99,7 @@ export class LosingLedgers {
         const backup = path.join(linked.folder, `backup-${++this.backups}`);
         await all_certified(ledger.nodes[0]);
         await linked.ok("backup", backup, "--config", ledger.nodes[0].config);
+        const { height } = JSON.parse(readFileSync(path.join(backup, "data/backup.json"), "utf8"));
         return async () => {
             await ledger.all((node) => node.kill());
             for (const { data, config } of ledger.nodes) {
@@ -109,7 +110,11 @@ export class LosingLedgers {
             await ledger.all((node) => node.start());
             const time = Date.now() / 1000 + this.ahead - 1;
             const newest = (node) => node.linearizable("eth_getBlockByNumber", ["latest", false]);
-            const is_current = async (node) => Number((await newest(node)).timestamp) >= time;
+            // A relayer sees the restart only once a block follows it.
+            const is_current = async (node) => {
+                const { number, timestamp } = await newest(node);
+                return Number(number) > height && Number(timestamp) >= time;
+            };
             await ledger.all((node) => until("the restart", () => is_current(node), slowly));
         };
     }
