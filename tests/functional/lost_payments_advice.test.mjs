@@ -9,7 +9,7 @@ import { parseEther, toHex } from "viem";
 import { holdfast } from "./lib/binary.mjs";
 import { links_library, move } from "./lib/bundles.mjs";
 import { set_backup } from "./lib/continuous_backup.mjs";
-import { carrier, LinkedLedgers, payer } from "./lib/linked.mjs";
+import { carrier, LinkedLedgers, payer, stranger } from "./lib/linked.mjs";
 import { LosingLedgers, pay_advised_list, printed_command } from "./lib/lost_payments.mjs";
 import { filter_api, refusal } from "./lib/proxy.mjs";
 import { vote_for_newest_rules } from "./lib/rules_vote.mjs";
@@ -144,6 +144,30 @@ it("deleted blocks and silent ledgers are named, and nothing is guessed", with_c
     assert.match(warned, /keeps only 100000 blocks[^]*set backup.to/);
     const to = path.join(linked.folder, "continuous");
     assert.doesNotMatch(await doctor(() => set_backup(node, { to })), /keeps only/);
+});
+
+it("a repayment during the listing voids the printed one", with_clock, async (t) => {
+    const { linked, losing, alice, bob, home, away, pay } = await losing_ledgers(t);
+    await pay(home, away, alice, "5ether");
+    await pay(home, away, bob, "5ether");
+    await losing.clear();
+    const restart = await losing.back_up(away);
+    for (const key of [payer, stranger])
+        await linked.ok(...["transfer", "--key", key, "--rpc", away.door, "--money-of", "home"],
+            ...["--to", `home:${alice.address}`, "--value", "2ether"]);
+    await restart();
+    await losing.clear();
+
+    const repayment_in = (text) => [...printed_command(text, "link repay"), "--key", payer];
+    const repay = repayment_in(await linked.ok(...payments));
+    const result = toHex(await away.nodes[0].height());
+    await linked.ok(...repay);
+    // The listing chooses its block just before the repayment.
+    const overtaken = await filter_api(t, away.nodes[0], (method) =>
+        method === "eth_blockNumber" && { result });
+    const stale = await linked.ok(...payments, "--ledger", `home=${home.door},away=${overtaken}`);
+    assert.equal(stale.match(/owes 2 ether/g).length, 2);
+    assert.deepEqual(repayment_in(stale), repay);
 });
 
 it("a payment that no total counts is unexplained", with_clock, async (t) => {

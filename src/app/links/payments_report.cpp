@@ -24,14 +24,15 @@ Result<std::unique_ptr<LinkedNode>> connect_old_blocks(const LinkArguments& opti
 }
 
 Status describe_lost_assets(PaymentsReport& report, const LinkedNodes& nodes, LinkedNode& here,
-                            LinkedNode& other) {
+                            LinkedNode& other, NodeHistory& own) {
     std::vector<Hash32> names, keys;
     for (const links::AssetPayments& it : report.found.list.assets) {
         names.push_back(it.asset);
         for (const auto calls : {ledger::Total::repayments, ledger::Total::releases})
             keys.push_back(ledger::total_slot(other.ledger(), it.asset, calls));
     }
-    const auto numbers = TRY(here.slots(keys));
+    // From the block of the payments, so that a later correction voids the printed commands.
+    const auto numbers = TRY(own.slots(keys, report.found.here.last));
     const auto descriptions = TRY(links::descriptions_of(names, {&here, &other}));
     // --money-of takes any ledger that has the money as its own.
     LedgerNames homes = ledger_names(nodes);
@@ -83,7 +84,7 @@ Result<PaymentsReport> fetch_payments(const LinkArguments& options, const Linked
                                       .assets = std::move(listed.names),
                                       .has_other_restarted = has_other_restarted};
     report.found = TRY(links::find_payments(search));
-    TRY(describe_lost_assets(report, nodes, here, other));
+    TRY(describe_lost_assets(report, nodes, here, other, own));
     return report;
 }
 
