@@ -124,12 +124,15 @@ std::string rest_text(const PaymentsReport& report, const AssetPayments& all) {
     return text;
 }
 
-std::string deliveries_text(const PaymentsReport& report, PaymentStep step) {
-    std::set<std::pair<Hash32, Address>> mailboxes;
-    for (const AssetPayments& all : report.found.list.assets)
-        for (const MissingPayment& it : all.missing)
-            if (it.next == step && !it.payout().is_zero() && it.account != it.move().to)
-                mailboxes.emplace(all.asset, it.account);
+/// Each is an asset, and the owner of the mailbox.
+using Mailboxes = std::set<std::pair<Hash32, Address>>;
+
+void add_mailbox(const MissingPayment& it, Mailboxes& mailboxes) {
+    if (!it.payout().is_zero() && it.account != it.move().to)
+        mailboxes.emplace(it.move().asset, it.account);
+}
+
+std::string deliveries_text(const PaymentsReport& report, const Mailboxes& mailboxes) {
     std::string text;
     if (!mailboxes.empty()) text += "Tokens then wait in mailboxes. Any key can deliver them:\n";
     for (const auto& [asset, owner] : mailboxes)
@@ -149,20 +152,27 @@ std::string list_step_text(const PaymentsReport& report, size_t count) {
         "The operators of {0} correct {1} of these payments with one approval:\n"
         "  holdfast proposals new release {0} {2} --all --out release.json\n",
         here, count, report.other.name);
-    return text + deliveries_text(report, PaymentStep::release);
+    Mailboxes mailboxes;
+    for (const AssetPayments& all : report.found.list.assets)
+        for (const MissingPayment& it : all.missing)
+            if (it.next == PaymentStep::release) add_mailbox(it, mailboxes);
+    return text + deliveries_text(report, mailboxes);
 }
 
 /// Each release takes the next number, so only the first payment gets its command.
 std::string single_step_text(const PaymentsReport& report) {
-    for (const AssetPayments& all : report.found.list.assets)
-        for (const MissingPayment& it : all.missing)
-            if (it.next == PaymentStep::single)
-                return fmt::format(
-                    "The operators of {} release this payment, and then list again:\n  {}\n{}",
-                    report.here.name,
-                    payment_command(report, all.asset, links::Difference::Kind::missing,
-                                    it.payout(), crypto::with_checksum(it.move().to)),
-                    deliveries_text(report, PaymentStep::single));
+    for (const AssetPayments& all : report.found.list.assets) {
+        const auto it = std::ranges::find(all.missing, PaymentStep::single, &MissingPayment::next);
+        if (it == all.missing.end()) continue;
+        Mailboxes mailboxes;
+        add_mailbox(*it, mailboxes);
+        return fmt::format(
+            "The operators of {} release the payment to {}, and then list again:\n  {}\n{}",
+            report.here.name, crypto::with_checksum(it->account),
+            payment_command(report, all.asset, links::Difference::Kind::missing, it->payout(),
+                            crypto::with_checksum(it->move().to)),
+            deliveries_text(report, mailboxes));
+    }
     return {};
 }
 
