@@ -19,7 +19,7 @@ import { NodeProcess } from "./lib/node_process.mjs";
 import { free_port_block } from "./lib/ports.mjs";
 import { in_touch_without, let_go_on, plan_way_back } from "./lib/recovery.mjs";
 import { until } from "./lib/wait.mjs";
-import { restart_ahead } from "./lib/wrong_clock.mjs";
+import { restart_ahead, set_clock } from "./lib/wrong_clock.mjs";
 import { create_observer, decide } from "./observers/admit.mjs";
 
 const senders = 4;
@@ -312,6 +312,24 @@ it("each month gets a base, and old months are deleted", of_members, async (t) =
     const paid = await pay(cluster);
     await backed_up(node, paid);
     assert.ok((await restored_height(cluster.folder, place)) >= paid);
+});
+
+it("an older base leads to the tail of one that an idle node took", of_members, async (t) => {
+    const { cluster, node, place } = await create(t);
+    await restart_ahead(node, 0);
+    await backed_up(node, await pay(cluster));
+    const [{ name }] = await bases_in(place);
+    const height = await until("empty blocks that wait for their upload", async () => {
+        const { backup, certified } = await node.status();
+        return certified > backup.upto + 1 && certified;
+    });
+    set_clock(node, 31 * 86_400);
+    await until("the next base", async () => (await bases_in(place)).length === 2);
+    await backed_up(node, height);
+    const paid = await pay(cluster);
+    await backed_up(node, paid);
+    const options = ["--name", name];
+    assert.ok((await restored_height(cluster.folder, place, { options })) >= paid);
 });
 
 it("certificates wait for the backup with before_signing", of_members, async (t) => {

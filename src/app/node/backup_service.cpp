@@ -299,8 +299,12 @@ void BackupService::make_current(std::shared_ptr<BackupTail> tail, BackupBase ba
     const auto earlier = current_tail();
     replaced_reach_ = {};
     if (earlier && !earlier->progress().has_ended) {
+        // It may have held back empty blocks. Without them, no older base leads to the new tail.
+        const auto has_ended = [&] { return earlier->progress().has_ended; };
+        earlier->finish();
+        wait_until(context_.clock, context_.clock.now() + finish_wait_max, has_ended);
         earlier->stop();
-        wait_until(context_.clock, Instant::max(), [&] { return earlier->progress().has_ended; });
+        wait_until(context_.clock, Instant::max(), has_ended);
         replaced_reach_ = earlier->progress().reach;
     }
     tail->make_current();

@@ -60,7 +60,7 @@ class BackupTail {
     /// and drops its cursor, so that no restart continues it. It keeps uploading, because an older
     /// base may lead to it.
     void note_damage(Error damage);
-    /// The store no longer changes. The tail uploads the rest at once, and ends.
+    /// The tail uploads at once what the store has now, and ends.
     void finish() { is_finishing_ = true; }
     /// Interrupts an upload. `has_ended` follows within about a second.
     void stop() { thread_.request_stop(); }

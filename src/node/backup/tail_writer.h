@@ -11,8 +11,8 @@
 //   4. Report the outcome: `on_stored`, `on_exists` or `on_failed`.
 //   5. If the base is stored too, pass `reach()` to Node::on_backed_up.
 //
-// To replace a base, run a second writer, and drop the first when the second base is stored and its
-// tail has caught up.
+// To replace a base, run a second writer. When the second base is stored and its tail has caught
+// up, let the first writer upload what it has held back, and drop it.
 #pragma once
 
 #include <functional>
