@@ -162,6 +162,19 @@ bool SharedNode::is_own(const PostLog& log) const {
     return own_ && own_->block == log.block.hash && own_->index == log.index;
 }
 
+// Another node may still have the posts, so the next search asks that one.
+std::unexpected<Error> SharedNode::pass_over_pruned(std::string detail) {
+    if (nodes_.size() > 1) use_next_node();
+    return fail(group::errc::pruned, std::move(detail));
+}
+
+template <class T>
+Result<T> SharedNode::unless_pruned(CallResult<T> response) {
+    if (!response && response.error().is(RpcFailure::pruned_history))
+        return pass_over_pruned("its node has deleted blocks that may have posts");
+    return TRY(std::move(response));
+}
+
 // Other contracts may have called the inbox: then the data of the transaction is no post.
 Result<std::vector<group::Post>> SharedNode::read(std::span<const PostLog> logs) {
     std::vector<group::Post> posts;
@@ -174,11 +187,10 @@ Result<std::vector<group::Post>> SharedNode::read(std::span<const PostLog> logs)
                              .data = own_->data});
             continue;
         }
-        auto sent = TRY(fetch<std::optional<PostTransaction>>(
-            "eth_getTransactionByBlockNumberAndIndex", {hex(log.block.number), hex(log.index)}));
+        auto sent = TRY(unless_pruned(fetch<std::optional<PostTransaction>>(
+            "eth_getTransactionByBlockNumberAndIndex", {hex(log.block.number), hex(log.index)})));
         if (!sent)
-            return fail(
-                group::errc::pruned,
+            return pass_over_pruned(
                 fmt::format("its block {} has a post, and no longer shows it", log.block.number));
         if (sent->to != inbox_) continue;
         // Other clients do not name the time in a log.
@@ -209,7 +221,7 @@ Result<std::vector<group::Post>> SharedNode::posts(const group::TxPosition& afte
     while (true) {
         while (found_.empty() && found_upto_ < upto) {
             uint64_t end = upto;
-            auto logs = TRY(logs_.find(found_upto_ + 1, end, std::nullopt));
+            auto logs = TRY(unless_pruned(logs_.find(found_upto_ + 1, end, std::nullopt)));
             std::ranges::move(first_logs_after(std::move(logs), after), std::back_inserter(found_));
             found_upto_ = end;
         }
@@ -231,7 +243,7 @@ Result<std::vector<group::Post>> SharedNode::posts(const group::TxPosition& afte
 
 Result<std::vector<group::Post>> SharedNode::key_posts(const group::TxPosition& after,
                                                        uint64_t upto) {
-    auto logs = TRY(logs_.find_all(after.block, upto, sealing::PostKind::key));
+    auto logs = TRY(unless_pruned(logs_.find_all(after.block, upto, sealing::PostKind::key)));
     return read(first_logs_after(std::move(logs), after));
 }
 

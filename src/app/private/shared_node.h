@@ -20,8 +20,9 @@ inline constexpr Errc shared_unreachable{"shared.unreachable"};
 class SharedNode final : public group::Host {
   public:
     /// `nodes` are addresses as in node_address.h, and each is trusted like this machine. The first
-    /// that answers is used. `payer` pays for the posts. `on_reads_offered` learns whether the node
-    /// in use serves linearizable reads, which none does with proof of work or without a seat.
+    /// that answers, and has the wanted posts, is used. `payer` pays for the posts.
+    /// `on_reads_offered` learns whether the node in use serves linearizable reads, which none does
+    /// with proof of work or without a seat.
     SharedNode(std::vector<std::string> nodes, const Address& inbox,
                const crypto::AccountKey& payer, std::function<void(bool)> on_reads_offered = {});
 
@@ -63,6 +64,9 @@ class SharedNode final : public group::Host {
     };
 
     void use_next_node();
+    std::unexpected<Error> pass_over_pruned(std::string detail);
+    template <class T>
+    Result<T> unless_pruned(CallResult<T> response);
     RpcResponse header(std::string_view block, bool is_sure = false);
     Result<std::vector<group::Post>> read(std::span<const PostLog> logs);
     [[nodiscard]] bool is_own(const PostLog& log) const;

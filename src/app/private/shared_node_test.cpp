@@ -9,6 +9,7 @@
 #include "api/methods/rpc.h"
 #include "api/testing/test_backend.h"
 #include "app/config/keys.h"
+#include "private/group/errors.h"
 
 namespace holdfast::app {
 namespace {
@@ -76,6 +77,17 @@ TEST_F(SharedNodeTest, SearchesAgainIfTheCallerGoesBack) {
     EXPECT_EQ(searches, 2) << "blocks 4 to 9 may be others now";
     EXPECT_TRUE(node.posts({.block = 9, .index = UINT64_MAX}, 9).value().empty());
     EXPECT_EQ(searches, 2);
+}
+
+TEST_F(SharedNodeTest, NamesDeletedPostsAndTurnsToTheNextNode) {
+    offer("eth_getLogs",
+          [](api::Service&, const api::Call&) -> api::RpcResult { return api::history_pruned(); });
+    const std::string pruning = start(), next = "http://" + pruning;
+    SharedNode alone({pruning}, {}, new_account_key());
+    EXPECT_EQ(alone.key_posts({}, 9).error().code, group::errc::pruned);
+    SharedNode node({pruning, next}, {}, new_account_key());
+    EXPECT_EQ(node.posts({}, 9).error().code, group::errc::pruned);
+    EXPECT_EQ(node.address(), next);
 }
 
 }  // namespace
