@@ -6,7 +6,8 @@ import path from "node:path";
 import { it } from "node:test";
 import { create_archived } from "./lib/archive.mjs";
 import { holdfast, holdfast_ok } from "./lib/binary.mjs";
-import { Cluster, is_hosted, is_pow, voter_again } from "./lib/cluster.mjs";
+import { Cluster, few, is_hosted, is_pow, voter_again } from "./lib/cluster.mjs";
+import { backed_up, set_backup } from "./lib/continuous_backup.mjs";
 import { load_alloc, sender, sign_transfer } from "./lib/load.mjs";
 import { PrivateGroup } from "./lib/private_group.mjs";
 import { until } from "./lib/wait.mjs";
@@ -113,6 +114,44 @@ it("a node that deletes blocks gets old posts from another", { skip }, async (t)
     assert.match(await group.command(pruning, "on"), /are on the shared ledger/);
     await group.final();
     assert.match((await attempt(pruning, "new", "third")).error_out, /store\.blocks_kept/);
+});
+
+it("a backup fills the gap of the only node with all blocks", { skip }, async (t) => {
+    const cluster = await Cluster.create(t, { nodes: few, init: ["--dev"], alloc: load_alloc(1) });
+    const [keeper, ...others] = cluster.nodes;
+    const [backing] = others;
+    const to = path.join(cluster.folder, "continuous");
+    const group = await PrivateGroup.create(t, [keeper, backing]);
+    const keep_blocks = async (count) => {
+        await Promise.all(others.map((node) => node.stop()));
+        for (const node of others) node.set_config("store", "blocks_kept", count);
+        set_backup(backing, { to });
+        await Promise.all(others.map((node) => node.start()));
+        await Promise.all(others.map(voter_again));
+    };
+    await keeper.stop();
+    await keep_blocks(32);
+    await backed_up(backing);
+    await group.node(2).start();
+    await pay(group.node(2));
+    await group.node(2).stop();
+    const paid = await backing.height();
+    const has_pruned = async ({ rpc }) =>
+        Number((await rpc.call("eth_getHeaderByNumber", ["earliest"])).number) > paid;
+    await add_blocks(cluster, backing, 0, async () =>
+        (await Promise.all(others.map(has_pruned))).every(Boolean));
+    await keep_blocks(0); // the test must not depend on how soon the restore follows
+    await cluster.lose_disk(keeper); // or the others' journals could still have its next blocks
+    await keeper.start();
+    await voter_again(keeper);
+    await group.node(1).start();
+    await group.node(1).logged(/shared\.pruned.*restore one from a backup/);
+
+    await backed_up(backing, paid);
+    await keeper.stop();
+    await holdfast_ok(["restore", to, "--config", keeper.config]);
+    await keeper.start();
+    await to_be_paid(group.node(1));
 });
 
 it("a member joins again when its posts are only in the archive", { skip }, async (t) => {

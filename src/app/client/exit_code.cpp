@@ -235,9 +235,11 @@ constexpr std::array advices{
            "the folder of the private ledger has no data, so its lost transactions are not known",
            "if the node is a service, add --installed /etc/holdfast/NAME/config.toml. If the data "
            "is lost, move the folder away, and join again"},
-    Advice{"shared.pruned", ExitCode::stopped,
-           "the node of the shared ledger no longer has the posts that come next",
-           "add a node to shared.nodes that keeps all blocks"},
+    Advice{
+        "shared.pruned", ExitCode::stopped,
+        "the node of the shared ledger no longer has the posts that come next",
+        "put a node that keeps all blocks first in shared.nodes. If no node has the posts, restore "
+        "one from a backup that has them: docs/reference/private-details.md"},
     Advice{"shared.unproven", ExitCode::failed,
            "a server's answer does not follow from the shared ledger's genesis hash",
            "check that hash. If it is right, use other servers, and report this one"},

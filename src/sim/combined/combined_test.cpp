@@ -57,6 +57,10 @@ TEST(Releases, BringAPaymentThatAListMustSkip) {
     expect_no_violation_in(272, {"listed payment is not awaited", "releases"});
 }
 
+TEST(PrivateNodes, ContinueWhenTheOnlyNodeWithAllBlocksHasSkippedSome) {
+    expect_no_violation_in(464, {"old post taken from a backup"});
+}
+
 TEST(Pairs, AreMissedUntilBothHaveMet) {
     RunCoverage together;
     for (const Aspect one : {Aspect::links, Aspect::pruning, Aspect::restart}) together.set(one);

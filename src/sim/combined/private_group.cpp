@@ -146,12 +146,17 @@ SharedView::Setup PrivateGroup::view_through(NodeId id, const std::vector<NodeId
             .sends = [](const Bytes&, uint64_t) {}};
 }
 
-// A node fetches blocks from the archive when a client asks for them.
+// A node fetches blocks from the archive when a client asks for them. If node 1 has skipped blocks
+// by a snapshot, its operator restores them from a backup: docs/reference/private-details.md.
 bool PrivateGroup::has_block(NodeId id, const Machine& host, uint64_t block, bool for_keys) {
     const bool is_archived = shared_.uses(Aspect::archive) &&
                              (!shared_.uses(Aspect::pruning) || host.keeps_all_blocks());
     if (is_archived || ledger::reader_at_head(host.store_disk()).lowest_block().value <= block)
         return true;
+    if (host.id() == LedgerSite::keeper) {
+        script_.count("old post taken from a backup");
+        return true;
+    }
     members_.at(id).needs_old_blocks = true;
     const ledger::LedgerView own = ledger::reader_at_head(site_.machine(id).store_disk());
     const auto checkpoint = group::stored_checkpoint(own, own.head());
@@ -336,9 +341,13 @@ Status AuditorReader::read_new_posts() {
 void AuditorReader::check(const InboxHistory& inbox) {
     const size_t count = inbox.all().size();
     const auto has_all = [&] { return posts_.size() >= count; };
-    if (!script_.wait(2 * auditor::Servers::passed_over_for, has_all))
+    if (!script_.wait(2 * auditor::Servers::passed_over_for, has_all)) {
+        const StoreDisk& kept = shared_.machine(LedgerSite::keeper).store_disk();
+        if (ledger::reader_at_head(kept).lowest_block().value > read_upto_ + 1)
+            return script_.count("auditor lacks blocks that node 1 has skipped");
         return script_.violate("audited", fmt::format("an auditor stays at block {}: {}; {}",
                                                       read_upto_, problem_, ledger_->note()));
+    }
     for (size_t i = 0; i < count; ++i)
         if (!is_same_post(posts_[i], inbox.all()[i].post))
             return script_.violate("audited", fmt::format("an auditor has another post {}", i));
@@ -373,7 +382,8 @@ void PrivateGroup::operate() {
 void PrivateGroup::choose_host(NodeId id, Member& member) {
     const std::vector<NodeId> all = shared_.members();
     if (all.empty()) return;
-    member.hosts = {member.needs_old_blocks ? NodeId(1) : all[(id.value - 1) % all.size()]};
+    member.hosts = {member.needs_old_blocks ? LedgerSite::keeper
+                                            : all[(id.value - 1) % all.size()]};
 }
 
 // Among parts, only an account's home takes its posts.

@@ -16,7 +16,7 @@
 namespace holdfast::sim {
 namespace {
 
-constexpr NodeId keeper(1), pruner(2);
+constexpr NodeId pruner(2);
 
 bool can_vote(const Machine& machine) {
     if (machine.engine() == nullptr) return false;  // it has yet to reach a recovery

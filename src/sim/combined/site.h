@@ -65,8 +65,9 @@ class LedgerSite {
     void lose_disk(NodeId id);
     /// Whether the others can do without what this member has promised.
     [[nodiscard]] bool can_spare(NodeId id) const;
-    /// Node 1 has all blocks, and must not be lost: private ledgers, backups and the moves of open
+    /// It deletes no blocks, and must not be lost: private ledgers, backups and the moves of open
     /// bundles need them.
+    static constexpr NodeId keeper{1};
     [[nodiscard]] bool has_keeper() const;
     using Backup = std::shared_ptr<env::MemoryStore>;
     /// Null: no node could make one now.
