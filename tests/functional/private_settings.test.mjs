@@ -6,13 +6,14 @@ import path from "node:path";
 import { it } from "node:test";
 import { create_archived } from "./lib/archive.mjs";
 import { holdfast, holdfast_ok } from "./lib/binary.mjs";
-import { Cluster, few, is_hosted, is_pow, voter_again } from "./lib/cluster.mjs";
+import { Cluster, few, is_bft, is_hosted, is_pow, voter_again } from "./lib/cluster.mjs";
 import { backed_up, set_backup } from "./lib/continuous_backup.mjs";
 import { load_alloc, sender, sign_transfer } from "./lib/load.mjs";
 import { PrivateGroup } from "./lib/private_group.mjs";
 import { until } from "./lib/wait.mjs";
 
 const skip = (is_pow || is_hosted) && "the shared ledger needs operators";
+const by_snapshot = { skip: !is_bft && "only with bft does this node need a snapshot" };
 const payee = "0x00000000000000000000000000000000000000aa";
 
 const at = (node) => ["--rpc", `127.0.0.1:${node.rpc_port}`];
@@ -116,7 +117,7 @@ it("a node that deletes blocks gets old posts from another", { skip }, async (t)
     assert.match((await attempt(pruning, "new", "third")).error_out, /store\.blocks_kept/);
 });
 
-it("a backup fills the gap of the only node with all blocks", { skip }, async (t) => {
+it("a backup fills the gap of the only node with all blocks", by_snapshot, async (t) => {
     const cluster = await Cluster.create(t, { nodes: few, init: ["--dev"], alloc: load_alloc(1) });
     const [keeper, ...others] = cluster.nodes;
     const [backing] = others;
@@ -132,16 +133,20 @@ it("a backup fills the gap of the only node with all blocks", { skip }, async (t
     await keeper.stop();
     await keep_blocks(32);
     await backed_up(backing);
+    const [{ name }] = JSON.parse(await holdfast_ok(["backup", "list", to, "--json"]));
     await group.node(2).start();
     await pay(group.node(2));
     await group.node(2).stop();
     const paid = await backing.height();
     const has_pruned = async ({ rpc }) =>
         Number((await rpc.call("eth_getHeaderByNumber", ["earliest"])).number) > paid;
-    await add_blocks(cluster, backing, 0, async () =>
-        (await Promise.all(others.map(has_pruned))).every(Boolean));
+    await add_blocks(cluster, backing, 0, async () => {
+        // Pruning does not wait for the backup, which gets the newest empty blocks late.
+        await backed_up(backing, (await backing.height()) - 8);
+        return (await Promise.all(others.map(has_pruned))).every(Boolean);
+    });
     await keep_blocks(0); // the test must not depend on how soon the restore follows
-    await cluster.lose_disk(keeper); // or the others' journals could still have its next blocks
+    await cluster.lose_disk(keeper);
     await keeper.start();
     await voter_again(keeper);
     await group.node(1).start();
@@ -149,7 +154,7 @@ it("a backup fills the gap of the only node with all blocks", { skip }, async (t
 
     await backed_up(backing, paid);
     await keeper.stop();
-    await holdfast_ok(["restore", to, "--config", keeper.config]);
+    await holdfast_ok(["restore", to, "--name", name, "--config", keeper.config]);
     await keeper.start();
     await to_be_paid(group.node(1));
 });
