@@ -11,7 +11,9 @@ import { holdfast, holdfast_ok } from "./lib/binary.mjs";
 import { BucketServer } from "./lib/bucket_server.mjs";
 import { check_acknowledged } from "./lib/check.mjs";
 import { Cluster, few, is_hosted, is_pow } from "./lib/cluster.mjs";
-import { backed_up, paid_upto, restored_height, set_backup } from "./lib/continuous_backup.mjs";
+import {
+    backed_up, bases_in, paid_upto, restored_height, set_backup,
+} from "./lib/continuous_backup.mjs";
 import { diagnosed, with_space } from "./lib/diagnosis.mjs";
 import { examine } from "./lib/doctor.mjs";
 import { Load, load_alloc } from "./lib/load.mjs";
@@ -60,8 +62,6 @@ async function start_bucket(t) {
     return bucket;
 }
 
-const bases_in = async (place, options) =>
-    JSON.parse(await holdfast_ok(["backup", "list", place, "--json"], options));
 const months_in = (place) => fs.readdirSync(place).filter((name) => /^\d{4}-\d\d$/.test(name));
 const files_in = (place, part) =>
     fs

@@ -3,12 +3,13 @@
 // @engines bft raft
 // @covers src/app/backup/increment src/app/backup/restore_backup
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { it } from "node:test";
 import { identity_files, recipients } from "./lib/age_keys.mjs";
 import { holdfast_ok } from "./lib/binary.mjs";
 import { Cluster } from "./lib/cluster.mjs";
+import { height_in } from "./lib/continuous_backup.mjs";
 import { load_alloc, sender, sign_transfer } from "./lib/load.mjs";
 import { scratch_folder } from "./lib/scratch.mjs";
 import { until } from "./lib/wait.mjs";
@@ -58,7 +59,7 @@ async function costs_with(t, accounts) {
         const [place, out] = [path.join(folder, name), path.join(folder, "restored")];
         await holdfast_ok(["backup", "check", place]);
         await holdfast_ok(["restore", place, "--out", out, "--identity", identity]);
-        const { height } = JSON.parse(readFileSync(path.join(out, "data/backup.json"), "utf8"));
+        const height = height_in(out);
         assert.ok(height >= head, `${name}: block ${height} of ${head}`);
         rmSync(out, { recursive: true });
     }

@@ -9,7 +9,7 @@ import { after, before, describe, it } from "node:test";
 import { identity_files, recipients } from "./lib/age_keys.mjs";
 import { holdfast, holdfast_ok } from "./lib/binary.mjs";
 import { Cluster } from "./lib/cluster.mjs";
-import { backed_up, set_backup } from "./lib/continuous_backup.mjs";
+import { backed_up, height_in, set_backup } from "./lib/continuous_backup.mjs";
 import { load_alloc, recipient, sender, sign_transfer } from "./lib/load.mjs";
 import { Machines } from "./lib/machines.mjs";
 
@@ -21,8 +21,7 @@ describe("a continuous backup", () => {
     const restore = async (from) => {
         fs.rmSync(at("out"), { recursive: true, force: true });
         const ended = await holdfast(["restore", from, "--out", at("out"), ...identity]);
-        const manifest = fs.readFileSync(at("out/data/backup.json"), "utf8");
-        return { ...ended, height: JSON.parse(manifest).height };
+        return { ...ended, height: height_in(at("out")) };
     };
 
     before(async () => {

@@ -7,7 +7,7 @@ import { it } from "node:test";
 import { create_archived } from "./lib/archive.mjs";
 import { holdfast, holdfast_ok } from "./lib/binary.mjs";
 import { Cluster, few, is_bft, is_hosted, is_pow, voter_again } from "./lib/cluster.mjs";
-import { backed_up, set_backup } from "./lib/continuous_backup.mjs";
+import { backed_up, bases_in, set_backup } from "./lib/continuous_backup.mjs";
 import { load_alloc, sender, sign_transfer } from "./lib/load.mjs";
 import { PrivateGroup } from "./lib/private_group.mjs";
 import { until } from "./lib/wait.mjs";
@@ -133,7 +133,7 @@ it("a backup fills the gap of the only node with all blocks", by_snapshot, async
     await keeper.stop();
     await keep_blocks(32);
     await backed_up(backing);
-    const [{ name }] = JSON.parse(await holdfast_ok(["backup", "list", to, "--json"]));
+    const [{ name }] = await bases_in(to);
     await group.node(2).start();
     await pay(group.node(2));
     await group.node(2).stop();

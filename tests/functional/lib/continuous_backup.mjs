@@ -25,10 +25,18 @@ export async function backed_up(node, height) {
 /** The height of the load's newest receipt. */
 export const paid_upto = (load) => Math.max(...load.acknowledged.map((one) => one.block_number));
 
+/** The bases in the place, as `backup list` prints them. */
+export const bases_in = async (place, options) =>
+    JSON.parse(await holdfast_ok(["backup", "list", place, "--json"], options));
+
+/** The newest block in a folder that `backup` or `restore --out` has written. */
+export const height_in = (folder) =>
+    JSON.parse(readFileSync(path.join(folder, "data/backup.json"), "utf8")).height;
+
 /** Restores the place into a new folder below `folder`, and returns the newest block there. */
 export async function restored_height(folder, place, how = {}) {
     const { options = [], ...running } = how;
     const out = path.join(mkdtempSync(path.join(folder, "restored-")), "node");
     await holdfast_ok(["restore", place, "--out", out, ...options], running);
-    return JSON.parse(readFileSync(path.join(out, "data/backup.json"), "utf8")).height;
+    return height_in(out);
 }

@@ -1,9 +1,10 @@
 // Linked ledgers that lose payments, and the commands that correct them.
 import assert from "node:assert/strict";
-import { readFileSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 import path from "node:path";
 import { toHex } from "viem";
 import { holdfast } from "./binary.mjs";
+import { height_in } from "./continuous_backup.mjs";
 import { carrier } from "./linked.mjs";
 import { all_certified } from "./private_restart.mjs";
 import { until } from "./wait.mjs";
@@ -99,7 +100,7 @@ export class LosingLedgers {
         const backup = path.join(linked.folder, `backup-${++this.backups}`);
         await all_certified(ledger.nodes[0]);
         await linked.ok("backup", backup, "--config", ledger.nodes[0].config);
-        const { height } = JSON.parse(readFileSync(path.join(backup, "data/backup.json"), "utf8"));
+        const height = height_in(backup);
         return async () => {
             await ledger.all((node) => node.kill());
             for (const { data, config } of ledger.nodes) {
