@@ -66,10 +66,15 @@ async function pay_without(world, share, victim, { fail, has_failed }) {
 /**
  * With pow, a member that is cut off gives receipts from a block that will be replaced.
  * @param {NodeProcess} victim
+ * @param {string[]} payments the newest ones that the services have signed
  */
-async function mine_alone(victim) {
+async function mine_alone(victim, payments) {
     const peers = await victim.rpc.call("holdfast_peers");
     if (peers.some((/** @type {any} */ peer) => peer.connected)) return false;
+    // Once it notices that it is cut off, it refuses the services. It still accepts the test's
+    // calls, which turn safe retries off, except for the payments that it has already.
+    for (const bytes of payments)
+        await victim.rpc.call("eth_sendRawTransaction", [bytes]).catch(() => {});
     if (Number((await victim.rpc.call("txpool_status")).pending) === 0) return false;
     const height = await victim.height();
     await victim.operator_rpc.call("holdfast_mine", [true]);
@@ -91,7 +96,10 @@ async function cut(world, share) {
             for (const member of rest) member.reroute([victim], closed_port);
             return victim.reroute(rest, closed_port);
         },
-        has_failed: async () => (is_pow ? mine_alone(victim) : !(await victim.status()).ready),
+        async has_failed() {
+            if (!is_pow) return !(await victim.status()).ready;
+            return mine_alone(victim, world.services.flatMap(({ signed }) => signed.slice(-share)));
+        },
     });
     const heights = await each(rest, (member) => member.height());
     assert.ok((await victim.height()) < Math.max(...heights), "the victim has missed blocks");
