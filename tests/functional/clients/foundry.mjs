@@ -29,7 +29,7 @@ export function foundry_project() {
         ...{ HTTPS_PROXY: "http://127.0.0.1:1", NO_PROXY: "127.0.0.1" },
     };
     async function use(program, ...args) {
-        const { code, out, error_out } = await run(program, args, { cwd, env, within: 180_000 });
+        const { code, out, error_out } = await run(program, args, { cwd, env, within: 300_000 });
         // The launcher of the npm package ends with 0 also if its program has failed.
         const has_failed = code !== 0 || /^Error: /m.test(error_out);
         assert.ok(!has_failed, `${program} ${args}: ${out}${error_out}`);

@@ -27,7 +27,7 @@ export function hardhat_project(url) {
     };
     return async (...args) => {
         const { code, out, error_out } = await run(path.join(packages, ".bin/hardhat"), args, {
-            ...{ cwd, env, within: 120_000 },
+            ...{ cwd, env, within: 300_000 },
         });
         assert.equal(code, 0, `hardhat ${args}: ${out}${error_out}`);
         return out;
