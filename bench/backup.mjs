@@ -4,11 +4,10 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { recipients } from "../tests/functional/lib/age_keys.mjs";
-import { holdfast_ok } from "../tests/functional/lib/binary.mjs";
 import { BucketServer } from "../tests/functional/lib/bucket_server.mjs";
 import { engine, few } from "../tests/functional/lib/cluster.mjs";
 import { backed_up, restored_height } from "../tests/functional/lib/continuous_backup.mjs";
-import { set_backup } from "../tests/functional/lib/continuous_backup.mjs";
+import { bases_in, set_backup } from "../tests/functional/lib/continuous_backup.mjs";
 import { pause } from "../tests/functional/lib/wait.mjs";
 import { command, facts, folder, here, in_turns, machine, middle, quick } from "./figures.mjs";
 import { ratio_of, table, whole } from "./figures.mjs";
@@ -113,7 +112,7 @@ async function measure_restore(transfers) {
     const height = await node.height();
     await system.cluster.stop();
     const place = path.join(node.folder, "copies");
-    if (JSON.parse(await holdfast_ok(["backup", "list", place, "--json"])).length !== 1)
+    if ((await bases_in(place)).length !== 1)
         throw new Error("the node took a second base, so the tail is shorter than planned");
     const began = performance.now();
     if ((await restored_height(node.folder, place, { within: 600_000 })) < height)

@@ -11,7 +11,8 @@ import { holdfast, holdfast_ok } from "./lib/binary.mjs";
 import { BucketServer } from "./lib/bucket_server.mjs";
 import { Authority } from "./lib/certificates.mjs";
 import { Cluster } from "./lib/cluster.mjs";
-import { backed_up, paid_upto, restored_height, set_backup } from "./lib/continuous_backup.mjs";
+import { backed_up, bases_in, paid_upto, restored_height } from "./lib/continuous_backup.mjs";
+import { set_backup } from "./lib/continuous_backup.mjs";
 import { Load, load_alloc } from "./lib/load.mjs";
 import { lacks_minio as skip, start_minio } from "./lib/minio.mjs";
 
@@ -55,8 +56,7 @@ it("a node keeps an encrypted continuous backup in such a bucket", { skip }, asy
     await load.abandon();
     const options = ["--identity", identity_files(cluster.folder)[0]];
     assert.ok((await restored_height(cluster.folder, place, { options, env })) >= paid);
-    const listed = await holdfast_ok(["backup", "list", place, "--json"], { env });
-    assert.equal(JSON.parse(listed).length, 1);
+    assert.equal((await bases_in(place, { env })).length, 1);
 });
 
 it("a request that timed out is repeated, and a failed backup frees its place", async (t) => {

@@ -9,7 +9,7 @@ import { after, before, describe, it } from "node:test";
 import { identity_files, recipients } from "./lib/age_keys.mjs";
 import { holdfast, holdfast_ok } from "./lib/binary.mjs";
 import { Cluster } from "./lib/cluster.mjs";
-import { backed_up, height_in, set_backup } from "./lib/continuous_backup.mjs";
+import { backed_up, bases_in, height_in, set_backup } from "./lib/continuous_backup.mjs";
 import { load_alloc, recipient, sender, sign_transfer } from "./lib/load.mjs";
 import { Machines } from "./lib/machines.mjs";
 
@@ -48,7 +48,7 @@ describe("a continuous backup", () => {
     after(() => cluster?.destroy());
 
     it("is listed and checked without an identity, and restored with one", async () => {
-        const [base] = JSON.parse(await holdfast_ok(["backup", "list", place, "--json"]));
+        const [base] = await bases_in(place);
         assert.ok(base.tail.certified >= paid.at(-1).block, JSON.stringify(base));
         assert.match(await holdfast_ok(["backup", "list", place]), /its tail .* segments/);
         assert.match(await holdfast_ok(["backup", "check", place]), /segments are intact/);
