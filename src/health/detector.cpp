@@ -8,7 +8,7 @@
 namespace holdfast::health {
 
 Detector::Detector(NodeId self, uint64_t incarnation, Instant now)
-    : self_(self), incarnation_(incarnation), wake_at_(now) {}
+    : self_(self), first_incarnation_(incarnation), incarnation_(incarnation), wake_at_(now) {}
 
 void Detector::watch(Instant now, const std::vector<NodeId>& peers,
                      const std::vector<NodeId>& reported) {
@@ -79,6 +79,12 @@ void Detector::on_heartbeat(Instant now, NodeId from, const Heartbeat& heartbeat
         peer.reply_requested = true;
     }
     wake_at_ = std::min(wake_at_, now);
+}
+
+// The present incarnation is no measure, since any peer can raise it faster than the others learn.
+bool Detector::is_recent(const Heartbeat& heartbeat) const {
+    return heartbeat.yours >= first_incarnation_ &&
+           !std::ranges::contains(heartbeat.unreachable, self_);
 }
 
 Instant Detector::timeout_at(const Peer& peer) const {

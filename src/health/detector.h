@@ -60,6 +60,9 @@ class Detector {
     /// Any message.
     void on_message(Instant now, NodeId from);
     void on_heartbeat(Instant now, NodeId from, const Heartbeat& heartbeat);
+    /// Whether its sender knew of this run, and heard it. Any other heartbeat may have waited while
+    /// this node was down, paused or cut off.
+    [[nodiscard]] bool is_recent(const Heartbeat& heartbeat) const;
 
     struct HeartbeatTo {
         NodeId to;
@@ -97,7 +100,7 @@ class Detector {
     void update_liveness(Instant now, NodeId id, Peer& peer);
 
     NodeId self_;
-    uint64_t incarnation_;
+    uint64_t first_incarnation_, incarnation_;
     Instant wake_at_;    ///< when the host must call `tick` at the latest
     Instant repeat_at_;  ///< the next heartbeat to all, even without news: one may have been lost
     std::map<NodeId, Peer> peers_;

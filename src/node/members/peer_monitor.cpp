@@ -16,6 +16,15 @@ bool shows_participation(const Message& message) {
            std::holds_alternative<AttestationRetry>(message);
 }
 
+/// The common clock is the median of this node's clock and those of the members in touch, so one
+/// wrong clock among three or more cannot move it far. Of two middle values, it takes the earlier
+/// one: a ledger's time never goes back, so a time that is ahead stays until the clocks reach it.
+int64_t common_clock_of(std::vector<int64_t> clocks) {
+    const auto middle = clocks.begin() + static_cast<std::ptrdiff_t>((clocks.size() - 1) / 2);
+    std::ranges::nth_element(clocks, middle);
+    return *middle;
+}
+
 }  // namespace
 
 std::string changes_text(uint64_t changes) {
@@ -111,6 +120,7 @@ void PeerMonitor::on_message(NodeId from, const Message& message) {
     if (const auto* heartbeat = std::get_if<health::Heartbeat>(&message)) {
         detector_.on_heartbeat(context_.now(), from, *heartbeat);
         peer(from).note_clock(static_cast<int64_t>(heartbeat->clock_ms) - context_.monotonic_ms());
+        peer(from).is_clock_recent = detector_.is_recent(*heartbeat);
     }
     if (shows_participation(message)) peer(from).last_seen = context_.now();
     if (const auto* claimed = std::get_if<Attestations>(&message);
@@ -254,20 +264,30 @@ Height PeerMonitor::others_at() const {
     return {};
 }
 
-// The common clock is the median of this node's clock and those of the members in touch, so one
-// wrong clock among three or more cannot move it far. Of two middle values, it takes the earlier
-// one: a ledger's time never goes back, so a time that is ahead stays until the clocks reach it.
-void PeerMonitor::compare_clocks() {
-    std::vector<int64_t> clocks;
+std::vector<const PeerMonitor::Peer*> PeerMonitor::peers_with_clocks() const {
+    std::vector<const Peer*> found;
     for (const chain::Member& member : context_.members.members)
         if (const auto at = peers_.find(member.id);
             at != peers_.end() && !at->second.clocks_ms.empty() && is_here(member.id))
-            clocks.push_back(std::ranges::max(at->second.clocks_ms));
-    if (clocks.empty()) return connectivity_.common_clock_ms.reset();
-    clocks.push_back(context_.wall_ms() - context_.monotonic_ms());
-    const auto middle = clocks.begin() + static_cast<std::ptrdiff_t>((clocks.size() - 1) / 2);
-    std::ranges::nth_element(clocks, middle);
-    connectivity_.common_clock_ms = *middle;
+            found.push_back(&at->second);
+    return found;
+}
+
+void PeerMonitor::compare_clocks() {
+    std::vector<int64_t> clocks{context_.wall_ms() - context_.monotonic_ms()};
+    for (const Peer* one : peers_with_clocks()) clocks.push_back(std::ranges::max(one->clocks_ms));
+    if (clocks.size() == 1) return connectivity_.common_clock_ms.reset();
+    connectivity_.common_clock_ms = common_clock_of(std::move(clocks));
+}
+
+int64_t PeerMonitor::proven_clock_ahead_ms() const {
+    const int64_t own = context_.wall_ms() - context_.monotonic_ms();
+    std::vector<int64_t> clocks{own};
+    for (const Peer* one : peers_with_clocks()) {
+        const int64_t at_least = std::ranges::max(one->clocks_ms);
+        clocks.push_back(one->is_clock_recent ? at_least : std::max(at_least, own));
+    }
+    return own - common_clock_of(std::move(clocks));
 }
 
 }  // namespace holdfast::node

@@ -51,6 +51,10 @@ class PeerMonitor {
     /// The newest block that the other members report. If members may lie, it is the newest that an
     /// honest one must have. It is 0 if too few have reported.
     [[nodiscard]] Height others_at() const;
+    /// Like `Context::clock_ahead_ms`, but a heartbeat that may have waited is no evidence. Such a
+    /// heartbeat makes this clock seem ahead: that is safe for a block's time, but not for a
+    /// report.
+    [[nodiscard]] int64_t proven_clock_ahead_ms() const;
 
   private:
     struct Peer {
@@ -62,6 +66,7 @@ class PeerMonitor {
         /// delayed heartbeat makes the clock seem behind, so the highest value is the best.
         std::deque<int64_t> clocks_ms;
         void note_clock(int64_t clock_ms);
+        bool is_clock_recent = false;  ///< see `Detector::is_recent`, for its last heartbeat
         /// When its connection was last lost, by the monotonic clock and by the wall clock. The
         /// peer still counts as reachable for a moment, because two nodes that dial each other at
         /// the same time replace their connection.
@@ -81,6 +86,8 @@ class PeerMonitor {
 
     void watch_members();
     void compare_clocks();
+    /// The members in touch that have sent their time.
+    [[nodiscard]] std::vector<const Peer*> peers_with_clocks() const;
 
     const Context& context_;
     Connectivity& connectivity_;

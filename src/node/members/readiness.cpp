@@ -3,6 +3,7 @@
 #include "node/members/readiness.h"
 
 #include <array>
+#include <utility>
 
 #include "base/time.h"
 #include "chain/members/epochs.h"
@@ -27,6 +28,10 @@ constexpr Duration work_least = 30s;
 
 constexpr std::string_view height_unknown =
     "starting: no peer has reported the ledger's height yet";
+
+bool is_far_off(int64_t clock_ahead_ms) {
+    return std::abs(clock_ahead_ms) > Context::clock_apart_max_ms;
+}
 
 }  // namespace
 
@@ -138,8 +143,8 @@ void Readiness::look_at_leader(NodeId leader) {
 
 // Blocks have their proposer's time, and members refuse those that are too far ahead.
 void Readiness::look_at_clock() {
-    const int64_t ahead = context_.clock_ahead_ms();
-    const bool is_off = context_.is_clock_off();
+    const int64_t ahead = contact_.proven_clock_ahead_ms();
+    const bool is_off = is_far_off(ahead);
     const auto changes = clock_gate_.admit(context_.now(), is_off != is_clock_off_);
     is_clock_off_ = is_off;
     if (changes && is_off)
@@ -249,7 +254,9 @@ bool Readiness::may_have_missed_blocks() const {
     const Duration since_return = context_.now() - cut_off_at_.value_or(started_.at);
     if (since_return >= start_max) return false;
     const WallMillis made_ms = chain::block_time_ms(context_.head);
-    return made_ms + static_cast<WallMillis>(since_return / 1ms) < context_.common_time();
+    const int64_t ahead = contact_.proven_clock_ahead_ms();
+    const int64_t now_ms = context_.wall_ms() - (is_far_off(ahead) ? ahead : 0);
+    return std::cmp_less(made_ms + static_cast<WallMillis>(since_return / 1ms), now_ms);
 }
 
 // If work decides, no votes are needed, but a miner is.
@@ -455,7 +462,7 @@ Phase Readiness::phase_of(const Verdict& verdict, const NodeStatus& status) cons
     if (verdict.reason == NotReadyReason::starting) return Phase::starting;
     if (verdict.reason == NotReadyReason::catching_up) return Phase::syncing;
     const bool is_whole = verdict.reason == NotReadyReason::none && status.missing.empty();
-    return is_whole && !context_.is_clock_off() ? Phase::serving : Phase::degraded;
+    return is_whole && !is_far_off(status.clock_ahead_ms) ? Phase::serving : Phase::degraded;
 }
 
 bool Readiness::may_be_outdated() const {
@@ -479,7 +486,7 @@ void Readiness::describe(NodeStatus& status) const {
     } else if (context_.genesis.traits().members_vote) {
         status.members_in_touch = contact_.count().members_here;
         status.missing = contact_.missing();
-        status.clock_ahead_ms = context_.clock_ahead_ms();
+        status.clock_ahead_ms = contact_.proven_clock_ahead_ms();
     }
     if (status.agreement.note.empty()) status.agreement.note = context_.outsiders.barred;
     if (status.agreement.note.empty()) status.agreement.note = time_ahead_text();

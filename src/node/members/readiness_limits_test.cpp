@@ -41,6 +41,10 @@ struct Judged : PartContext {
         context.feeder = NodeId(1);
         head_from(clock.wall_millis());
     }
+    /// From all other members. This node's first incarnation is the time of its start.
+    void receive(const health::Heartbeat& heartbeat) {
+        for (const uint64_t id : {2U, 3U, 4U}) readiness.on_message(NodeId(id), heartbeat);
+    }
     [[nodiscard]] bool mentions(std::string_view text) const {
         return status().problem.contains(text);
     }
@@ -53,8 +57,7 @@ struct Judged : PartContext {
 TEST(ReadinessLimits, TheStatusShowsTheClockAndTheAgeOfTheHead) {
     Judged node;
     const WallMillis now = node.clock.wall_millis();
-    node.context.connectivity.common_clock_ms =
-        node.context.wall_ms() - node.context.monotonic_ms() - 40;
+    node.receive({.yours = now, .clock_ms = now - 40});
     const NodeStatus status = node.status({.head_time_ms = now - 700});
     EXPECT_EQ(status.clock_ms, now);
     EXPECT_EQ(status.head_age_ms, 700U);
@@ -415,6 +418,38 @@ TEST(ReadinessLimits, AClockThatIsOffIsLoggedOnceAndDegradesTheNode) {
     node.tick_after(1s);
     EXPECT_EQ(node.status().phase, Phase::serving);
     EXPECT_EQ(node.logged(LogLevel::info, "clock"), 1);
+}
+
+// Members keep their messages for a node that is down, and it reads them when it is back.
+TEST(ReadinessLimits, HeartbeatsFromBeforeItsStartMakeNoClockWrongAndNoBlockNew) {
+    Judged node;
+    node.context.has_run = true;
+    const WallMillis started = node.clock.wall_millis(), down_since = started - 4000;
+    node.head_from(down_since);
+    node.readiness.on_progress();
+    node.receive({.yours = down_since - 1, .clock_ms = down_since});
+    node.tick_after(0s);
+    EXPECT_EQ(node.status().clock_ahead_ms, 0);
+    EXPECT_EQ(node.logged(LogLevel::warn, "clock"), 0);
+    EXPECT_TRUE(node.mentions("waiting for a new block")) << node.status().problem;
+    node.receive({.yours = started, .clock_ms = down_since});
+    EXPECT_EQ(node.status().clock_ahead_ms, 4000);
+    EXPECT_TRUE(node.status().is_ready) << node.status().problem;
+}
+
+TEST(ReadinessLimits, HeartbeatsFromALongPauseMakeNoClockWrong) {
+    Judged node;
+    const WallMillis started = node.clock.wall_millis();
+    node.receive({.yours = started, .clock_ms = started});
+    node.tick_after(0s);
+    node.clock.advance(60s);
+    for (WallMillis sent = started; sent < node.clock.wall_millis(); sent += 500) {
+        health::Heartbeat waited{.yours = started, .clock_ms = sent};
+        if (sent > started + 2000) waited.unreachable = {node.context.config.self};
+        node.receive(waited);
+        node.readiness.on_neighbours({NodeId(2), NodeId(3), NodeId(4)});
+        ASSERT_EQ(node.status().clock_ahead_ms, 0) << sent - started;
+    }
 }
 
 }  // namespace
