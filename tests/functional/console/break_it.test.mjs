@@ -19,8 +19,7 @@ async function heal_all(stage) {
 async function strike(stage, kind, member, is_checked) {
     await stage.press(stage.tool(kind));
     await stage.press(stage.member(kind, member));
-    if (kind === "corrupt")
-        await stage.page.getByText(stage.say("note.repaired", { member })).waitFor();
+    if (kind === "corrupt") await stage.notes("note.repaired", { member });
     else await stage.says([`head.is.${troubles[kind]}`, { members: [member] }], "head.works");
     await stage.loses_nothing();
     if (is_checked) await stage.check(kind);

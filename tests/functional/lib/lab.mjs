@@ -8,7 +8,10 @@ import { signal_group, spawn_owned } from "./children.mjs";
 import { free_port_block } from "./ports.mjs";
 import { until } from "./wait.mjs";
 
-const patience = { within: 90_000, every: 100 };
+// Linux shares processor time by session. So all nodes of `holdfast local` together get as much as
+// one node of another test, and a restart of two seconds can take over a minute among those tests.
+export const patience_ms = 240_000;
+const patience = { within: patience_ms, every: 100 };
 
 /** One world of a lab, with all its events so far. */
 class World {

@@ -5,11 +5,11 @@ import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { Words } from "../../../src/console/stage/words.js";
 import { check_page, language_of } from "./browser.mjs";
+import { patience_ms } from "./lab.mjs";
 import { until } from "./wait.mjs";
 
 const sources = fileURLToPath(new URL("../../../src/console/", import.meta.url));
 const tabs_max = 80;
-const patience_ms = 60_000;
 
 const literally = (text) => text.replace(/[$()*+.?[\\\]^{|}]/g, "\\$&");
 
@@ -71,8 +71,18 @@ export class Stage {
         // Chinese has no space between sentences, but the browser names each line as a word.
         const name = new RegExp(`^${parts.map(literally).join(" ?")}$`);
         const heading = this.page.getByRole("heading", { level: 1, name });
-        await heading.waitFor().catch(async () => {
-            assert.fail(`no heading "${name}" in: ${await this.page.locator("main").innerText()}`);
+        await this.#sees(heading, `heading "${name}"`);
+    }
+
+    /** Waits for this sentence among the notes. */
+    notes(key, values) {
+        const sentence = this.say(key, values);
+        return this.#sees(this.page.getByText(sentence), `note "${sentence}"`);
+    }
+
+    #sees(target, what) {
+        return target.waitFor().catch(async () => {
+            assert.fail(`no ${what} in: ${await this.page.locator("main").innerText()}`);
         });
     }
 
