@@ -72,7 +72,7 @@ async function mine_alone(victim, payments) {
     const peers = await victim.rpc.call("holdfast_peers");
     if (peers.some((/** @type {any} */ peer) => peer.connected)) return false;
     // Once it notices that it is cut off, it refuses the services. It still accepts the test's
-    // calls, which turn safe retries off, except for the payments that it has already.
+    // calls, which turn safe retries off. It refuses a payment that it has already, which is fine.
     for (const bytes of payments)
         await victim.rpc.call("eth_sendRawTransaction", [bytes]).catch(() => {});
     if (Number((await victim.rpc.call("txpool_status")).pending) === 0) return false;
